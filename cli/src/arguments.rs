@@ -6,7 +6,7 @@ use crate::commands::{ToolCommand, serve, upgrade};
 use crate::{help, setting_flags};
 use clap::error::ErrorKind;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use registrar_server::{Configuration, DataPlace, Environment, ServeOptions};
+use registrar_server::{Configuration, DataLocation, Environment, ServeOptions};
 use std::ffi::OsString;
 use std::io::Write;
 
@@ -18,7 +18,7 @@ pub(crate) enum Arguments {
     /// `registrar serve --probe`
     Probe(Box<ServeOptions>),
     /// `registrar upgrade`
-    Upgrade(DataPlace, Configuration),
+    Upgrade(DataLocation, Configuration),
     /// Any other command.
     Tool(Box<ToolCommand>),
 }

@@ -3,9 +3,9 @@
 //! `commands` lists the commands, `failure` the exit statuses.
 
 mod arguments;
-mod checkup;
 mod client;
 mod commands;
+mod doctor_checks;
 mod failure;
 mod flags;
 mod help;

@@ -22,7 +22,7 @@ impl Output {
         matches!(self, Self::Table) && std::io::stdout().is_terminal()
     }
 
-    /// Prints an answer of the registry, or its text for people. A failure counts, since a new key is shown only once.
+    /// Prints a response of the registry, or its text for people. A failure counts, since a new key is shown only once.
     pub(crate) fn print(self, answer: &Value, text: &str) -> Result<(), Failure> {
         let written = match self {
             Self::Table => writeln!(std::io::stdout(), "{}", printable(text)),
@@ -38,7 +38,7 @@ impl Output {
         self.show(&items.into(), &text)
     }
 
-    /// Prints an answer that can be asked for again. An empty text prints nothing.
+    /// Prints a response that can be asked for again. An empty text prints nothing.
     pub(crate) fn show(self, answer: &Value, text: &str) -> Result<(), Failure> {
         match self {
             Self::Table if text.is_empty() && answer.is_array() && self.is_for_person() => {
@@ -51,10 +51,10 @@ impl Output {
     }
 
     /// Like [`Self::show`], for a text with colours. The caller has passed all that it quotes through [`lines`].
-    pub(crate) fn show_coloured(self, answer: &Value, text: &str) -> Result<(), Failure> {
+    pub(crate) fn show_coloured(self, response: &Value, text: &str) -> Result<(), Failure> {
         match self {
             Self::Table if !text.is_empty() => write_unescaped(format!("{text}\n").as_bytes()),
-            _ => self.show(answer, text),
+            _ => self.show(response, text),
         }
     }
 }

@@ -4,7 +4,7 @@ use crate::arguments::Cli;
 use clap::{Arg, Command, CommandFactory};
 use registrar_access::{Action, Resource};
 use registrar_metrics::{Metric, MetricKind};
-use registrar_settings::{Declared, Form, Readers, declared};
+use registrar_settings::{AnySetting, Readers, TomlForm, declared};
 use std::path::Path;
 use strum::EnumMessage;
 
@@ -77,7 +77,7 @@ fn code(text: &str) -> String {
     format!("`{text}`")
 }
 
-fn setting_row(setting: &dyn Declared) -> [String; 4] {
+fn setting_row(setting: &dyn AnySetting) -> [String; 4] {
     let about = setting.about();
     let names = [Some(about.name.to_owned()), about.flag_name().map(|flag| format!("--{flag}"))];
     let readers = match about.readers {
@@ -86,7 +86,8 @@ fn setting_row(setting: &dyn Declared) -> [String; 4] {
     };
     let confluent = about.confluent.map(|name| format!("Confluent calls it `{name}`."));
     let meaning: Vec<_> = [Some(about.meaning().to_owned()), readers, confluent].into_iter().flatten().collect();
-    let values = if setting.form() == Form::Boolean { "`true` or `false`".to_owned() } else { setting.valid_values() };
+    let values =
+        if setting.form() == TomlForm::Boolean { "`true` or `false`".to_owned() } else { setting.valid_values() };
     [
         names.iter().flatten().map(|name| code(name)).collect::<Vec<_>>().join(", "),
         values.replace('*', "\\*"),

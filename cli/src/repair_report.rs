@@ -1,10 +1,10 @@
 //! What a repair has done, for `verify --repair` and `restore`.
 
 use crate::output::plain;
-use registrar_store::Repair;
+use registrar_store::RepairReport;
 use serde_json::{Value, json};
 
-pub(crate) fn lines(repair: &Repair, is_dry_run: bool) -> Vec<String> {
+pub(crate) fn lines(repair: &RepairReport, is_dry_run: bool) -> Vec<String> {
     let mut lines = repair.notes.clone();
     for (context, id) in &repair.lost {
         lines.push(format!("id {id} of context {} is lost, unless it was deleted permanently", context.as_str()));
@@ -21,7 +21,7 @@ pub(crate) fn lines(repair: &Repair, is_dry_run: bool) -> Vec<String> {
     lines.into_iter().map(|line| plain(&line.into())).collect()
 }
 
-pub(crate) fn json(repair: &Repair) -> Value {
+pub(crate) fn json(repair: &RepairReport) -> Value {
     let lost = repair.lost.iter().map(|(context, id)| json!({ "context": context.as_str(), "id": id.get() }));
     let unaccounted = repair
         .unaccounted

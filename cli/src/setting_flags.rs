@@ -2,20 +2,20 @@
 
 use clap::{Arg, ArgAction, ArgMatches};
 use registrar_server::Flags;
-use registrar_settings::{About, Declared, declared};
+use registrar_settings::{AnySetting, SettingInfo, declared};
 use std::sync::LazyLock;
 
 /// The settings that have a flag, each with its name. Clap needs names that live as long as the program.
-static WITH_FLAGS: LazyLock<Vec<(String, &'static dyn Declared)>> =
+static WITH_FLAGS: LazyLock<Vec<(String, &'static dyn AnySetting)>> =
     LazyLock::new(|| declared::all().filter_map(|setting| Some((setting.about().flag_name()?, setting))).collect());
 
 /// Returns a flag for each `wanted` setting that has one.
-pub(crate) fn of(wanted: fn(&About) -> bool) -> Vec<Arg> {
+pub(crate) fn of(wanted: fn(&SettingInfo) -> bool) -> Vec<Arg> {
     let settings = WITH_FLAGS.iter().filter(|(_, setting)| wanted(setting.about()));
     settings.map(|(long, setting)| flag(long, *setting)).collect()
 }
 
-fn flag(long: &'static str, setting: &dyn Declared) -> Arg {
+fn flag(long: &'static str, setting: &dyn AnySetting) -> Arg {
     let about = setting.about();
     let flag = Arg::new(about.name).long(long).help(format!("{} [env: {}]", description(setting), about.name));
     match about.flag_value {
@@ -32,7 +32,7 @@ pub(crate) fn typed(matches: &ArgMatches) -> Flags {
     matches.ids().filter_map(on_line).collect()
 }
 
-fn description(setting: &dyn Declared) -> String {
+fn description(setting: &dyn AnySetting) -> String {
     let about = setting.about();
     let default = setting.default_text().filter(|_| about.flag_value != Some(""));
     let default = default.map(|text| format!(" [default: {text}]"));
@@ -46,7 +46,7 @@ pub(crate) fn variables_help() -> String {
         "Further settings come from the environment, or from the file of --config. Its keys are the names of the variables".to_owned(),
         "in lower case, without the prefix REGISTRAR_. Flags override variables, and variables override the file.".to_owned(),
     ];
-    let is_listed = |about: &About| about.is_for_serve() && about.flag_value.is_none() && !about.is_hidden;
+    let is_listed = |about: &SettingInfo| about.is_for_serve() && about.flag_value.is_none() && !about.is_hidden;
     for group in declared::GROUPS {
         let mut listed = group.settings.iter().filter(|setting| is_listed(setting.about())).peekable();
         lines.extend(listed.peek().map(|_| format!("\n{}:", group.title)));

@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::{Output, note, plain};
 use clap::Args;
 use registrar_formats::search::hint_of;
-use registrar_server::{DataPlace, read_keys, recount_folder, with_remedy};
+use registrar_server::{DataLocation, read_keys, recount_folder, with_remedy};
 use registrar_store::{Counts, Gauge, Store, Verification};
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -39,7 +39,7 @@ impl ItemFlags {
     }
 
     /// Checks the items. Counts that differ are shown, and are no finding: a write during the scan may cause that.
-    pub(crate) async fn verify(&self, place: &DataPlace, output: Output) -> Result<(), Failure> {
+    pub(crate) async fn verify(&self, place: &DataLocation, output: Output) -> Result<(), Failure> {
         let failed = |error| format!("{place}: {}", with_remedy(&error));
         let store = self.open(place).await?;
         let repair = if self.repair {
@@ -51,7 +51,7 @@ impl ItemFlags {
         // A table without a layout stays empty.
         let recounts = self.recount && found.violations.is_empty() && found.items > 0;
         if recounts {
-            let is_folder = matches!(place, DataPlace::Folder(_));
+            let is_folder = matches!(place, DataLocation::Folder(_));
             if is_folder { recount_folder(&store).await } else { store.recount().await }.map_err(failed)?;
         }
         let mut reindexed = None;
@@ -79,8 +79,8 @@ Some(_) => "the repair cannot mend all findings",
 }))
     }
 
-    async fn open(&self, place: &DataPlace) -> Result<Store, String> {
-        if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
+    async fn open(&self, place: &DataLocation) -> Result<Store, String> {
+        if matches!(place, DataLocation::Folder(folder) if !folder.is_dir()) {
             return Err(format!("{place} is not a folder"));
         }
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();

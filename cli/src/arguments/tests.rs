@@ -9,8 +9,13 @@ fn serve(arguments: &[&str]) -> Result<ServeOptions, clap::Error> {
     Ok(*arguments)
 }
 
-fn table(name: &str, endpoint: Option<&str>, region: Option<&str>, create: bool) -> DataPlace {
-    DataPlace::Table { name: name.into(), endpoint: endpoint.map(Into::into), region: region.map(Into::into), create }
+fn table(name: &str, endpoint: Option<&str>, region: Option<&str>, create: bool) -> DataLocation {
+    DataLocation::Table {
+        name: name.into(),
+        endpoint: endpoint.map(Into::into),
+        region: region.map(Into::into),
+        create,
+    }
 }
 
 #[test]
@@ -21,9 +26,9 @@ fn the_definition_is_sound() {
 #[test]
 fn places() {
     for (arguments, expected) in [
-        (vec![], DataPlace::Folder("registrar-data".into())),
-        (vec!["--data", "a/b"], DataPlace::Folder("a/b".into())),
-        (vec!["--in-memory"], DataPlace::Memory),
+        (vec![], DataLocation::Folder("registrar-data".into())),
+        (vec!["--data", "a/b"], DataLocation::Folder("a/b".into())),
+        (vec!["--in-memory"], DataLocation::Memory),
         (vec!["--table", "t"], table("t", None, None, false)),
         (
             vec!["--table", "t", "--endpoint", "http://x", "--region", "r", "--create-table"],
@@ -103,7 +108,7 @@ fn help_names_every_flag_and_setting() {
     for name in ["LISTEN", "DATA", "IN_MEMORY", "TABLE", "ENDPOINT", "REGION", "BASE_PATH", "KEY_FILE"] {
         assert!(help.contains(&format!("REGISTRAR_{name}")), "{name}");
     }
-    for about in declared::all().map(registrar_settings::Declared::about).filter(|about| about.is_for_serve()) {
+    for about in declared::all().map(registrar_settings::AnySetting::about).filter(|about| about.is_for_serve()) {
         assert_eq!(help.contains(about.name), !about.is_hidden, "{}", about.name);
     }
     assert!(!help.contains("PINS_PER_COMMIT"));

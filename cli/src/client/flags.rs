@@ -6,7 +6,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::Output;
 use clap::Args;
 use registrar_client::RegistryClient;
-use registrar_server::DataPlace;
+use registrar_server::DataLocation;
 use registrar_settings::declared;
 use std::path::PathBuf;
 
@@ -86,7 +86,7 @@ impl ClientFlags {
 
     pub(crate) fn destination(&self) -> Result<Destination, Failure> {
         match (self.server.url.as_ref().or(self.server.profile.as_ref()), &self.data, &self.table) {
-            (None, None, Some(name)) => Ok(Destination::Data(DataPlace::Table {
+            (None, None, Some(name)) => Ok(Destination::Data(DataLocation::Table {
                 name: name.clone(),
                 endpoint: self.endpoint.clone().or_else(|| variable(declared::REGISTRAR_ENDPOINT.name())),
                 region: self.region.clone().or_else(|| variable(declared::REGISTRAR_REGION.name())),
@@ -95,7 +95,7 @@ impl ClientFlags {
             (_, _, None) if self.endpoint.is_some() || self.region.is_some() => {
                 Err(Exit::Usage.because("--endpoint and --region need --table"))
             }
-            (None, Some(folder), None) => Ok(Destination::Data(DataPlace::Folder(folder.clone()))),
+            (None, Some(folder), None) => Ok(Destination::Data(DataLocation::Folder(folder.clone()))),
             (_, None, None) => self.server.destination(),
             _ => Err(Exit::Usage.because("--url or --profile, --data and --table exclude each other")),
         }

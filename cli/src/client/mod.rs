@@ -1,10 +1,10 @@
 //! From flags, profiles and the environment to the client of a registry: behind URLs, or in this process over the data itself.
 
 mod aws;
+mod direct;
 mod flags;
 mod iam;
 mod network;
-mod owner;
 mod profile;
 mod retained_table;
 
@@ -16,23 +16,23 @@ pub(crate) use retained_table::warn_if_table_is_empty;
 
 use crate::failure::{Exit, Failure};
 use crate::terminal::Terminal;
-use owner::Owner;
+use direct::DirectTransport;
 use profile::Setting;
 use registrar_client::RegistryClient;
-use registrar_server::DataPlace;
+use registrar_server::DataLocation;
 use std::time::Duration;
 
 /// The registry that a command works on.
 pub(crate) enum Destination {
     Server(Profile),
-    Data(DataPlace),
+    Data(DataLocation),
 }
 
 impl Destination {
     /// Opens a registry that exists, so that a mistyped folder does not look like an empty registry.
     pub(crate) async fn open(&self) -> Result<RegistryClient, Failure> {
         match self {
-            Self::Data(DataPlace::Folder(folder)) if !folder.is_dir() => {
+            Self::Data(DataLocation::Folder(folder)) if !folder.is_dir() => {
                 Err(format!("{} is not a folder", folder.display()).into())
             }
             _ => self.open_or_create().await,
@@ -80,7 +80,7 @@ impl Destination {
                     remote.map_err(|why| Exit::Usage.because(why))?.reporting(&Terminal::Normal).into(),
                 )
             }
-            Self::Data(place) => RegistryClient::InProcess(Box::new(Box::pin(Owner::open(place)).await?)),
+            Self::Data(place) => RegistryClient::InProcess(Box::new(Box::pin(DirectTransport::open(place)).await?)),
         })
     }
 }

@@ -4,18 +4,18 @@
 //! which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API keys do not work there, so
 //! `keys create --table` is the command that its operator runs before any client can register.
 
-use super::owner::Owner;
+use super::direct::DirectTransport;
 use crate::failure::Failure;
 use crate::output::note;
 use registrar_client::{RegistryClient, Transport, calls};
-use registrar_server::{DataPlace, TableSetup};
+use registrar_server::{DataLocation, TableSetup};
 
 /// The logical id of the table in `template.yaml`, and the one that it had in the first release.
 const LOGICAL_IDS: [&str; 2] = ["-GlobalTable-", "-Table-"];
 
 /// Only prints, because no failure of this search may keep an operator from creating a key.
-pub(crate) async fn warn_if_table_is_empty(place: &DataPlace, client: &RegistryClient) {
-    let DataPlace::Table { name, endpoint, region, .. } = place else { return };
+pub(crate) async fn warn_if_table_is_empty(place: &DataLocation, client: &RegistryClient) {
+    let DataLocation::Table { name, endpoint, region, .. } = place else { return };
     match has_schemas(client).await {
         Ok(true) => return,
         Ok(false) => note(&format!(
@@ -33,8 +33,12 @@ pub(crate) async fn warn_if_table_is_empty(place: &DataPlace, client: &RegistryC
         Err(why) => return note(&format!("warning: cannot look for the table of an earlier stack: {why}")),
     };
     for table in tables.iter().filter(|table| stack_name(table) == Some(stack)) {
-        let retained =
-            DataPlace::Table { name: table.clone(), endpoint: endpoint.clone(), region: region.clone(), create: false };
+        let retained = DataLocation::Table {
+            name: table.clone(),
+            endpoint: endpoint.clone(),
+            region: region.clone(),
+            create: false,
+        };
         match table_has_schemas(&retained).await {
             Ok(false) => {}
             Ok(true) => {
@@ -60,9 +64,9 @@ fn stack_name(table: &str) -> Option<&str> {
 }
 
 /// Opens the table as a replica, so that nothing is written to a table that the user has not named.
-async fn table_has_schemas(place: &DataPlace) -> Result<bool, Failure> {
+async fn table_has_schemas(place: &DataLocation) -> Result<bool, Failure> {
     let store = Box::pin(place.open(0, true)).await.map_err(|error| error.to_string())?.store;
-    has_schemas(&RegistryClient::InProcess(Box::new(Owner::over(store)?))).await
+    has_schemas(&RegistryClient::InProcess(Box::new(DirectTransport::over(store)?))).await
 }
 
 async fn has_schemas(client: &RegistryClient) -> Result<bool, Failure> {

@@ -7,7 +7,7 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::listed;
 use clap::Args;
-use registrar_transfer::{Application, SchemaFolder};
+use registrar_transfer::{FolderApply, SchemaFolder};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -38,9 +38,9 @@ impl Apply {
         }
         let folder = SchemaFolder::read(&self.folder, registrar_sources::read_alone, &self.only)?;
         let api = self.workers.open(&self.server.destination()?).await?;
-        let application = Application::new(&api, &folder);
+        let application = FolderApply::new(&api, &folder);
         let plan = application.plan().await?;
-        let refused = Application::refusals(&plan);
+        let refused = FolderApply::refusals(&plan);
         let older = application.older().await?;
         let summary = listed(&older, &format!("changes: {}, refused: {refused}", plan.len() - refused));
         self.server

@@ -25,11 +25,11 @@ pub(crate) struct Auth {
 enum AuthCommand {
     /// Say whether an action is allowed, and why; the exit status is 0 for either verdict
     #[command(after_help = online(&["registrar auth explain --action registerSchema --resource orders-value"]))]
-    Explain(Question),
+    Explain(ExplainFlags),
 }
 
 #[derive(Debug, Args)]
-struct Question {
+struct ExplainFlags {
     /// What the principal wants to do
     #[arg(long, value_parser = PossibleValuesParser::new(Action::ALL.iter().map(|action| action.name())))]
     action: String,
@@ -64,7 +64,7 @@ impl Auth {
     }
 }
 
-impl Question {
+impl ExplainFlags {
     fn call(self) -> Result<Call<Explanation<'static>>, Failure> {
         Ok(calls::explain(&self.action)
             .with_each("resource", self.resource)

@@ -14,7 +14,7 @@ use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
 use registrar_sources::review::{
-    FixError, Histories, Purpose, Review, SchemaReport, SubjectCheck, Verdict, find_subject_hazards,
+    FixError, Histories, Purpose, Review, SchemaReport, SchemaResult, SubjectCheck, find_subject_hazards,
 };
 use registrar_text::Command;
 use std::collections::HashSet;
@@ -128,12 +128,12 @@ impl Check {
         let refused = self.history.refusals(&histories, review.reporter)?;
         let mut reports = Vec::new();
         for history in &histories {
-            let mut report = review.judge(history)?;
+            let mut report = review.check_compatibility(history)?;
             if report.findings.is_empty() && refused.iter().any(|other| other.source == report.source) {
                 continue;
             }
             if report.findings.is_empty() && self.validate {
-                report.verdict = Verdict::Valid;
+                report.verdict = SchemaResult::Valid;
             }
             reports.push(report);
         }
@@ -152,7 +152,7 @@ impl Check {
         } else {
             let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;
             let body = (source.path().is_some() && references.is_empty()).then(|| new.request_alone()).flatten();
-            let report = SubjectCheck::new(&client, subject, review).judge(&new, body).await?;
+            let report = SubjectCheck::new(&client, subject, review).check_compatibility(&new, body).await?;
             (new, report)
         };
         let hazards = find_subject_hazards(&client, subject, &new, &search.project.settings_of(&new.own)).await;

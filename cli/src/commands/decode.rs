@@ -3,14 +3,14 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::messages::catalog::Catalog;
+use crate::messages::buffers::OutputBuffer;
 use crate::messages::decoder::{Decoder, RecordFlags};
 use crate::messages::diagnosis::Origin;
 use crate::messages::glue::read_id_table;
 use crate::messages::progress::{MessageFlags, in_one_loop};
 use crate::messages::records::{self, WrittenAs};
+use crate::messages::schema_cache::SchemaCache;
 use crate::messages::schemas::SchemaFlags;
-use crate::messages::window::Printer;
 use crate::output::{Output, note};
 use clap::Args;
 use std::io::IsTerminal;
@@ -55,12 +55,12 @@ impl Decode {
         }
         let mut decoder = Decoder {
             flags: &self.record,
-            catalog: Catalog::new(&schema, &self.server, runtime, id_table),
+            catalog: SchemaCache::new(&schema, &self.server, runtime, id_table),
             options: self.record.applied_to(self.messages.options()),
             output,
             is_indented: matches!(output, Output::Table) && std::io::stdout().is_terminal(),
             progress: self.messages.progress(),
-            out: Printer::default(),
+            out: OutputBuffer::default(),
             origin: Origin { file: String::new(), format: WrittenAs::Raw },
             unknown_fields: 0,
             warned: std::collections::BTreeSet::new(),

@@ -79,7 +79,7 @@ impl Delete {
             .await;
         }
         let deleted = deleted.map_err(|failure| self.with_version_hint(failure));
-        let versions = deleted.map(|answer| if answer.is_array() { answer } else { json!([answer]) })?;
+        let versions = deleted.map(|response| if response.is_array() { response } else { json!([response]) })?;
         let how = if self.permanent { "permanently deleted" } else { "soft-deleted" };
         let text = format!("{how}: {subject}, version {}", plain(&versions));
         self.server.output.show(&json!({"subject": subject, "versions": versions, "permanent": self.permanent}), &text)
@@ -140,9 +140,13 @@ fn confirm(what: &str, question: &str) -> Result<(), Failure> {
     if !std::io::stdin().is_terminal() {
         return Err(Exit::Usage.because(format!("{what} needs --yes if there is no terminal to ask on")));
     }
-    let (question, mut answer) = (registrar_text::printable_line(question), String::new());
+    let (question, mut response) = (registrar_text::printable_line(question), String::new());
     write!(std::io::stderr(), "{question} [y/N] ")
-        .and_then(|()| std::io::stdin().read_line(&mut answer))
+        .and_then(|()| std::io::stdin().read_line(&mut response))
         .map_err(|error| format!("cannot ask: {error}"))?;
-    if matches!(answer.trim().to_lowercase().as_str(), "y" | "yes") { Ok(()) } else { Err("nothing is deleted".into()) }
+    if matches!(response.trim().to_lowercase().as_str(), "y" | "yes") {
+        Ok(())
+    } else {
+        Err("nothing is deleted".into())
+    }
 }

@@ -9,7 +9,7 @@ use clap::{Args, ColorChoice};
 use registrar_client::Silent;
 use registrar_formats::review::{Change, Likeness, changes, comparable, is_of_java, outline};
 use registrar_sources::push::{FileStatus, Submission, compare_spelling, has_java_strings};
-use registrar_sources::{LinkedSchema, Search};
+use registrar_sources::{FileSearch, LinkedSchema};
 use serde_json::json;
 use std::collections::BTreeSet;
 
@@ -73,7 +73,7 @@ impl Diff {
     }
 
     /// Returns what `push` would find, if a file on the disk is compared with the latest version of a subject.
-    async fn file_status(&self, search: &Search) -> Result<Option<FileStatus>, Failure> {
+    async fn file_status(&self, search: &FileSearch) -> Result<Option<FileStatus>, Failure> {
         let ((SchemaSource::Path(path), registered) | (registered, SchemaSource::Path(path))) = (&self.old, &self.new)
         else {
             return Ok(None);

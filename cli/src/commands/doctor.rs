@@ -1,7 +1,7 @@
 //! `registrar doctor`. The checks are in `crate::checkup`.
 
-use crate::checkup::{self, Burst, Extras, Idle, Outcome};
 use crate::client::ServerFlags;
+use crate::doctor_checks::{self, Burst, CheckOutcome, Idle, OptionalChecks};
 use crate::failure::Failure;
 use crate::help::online;
 use clap::Args;
@@ -41,11 +41,11 @@ impl Doctor {
             Some(count) => Some(Burst { client: without_retries.open().await?, count }),
             None => None,
         };
-        let extras = Extras { destination, may_write: self.write, patience, idle, burst };
-        let report = Box::pin(checkup::run(&client, &addresses, extras)).await;
+        let extras = OptionalChecks { destination, may_write: self.write, patience, idle, burst };
+        let report = Box::pin(doctor_checks::run(&client, &addresses, extras)).await;
         server.output.show(&report.json(), &report.text())?;
         match report.checks.iter().find_map(|check| {
-            if let Outcome::Failed(problem) = &check.outcome { Some((check.name, problem)) } else { None }
+            if let CheckOutcome::Failed(problem) = &check.outcome { Some((check.name, problem)) } else { None }
         }) {
             Some((name, problem)) => Err(problem.exit().because(format!("the check of {name} has failed"))),
             None => Ok(()),

@@ -159,7 +159,7 @@ async fn reviewed(client: &RegistryClient, subject: &str, draft: &Value) -> Opti
         hints::linked(client, subject, schema, format!("draft {}", draft["draft"])).await
     }
     .await;
-    let mut report = hints::judged(client, subject, schema.clone()).await?;
+    let mut report = hints::compatibility_report(client, subject, schema.clone()).await?;
     let schema = schema.ok()?;
     let hazards = find_subject_hazards(client, subject, &schema, &Settings::of_request(draft)).await;
     report.warnings.extend(hints::or_noted("whether its tags and rules fit", hazards));

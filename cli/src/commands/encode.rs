@@ -3,9 +3,9 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
+use crate::messages::buffers::{InputBuffer, OutputBuffer};
 use crate::messages::progress::{MessageFlags, Progress, in_one_loop, refused};
 use crate::messages::schemas::{FetchedSchema, SchemaFlags};
-use crate::messages::window::{Printer, Window};
 use crate::output::{Output, note};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -92,11 +92,11 @@ impl Encode {
             note(&format!("warning: {warning}"));
         }
         in_one_loop(|_| {
-            let mut run = Run {
+            let mut run = EncodeSession {
                 flags: &self,
                 schema,
                 progress: self.messages.progress(),
-                out: Printer::default(),
+                out: OutputBuffer::default(),
                 is_first: true,
             };
             let done = self.files.iter().try_for_each(|file| run.file(file));
@@ -105,17 +105,17 @@ impl Encode {
     }
 }
 
-struct Run<'a> {
+struct EncodeSession<'a> {
     flags: &'a Encode,
     schema: FetchedSchema,
     progress: Progress,
-    out: Printer,
+    out: OutputBuffer,
     is_first: bool,
 }
 
-impl Run<'_> {
+impl EncodeSession<'_> {
     fn file(&mut self, path: &Path) -> Result<(), Failure> {
-        let (mut input, mut number) = (Window::open(path, true)?, 0_u64);
+        let (mut input, mut number) = (InputBuffer::open(path, true)?, 0_u64);
         while let Some(length) = input.next_json(&mut self.out)? {
             number += 1;
             let done = self.encode(&input.bytes()[..length]);

@@ -28,46 +28,46 @@ enum ExportersCommand {
     #[command(after_help = online(&[
         "registrar exporters create backup --to https://backup.example --subject 'orders-*' --config-file backup.properties"
     ]))]
-    Create(Definition),
+    Create(ExporterFlags),
     /// Show what an exporter copies, and where to
     #[command(after_help = online(&["registrar exporters get backup"]))]
-    Get(Named),
+    Get(ExporterNameFlags),
     /// Show the state of an exporter, and why it has paused
     #[command(after_help = online(&["registrar exporters status backup"]))]
-    Status(Named),
+    Status(ExporterNameFlags),
     /// Change a paused exporter; options that you omit keep their values
     #[command(after_help = online(&["registrar exporters update backup --subject ':*:'"]))]
-    Update(Definition),
+    Update(ExporterFlags),
     /// Show the settings of an exporter, or change those of a paused one
     #[command(after_help = online(&["registrar exporters config backup --config-file backup.properties"]))]
     Config {
         #[command(flatten)]
-        exporter: Named,
+        exporter: ExporterNameFlags,
         #[command(flatten)]
-        settings: Settings,
+        settings: DestinationFlags,
     },
     /// Pause an exporter
     #[command(after_help = online(&["registrar exporters pause backup"]))]
-    Pause(Named),
+    Pause(ExporterNameFlags),
     /// Resume a paused exporter
     #[command(after_help = online(&["registrar exporters resume backup"]))]
-    Resume(Named),
+    Resume(ExporterNameFlags),
     /// Make a paused exporter compare everything again when it is resumed
     #[command(after_help = online(&["registrar exporters reset backup"]))]
-    Reset(Named),
+    Reset(ExporterNameFlags),
     /// Delete an exporter; its copies stay
     #[command(after_help = online(&["registrar exporters delete backup"]))]
-    Delete(Named),
+    Delete(ExporterNameFlags),
 }
 
 #[derive(Debug, Args)]
-struct Named {
+struct ExporterNameFlags {
     /// Name of the exporter
     name: String,
 }
 
 #[derive(Debug, Args)]
-struct Definition {
+struct ExporterFlags {
     /// Name of the exporter
     name: String,
     /// Subject, or prefix with a *; * is the default context, :*: all contexts; may be repeated [default: *]
@@ -83,11 +83,11 @@ struct Definition {
     #[arg(long, value_name = "FORMAT")]
     rename: Option<String>,
     #[command(flatten)]
-    settings: Settings,
+    settings: DestinationFlags,
 }
 
 #[derive(Debug, Args)]
-struct Settings {
+struct DestinationFlags {
     /// URL of the destination, as the server lists it in `REGISTRAR_EXPORTER_DESTINATIONS`
     #[arg(long, value_name = "URL")]
     to: Option<String>,
@@ -100,8 +100,8 @@ impl Exporters {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let (client, output) = (self.server.open().await?, self.server.output);
         let change = async |call: Call<Value>, done: &str| {
-            let answer = client.call(call).await?;
-            output.show(&answer, &format!("exporter {} is {done}", plain(&answer["name"])))
+            let response = client.call(call).await?;
+            output.show(&response, &format!("exporter {} is {done}", plain(&response["name"])))
         };
         match self.command {
             ExportersCommand::List => list(&client, output).await,
@@ -114,12 +114,12 @@ impl Exporters {
                 }
                 Ok(())
             }
-            ExportersCommand::Get(Named { name }) => {
+            ExportersCommand::Get(ExporterNameFlags { name }) => {
                 let exporter = client.call(calls::exporter(&name).whole()).await?.json;
                 let members = facts(&exporter, ["name", "subjects", "contextType", "context", "subjectRenameFormat"]);
                 output.show(&exporter, &format!("{members}\n\n{}", shown_settings(&exporter["config"])))
             }
-            ExportersCommand::Status(Named { name }) => {
+            ExportersCommand::Status(ExporterNameFlags { name }) => {
                 let status = client.call(calls::exporter_status(&name).read_as::<Value>()).await?;
                 warn(&status);
                 output.show(&status, &facts(&status, ["name", "state", "offset", "lag", "trace"]))
@@ -129,7 +129,7 @@ impl Exporters {
                 let stored = client.call(calls::exporter_config(&exporter.name).read_as()).await?;
                 change(calls::update_exporter(&exporter.name, exporter.body(stored)?), "changed").await
             }
-            ExportersCommand::Config { exporter: Named { name }, settings } => {
+            ExportersCommand::Config { exporter: ExporterNameFlags { name }, settings } => {
                 let settings = settings.read()?;
                 if !settings.is_empty() {
                     return change(calls::update_exporter_config(&name, settings.into()), "changed").await;
@@ -137,10 +137,12 @@ impl Exporters {
                 let config = client.call(calls::exporter_config(&name)).await?;
                 output.show(&config, &shown_settings(&config))
             }
-            ExportersCommand::Pause(Named { name }) => change(calls::pause_exporter(&name), "paused").await,
-            ExportersCommand::Resume(Named { name }) => change(calls::resume_exporter(&name), "resumed").await,
-            ExportersCommand::Reset(Named { name }) => change(calls::reset_exporter(&name), "reset").await,
-            ExportersCommand::Delete(Named { name }) => {
+            ExportersCommand::Pause(ExporterNameFlags { name }) => change(calls::pause_exporter(&name), "paused").await,
+            ExportersCommand::Resume(ExporterNameFlags { name }) => {
+                change(calls::resume_exporter(&name), "resumed").await
+            }
+            ExportersCommand::Reset(ExporterNameFlags { name }) => change(calls::reset_exporter(&name), "reset").await,
+            ExportersCommand::Delete(ExporterNameFlags { name }) => {
                 client.call(calls::delete_exporter(&name)).await?;
                 output.show(&json!({ "name": name }), &format!("exporter {name} is deleted"))
             }
@@ -148,7 +150,7 @@ impl Exporters {
     }
 }
 
-impl Definition {
+impl ExporterFlags {
     fn body(&self, mut config: Map<String, Value>) -> Result<Value, Failure> {
         config.extend(self.settings.read()?);
         let members = [
@@ -163,7 +165,7 @@ impl Definition {
     }
 }
 
-impl Settings {
+impl DestinationFlags {
     /// Secrets come only from the file, since every user of the machine can see arguments.
     fn read(&self) -> Result<Map<String, Value>, Failure> {
         let mut settings = Map::new();

@@ -8,7 +8,7 @@ use crate::output::{Output, listed, note, table};
 use clap::{ArgGroup, Args};
 use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
-use registrar_transfer::{Comparison, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
+use registrar_transfer::{Comparison, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
 use serde_json::json;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -178,8 +178,8 @@ impl Import {
         };
         let began = Instant::now();
         match Box::pin(import.run(source, listen)).await? {
-            Outcome::Planned(plan) => print_plan(output, &plan),
-            Outcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed()),
+            ImportOutcome::Planned(plan) => print_plan(output, &plan),
+            ImportOutcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed()),
         }
     }
 }
@@ -230,8 +230,8 @@ fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> 
         table(&rows),
         differences.len()
     );
-    let mut answer = json!(comparison);
-    answer["seconds"] = seconds.into();
-    output.print(&answer, &listed(differences, &summary))?;
+    let mut response = json!(comparison);
+    response["seconds"] = seconds.into();
+    output.print(&response, &listed(differences, &summary))?;
     if differences.is_empty() { Ok(()) } else { Err(Exit::Finding.because("the target differs from the source")) }
 }

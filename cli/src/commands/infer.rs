@@ -86,7 +86,7 @@ fn mapping(text: &str) -> Result<(String, String), &'static str> {
 }
 
 /// A schema with its references, as a request has them.
-struct Made {
+struct InferredSchema {
     schema_type: SchemaType,
     text: String,
     references: Value,
@@ -132,7 +132,7 @@ impl Infer {
         self.register(&client, subject, body).await
     }
 
-    fn inferred(&self) -> Result<Made, Failure> {
+    fn inferred(&self) -> Result<InferredSchema, Failure> {
         let schema_type = match self.language {
             Language::Avro => SchemaType::Avro,
             Language::Json => SchemaType::Json,
@@ -141,10 +141,10 @@ impl Infer {
             Some(file) => self.table(file, &self.name)?,
             None => self.samples(schema_type)?.schema(&self.name).map_err(unfit)?,
         };
-        Ok(Made { schema_type, text: format!("{schema:#}"), references: Value::Null, notes })
+        Ok(InferredSchema { schema_type, text: format!("{schema:#}"), references: Value::Null, notes })
     }
 
-    async fn extended(&self, client: &RegistryClient, subject: &str) -> Result<Made, Failure> {
+    async fn extended(&self, client: &RegistryClient, subject: &str) -> Result<InferredSchema, Failure> {
         let Whole { typed, mut json }: Whole<SchemaString<'static>> =
             client.schema(calls::version(subject, "latest").read_as()).await?;
         let language = &typed.schema_type;
@@ -161,7 +161,12 @@ impl Infer {
             None => latest.with_samples(&self.samples(schema_type)?),
         };
         let extended = extended.map_err(|error| unfit(format_args!("{subject}: {error}")))?;
-        Ok(Made { schema_type, text: extended.text, references: json["references"].take(), notes: extended.notes })
+        Ok(InferredSchema {
+            schema_type,
+            text: extended.text,
+            references: json["references"].take(),
+            notes: extended.notes,
+        })
     }
 
     fn table(&self, file: &Path, record: &str) -> Result<Inferred, Failure> {

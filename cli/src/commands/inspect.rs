@@ -25,7 +25,7 @@ impl Inspect {
             fingerprints(&schema.parsed()?).map_err(|error| schema.invalid(&error))?;
         let outline = schema.outline()?;
         let fields = fields(&outline);
-        let answer = json!({
+        let response = json!({
             "type": outline.schema_type.name(),
             "name": outline.name,
             "namespace": outline.namespace,
@@ -37,8 +37,8 @@ impl Inspect {
         let columns = ["field", "number", "kind", "default"];
         let mut rows = vec![columns.map(str::to_uppercase)];
         rows.extend(fields.iter().map(|field| columns.map(|column| plain(&field[column]))));
-        let head = facts(&answer, ["type", "name", "namespace", "sha256", "md5", "rabin"]);
-        self.sources.server.output.show(&answer, &format!("{head}\n\n{}", table(&rows)))
+        let head = facts(&response, ["type", "name", "namespace", "sha256", "md5", "rabin"]);
+        self.sources.server.output.show(&response, &format!("{head}\n\n{}", table(&rows)))
     }
 }
 

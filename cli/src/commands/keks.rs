@@ -50,7 +50,7 @@ enum KeksCommand {
         #[arg(long, value_name = "ID")]
         kms_key_id: String,
         #[command(flatten)]
-        details: Details,
+        details: KekFlags,
     },
     /// Change the description, the properties or the sharing of a KEK
     #[command(after_help = online(&["registrar keks update orders --shared true"]))]
@@ -58,7 +58,7 @@ enum KeksCommand {
         #[command(flatten)]
         kek: KekName,
         #[command(flatten)]
-        details: Details,
+        details: KekFlags,
     },
     /// Check that the registry can use a shared KEK
     #[command(after_help = online(&["registrar keks test orders"]))]
@@ -84,7 +84,7 @@ struct KekName {
 }
 
 #[derive(Debug, Args)]
-struct Details {
+struct KekFlags {
     /// What the KEK is for
     #[arg(long, value_name = "TEXT")]
     doc: Option<String>,
@@ -121,7 +121,7 @@ impl Keks {
     }
 }
 
-impl Details {
+impl KekFlags {
     fn added_to(self, mut body: Value) -> Value {
         body["doc"] = json!(self.doc);
         body["kmsProps"] = json!(Some(BTreeMap::from_iter(self.kms_properties)).filter(|all| !all.is_empty()));

@@ -9,7 +9,7 @@ use clap::{Args, Subcommand};
 use registrar_access::Grant;
 use registrar_api::Key;
 use registrar_client::{RegistryClient, Transport, Whole, calls};
-use registrar_server::DataPlace;
+use registrar_server::DataLocation;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -114,7 +114,7 @@ impl NewKey {
 /// Says that a folder is new, because a key in a mistyped folder leaves the real registry without authentication.
 async fn open_for_new_key(destination: &Destination) -> Result<RegistryClient, Failure> {
     let missing = match destination {
-        Destination::Data(DataPlace::Folder(folder)) if !folder.exists() => Some(folder),
+        Destination::Data(DataLocation::Folder(folder)) if !folder.exists() => Some(folder),
         _ => None,
     };
     let client = destination.open_or_create().await?;

@@ -32,11 +32,11 @@ enum PolicyCommand {
     /// Give a role to a principal or a group
     #[command(after_help = online(&["registrar policy grant group:jwt:corp:orders 'developer=orders-*'"]))]
     #[command(visible_alias = "create")]
-    Grant(Granted),
+    Grant(GrantFlags),
     /// Revoke a role from a principal or a group
     #[command(after_help = online(&["registrar policy revoke group:jwt:corp:orders 'developer=orders-*'"]))]
     #[command(visible_alias = "delete")]
-    Revoke(Granted),
+    Revoke(GrantFlags),
     /// Replace the custom policies, and keep the grants
     #[command(after_help = online(&["registrar policy cedar policies.cedar"]))]
     Cedar {
@@ -52,7 +52,7 @@ enum PolicyCommand {
 }
 
 #[derive(Debug, Args)]
-struct Granted {
+struct GrantFlags {
     /// A principal such as key:ci or jwt:corp:ann, a group such as group:jwt:corp:orders, or * for all
     principal: String,
     /// viewer, developer, operator or administrator, with an optional pattern
@@ -80,7 +80,7 @@ impl Policy {
     }
 }
 
-impl Granted {
+impl GrantFlags {
     fn is(&self, role: &str) -> bool {
         role.parse::<Grant>().is_ok_and(|role| role == self.role)
     }

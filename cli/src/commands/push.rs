@@ -82,11 +82,11 @@ impl Push {
             Output::Table if done.is_ok() => print_lines(written.into_iter().chain(total))?,
             Output::Table => print_lines(written)?,
             Output::Json => {
-                let mut answer = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
+                let mut response = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
                 if !gone.is_empty() {
-                    answer["withoutFiles"] = gone.into();
+                    response["withoutFiles"] = gone.into();
                 }
-                output.show(&answer, "")?;
+                output.show(&response, "")?;
             }
         }
         let partly = |why: Failure| {

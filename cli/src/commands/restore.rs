@@ -6,7 +6,7 @@ use crate::output::{Output, note};
 use crate::repair_report;
 use clap::{ArgGroup, Args};
 use registrar_model::SchemaId;
-use registrar_server::{DataPlace, NextIds, RestoreError, Restored, read_keys};
+use registrar_server::{DataLocation, NextIds, RestoreError, RestoreReport, read_keys};
 use registrar_text::shell_word;
 use serde_json::json;
 use std::path::PathBuf;
@@ -54,7 +54,7 @@ pub(super) fn first_id(text: &str) -> Result<SchemaId, &'static str> {
 
 impl Restore {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let table = |name: &str| DataPlace::Table {
+        let table = |name: &str| DataLocation::Table {
             name: name.to_owned(),
             endpoint: self.endpoint.clone(),
             region: self.region.clone(),
@@ -62,14 +62,14 @@ impl Restore {
         };
         let old = self.old.as_deref().unwrap_or_default();
         let (place, old) = match &self.data {
-            Some(folder) => (DataPlace::Folder(folder.clone()), DataPlace::Folder(old.into())),
+            Some(folder) => (DataLocation::Folder(folder.clone()), DataLocation::Folder(old.into())),
             None => (table(self.table.as_deref().unwrap_or_default()), table(old)),
         };
         let name = place.to_string();
         let next_ids = self.first_id.map_or(NextIds::After(old), NextIds::From);
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
         let restore = registrar_server::Restore { backup: self.backup.clone(), place, next_ids, keys };
-        let Restored { first_id, repair, paused, needs_key, warnings } =
+        let RestoreReport { first_id, repair, paused, needs_key, warnings } =
             Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
                 Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),
                 None => format!("{name} is not restored: {error}"),

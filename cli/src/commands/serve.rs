@@ -3,10 +3,10 @@
 use crate::setting_flags;
 use clap::Args;
 use registrar_server::{Configuration, Environment, Flags, ServeOptions};
-use registrar_settings::{About, declared};
+use registrar_settings::{SettingInfo, declared};
 
 #[derive(Debug, Args)]
-#[command(args = setting_flags::of(About::is_for_serve), after_help = after_help())]
+#[command(args = setting_flags::of(SettingInfo::is_for_serve), after_help = after_help())]
 pub(crate) struct Serve {
     /// Start no server; exit with 0 if the one with these settings is ready (with TLS: if it listens), else with 1
     #[arg(long)]
@@ -37,7 +37,7 @@ fn after_help() -> String {
 }
 
 pub(crate) fn options(flags: &Flags, environment: &Environment) -> Result<ServeOptions, String> {
-    ServeOptions::read(Configuration::gather(flags, environment, About::is_for_serve)?)
+    ServeOptions::read(Configuration::gather(flags, environment, SettingInfo::is_for_serve)?)
 }
 
 pub(crate) async fn run(options: ServeOptions) -> Result<(), String> {

@@ -3,8 +3,8 @@
 use crate::output::note;
 use crate::setting_flags;
 use clap::Args;
-use registrar_server::{Configuration, DataPlace, Environment, Flags};
-use registrar_settings::{About, declared};
+use registrar_server::{Configuration, DataLocation, Environment, Flags};
+use registrar_settings::{SettingInfo, declared};
 use std::io::Write;
 
 const SETTINGS: [&str; 6] = [
@@ -20,16 +20,16 @@ const SETTINGS: [&str; 6] = [
 #[command(args = setting_flags::of(is_read), after_help = crate::help::offline(&["registrar upgrade --table schemas"]))]
 pub(crate) struct Upgrade {}
 
-fn is_read(about: &About) -> bool {
+fn is_read(about: &SettingInfo) -> bool {
     SETTINGS.contains(&about.name)
 }
 
-pub(crate) fn options(flags: &Flags, environment: &Environment) -> Result<(DataPlace, Configuration), String> {
+pub(crate) fn options(flags: &Flags, environment: &Environment) -> Result<(DataLocation, Configuration), String> {
     let configuration = Configuration::gather(flags, environment, is_read)?;
-    Ok((DataPlace::read(&configuration.values)?, configuration))
+    Ok((DataLocation::read(&configuration.values)?, configuration))
 }
 
-pub(crate) async fn run(place: DataPlace, configuration: Configuration) -> Result<(), String> {
+pub(crate) async fn run(place: DataLocation, configuration: Configuration) -> Result<(), String> {
     registrar_server::start_log(&configuration.values);
     for warning in configuration.warnings {
         note(&format!("warning: {warning}"));

@@ -12,7 +12,7 @@ use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::Verdict;
+use registrar_sources::review::SchemaResult;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -34,11 +34,11 @@ impl Validate {
         let (subject, body, mut schema) = self.schema.request(&client, &self.subject).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
         let report = if result.is_compatible == Some(false) {
-            hints::judged(&client, &subject, schema.linked().await).await
+            hints::compatibility_report(&client, &subject, schema.linked().await).await
         } else {
             None
         };
-        let report = report.filter(|report| report.verdict == Verdict::Incompatible);
+        let report = report.filter(|report| report.verdict == SchemaResult::Incompatible);
         let makes_version = result.is_valid && result.is_new != Some(false);
         let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
         // A refusal for the mode or the name has only a message.

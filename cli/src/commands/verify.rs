@@ -7,7 +7,7 @@ use crate::help::online;
 use crate::output::listed;
 use crate::verify_items::ItemFlags;
 use clap::Args;
-use registrar_transfer::{Verified, verify};
+use registrar_transfer::{VerifyReport, verify};
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -29,7 +29,7 @@ impl Verify {
         }
         self.items.refuse_for_server()?;
         let verified = verify(&self.workers.open(&destination).await?).await?;
-        let Verified { subjects, versions, ids, findings } = &verified;
+        let VerifyReport { subjects, versions, ids, findings } = &verified;
         let summary =
             format!("checked {subjects} subjects, {versions} versions, {ids} ids; findings: {}", findings.len());
         self.flags.server.output.print(&json!(verified), &listed(findings, &summary))?;

@@ -10,7 +10,7 @@ use clap::{Args, Subcommand};
 use registrar_api::Webhook;
 use registrar_client::{Transport, Whole, calls};
 use registrar_server::{Configuration, Environment, Flags, test_webhook};
-use registrar_settings::{About, declared};
+use registrar_settings::{SettingInfo, declared};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -102,7 +102,7 @@ fn configuration(file: Option<PathBuf>) -> Result<Configuration, String> {
         environment.retain(|name, _| name != declared::REGISTRAR_WEBHOOKS.name());
         environment.insert(declared::REGISTRAR_WEBHOOKS_FILE.name().into(), file.into());
     }
-    Configuration::gather(&Flags::new(), &environment, About::is_for_serve)
+    Configuration::gather(&Flags::new(), &environment, SettingInfo::is_for_serve)
 }
 
 fn print_list(Whole { typed, json }: &Whole<Vec<Webhook>>, output: Output) -> Result<(), Failure> {

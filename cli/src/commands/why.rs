@@ -11,7 +11,7 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::RefusedRequest;
 use registrar_client::{RegistryClient, calls};
-use registrar_explain::missing::{Lookup, refused_imports};
+use registrar_explain::missing::{FailedLookup, refused_imports};
 use registrar_model::Subject;
 use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
 use serde_json::json;
@@ -78,7 +78,7 @@ async fn explained(
     review: &Review,
     style: Style,
 ) -> (Vec<String>, Option<SchemaReport>) {
-    let Some(lookup) = Lookup::of(&Subject::parse(subject), refused) else {
+    let Some(lookup) = FailedLookup::of(&Subject::parse(subject), refused) else {
         return (vec![refused.message.clone(), "Its schema is not kept.".to_owned()], None);
     };
     if refused.is_miss() {
@@ -87,7 +87,7 @@ async fn explained(
     let mistake = hints::or_noted("a cause", lookup.usual_mistake(&client.typed()).await);
     let report = async {
         let schema = hints::linked(client, subject, lookup.schema, "its schema, judged now".to_owned()).await?;
-        SubjectCheck::new(client, subject, review).judge(&schema, None).await.map(Some)
+        SubjectCheck::new(client, subject, review).check_compatibility(&schema, None).await.map(Some)
     };
     let report = hints::or_noted("the causes", report.await);
     let lines = match (mistake, &report) {

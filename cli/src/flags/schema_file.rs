@@ -7,7 +7,7 @@ use clap::Args;
 use registrar_client::RegistryClient;
 use registrar_model::SchemaType;
 use registrar_sources::push::{GivenReference, Submission};
-use registrar_sources::{Project, Search};
+use registrar_sources::{FileSearch, Project};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -35,7 +35,7 @@ impl SchemaFile {
     ) -> Result<(String, Value, Submission<'a>), Failure> {
         let project = Project::find(None, &self.file, None)?;
         let subject = project.in_context(&subject.to_string());
-        let search = Search { language: self.language, include: self.include, project };
+        let search = FileSearch { language: self.language, include: self.include, project };
         let mut schema =
             Submission::new(client, &search, (&subject, &self.file), &self.references, &Terminal::Normal).await?;
         Ok((subject, schema.request().await?, schema))

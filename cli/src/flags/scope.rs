@@ -94,7 +94,7 @@ async fn in_effect(client: &RegistryClient, setting: Setting, subject: Option<&S
     if let Some(subject) = subject {
         match client.call(calls::setting(setting, subject).flag("defaultToGlobal", true)).await {
             Err(failure) if failure.exit == Exit::NotFound => {}
-            answer => return answer,
+            response => return response,
         }
     }
     client.call(calls::setting(setting, "")).await

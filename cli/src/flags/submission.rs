@@ -36,7 +36,7 @@ pub(crate) struct Submission {
 }
 
 impl Submission {
-    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the answer.
+    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response.
     pub(crate) async fn send(
         self,
         send: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<Value, Error>,
@@ -51,7 +51,7 @@ impl Submission {
             Ok(answer) => answer,
             Err(error) if hints::is_incompatible(&error) => {
                 let linked = schema.linked().await;
-                let report = hints::judged(&client.uncounted(), &subject, linked).await;
+                let report = hints::compatibility_report(&client.uncounted(), &subject, linked).await;
                 if let (Some(report), Output::Json) = (&report, self.sources.server.output) {
                     Output::Json.show(&serde_json::json!(report), "")?;
                 }

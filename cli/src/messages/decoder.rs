@@ -1,12 +1,12 @@
 //! From the bytes of one record to its line of output.
 
-use super::catalog::{Catalog, Named};
-use super::diagnosis::{Origin, REPLACED, WIDENED, because, narrowed};
+use super::buffers::OutputBuffer;
+use super::diagnosis::{Origin, REPLACED, WIDENED, because, undo_latin1_conversion};
 use super::glue;
 use super::progress::Progress;
+use super::schema_cache::{SchemaCache, SchemaSelector};
 use super::schemas::FetchedSchema;
 use super::unfit;
-use super::window::Printer;
 use crate::failure::{Exit, Failure};
 use crate::output::Output;
 use clap::{Args, ValueEnum};
@@ -55,7 +55,7 @@ pub(crate) struct RecordFlags {
     json_names: bool,
     /// Whether the producer counts the entries of maps in the index of a nested Protobuf message
     #[arg(long, value_name = "WAY", conflicts_with = "reframe")]
-    map_entries: Option<Entries>,
+    map_entries: Option<MapEntryCounting>,
     /// Print a JSON message although it violates its schema
     #[arg(long)]
     skip_validation: bool,
@@ -75,7 +75,7 @@ enum KeyFormat {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Entries {
+enum MapEntryCounting {
     /// As in a compiled descriptor, and as Confluent's Python client does
     Counted,
     /// As Confluent's JavaScript client does
@@ -88,8 +88,8 @@ impl RecordFlags {
         options.json_names = self.json_names;
         options.skips_validation = self.skip_validation;
         options.map_entries = self.map_entries.map(|way| match way {
-            Entries::Counted => registrar_codecs::MapEntries::Counted,
-            Entries::Skipped => registrar_codecs::MapEntries::Skipped,
+            MapEntryCounting::Counted => registrar_codecs::MapEntries::Counted,
+            MapEntryCounting::Skipped => registrar_codecs::MapEntries::Skipped,
         });
         options
     }
@@ -102,17 +102,17 @@ impl RecordFlags {
 
 /// The key or the value of a record.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Part<'a> {
+pub(crate) struct RecordPart<'a> {
     /// `None` for a tombstone or a record without a key.
     pub(crate) bytes: Option<&'a [u8]>,
     /// The header of the record that names the schema.
     pub(crate) header: Option<&'a [u8]>,
-    pub(crate) loss: Loss,
+    pub(crate) loss: ReplacementCharacter,
 }
 
 /// What a U+FFFD means in bytes that came through a tool.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Loss {
+pub(crate) enum ReplacementCharacter {
     #[default]
     None,
     /// It may be a character of a string.
@@ -122,8 +122,8 @@ pub(crate) enum Loss {
 
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Record<'a> {
-    pub(crate) key: Part<'a>,
-    pub(crate) value: Part<'a>,
+    pub(crate) key: RecordPart<'a>,
+    pub(crate) value: RecordPart<'a>,
     /// JSON members that say where the record lies, each with a comma.
     pub(crate) origin: &'a str,
     /// The schema of a container file.
@@ -133,8 +133,8 @@ pub(crate) struct Record<'a> {
 impl<'a> Record<'a> {
     pub(crate) fn of(key: Option<&'a [u8]>, value: Option<&'a [u8]>) -> Self {
         Self {
-            key: Part { bytes: key, ..Part::default() },
-            value: Part { bytes: value, ..Part::default() },
+            key: RecordPart { bytes: key, ..RecordPart::default() },
+            value: RecordPart { bytes: value, ..RecordPart::default() },
             ..Self::default()
         }
     }
@@ -142,12 +142,12 @@ impl<'a> Record<'a> {
 
 pub(crate) struct Decoder<'a> {
     pub(crate) flags: &'a RecordFlags,
-    pub(crate) catalog: Catalog<'a>,
+    pub(crate) catalog: SchemaCache<'a>,
     pub(crate) options: JsonOptions,
     pub(crate) output: Output,
     pub(crate) is_indented: bool,
     pub(crate) progress: Progress,
-    pub(crate) out: Printer,
+    pub(crate) out: OutputBuffer,
     pub(crate) origin: Origin,
     pub(crate) unknown_fields: usize,
     /// The warnings that are printed already.
@@ -155,21 +155,21 @@ pub(crate) struct Decoder<'a> {
 }
 
 /// A message and its schema.
-struct Opened<'m> {
+struct ResolvedMessage<'m> {
     schema: Rc<FetchedSchema>,
-    content: Content<'m>,
+    content: FramedPayload<'m>,
 }
 
-enum Content<'m> {
+enum FramedPayload<'m> {
     Frame(Frame<'m>),
-    Glue(glue::Opened<'m>),
+    Glue(glue::GluePayload<'m>),
 }
 
-impl Opened<'_> {
+impl ResolvedMessage<'_> {
     fn frame(&self) -> Frame<'_> {
         match &self.content {
-            Content::Frame(frame) => *frame,
-            Content::Glue(opened) => Frame::glue(&opened.data),
+            FramedPayload::Frame(frame) => *frame,
+            FramedPayload::Glue(opened) => Frame::glue(&opened.data),
         }
     }
 }
@@ -192,7 +192,7 @@ impl<'a> Decoder<'a> {
         let Some(opened) = self.open(bytes, None, false)? else {
             return if is_all { Err(self.too_short(bytes)) } else { Ok(None) };
         };
-        if let Content::Glue(glue::Opened { rest: Some(rest), .. }) = opened.content {
+        if let FramedPayload::Glue(glue::GluePayload { rest: Some(rest), .. }) = opened.content {
             return Ok(Some(Extent::Ends { rest }));
         }
         match opened.schema.codec.extent(opened.frame(), is_all) {
@@ -207,31 +207,40 @@ impl<'a> Decoder<'a> {
         bytes: &'m [u8],
         header: Option<&'m [u8]>,
         is_key: bool,
-    ) -> Result<Option<Opened<'m>>, Failure>
+    ) -> Result<Option<ResolvedMessage<'m>>, Failure>
     where
         'a: 'm,
     {
         let (flags, chosen) = (self.flags, self.catalog.flags);
         let header = if is_key { header } else { header.or(flags.header.as_deref()) };
         let (named, content) = if flags.bare && !is_key {
-            (Named::Value(chosen.key(None)), Content::Frame(Frame::bare(bytes, flags.message_type.as_deref())))
+            (
+                SchemaSelector::Value(chosen.key(None)),
+                FramedPayload::Frame(Frame::bare(bytes, flags.message_type.as_deref())),
+            )
         } else if header.is_none() && bytes.first() == Some(&glue::MAGIC) {
             let Some(opened) = glue::open(bytes)? else { return Ok(None) };
-            let named =
-                if chosen.is_chosen() && !is_key { Named::Value(chosen.key(None)) } else { Named::Glue(opened.uuid) };
-            (named, Content::Glue(opened))
+            let named = if chosen.is_chosen() && !is_key {
+                SchemaSelector::Value(chosen.key(None))
+            } else {
+                SchemaSelector::Glue(opened.uuid)
+            };
+            (named, FramedPayload::Glue(opened))
         } else {
             let (key, frame) = match Frame::read(bytes, header) {
                 Err(error) if error.is_cut_off() && header.is_none() => return Ok(None),
                 read => read.map_err(|error| self.origin.guessed(unfit(error), header.map_or(bytes, |_| &[])))?,
             };
-            (if is_key { Named::Key(key) } else { Named::Value(chosen.key(Some(key))) }, Content::Frame(frame))
+            (
+                if is_key { SchemaSelector::Key(key) } else { SchemaSelector::Value(chosen.key(Some(key))) },
+                FramedPayload::Frame(frame),
+            )
         };
         let has_id = header.is_none() && bytes.first() == Some(&0) && !chosen.is_chosen();
         let schema = self.catalog.get(named).map_err(|failure| {
             if has_id && failure.exit == Exit::NotFound { self.origin.guessed(failure, bytes) } else { failure }
         })?;
-        Ok(Some(Opened { schema, content }))
+        Ok(Some(ResolvedMessage { schema, content }))
     }
 
     fn print(&mut self, record: Record<'_>, start: usize) -> Result<(), Failure> {
@@ -275,7 +284,7 @@ impl<'a> Decoder<'a> {
         }
         let is_whole =
             |bytes: Vec<u8>| matches!(self.extent(&bytes, true), Ok(Some(Extent::Open | Extent::Ends { rest: 0 | 1 })));
-        if narrowed(bytes).is_some_and(is_whole) { because(&failure, WIDENED) } else { failure }
+        if undo_latin1_conversion(bytes).is_some_and(is_whole) { because(&failure, WIDENED) } else { failure }
     }
 
     fn put(&mut self, text: &str) {
@@ -283,9 +292,13 @@ impl<'a> Decoder<'a> {
     }
 
     /// Refuses a part in which a tool has replaced bytes. A U+FFFD is a character of its own only if it is printed as one.
-    fn checked(&mut self, part: Part<'_>, print: impl FnOnce(&mut Self) -> Result<(), Failure>) -> Result<(), Failure> {
+    fn checked(
+        &mut self,
+        part: RecordPart<'_>,
+        print: impl FnOnce(&mut Self) -> Result<(), Failure>,
+    ) -> Result<(), Failure> {
         let bytes = part.bytes.unwrap_or_default();
-        if part.loss == Loss::None && !has_replaced_bytes(bytes) {
+        if part.loss == ReplacementCharacter::None && !has_replaced_bytes(bytes) {
             return print(self).map_err(|failure| self.damaged(failure, bytes));
         }
         let count = |bytes: &[u8]| bytes.windows(3).filter(|three| *three == REPLACEMENT.as_bytes()).count();
@@ -294,7 +307,7 @@ impl<'a> Decoder<'a> {
         if given == 0 {
             return print(self);
         }
-        if part.loss == Loss::None {
+        if part.loss == ReplacementCharacter::None {
             print(self).map_err(|failure| self.damaged(failure, bytes))?;
             // A field of bytes may hold that character too, so this is no proof.
             if count(&self.out.0[start..]) < given && self.warned.insert(REPLACED.to_owned()) {
@@ -302,7 +315,7 @@ impl<'a> Decoder<'a> {
             }
             return Ok(());
         }
-        if part.loss == Loss::Possible && print(self).is_ok() && count(&self.out.0[start..]) == given {
+        if part.loss == ReplacementCharacter::Possible && print(self).is_ok() && count(&self.out.0[start..]) == given {
             return Ok(());
         }
         Err(unfit(format_args!(
@@ -310,7 +323,7 @@ impl<'a> Decoder<'a> {
         )))
     }
 
-    fn key(&mut self, key: Part<'_>) -> Result<(), Failure> {
+    fn key(&mut self, key: RecordPart<'_>) -> Result<(), Failure> {
         let Some(bytes) = key.bytes else {
             self.put("null");
             return Ok(());
@@ -339,7 +352,9 @@ impl<'a> Decoder<'a> {
             return Ok(());
         };
         let opened = match record.schema {
-            Some(schema) => Opened { schema: Rc::clone(schema), content: Content::Frame(Frame::datum(bytes)) },
+            Some(schema) => {
+                ResolvedMessage { schema: Rc::clone(schema), content: FramedPayload::Frame(Frame::datum(bytes)) }
+            }
             None => self.open(bytes, record.value.header, false)?.ok_or_else(|| self.too_short(bytes))?,
         };
         let reader = self.flags.reader.as_ref().map(|source| self.catalog.reader(source, opened.schema.schema_type));
@@ -359,10 +374,10 @@ impl<'a> Decoder<'a> {
     /// Prints a message, and returns its type.
     fn content<'s>(
         &mut self,
-        opened: &'s Opened<'_>,
+        opened: &'s ResolvedMessage<'_>,
         reader: Option<&'s FetchedSchema>,
     ) -> Result<Option<&'s str>, Failure> {
-        if let Content::Glue(glue::Opened { rest: Some(rest @ 1..), .. }) = opened.content {
+        if let FramedPayload::Glue(glue::GluePayload { rest: Some(rest @ 1..), .. }) = opened.content {
             return Err(unfit(format_args!("{rest} bytes follow the compressed data")));
         }
         let printed = opened.schema.codec.decode_text(

@@ -76,7 +76,7 @@ pub(super) fn is_protobuf_after_line_feed(input: &[u8]) -> bool {
 }
 
 /// Returns the bytes of which a conversion from Latin-1 to UTF-8 would have made these.
-pub(super) fn narrowed(bytes: &[u8]) -> Option<Vec<u8>> {
+pub(super) fn undo_latin1_conversion(bytes: &[u8]) -> Option<Vec<u8>> {
     if bytes.is_ascii() {
         return None;
     }

@@ -16,7 +16,7 @@ const UNCOMPRESSED: u8 = 0;
 const ZLIB: u8 = 5;
 
 /// A frame without its prefix.
-pub(crate) struct Opened<'a> {
+pub(crate) struct GluePayload<'a> {
     /// Of the version in Glue.
     pub(crate) uuid: Guid,
     pub(crate) data: Cow<'a, [u8]>,
@@ -25,11 +25,11 @@ pub(crate) struct Opened<'a> {
 }
 
 /// Returns `None` if the frame is cut off.
-pub(crate) fn open(message: &[u8]) -> Result<Option<Opened<'_>>, Failure> {
+pub(crate) fn open(message: &[u8]) -> Result<Option<GluePayload<'_>>, Failure> {
     let Some(([_, compression, uuid @ ..], mut data)) = message.split_first_chunk::<18>() else { return Ok(None) };
     let uuid = Guid(*uuid);
     match *compression {
-        UNCOMPRESSED => Ok(Some(Opened { uuid, data: data.into(), rest: None })),
+        UNCOMPRESSED => Ok(Some(GluePayload { uuid, data: data.into(), rest: None })),
         ZLIB => {
             let mut inflated = Vec::new();
             let read = ZlibDecoder::new(&mut data).take(2 * MAX_MESSAGE_BYTES as u64).read_to_end(&mut inflated);
@@ -37,7 +37,7 @@ pub(crate) fn open(message: &[u8]) -> Result<Option<Opened<'_>>, Failure> {
                 Ok(length) if length > MAX_MESSAGE_BYTES => Err(unfit(format_args!(
                     "the message has more than {MAX_MESSAGE_BYTES} bytes once it is decompressed"
                 ))),
-                Ok(_) => Ok(Some(Opened { uuid, data: inflated.into(), rest: Some(data.len()) })),
+                Ok(_) => Ok(Some(GluePayload { uuid, data: inflated.into(), rest: Some(data.len()) })),
                 Err(error) if error.kind() == ErrorKind::UnexpectedEof => Ok(None),
                 Err(error) => Err(unfit(format_args!("the frame of AWS Glue cannot be decompressed: {error}"))),
             }

@@ -1,14 +1,14 @@
 //! The parts of `encode` and `decode` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry will do.
 
-pub(crate) mod catalog;
+pub(crate) mod buffers;
 pub(crate) mod decoder;
 pub(crate) mod diagnosis;
 pub(crate) mod glue;
 pub(crate) mod progress;
 pub(crate) mod records;
+pub(crate) mod schema_cache;
 pub(crate) mod schemas;
 mod topic;
-pub(crate) mod window;
 
 use crate::failure::{Exit, Failure};
 

@@ -1,7 +1,7 @@
 //! What happens to a record that fails.
 
+use super::buffers::OutputBuffer;
 use super::unfit;
-use super::window::Printer;
 use crate::failure::{Exit, Failure};
 use crate::output::note;
 use clap::{Args, ValueEnum};
@@ -14,14 +14,14 @@ use tokio::runtime::Handle;
 pub(crate) struct MessageFlags {
     /// The JSON form of Avro [default: plain, but a union wrapper with two meanings is refused]
     #[arg(long, value_name = "FORM")]
-    avro_json: Option<Form>,
+    avro_json: Option<AvroJsonForm>,
     /// Report each record that fails, and continue; the exit status is 3 if any did
     #[arg(long)]
     keep_going: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Form {
+enum AvroJsonForm {
     /// Optional values as they are, and decimals as digits
     Plain,
     /// That of the specification and of kafka-avro-console-consumer: unions wrapped, and decimals as bytes
@@ -32,8 +32,8 @@ impl MessageFlags {
     pub(crate) fn options(&self) -> JsonOptions {
         let mut options = JsonOptions::default();
         options.avro_json = self.avro_json.map(|form| match form {
-            Form::Plain => AvroJson::Plain,
-            Form::Standard => AvroJson::Standard,
+            AvroJsonForm::Plain => AvroJson::Plain,
+            AvroJsonForm::Standard => AvroJson::Standard,
         });
         options
     }
@@ -73,7 +73,7 @@ impl Progress {
         &mut self,
         done: Result<(), Failure>,
         place: impl Display,
-        out: &mut Printer,
+        out: &mut OutputBuffer,
     ) -> Result<(), Failure> {
         self.records += 1;
         let Err(failure) = done else { return out.flush_if_full() };
@@ -88,7 +88,7 @@ impl Progress {
     }
 
     /// Writes what is left, also after a failure, and gives the verdict of the command.
-    pub(crate) fn finish(&self, done: Result<(), Failure>, verb: &str, out: &mut Printer) -> Result<(), Failure> {
+    pub(crate) fn finish(&self, done: Result<(), Failure>, verb: &str, out: &mut OutputBuffer) -> Result<(), Failure> {
         done.and(out.flush())?;
         let summary = format!("{} {verb}, {} failed", self.records - self.failed, self.failed);
         if self.failed > 0 {

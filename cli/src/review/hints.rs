@@ -7,7 +7,7 @@ use registrar_api::{ErrorCode, SchemaString};
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter};
 use registrar_explain::{Advice, Explanation, REGISTRY_FLAGS, affected, for_caller, missing};
 use registrar_model::Subject;
-use registrar_sources::review::{Finding, Review, SchemaReport, Style, SubjectCheck, Verdict};
+use registrar_sources::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
 use registrar_sources::{LinkedSchema, registered};
 
 /// Returns nothing in place of a part that cannot be found out.
@@ -44,13 +44,13 @@ pub(crate) async fn linked(
 }
 
 /// Returns the report that `check` would make by the subject's level.
-pub(crate) async fn judged(
+pub(crate) async fn compatibility_report(
     client: &RegistryClient,
     subject: &str,
     schema: Result<LinkedSchema, Error>,
 ) -> Option<SchemaReport> {
     let review = Review::new(&Terminal::Normal);
-    let report = async { SubjectCheck::new(client, subject, &review).judge(&schema?, None).await };
+    let report = async { SubjectCheck::new(client, subject, &review).check_compatibility(&schema?, None).await };
     or_noted("the causes", report.await.map(Some))
 }
 
@@ -81,7 +81,7 @@ pub(crate) fn note_report(report: &SchemaReport) {
 
 /// Prints the causes of an incompatibility, and returns the failure without the registry's own list of them.
 pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failure {
-    let Some(report) = report.filter(|report| report.verdict == Verdict::Incompatible) else { return refusal };
+    let Some(report) = report.filter(|report| report.verdict == SchemaResult::Incompatible) else { return refusal };
     note_report(report);
     refusal.exit.because("the schema is incompatible with an earlier version (409)")
 }

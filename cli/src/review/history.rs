@@ -7,7 +7,7 @@ use registrar_client::Reporter;
 
 use registrar_sources::push::GivenReference;
 use registrar_sources::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
-use registrar_sources::{SchemaSet, Search};
+use registrar_sources::{FileSearch, SchemaSet};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -86,7 +86,7 @@ impl HistoryFlags {
     }
 
     /// Returns the search, and the given sources or else the default ones.
-    fn searched(&self) -> Result<(Search, Vec<SchemaSource>), Failure> {
+    fn searched(&self) -> Result<(FileSearch, Vec<SchemaSource>), Failure> {
         let search =
             self.sources.search(self.given().first().and_then(SchemaSource::path), &self.exclusions.exclude)?;
         let mut sources = self.given().to_vec();
@@ -142,7 +142,7 @@ impl HistoryFlags {
 
     async fn load_paths(
         &self,
-        search: &Search,
+        search: &FileSearch,
         sources: &[SchemaSource],
     ) -> Result<(SchemaSet, Vec<PathBuf>), Failure> {
         let (mut all, mut paths) = (SchemaSet::default(), Vec::new());

@@ -4,7 +4,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::{Output, allows_colours, write_unescaped};
 use crate::terminal::Terminal;
 use clap::{Args, ColorChoice, ValueEnum};
-use registrar_sources::review::{SchemaReport, Style, Verdict};
+use registrar_sources::review::{SchemaReport, SchemaResult, Style};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
@@ -97,7 +97,7 @@ impl ReportFlags {
             && matches!(output, Output::Table)
             && reports
                 .iter()
-                .any(|report| report.verdict == Verdict::Incompatible && !report.advice.ways_out.is_empty());
+                .any(|report| report.verdict == SchemaResult::Incompatible && !report.advice.ways_out.is_empty());
         let hint = if has_more { "; --verbose shows all ways out" } else { "" };
         match reports.iter().filter(|report| !report.findings.is_empty()).count() {
             0 => Ok(()),

@@ -10,7 +10,7 @@ use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_client::calls;
 use registrar_model::SchemaType;
-use registrar_sources::{Glob, LinkedSchema, Project, SchemaSet, Search, registered};
+use registrar_sources::{FileSearch, Glob, LinkedSchema, Project, SchemaSet, registered};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
@@ -93,15 +93,15 @@ impl SchemaSource {
 
 impl SourceFlags {
     /// Returns the search with the configuration that holds for the path `near`.
-    pub(crate) fn search(&self, near: Option<&Path>, exclude: &[Glob]) -> Result<Search, Failure> {
+    pub(crate) fn search(&self, near: Option<&Path>, exclude: &[Glob]) -> Result<FileSearch, Failure> {
         let near = near.unwrap_or(Path::new("."));
         let mut project = Project::find(self.config.as_deref(), near, self.environment.as_deref())?;
         project.exclude(exclude);
-        Ok(Search { language: self.language, include: self.include.clone(), project })
+        Ok(FileSearch { language: self.language, include: self.include.clone(), project })
     }
 
     /// Returns at least one schema, so that a mistyped path does not pass a check.
-    pub(crate) async fn load(&self, search: &Search, source: &SchemaSource) -> Result<SchemaSet, Failure> {
+    pub(crate) async fn load(&self, search: &FileSearch, source: &SchemaSource) -> Result<SchemaSet, Failure> {
         let of_version = |subject: &SubjectName, version: VersionName| {
             (calls::version(subject, version).read_as(), format!("subject:{subject}@{version}"))
         };

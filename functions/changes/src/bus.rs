@@ -1,7 +1,7 @@
 //! The consumer that puts changes on a bus of EventBridge.
 
 use futures_util::future::BoxFuture;
-use registrar_delivery::{Consumer, DeliveryError, Lease, Next, Unread, show_change, unread};
+use registrar_delivery::{Backlog, Consumer, DeliveryError, Lease, NextPoll, show_change, unread};
 use registrar_lambda::call_event_bridge;
 use registrar_store::{FeedEntry, Progress, Store};
 use serde_json::{Value, json};
@@ -52,27 +52,27 @@ impl Bus {
         Ok(progress)
     }
 
-    async fn work(&self, store: &Store) -> Result<Next, DeliveryError> {
+    async fn work(&self, store: &Store) -> Result<NextPoll, DeliveryError> {
         store.untimed(self.check_exists()).await?;
         let mut progress = self.progress(store).await?;
         let changes = match unread(store, &progress.state, ENTRIES).await? {
-            Unread::Changes(changes) if !changes.is_empty() => changes,
-            Unread::Changes(_) | Unread::Off => return Ok(Next::Idle),
-            Unread::Gap(cursor) => {
+            Backlog::Changes(changes) if !changes.is_empty() => changes,
+            Backlog::Changes(_) | Backlog::Off => return Ok(NextPoll::Idle),
+            Backlog::Gap(cursor) => {
                 tracing::error!(
                     "changes are missing on the bus: they expired before they were sent, or the feed was off"
                 );
                 progress.state = cursor.to_string();
                 self.lease.release(store, &mut progress).await?;
-                return Ok(Next::Again);
+                return Ok(NextPoll::Again);
             }
         };
         if !self.lease.take(store, &mut progress).await? {
-            return Ok(Next::After(LEASE));
+            return Ok(NextPoll::After(LEASE));
         }
         let sent = self.send(&changes, &mut progress.state).await;
         self.lease.release(store, &mut progress).await?;
-        sent.map(|()| Next::Again).map_err(DeliveryError::Destination)
+        sent.map(|()| NextPoll::Again).map_err(DeliveryError::Destination)
     }
 
     /// Moves the cursor up to the first entry that has failed. A call may succeed although some of its entries do not.
@@ -82,11 +82,11 @@ impl Bus {
             let detail = json!(change).to_string();
             json!({ "EventBusName": self.name, "Source": "registrar", "DetailType": change.kind, "Detail": detail })
         };
-        let answer =
+        let response =
             call_event_bridge("PutEvents", &json!({ "Entries": changes.iter().map(entry).collect::<Vec<Value>>() }))
                 .await?;
         for (at, change) in changes.iter().enumerate() {
-            let result = &answer["Entries"][at];
+            let result = &response["Entries"][at];
             if !result["EventId"].is_string() || result["ErrorCode"].is_string() {
                 return Err(format!("change {} is refused: {result}", change.event.id));
             }
@@ -105,7 +105,7 @@ impl Consumer for Bus {
         Box::pin(async move { self.progress(store).await.map(drop) })
     }
 
-    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, DeliveryError>> {
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>> {
         Box::pin(self.work(store))
     }
 }

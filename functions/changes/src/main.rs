@@ -8,7 +8,7 @@ mod webhooks;
 
 use bus::Bus;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
-use registrar_delivery::{Consumer, Numbering, run_until_idle};
+use registrar_delivery::{Consumer, Sequencer, run_until_idle};
 use registrar_lambda::Worker;
 use registrar_settings::declared;
 use serde_json::{Value, json};
@@ -29,7 +29,7 @@ async fn main() -> Result<(), lambda_runtime::Error> {
         let errors =
             deliver(worker, consumers, webhooks, Instant::now() + left.saturating_sub(RESERVE).max(left / 2)).await;
         worker.finish().await;
-        answer(&event.payload, &errors)
+        respond(&event.payload, &errors)
     };
     lambda_runtime::run(service_fn(invoke)).await
 }
@@ -51,7 +51,7 @@ fn consumers(worker: &Worker) -> Result<Vec<Arc<dyn Consumer>>, String> {
 async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webhooks, end: Instant) -> Vec<String> {
     let (mut consumers, unread) = webhooks.current(worker).await;
     consumers.extend_from_slice(others);
-    let numbering = Numbering { days: worker.values.get(&declared::REGISTRAR_CHANGES_DAYS) };
+    let numbering = Sequencer { days: worker.values.get(&declared::REGISTRAR_CHANGES_DAYS) };
     let errors = run_until_idle(&worker.store, numbering, &consumers, end).await;
     let errors: Vec<_> = errors.iter().map(|(name, why)| format!("{name}: {why}")).chain(unread).collect();
     for error in &errors {
@@ -61,7 +61,7 @@ async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webho
 }
 
 /// Lambda repeats a batch from the record that is named as failed. Any record starts all the work, so that is the last one.
-fn answer(event: &Value, errors: &[String]) -> Result<Value, Diagnostic> {
+fn respond(event: &Value, errors: &[String]) -> Result<Value, Diagnostic> {
     let last = event["Records"].as_array().and_then(|records| records.last()?["dynamodb"].get("SequenceNumber"));
     match last {
         _ if errors.is_empty() => Ok(json!({ "batchItemFailures": [] })),

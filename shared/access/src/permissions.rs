@@ -7,7 +7,7 @@ use std::fmt;
 /// The custom policies of a registry, prepared for one principal.
 pub trait CustomPolicies: Send + Sync + fmt::Debug {
     /// Judges one action.
-    fn judge(&self, action: Action, resource: Resource<'_>) -> CustomVerdict;
+    fn evaluate(&self, action: Action, resource: Resource<'_>) -> CustomVerdict;
 }
 
 /// What custom policies say, with the names of those that decide.
@@ -83,7 +83,7 @@ impl EffectivePermissions {
     /// No policy can lock the administrators out, make one, or give more to a request without credentials.
     fn own_verdict(&self, action: Action, resource: Resource<'_>) -> CustomVerdict {
         let own = self.own.as_ref().filter(|_| action.role() != Role::Administrator);
-        match own.map_or(CustomVerdict::Silent, |own| own.judge(action, resource)) {
+        match own.map_or(CustomVerdict::Silent, |own| own.evaluate(action, resource)) {
             CustomVerdict::Permit(_) if self.principal.method() == AuthMethod::Anonymous => CustomVerdict::Silent,
             verdict => verdict,
         }

@@ -1,8 +1,8 @@
 //! Custom policies, judged by Cedar (`docs/security/authorization.md`). A registry that has only roles runs none of this.
 
 mod depth;
-mod judge;
+mod evaluator;
 mod policies;
 
-pub use judge::Unreadable;
+pub use evaluator::InvalidPolicies;
 pub use policies::Policies;

@@ -1,7 +1,7 @@
 //! From texts to a valid set of policies.
 
 use crate::depth;
-use crate::judge::{Judge, Types};
+use crate::evaluator::{EntityTypes, PolicyEvaluator};
 use cedar_policy::{ParseErrors, PolicyId, PolicySet, Schema, ValidationMode, Validator};
 use miette::Diagnostic;
 use registrar_access::{CustomPolicies, Principal};
@@ -14,7 +14,7 @@ const SCHEMA: &str = include_str!("../../../infra/policies/registrar.cedarschema
 #[derive(Debug)]
 pub struct Policies {
     pub(crate) set: PolicySet,
-    pub(crate) types: Types,
+    pub(crate) types: EntityTypes,
 }
 
 impl Policies {
@@ -48,14 +48,14 @@ impl Policies {
         if let Some(first) = result.validation_errors().map(ToString::to_string).min() {
             return Err(first.into());
         }
-        Ok(Self { set, types: Types::new()? })
+        Ok(Self { set, types: EntityTypes::new()? })
     }
 
     /// The policies for the requests of one principal.
     pub fn for_principal(self: &Arc<Self>, principal: &Principal) -> Box<dyn CustomPolicies> {
-        match Judge::new(Arc::clone(self), principal) {
+        match PolicyEvaluator::new(Arc::clone(self), principal) {
             Ok(judge) => Box::new(judge),
-            Err(error) => Box::new(crate::Unreadable(error.to_string())),
+            Err(error) => Box::new(crate::InvalidPolicies(error.to_string())),
         }
     }
 }

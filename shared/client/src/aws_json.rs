@@ -1,7 +1,7 @@
 //! Calls that read from an AWS service, with their retries.
 
+use crate::adaptive_limiter::backoff;
 use crate::failure::reason;
-use crate::pace::backoff;
 use crate::{Error, ErrorKind, Failure, Signer, plain};
 use http::Uri;
 use registrar_net::HttpsClient;

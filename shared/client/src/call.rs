@@ -1,4 +1,4 @@
-//! A request with the type of its answer.
+//! A request with the type of its response.
 
 use crate::text::encoded;
 use http::Method;
@@ -46,12 +46,12 @@ impl<T> Call<T> {
         self.with_each(name, is_set.then_some(true))
     }
 
-    /// Reads the answer as another type: one that needs fewer members, or one that is made from `T`.
+    /// Reads the response as another type: one that needs fewer members, or one that is made from `T`.
     pub fn read_as<U>(self) -> Call<U> {
         Call::new(self.method, self.path, self.body)
     }
 
-    /// Keeps the JSON of the answer beside its type.
+    /// Keeps the JSON of the response beside its type.
     pub fn whole(self) -> Call<Whole<T>> {
         self.read_as()
     }
@@ -63,11 +63,11 @@ impl<T> Clone for Call<T> {
     }
 }
 
-/// An answer with all that the registry has sent, also the members that registrar does not know.
+/// A response with all that the registry has sent, also the members that registrar does not know.
 pub struct Whole<T> {
-    /// The answer without metadata, rules, time, author, tags and warnings, which only `json` has.
+    /// The response without metadata, rules, time, author, tags and warnings, which only `json` has.
     pub typed: T,
-    /// The answer as it has arrived.
+    /// The response as it has arrived.
     pub json: Value,
 }
 
@@ -87,7 +87,7 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Whole<T> {
     }
 }
 
-/// A registry may send -1 for a number that it does not know. That fails only the answers which need the number.
+/// A registry may send -1 for a number that it does not know. That fails only the responses which need the number.
 fn without_negative_numbers(answer: &Value) -> Value {
     let mut answer = answer.clone();
     if let Some(members) = answer.as_object_mut() {

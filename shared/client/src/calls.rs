@@ -1,4 +1,4 @@
-//! The calls of the REST API, each with the type of its answer. [`Call::with`] adds the parameters of a query.
+//! The calls of the REST API, each with the type of its response. [`Call::with`] adds the parameters of a query.
 
 pub mod access;
 pub mod associations;

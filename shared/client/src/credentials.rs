@@ -52,7 +52,7 @@ pub(crate) fn secrets_in(headers: &HeaderMap) -> Vec<String> {
 }
 
 /// Gateways quote the header that they refuse, and errors end up in logs and bug reports.
-pub(crate) fn redacted(response: Response<Bytes>, secrets: &[String]) -> Response<Bytes> {
+pub(crate) fn redact_secrets(response: Response<Bytes>, secrets: &[String]) -> Response<Bytes> {
     if response.status().is_success() || secrets.is_empty() {
         return response;
     }

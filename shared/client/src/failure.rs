@@ -11,7 +11,7 @@ pub enum Exit {
     Failed = 1,
     /// An argument or a setting is wrong.
     Usage = 2,
-    /// The command did its work, and the answer is no.
+    /// The command did its work, and the response is no.
     Finding = 3,
     /// The subject, version or schema does not exist.
     NotFound = 4,

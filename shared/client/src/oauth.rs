@@ -59,14 +59,14 @@ impl TokenSource {
         let url = self.request.uri().to_string();
         let url = url.split('?').next().unwrap_or_default();
         let fail = |kind: ErrorKind, why: &str| kind.because(format!("no token from {url}: {why}"));
-        let answer = self.client.send(self.request.clone()).await;
-        let answer = answer.map_err(|why| fail(ErrorKind::NoResponse(why.symptom), &reason(&why)))?;
-        let (status, body) = (answer.status(), serde_json::from_slice::<Value>(answer.body()).unwrap_or_default());
+        let response = self.client.send(self.request.clone()).await;
+        let response = response.map_err(|why| fail(ErrorKind::NoResponse(why.symptom), &reason(&why)))?;
+        let (status, body) = (response.status(), serde_json::from_slice::<Value>(response.body()).unwrap_or_default());
         let Some(text) = body["access_token"].as_str() else {
             let passes = status.is_server_error() || matches!(status.as_u16(), 408 | 429);
             let kind = if passes { ErrorKind::Unavailable } else { ErrorKind::Denied };
             let proxy =
-                answer.extensions().get().map(|ViaProxy(proxy)| format!(", through {proxy}")).unwrap_or_default();
+                response.extensions().get().map(|ViaProxy(proxy)| format!(", through {proxy}")).unwrap_or_default();
             return Err(fail(kind, &format!("{status}, error {}{proxy}", plain(&body["error"]))));
         };
         let lifetime = Duration::from_secs(body["expires_in"].as_u64().unwrap_or(ASSUMED_SECONDS));

@@ -67,7 +67,7 @@ impl RegistryClient {
         self
     }
 
-    /// Makes a call whose answer must have the text of a schema. The types read a missing text as an empty one.
+    /// Makes a call whose response must have the text of a schema. The types read a missing text as an empty one.
     pub async fn schema<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Whole<T>, Failure> {
         Ok(self.typed().schema(call).await?)
     }

@@ -1,6 +1,6 @@
 //! A registry behind one or more URLs.
 
-use crate::credentials::{redacted, secrets_in};
+use crate::credentials::{redact_secrets, secrets_in};
 use crate::failure::reason;
 use crate::references::ReferenceCache;
 use crate::retries::{Attempt, Retries, is_idempotent, may_repeat};
@@ -73,7 +73,7 @@ impl Remote {
             let base = &self.bases[index];
             let addressed = self.addressed(request, base).await?;
             let secrets = secrets_in(addressed.headers());
-            let attempt = self.client.send(addressed).await.map(|response| redacted(response, &secrets));
+            let attempt = self.client.send(addressed).await.map(|response| redact_secrets(response, &secrets));
             let is_final = !may_repeat(is_idempotent, &attempt);
             if is_final {
                 self.preferred.store(index, Relaxed);

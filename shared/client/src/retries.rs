@@ -1,7 +1,7 @@
 //! When a call is repeated, and after which pause.
 
 use crate::Error;
-use crate::pace::{MAX_PAUSE, Overload, Pace, backoff};
+use crate::adaptive_limiter::{AdaptiveLimiter, MAX_PAUSE, Overload, backoff};
 use bytes::Bytes;
 use http::{Method, Request, Response, StatusCode};
 use registrar_net::{Cause, NoResponse, retry_after};
@@ -22,13 +22,13 @@ pub(crate) type Attempt = Result<Response<Bytes>, NoResponse>;
 /// The retries of all calls to one registry.
 pub(crate) struct Retries {
     count: u16,
-    pace: Pace,
+    pace: AdaptiveLimiter,
     slowed: Once,
 }
 
 impl Retries {
     pub(crate) fn new(count: u16) -> Self {
-        Self { count, pace: Pace::default(), slowed: Once::new() }
+        Self { count, pace: AdaptiveLimiter::default(), slowed: Once::new() }
     }
 
     /// Returns the last attempt. A refusal for overload uses up no retry while the registry accepts other requests.

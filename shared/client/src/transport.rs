@@ -25,7 +25,7 @@ pub trait Transport: Sync {
     /// Returns the error for a success whose body is not what the call expects.
     fn unreadable(&self, method: &Method, path: &str, error: &serde_json::Error) -> Self::Error;
 
-    /// Makes a call, and returns its answer.
+    /// Makes a call, and returns its response.
     fn call<T: DeserializeOwned>(&self, call: Call<T>) -> impl Future<Output = Result<T, Self::Error>> + Send {
         async move { self.read(&call, &self.respond(&call).await?) }
     }
@@ -35,7 +35,7 @@ pub trait Transport: Sync {
         self.send(&call.method, &call.path, call.body.as_ref())
     }
 
-    /// Returns the answer in the response to a call. A response without content counts as `null`.
+    /// Returns the response in the response to a call. A response without content counts as `null`.
     fn read<T: DeserializeOwned>(&self, call: &Call<T>, response: &Response<Bytes>) -> Result<T, Self::Error> {
         if !response.status().is_success() {
             return Err(self.refused(&call.method, &call.path, response));

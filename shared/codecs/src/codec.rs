@@ -5,7 +5,7 @@ use crate::counterexample::Counterexample;
 use crate::error::{CodecError, Result};
 use crate::frame::{Encoded, Extent, Frame, MessageType};
 use crate::json::JsonCodec;
-use crate::limits::{MAX_SCHEMA_BYTES, Tally, VALUE_STACK_BYTES, check_length, on_deep_stack, with_stack};
+use crate::limits::{MAX_SCHEMA_BYTES, VALUE_STACK_BYTES, ValueCounter, check_length, on_deep_stack, with_stack};
 use crate::options::JsonOptions;
 use crate::protobuf::ProtobufCodec;
 use crate::text::{self, Json, exact};
@@ -92,7 +92,7 @@ impl Codec {
     /// `None`, the first of the file is meant.
     pub fn encode(&self, value: &Value, message_type: Option<&str>) -> Result<Encoded> {
         with_stack(VALUE_STACK_BYTES, || {
-            Tally::default().count_all(value, 0)?;
+            ValueCounter::default().count_all(value, 0)?;
             self.encode_json(&Json::of(value), message_type, JsonOptions::default())
         })
     }

@@ -50,9 +50,9 @@ pub(crate) fn check_depth(depth: usize) -> Result<()> {
 
 /// The values that one pass over a message has seen.
 #[derive(Default)]
-pub(crate) struct Tally(usize);
+pub(crate) struct ValueCounter(usize);
 
-impl Tally {
+impl ValueCounter {
     /// Counts a value with so many bytes of text, below `depth` others.
     pub(crate) fn count(&mut self, bytes: usize, depth: usize) -> Result<()> {
         check_depth(depth)?;

@@ -28,10 +28,10 @@ type Function = Box<dyn for<'b, 'v> Fn(&mut FunctionContext<'b, 'v>) -> Outcome<
 
 /// The account of the running expression.
 #[derive(Clone, Default)]
-pub(crate) struct Meter(Arc<Mutex<Account>>);
+pub(crate) struct Meter(Arc<Mutex<MeterState>>);
 
 #[derive(Default)]
-struct Account {
+struct MeterState {
     budget: Budget,
     /// `all`, `exists`, `||` and `&&` may absorb an error, so the error alone does not end an expression.
     is_spent: bool,
@@ -41,7 +41,7 @@ struct Account {
 impl Meter {
     /// Gives the context the functions that count.
     pub(crate) fn install(&self, context: &mut Context<'_, '_>) -> Result<(), String> {
-        type Counting = for<'b, 'v> fn(&mut Account, Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided>;
+        type Counting = for<'b, 'v> fn(&mut MeterState, Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided>;
         let functions: [(&str, Counting); 3] = [(PASS, pass), (LOOP, range), (MATCHES, matches)];
         for (name, counting) in functions {
             let meter = self.clone();
@@ -64,7 +64,7 @@ impl Meter {
 
     /// Runs an expression on this budget.
     pub(crate) fn charge<T>(&self, budget: &mut Budget, run: impl FnOnce() -> T) -> Result<T, Undecided> {
-        *self.account() = Account { budget: *budget, ..Account::default() };
+        *self.account() = MeterState { budget: *budget, ..MeterState::default() };
         let outcome = run();
         let account = self.account();
         *budget = account.budget;
@@ -72,19 +72,19 @@ impl Meter {
     }
 
     /// One thread runs an expression, so the mutex never waits.
-    fn account(&self) -> MutexGuard<'_, Account> {
+    fn account(&self) -> MutexGuard<'_, MeterState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-fn pass<'b, 'v>(account: &mut Account, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
+fn pass<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
     let value = arguments.into_iter().next().ok_or_else(|| "a value is missing".to_owned())?;
     account.budget.spend(weight(&*value))?;
     Ok(value)
 }
 
 /// A map gives its keys in order. The library would give them at random, and with them verdicts and steps.
-fn range<'b, 'v>(account: &mut Account, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
+fn range<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
     let nodes = arguments.get(1).and_then(|nodes| nodes.downcast_ref::<CelInt>()).map_or(0, |nodes| *nodes.inner());
     let mut range = pass(account, arguments)?;
     if let Some(map) = range.downcast_ref::<CelMap<'_>>() {
@@ -99,10 +99,10 @@ fn range<'b, 'v>(account: &mut Account, arguments: Vec<CowVal<'b, 'v>>) -> Resul
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "the three functions have one type")]
-fn matches<'b, 'v>(account: &mut Account, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
+fn matches<'b, 'v>(account: &mut MeterState, arguments: Vec<CowVal<'b, 'v>>) -> Result<CowVal<'b, 'v>, Undecided> {
     let texts: Vec<_> = arguments.iter().map(|one| one.downcast_ref::<CelString<'_>>().map(CelString::inner)).collect();
     let [Some(text), Some(pattern)] = texts[..] else { return Err("it takes a text and a pattern".to_owned().into()) };
-    let Account { budget, patterns, .. } = account;
+    let MeterState { budget, patterns, .. } = account;
     let compiled = match patterns.remove(pattern) {
         Some(compiled) => compiled,
         None => Pattern::new(pattern, budget)?,

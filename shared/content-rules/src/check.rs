@@ -4,7 +4,7 @@ use crate::cel_rule::CelRule;
 use crate::config::{RuleConfig, text, texts};
 use crate::json_schema::JsonSchema;
 use crate::pattern::Pattern;
-use crate::view::{Entry, View};
+use crate::view::{Entry, SchemaView};
 use crate::violation::{Finding, Undecided, shortened};
 use registrar_formats::Budget;
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
@@ -12,9 +12,9 @@ use registrar_model::{ContentRule, ContentRuleType};
 use strum::VariantNames;
 
 /// A rule that is ready to be applied.
-pub(crate) enum Check {
+pub(crate) enum CompiledRule {
     MaxSize(u64),
-    Naming(Named, Pattern),
+    Naming(NamingTarget, Pattern),
     FieldRequired {
         fields: Vec<String>,
         top_level: bool,
@@ -40,7 +40,7 @@ pub(crate) enum Check {
 /// What a naming convention is about.
 #[derive(Clone, Copy, strum::EnumString, strum::VariantNames)]
 #[strum(serialize_all = "lowercase")]
-pub(crate) enum Named {
+pub(crate) enum NamingTarget {
     Name,
     Title,
     Namespace,
@@ -49,7 +49,7 @@ pub(crate) enum Named {
     Fields,
 }
 
-impl Check {
+impl CompiledRule {
     pub(crate) fn of(rule: &ContentRule, budget: &mut Budget) -> Result<Self, Undecided> {
         budget.spend_reading(rule.config.len())?;
         let mut config = RuleConfig::parse(&rule.config)?;
@@ -103,8 +103,8 @@ impl Check {
 
     /// Reads a pattern, and from `member` the names that must match it.
     fn naming(member: &'static str, config: &mut RuleConfig, budget: &mut Budget) -> Result<Self, Undecided> {
-        let named = config.optional(member, &one_of(Named::VARIANTS), |value| text(value)?.parse().ok())?;
-        Ok(Self::Naming(named.unwrap_or(Named::Name), Pattern::new(&config.text("pattern")?, budget)?))
+        let named = config.optional(member, &one_of(NamingTarget::VARIANTS), |value| text(value)?.parse().ok())?;
+        Ok(Self::Naming(named.unwrap_or(NamingTarget::Name), Pattern::new(&config.text("pattern")?, budget)?))
     }
 }
 
@@ -113,8 +113,8 @@ fn one_of(names: &[&str]) -> String {
 }
 
 pub(crate) fn naming(
-    (named, pattern): (Named, &Pattern),
-    view: &View,
+    (named, pattern): (NamingTarget, &Pattern),
+    view: &SchemaView,
     subject: &str,
     budget: &mut Budget,
 ) -> Result<Vec<Finding>, Undecided> {
@@ -122,11 +122,11 @@ pub(crate) fn naming(
         entries.iter().map(|entry| (&*entry.path, Some(&*entry.name))).collect()
     }
     let (what, names) = match named {
-        Named::Name | Named::Title => ("name", vec![("", view.outline.name.as_deref())]),
-        Named::Namespace => ("namespace", vec![("", view.outline.namespace.as_deref())]),
-        Named::Subject => ("subject", vec![("", Some(subject))]),
-        Named::Types => ("name", of_entries(&view.types)),
-        Named::Fields => ("name", of_entries(&view.fields)),
+        NamingTarget::Name | NamingTarget::Title => ("name", vec![("", view.outline.name.as_deref())]),
+        NamingTarget::Namespace => ("namespace", vec![("", view.outline.namespace.as_deref())]),
+        NamingTarget::Subject => ("subject", vec![("", Some(subject))]),
+        NamingTarget::Types => ("name", of_entries(&view.types)),
+        NamingTarget::Fields => ("name", of_entries(&view.fields)),
     };
     let (mut found, shown) = (Vec::new(), pattern.shown());
     for (path, name) in names {
@@ -141,7 +141,7 @@ pub(crate) fn naming(
 }
 
 /// `doc` and `namespace` also mean those of the schema itself.
-pub(crate) fn field_required(field: &str, top_level: bool, view: &View) -> Option<Finding> {
+pub(crate) fn field_required(field: &str, top_level: bool, view: &SchemaView) -> Option<Finding> {
     let is_there = view.declared(field).any(|entry| entry.is_top_level || !top_level);
     let message = match field {
         _ if is_there => None,
@@ -152,7 +152,7 @@ pub(crate) fn field_required(field: &str, top_level: bool, view: &View) -> Optio
     message.map(Finding::whole)
 }
 
-pub(crate) fn field_type(field: &str, types: &[String], is_required: bool, view: &View) -> Vec<Finding> {
+pub(crate) fn field_type(field: &str, types: &[String], is_required: bool, view: &SchemaView) -> Vec<Finding> {
     let mut named = view.declared(field).peekable();
     if is_required && named.peek().is_none() {
         return vec![Finding::whole(no_field(field))];

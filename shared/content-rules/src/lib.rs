@@ -14,8 +14,8 @@ mod cel_meter;
 mod cel_rule;
 mod check;
 mod config;
+mod evaluation;
 mod json_schema;
-mod judge;
 mod lint;
 mod pattern;
 mod presets;
@@ -23,7 +23,7 @@ mod view;
 mod view_json;
 mod violation;
 
-pub use judge::{Judged, Trial, judge, verify};
+pub use evaluation::{RuleInput, RuleResults, evaluate, verify};
 pub use lint::{EarlierVersion, History};
 pub use presets::{PRESETS, Preset};
 pub use violation::Violation;

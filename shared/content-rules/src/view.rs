@@ -13,7 +13,7 @@ const STEPS_PER_ENTRY: usize = 20;
 const PATH_BYTES_PER_STEP: usize = 2;
 
 /// The parts of a schema, without those of the schemas that it refers to.
-pub(crate) struct View {
+pub(crate) struct SchemaView {
     /// For the lint. It includes the types of Avro's references.
     pub(crate) outline: Outline,
     /// The type at the top, or the first message.
@@ -32,7 +32,7 @@ pub(crate) struct Entry {
     pub(crate) declared: Declaration,
 }
 
-impl View {
+impl SchemaView {
     pub(crate) fn of(schema: &Schema, content: &SchemaContent, budget: &mut Budget) -> Result<Self, Undecided> {
         budget.spend(content.text.len() * STEPS_PER_BYTE)?;
         let outline = review::outline(schema).map_err(|error| error.to_string())?;

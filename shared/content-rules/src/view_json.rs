@@ -1,6 +1,6 @@
 //! The values that rules in CEL and JSON Schema get (`docs/guides/content-rules.md`, "What a rule sees").
 
-use crate::view::{Entry, View};
+use crate::view::{Entry, SchemaView};
 use crate::violation::Undecided;
 use registrar_formats::json_text::{self, Json, JsonKind, JsonSyntax};
 use registrar_formats::review::Cardinality;
@@ -14,7 +14,7 @@ const STEPS_PER_ENTRY: usize = 500;
 const STEPS_PER_BYTE: usize = 8;
 
 /// Returns the value `schema`. A member without a value is left out, so that `has` and `required` can ask for it.
-pub(crate) fn outline(view: &View, content: &SchemaContent, budget: &mut Budget) -> Result<Value, Undecided> {
+pub(crate) fn outline(view: &SchemaView, content: &SchemaContent, budget: &mut Budget) -> Result<Value, Undecided> {
     budget.spend((view.types.len() + view.fields.len()) * STEPS_PER_ENTRY)?;
     let references = content.references.iter();
     let references = references.map(|one| json!({ "name": one.name, "subject": one.subject, "version": one.version }));

@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 /// When a consumer wants its next step. A notification of the store brings it forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Next {
+pub enum NextPoll {
     /// At once.
     Again,
     /// When there is a change.
@@ -28,7 +28,7 @@ pub trait Consumer: Send + Sync {
     }
 
     /// Does one bounded piece of work, in less than 40 seconds. After an error the step is repeated.
-    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, DeliveryError>>;
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>>;
 
     /// Waits for the work that steps have left running, and stops it at `deadline`. Lambda freezes what outlasts an invocation.
     fn finish(&self, _deadline: Instant) -> BoxFuture<'_, ()> {

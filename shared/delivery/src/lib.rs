@@ -4,20 +4,20 @@
 //! each with [`keep_running`], and the function on the table's stream runs all with [`run_until_idle`]. A [`Lease`] keeps several
 //! processes from doing the same work.
 
+mod backlog;
 mod change;
 mod consumer;
 mod error;
 mod lease;
-mod numbering;
-mod reading;
 mod run;
+mod sequencer;
 mod webhook;
 
+pub use backlog::{Backlog, unread};
 pub use change::{WebhookNotes, show_change};
-pub use consumer::{Consumer, Next};
+pub use consumer::{Consumer, NextPoll};
 pub use error::DeliveryError;
 pub use lease::Lease;
-pub use numbering::Numbering;
-pub use reading::{Unread, unread};
 pub use run::{keep_running, run_until_idle};
+pub use sequencer::Sequencer;
 pub use webhook::{Receiver, Webhook, note_unconfigured};

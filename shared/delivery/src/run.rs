@@ -1,6 +1,6 @@
 //! The two loops around consumers: for the life of a server, and for one invocation of a function.
 
-use crate::{Consumer, DeliveryError, Next, Numbering};
+use crate::{Consumer, DeliveryError, NextPoll, Sequencer};
 use futures_util::StreamExt;
 use futures_util::future::join_all;
 use futures_util::stream::FuturesUnordered;
@@ -29,12 +29,12 @@ pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Optio
     loop {
         let notified = store.notifier().listen();
         let wanted = match consumer.step(&for_step(&store)).await {
-            Ok(Next::Again) => {
+            Ok(NextPoll::Again) => {
                 tokio::task::yield_now().await;
                 continue;
             }
-            Ok(Next::Idle) => None,
-            Ok(Next::After(time)) => Some(time),
+            Ok(NextPoll::Idle) => None,
+            Ok(NextPoll::After(time)) => Some(time),
             Err(error) => {
                 if !store.is_down() {
                     tracing::warn!(consumer = consumer.name(), %error, "a step has failed, and is repeated");
@@ -54,7 +54,7 @@ pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Optio
 /// errors that remain, by the name of their consumer.
 pub async fn run_until_idle(
     store: &Store,
-    numbering: Numbering,
+    numbering: Sequencer,
     consumers: &[Arc<dyn Consumer>],
     end: Instant,
 ) -> BTreeMap<String, DeliveryError> {
@@ -105,7 +105,7 @@ pub async fn run_until_idle(
 }
 
 /// Returns the end of the feed.
-async fn number(store: &Store, numbering: Numbering, end: Instant) -> Result<u64, DeliveryError> {
+async fn number(store: &Store, numbering: Sequencer, end: Instant) -> Result<u64, DeliveryError> {
     let head = async || for_step(store).feed().await;
     // This read also tells the process of the switch.
     if !store.expects_feed() {
@@ -118,9 +118,9 @@ async fn number(store: &Store, numbering: Numbering, end: Instant) -> Result<u64
 async fn run_to_rest(store: &Store, consumer: &dyn Consumer, end: Instant) -> Result<(), DeliveryError> {
     while Instant::now() < end {
         match consumer.step(&for_step(store)).await? {
-            Next::Again => {}
-            Next::After(time) if time <= PATIENCE => sleep(time).await,
-            Next::Idle | Next::After(_) => break,
+            NextPoll::Again => {}
+            NextPoll::After(time) if time <= PATIENCE => sleep(time).await,
+            NextPoll::Idle | NextPoll::After(_) => break,
         }
     }
     Ok(())

@@ -10,16 +10,16 @@ use aws_sdk_dynamodb::operation::describe_table::DescribeTableError;
 use aws_sdk_dynamodb::types::{
     AttributeDefinition, BillingMode, KeySchemaElement, KeyType, ScalarAttributeType, TableStatus,
 };
-use registrar_store::table::Fault;
+use registrar_store::table::AttemptError;
 use registrar_store::{RefusalCause, StoreError};
 
 impl DynamoDb {
-    pub(crate) async fn create_table(&self) -> Result<(), Fault> {
+    pub(crate) async fn create_table(&self) -> Result<(), AttemptError> {
         created(self.creation()?.send().await)
     }
 
     /// The call that creates the table, with on-demand billing.
-    pub(crate) fn creation(&self) -> Result<CreateTableFluentBuilder, Fault> {
+    pub(crate) fn creation(&self) -> Result<CreateTableFluentBuilder, AttemptError> {
         let mut call = self.client.create_table().table_name(&self.table).billing_mode(BillingMode::PayPerRequest);
         for (name, key_type) in [(PK, KeyType::Hash), (SK, KeyType::Range)] {
             let key =
@@ -31,14 +31,14 @@ impl DynamoDb {
     }
 
     /// As [`classify`], but names the region of a missing table. The usual cause is that it was created in another one.
-    pub(crate) fn classify_in_region<E>(&self, error: &SdkError<E>) -> Fault
+    pub(crate) fn classify_in_region<E>(&self, error: &SdkError<E>) -> AttemptError
     where
         E: ProvideErrorMetadata + std::error::Error + 'static,
     {
         match (classify(error), self.client.config().region()) {
-            (Fault::Permanent(StoreError::Refused(RefusalCause::MissingTable, detail)), Some(region)) => {
+            (AttemptError::Permanent(StoreError::Refused(RefusalCause::MissingTable, detail)), Some(region)) => {
                 let detail = format!("it does not exist in the region {region} ({detail})");
-                Fault::Permanent(StoreError::Refused(RefusalCause::MissingTable, detail))
+                AttemptError::Permanent(StoreError::Refused(RefusalCause::MissingTable, detail))
             }
             (fault, _) => fault,
         }
@@ -50,19 +50,20 @@ impl DynamoDb {
     }
 
     async fn status(&self) -> Result<Option<TableStatus>, SdkError<DescribeTableError>> {
-        let answer = self.client.describe_table().table_name(&self.table).send().await?;
-        Ok(answer.table.and_then(|table| table.table_status))
+        let response = self.client.describe_table().table_name(&self.table).send().await?;
+        Ok(response.table.and_then(|table| table.table_status))
     }
 
-    pub(crate) async fn check_active(&self) -> Result<(), Fault> {
+    pub(crate) async fn check_active(&self) -> Result<(), AttemptError> {
         match self.status().await {
             Ok(Some(TableStatus::Active | TableStatus::Updating)) => Ok(()),
-            Ok(status) => {
-                Err(Fault::Busy(format!("the table is {}", status.as_ref().map_or("not active", TableStatus::as_str))))
-            }
+            Ok(status) => Err(AttemptError::Busy(format!(
+                "the table is {}",
+                status.as_ref().map_or("not active", TableStatus::as_str)
+            ))),
             // DescribeTable may not know yet of a table that has just been made.
             Err(error) if error.as_service_error().is_some_and(DescribeTableError::is_resource_not_found_exception) => {
-                Err(Fault::Busy("the table is not seen yet".to_owned()))
+                Err(AttemptError::Busy("the table is not seen yet".to_owned()))
             }
             Err(error) => Err(classify(&error)),
         }
@@ -70,8 +71,8 @@ impl DynamoDb {
 }
 
 /// A table that exists already is no failure.
-pub(crate) fn created<T>(answer: Result<T, SdkError<CreateTableError>>) -> Result<(), Fault> {
-    match answer {
+pub(crate) fn created<T>(response: Result<T, SdkError<CreateTableError>>) -> Result<(), AttemptError> {
+    match response {
         Err(error) if !exists_already(&error) => Err(classify_creation(&error)),
         _ => Ok(()),
     }
@@ -79,13 +80,13 @@ pub(crate) fn created<T>(answer: Result<T, SdkError<CreateTableError>>) -> Resul
 
 /// The first encrypted table of an account creates the key `aws/dynamodb`, which KMS may not know for some seconds. DynamoDB has no
 /// error code for that, and only quotes the error of KMS.
-fn classify_creation(error: &SdkError<CreateTableError>) -> Fault {
+fn classify_creation(error: &SdkError<CreateTableError>) -> AttemptError {
     match error.message() {
         Some(message) if message.contains("KMS") && message.contains("NotFoundException") => {
-            Fault::Busy(format!("the KMS key aws/dynamodb is not available yet ({message})"))
+            AttemptError::Busy(format!("the KMS key aws/dynamodb is not available yet ({message})"))
         }
         Some(message) if message.starts_with("KMS validation error") => {
-            Fault::Permanent(StoreError::refused(message.to_owned()))
+            AttemptError::Permanent(StoreError::refused(message.to_owned()))
         }
         _ => classify(error),
     }

@@ -2,7 +2,7 @@
 
 use crate::item::to_sdk;
 use aws_sdk_dynamodb::types::AttributeValue;
-use registrar_store::table::{Edit, Test, Value};
+use registrar_store::table::{Condition, Edit, Value};
 use std::collections::HashMap;
 use std::fmt::Write as _;
 
@@ -30,7 +30,7 @@ impl Expressions {
     }
 
     /// All tests joined; `None` without any.
-    pub(crate) fn condition<'a>(&mut self, tests: impl Iterator<Item = &'a Test>) -> Option<String> {
+    pub(crate) fn condition<'a>(&mut self, tests: impl Iterator<Item = &'a Condition>) -> Option<String> {
         let terms: Vec<String> = tests.map(|test| self.term(test)).collect();
         (!terms.is_empty()).then(|| terms.join(" AND "))
     }
@@ -41,28 +41,28 @@ impl Expressions {
         format!("attribute_exists({pk}) OR attribute_not_exists({pk})")
     }
 
-    fn term(&mut self, test: &Test) -> String {
+    fn term(&mut self, test: &Condition) -> String {
         match test {
-            Test::Absent => format!("attribute_not_exists({})", self.name("pk")),
-            Test::Is(name, value) => {
+            Condition::Absent => format!("attribute_not_exists({})", self.name("pk")),
+            Condition::Is(name, value) => {
                 let (name, value) = (self.name(name), self.value(value));
                 format!("{name} = {value}")
             }
-            Test::Counts(name, 0) => {
+            Condition::Counts(name, 0) => {
                 let (name, zero) = (self.name(name), self.value(&Value::Number(0)));
                 format!("(attribute_not_exists({name}) OR {name} = {zero})")
             }
-            Test::Counts(name, count) => self.comparison(name, "=", *count),
-            Test::Below(name, bound) => {
+            Condition::Counts(name, count) => self.comparison(name, "=", *count),
+            Condition::Below(name, bound) => {
                 let pk = self.name("pk");
                 let below = self.comparison(name, "<", *bound);
                 format!("attribute_exists({pk}) AND (attribute_not_exists(#{name}) OR {below})")
             }
-            Test::NotReached(name, bound) => {
+            Condition::NotReached(name, bound) => {
                 format!("(attribute_not_exists(#{name}) OR {})", self.comparison(name, "<", *bound))
             }
-            Test::Above(name, bound) => self.comparison(name, ">", *bound),
-            Test::Unset(name) => {
+            Condition::Above(name, bound) => self.comparison(name, ">", *bound),
+            Condition::Unset(name) => {
                 let (pk, name) = (self.name("pk"), self.name(name));
                 let no = self.value(&Value::Flag(false));
                 format!("attribute_exists({pk}) AND (attribute_not_exists({name}) OR {name} = {no})")
@@ -117,7 +117,8 @@ mod tests {
     #[test]
     fn conditions_join_with_and() {
         let mut expressions = Expressions::default();
-        let tests = [Test::Absent, Test::Counts("tag", 0), Test::Counts("tag", 7), Test::Below("fl", 3)];
+        let tests =
+            [Condition::Absent, Condition::Counts("tag", 0), Condition::Counts("tag", 7), Condition::Below("fl", 3)];
         assert_eq!(
             expressions.condition(tests.iter()).unwrap(),
             "attribute_not_exists(#pk) AND (attribute_not_exists(#tag) OR #tag = :v0) AND #tag = :v1 \

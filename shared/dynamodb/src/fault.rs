@@ -2,7 +2,7 @@
 
 use aws_sdk_dynamodb::error::{BuildError, DisplayErrorContext, ProvideErrorMetadata, SdkError};
 use registrar_net::{bad_aws_certificate, certificate_error};
-use registrar_store::table::Fault;
+use registrar_store::table::AttemptError;
 use registrar_store::{RefusalCause, StoreError};
 use std::error::Error;
 
@@ -61,25 +61,25 @@ pub(crate) fn is_condition_failure<E: ProvideErrorMetadata>(error: &SdkError<E>)
 }
 
 /// Server errors and lost answers pass. An error with an unknown code is a bug of this program.
-pub(crate) fn classify<E>(error: &SdkError<E>) -> Fault
+pub(crate) fn classify<E>(error: &SdkError<E>) -> AttemptError
 where
     E: ProvideErrorMetadata + Error + 'static,
 {
     if let Some(why) = certificate_error(error).map(bad_aws_certificate) {
-        return Fault::Permanent(StoreError::Refused(RefusalCause::Certificate, why));
+        return AttemptError::Permanent(StoreError::Refused(RefusalCause::Certificate, why));
     }
     match error {
         SdkError::TimeoutError(_) | SdkError::DispatchFailure(_) | SdkError::ResponseError(_) => {
-            Fault::Lost(DisplayErrorContext(error).to_string())
+            AttemptError::Lost(DisplayErrorContext(error).to_string())
         }
         SdkError::ServiceError(service) => {
             let code = service.err().code().unwrap_or_default();
-            // Not the whole answer: the log has one line for it.
+            // Not the whole response: the log has one line for it.
             let detail = format!("{code}: {}", service.err().message().unwrap_or("no message"));
             if service.raw().status().is_server_error() || code == IN_PROGRESS {
-                Fault::Lost(detail)
+                AttemptError::Lost(detail)
             } else if TRANSIENT.contains(&code) {
-                Fault::Busy(detail)
+                AttemptError::Busy(detail)
             } else if REFUSED.contains(&code) {
                 let cause = match code {
                     NO_TABLE => RefusalCause::MissingTable,
@@ -87,25 +87,25 @@ where
                     DENIED => RefusalCause::Denied,
                     _ => RefusalCause::Other,
                 };
-                Fault::Permanent(StoreError::Refused(cause, detail))
+                AttemptError::Permanent(StoreError::Refused(cause, detail))
             } else if service.raw().status().as_u16() == 413 {
-                Fault::Permanent(StoreError::TooLarge(format!("HTTP 413 {detail}")))
+                AttemptError::Permanent(StoreError::TooLarge(format!("HTTP 413 {detail}")))
             } else {
                 invalid(detail)
             }
         }
         // Construction: no credentials or region, or a request that the SDK cannot build.
-        _ => Fault::Permanent(StoreError::refused(DisplayErrorContext(error).to_string())),
+        _ => AttemptError::Permanent(StoreError::refused(DisplayErrorContext(error).to_string())),
     }
 }
 
 /// A request that DynamoDB finds invalid. Only DynamoDB knows how large an item is after an update.
-pub(crate) fn invalid(message: String) -> Fault {
+pub(crate) fn invalid(message: String) -> AttemptError {
     let too_large = TOO_LARGE.iter().any(|part| message.contains(part));
-    Fault::Permanent(if too_large { StoreError::TooLarge(message) } else { StoreError::Broken(message) })
+    AttemptError::Permanent(if too_large { StoreError::TooLarge(message) } else { StoreError::Broken(message) })
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "the form that `map_err` takes")]
-pub(crate) fn unbuildable(error: BuildError) -> Fault {
-    Fault::Permanent(StoreError::Broken(error.to_string()))
+pub(crate) fn unbuildable(error: BuildError) -> AttemptError {
+    AttemptError::Permanent(StoreError::Broken(error.to_string()))
 }

@@ -3,7 +3,7 @@
 use aws_sdk_dynamodb::primitives::Blob;
 use aws_sdk_dynamodb::types::AttributeValue;
 use registrar_store::StoreError;
-use registrar_store::table::{Address, Item, Value};
+use registrar_store::table::{Item, PrimaryKey, Value};
 use std::collections::HashMap;
 
 pub(crate) const PK: &str = "pk";
@@ -20,19 +20,19 @@ pub(crate) fn with_attributes(mut key: SdkItem, attributes: &[(&str, Value<'_>)]
     key
 }
 
-pub(crate) fn address(item: &SdkItem) -> Result<Address, StoreError> {
+pub(crate) fn address(item: &SdkItem) -> Result<PrimaryKey, StoreError> {
     let text = |name| match item.get(name) {
         Some(AttributeValue::S(text)) => Ok(text.clone()),
         _ => Err(StoreError::Broken(format!("an item has no text as its key {name}"))),
     };
-    Ok(Address { pk: text(PK)?, sk: text(SK)? })
+    Ok(PrimaryKey { pk: text(PK)?, sk: text(SK)? })
 }
 
 /// Reads an item of the SDK.
 ///
 /// # Errors
 /// [`StoreError::Broken`] if it lacks a key.
-pub fn from_sdk(item: &SdkItem) -> Result<(Address, Item), StoreError> {
+pub fn from_sdk(item: &SdkItem) -> Result<(PrimaryKey, Item), StoreError> {
     let address = address(item)?;
     let attributes = item.iter().filter(|(name, _)| ![PK, SK].contains(&name.as_str()));
     let item = Item::new(&address.sk, attributes.map(|(name, value)| (name.as_str(), value_of(value))));

@@ -28,7 +28,7 @@ impl HttpConnector for LateRoots {
                 (Err(error), Some(again)) if certificate_error(&error).is_some() => {
                     second.get_or_init(make_second).call(again).await
                 }
-                (answer, _) => answer,
+                (response, _) => response,
             }
         })
     }

@@ -22,7 +22,8 @@ pub use tls::CaCertificates;
 
 use aws_sdk_dynamodb::Client;
 use registrar_store::table::{
-    Address, Call, Consistency, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write,
+    Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
 };
 use std::sync::Arc;
 
@@ -35,26 +36,26 @@ pub struct DynamoDb {
 }
 
 impl Table for DynamoDb {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         match addresses {
             [only] => Box::pin(self.get_item(only, consistency)),
             several => Box::pin(self.get_batch(several, consistency)),
         }
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         Box::pin(self.query(range, consistency))
     }
 
-    fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(self.scan_page(after, limit))
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         Box::pin(self.transact(transaction))
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         Box::pin(self.write_item(write))
     }
 
@@ -62,11 +63,11 @@ impl Table for DynamoDb {
         self.pool.reconnect();
     }
 
-    fn create(&self) -> Call<'_, ()> {
+    fn create(&self) -> TableCall<'_, ()> {
         Box::pin(self.create_table())
     }
 
-    fn ready(&self) -> Call<'_, ()> {
+    fn ready(&self) -> TableCall<'_, ()> {
         Box::pin(self.check_active())
     }
 }

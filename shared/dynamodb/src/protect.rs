@@ -10,18 +10,18 @@ use aws_sdk_dynamodb::types::{
     StreamViewType, TableDescription, TimeToLiveSpecification, TimeToLiveStatus,
 };
 use registrar_store::StoreError;
-use registrar_store::table::Fault;
+use registrar_store::table::AttemptError;
 
 /// The attribute with the second at which an item expires.
 const EXPIRES: &str = "expires";
 
-fn refused(why: String) -> Fault {
-    Fault::Permanent(StoreError::refused(why))
+fn refused(why: String) -> AttemptError {
+    AttemptError::Permanent(StoreError::refused(why))
 }
 
 impl DynamoDb {
     /// Begins to create the table, encrypted with KMS, with a stream and protected from deletion. An existing table stays as it is.
-    pub async fn create_protected(&self) -> Result<(), Fault> {
+    pub async fn create_protected(&self) -> Result<(), AttemptError> {
         let stream = StreamSpecification::builder().stream_enabled(true);
         let stream = stream.stream_view_type(StreamViewType::NewAndOldImages).build().map_err(unbuildable)?;
         let encryption = SseSpecification::builder().enabled(true).sse_type(SseType::Kms).build();
@@ -30,7 +30,7 @@ impl DynamoDb {
     }
 
     /// Returns the ARN of the table, which must have the keys of registrar.
-    pub async fn arn(&self) -> Result<String, Fault> {
+    pub async fn arn(&self) -> Result<String, AttemptError> {
         let table = self.describe().await?;
         let has = |name: &str, key_type: KeyType| {
             let mut attributes = table.attribute_definitions().iter();
@@ -44,7 +44,7 @@ impl DynamoDb {
     }
 
     /// Lists the tables in the region whose names begin with `prefix`.
-    pub async fn list_tables(&self, prefix: &str) -> Result<Vec<String>, Fault> {
+    pub async fn list_tables(&self, prefix: &str) -> Result<Vec<String>, AttemptError> {
         let mut pages = self.client.list_tables().into_paginator().items().send();
         let mut names = Vec::new();
         while let Some(name) = pages.try_next().await.map_err(|error| classify(&error))? {
@@ -56,13 +56,13 @@ impl DynamoDb {
     }
 
     /// Whether the table has no item.
-    pub async fn is_empty(&self) -> Result<bool, Fault> {
+    pub async fn is_empty(&self) -> Result<bool, AttemptError> {
         let scan = self.client.scan().table_name(&self.table).limit(1).consistent_read(true);
         Ok(scan.send().await.map_err(|error| classify(&error))?.items().is_empty())
     }
 
     /// Switches on expiry, deletion protection and point-in-time recovery, unless they are on.
-    pub async fn protect(&self) -> Result<(), Fault> {
+    pub async fn protect(&self) -> Result<(), AttemptError> {
         self.enable_expiry().await?;
         if self.describe().await?.deletion_protection_enabled != Some(true) {
             let update = self.client.update_table().table_name(&self.table).deletion_protection_enabled(true);
@@ -71,17 +71,17 @@ impl DynamoDb {
         self.enable_recovery().await
     }
 
-    async fn describe(&self) -> Result<TableDescription, Fault> {
-        let answer = self.client.describe_table().table_name(&self.table).send().await;
-        answer
+    async fn describe(&self) -> Result<TableDescription, AttemptError> {
+        let response = self.client.describe_table().table_name(&self.table).send().await;
+        response
             .map_err(|error| self.classify_in_region(&error))?
             .table
             .ok_or_else(|| refused("DynamoDB does not describe it".to_owned()))
     }
 
-    async fn enable_expiry(&self) -> Result<(), Fault> {
-        let answer = self.client.describe_time_to_live().table_name(&self.table).send().await;
-        let current = answer.map_err(|error| classify(&error))?.time_to_live_description.filter(|expiry| {
+    async fn enable_expiry(&self) -> Result<(), AttemptError> {
+        let response = self.client.describe_time_to_live().table_name(&self.table).send().await;
+        let current = response.map_err(|error| classify(&error))?.time_to_live_description.filter(|expiry| {
             matches!(expiry.time_to_live_status, Some(TimeToLiveStatus::Enabled | TimeToLiveStatus::Enabling))
         });
         match current.and_then(|expiry| expiry.attribute_name) {
@@ -98,14 +98,14 @@ impl DynamoDb {
         }
     }
 
-    async fn enable_recovery(&self) -> Result<(), Fault> {
+    async fn enable_recovery(&self) -> Result<(), AttemptError> {
         let recovery = PointInTimeRecoverySpecification::builder().point_in_time_recovery_enabled(true);
         let update = self.client.update_continuous_backups().table_name(&self.table);
         match update.point_in_time_recovery_specification(recovery.build().map_err(unbuildable)?).send().await {
             Ok(_) => Ok(()),
             // The backups of a new table become available some time after the table.
             Err(error) if error.code() == Some("ContinuousBackupsUnavailableException") => {
-                Err(Fault::Busy("its backups are not available yet".to_owned()))
+                Err(AttemptError::Busy("its backups are not available yet".to_owned()))
             }
             Err(error) => Err(classify(&error)),
         }

@@ -4,11 +4,15 @@ use crate::fault::unbuildable;
 use crate::item::{address, from_sdk, key};
 use crate::{DynamoDb, units};
 use aws_sdk_dynamodb::types::{AttributeValue, KeysAndAttributes};
-use registrar_store::table::{Address, Consistency, Fault, Found, Page, Range, Scanned};
+use registrar_store::table::{AttemptError, Consistency, Page, PrimaryKey, Range, ReadOutcome, ScanPage};
 use std::collections::HashMap;
 
 impl DynamoDb {
-    pub(crate) async fn get_item(&self, address: &Address, consistency: Consistency) -> Result<Vec<Found>, Fault> {
+    pub(crate) async fn get_item(
+        &self,
+        address: &PrimaryKey,
+        consistency: Consistency,
+    ) -> Result<Vec<ReadOutcome>, AttemptError> {
         let call = self
             .client
             .get_item()
@@ -22,7 +26,11 @@ impl DynamoDb {
         Ok(vec![item.map(|(_, item)| item).into()])
     }
 
-    pub(crate) async fn get_batch(&self, addresses: &[Address], consistency: Consistency) -> Result<Vec<Found>, Fault> {
+    pub(crate) async fn get_batch(
+        &self,
+        addresses: &[PrimaryKey],
+        consistency: Consistency,
+    ) -> Result<Vec<ReadOutcome>, AttemptError> {
         let request = KeysAndAttributes::builder()
             .set_keys(Some(addresses.iter().map(|address| key(&address.pk, &address.sk)).collect()))
             .consistent_read(consistency == Consistency::Strong)
@@ -40,15 +48,15 @@ impl DynamoDb {
         let mut found = HashMap::new();
         for item in answer.responses.unwrap_or_default().into_values().flatten() {
             let (address, item) = from_sdk(&item)?;
-            found.insert(address, Found::Item(item));
+            found.insert(address, ReadOutcome::Item(item));
         }
         for key in answer.unprocessed_keys.unwrap_or_default().into_values().flat_map(|rest| rest.keys) {
-            found.insert(address(&key)?, Found::Unread);
+            found.insert(address(&key)?, ReadOutcome::Unread);
         }
-        Ok(addresses.iter().map(|address| found.remove(address).unwrap_or(Found::Absent)).collect())
+        Ok(addresses.iter().map(|address| found.remove(address).unwrap_or(ReadOutcome::Absent)).collect())
     }
 
-    pub(crate) async fn scan_page(&self, after: Option<&Address>, limit: usize) -> Result<Scanned, Fault> {
+    pub(crate) async fn scan_page(&self, after: Option<&PrimaryKey>, limit: usize) -> Result<ScanPage, AttemptError> {
         let call = self
             .client
             .scan()
@@ -60,10 +68,10 @@ impl DynamoDb {
         let answer = answer.map_err(|error| self.classify_in_region(&error))?;
         units::record(units::READ, answer.consumed_capacity());
         let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
-        Ok(Scanned { items: answer.items().iter().map(from_sdk).collect::<Result<_, _>>()?, next })
+        Ok(ScanPage { items: answer.items().iter().map(from_sdk).collect::<Result<_, _>>()?, next })
     }
 
-    pub(crate) async fn query(&self, range: &Range, consistency: Consistency) -> Result<Page, Fault> {
+    pub(crate) async fn query(&self, range: &Range, consistency: Consistency) -> Result<Page, AttemptError> {
         let call = self
             .client
             .query()
@@ -83,7 +91,7 @@ impl DynamoDb {
         };
         let answer = call.send().await.map_err(|error| self.classify_in_region(&error))?;
         units::record(units::READ, answer.consumed_capacity());
-        let items = answer.items().iter().map(|item| Ok(from_sdk(item)?.1)).collect::<Result<_, Fault>>()?;
+        let items = answer.items().iter().map(|item| Ok(from_sdk(item)?.1)).collect::<Result<_, AttemptError>>()?;
         let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
         Ok(Page { items, next: next.map(|address| address.sk) })
     }

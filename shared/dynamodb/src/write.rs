@@ -10,10 +10,10 @@ use aws_sdk_dynamodb::types::{
     CancellationReason, ConditionCheck, Delete, Put, ReturnValue, TransactWriteItem, Update,
 };
 use registrar_store::StoreError;
-use registrar_store::table::{Change, Fault, Item, Outcome, Transaction, Write};
+use registrar_store::table::{AttemptError, Change, Item, Transaction, TransactionOutcome, Write};
 
 impl DynamoDb {
-    pub(crate) async fn transact(&self, transaction: &Transaction) -> Result<Outcome, Fault> {
+    pub(crate) async fn transact(&self, transaction: &Transaction) -> Result<TransactionOutcome, AttemptError> {
         let actions = transaction.writes.iter().map(|write| self.action(write));
         let actions = actions.collect::<Result<_, _>>().map_err(unbuildable)?;
         // 32 digits, of the 36 characters that DynamoDB allows.
@@ -22,9 +22,9 @@ impl DynamoDb {
             .transact_write_items()
             .set_return_consumed_capacity(units::wanted())
             .client_request_token(format!("{:032x}", transaction.token));
-        let answer = call.set_transact_items(Some(actions)).send().await;
-        let Err(error) = answer.inspect(|answer| units::record(units::WRITE, answer.consumed_capacity())) else {
-            return Ok(Outcome::Committed);
+        let response = call.set_transact_items(Some(actions)).send().await;
+        let Err(error) = response.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) else {
+            return Ok(TransactionOutcome::Committed);
         };
         match error.as_service_error() {
             Some(TransactWriteItemsError::TransactionCanceledException(why)) => cancelled(why.cancellation_reasons()),
@@ -32,7 +32,7 @@ impl DynamoDb {
         }
     }
 
-    pub(crate) async fn write_item(&self, write: &Write) -> Result<Option<Item>, Fault> {
+    pub(crate) async fn write_item(&self, write: &Write) -> Result<Option<Item>, AttemptError> {
         let action = self.action(write).map_err(unbuildable)?;
         match (action.put, action.update) {
             (Some(put), _) => Ok(if self.put_item(put).await? { write.applied_to(None)? } else { None }),
@@ -42,7 +42,7 @@ impl DynamoDb {
     }
 
     /// Returns whether the condition held.
-    async fn put_item(&self, put: Put) -> Result<bool, Fault> {
+    async fn put_item(&self, put: Put) -> Result<bool, AttemptError> {
         let call = self
             .client
             .put_item()
@@ -52,13 +52,13 @@ impl DynamoDb {
             .set_condition_expression(put.condition_expression)
             .set_expression_attribute_names(put.expression_attribute_names)
             .set_expression_attribute_values(put.expression_attribute_values);
-        match call.send().await.inspect(|answer| units::record(units::WRITE, answer.consumed_capacity())) {
+        match call.send().await.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) {
             Err(error) if !is_condition_failure(&error) => Err(classify(&error)),
-            answer => Ok(answer.is_ok()),
+            response => Ok(response.is_ok()),
         }
     }
 
-    async fn update_item(&self, update: Update) -> Result<Option<Item>, Fault> {
+    async fn update_item(&self, update: Update) -> Result<Option<Item>, AttemptError> {
         let call = self
             .client
             .update_item()
@@ -69,9 +69,9 @@ impl DynamoDb {
             .set_condition_expression(update.condition_expression)
             .set_expression_attribute_names(update.expression_attribute_names)
             .set_expression_attribute_values(update.expression_attribute_values);
-        let answer = call.return_values(ReturnValue::AllNew).send().await;
-        match answer.inspect(|answer| units::record(units::WRITE, answer.consumed_capacity())) {
-            Ok(answer) => Ok(Some(from_sdk(&answer.attributes.unwrap_or_default())?.1)),
+        let response = call.return_values(ReturnValue::AllNew).send().await;
+        match response.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) {
+            Ok(response) => Ok(Some(from_sdk(&response.attributes.unwrap_or_default())?.1)),
             Err(error) if is_condition_failure(&error) => Ok(None),
             Err(error) => Err(classify(&error)),
         }
@@ -128,10 +128,10 @@ impl DynamoDb {
     }
 }
 
-fn cancelled(reasons: &[CancellationReason]) -> Result<Outcome, Fault> {
+fn cancelled(reasons: &[CancellationReason]) -> Result<TransactionOutcome, AttemptError> {
     let codes: Vec<&str> = reasons.iter().filter_map(CancellationReason::code).collect();
     if codes.contains(&"ConditionalCheckFailed") {
-        return Ok(Outcome::Overtaken);
+        return Ok(TransactionOutcome::Conflict);
     }
     let why = format!("transaction cancelled: {}", codes.join(", "));
     if codes.contains(&"ItemCollectionSizeLimitExceeded") {
@@ -142,5 +142,5 @@ fn cancelled(reasons: &[CancellationReason]) -> Result<Outcome, Fault> {
     }
     let busy = reasons.iter().enumerate().filter(|(_, reason)| reason.code() == Some("TransactionConflict"));
     let busy: Vec<usize> = busy.map(|(at, _)| at).collect();
-    Err(if busy.is_empty() { Fault::Busy(why) } else { Fault::Conflict(busy) })
+    Err(if busy.is_empty() { AttemptError::Busy(why) } else { AttemptError::Conflict(busy) })
 }

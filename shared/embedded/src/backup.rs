@@ -1,7 +1,7 @@
 //! A consistent copy of a folder, also while a server writes to it.
 
 use crate::data_dir::{DataDir, FORMAT, Format, LOCK, create_durably};
-use crate::{Folder, Marker, OpenError, disk, private, readers, sql};
+use crate::{FolderTable, Marker, OpenError, disk, private, readers, sql};
 use rusqlite::Connection;
 use rusqlite::backup::{Backup, StepResult};
 use std::error::Error;
@@ -14,7 +14,7 @@ use std::path::Path;
 /// # Errors
 /// One line that says what is wrong and where. A copy that did not end has no format file, so no server opens it.
 pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
-    let source = visit(from)?;
+    let source = open_for_reading(from)?;
     source.check_whole()?;
     if source.is_still_damaged()? {
         return Err(OpenError::unusable(from, disk::DAMAGED));
@@ -30,7 +30,7 @@ pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
 #[derive(Debug)]
 pub struct RestoreCopy {
     /// The open table.
-    pub folder: Folder,
+    pub folder: FolderTable,
     /// Whether the copy ends where the log of its source is damaged.
     pub is_cut_short: bool,
 }
@@ -39,7 +39,7 @@ impl RestoreCopy {
     /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A damaged log is refused
     /// unless the caller `accepts_damage`.
     pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
-        let source = visit(from)?;
+        let source = open_for_reading(from)?;
         if !accepts_damage {
             source.check_log()?;
         }
@@ -55,7 +55,7 @@ impl RestoreCopy {
         let target = DataDir::claim(to)?;
         clear(&target)?;
         fill(&target, &db)?;
-        Ok(Self { folder: Folder::over(target)?, is_cut_short })
+        Ok(Self { folder: FolderTable::over(target)?, is_cut_short })
     }
 
     /// Removes a copy that was refused. It must be closed.
@@ -80,8 +80,8 @@ fn clear(dir: &DataDir) -> Result<(), OpenError> {
     Marker::New.remove(dir.path())
 }
 
-fn visit(folder: &Path) -> Result<DataDir, OpenError> {
-    let source = DataDir::visit(folder)?;
+fn open_for_reading(folder: &Path) -> Result<DataDir, OpenError> {
+    let source = DataDir::open_for_reading(folder)?;
     if source.format()? == Format::First {
         return Err(OpenError::unusable(
             folder,

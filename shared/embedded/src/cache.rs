@@ -1,7 +1,7 @@
 //! What a process remembers of a table that only it writes to, and the rules that keep that true.
 
 use crate::lock;
-use registrar_store::table::{Address, Change, Item, Range, Write};
+use registrar_store::table::{Change, Item, PrimaryKey, Range, Write};
 use registrar_store::{ByteCache, Equivalent};
 use smallvec::SmallVec;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -35,7 +35,7 @@ impl CacheRule {
 #[derive(Debug)]
 pub struct ItemCache {
     answers: ByteCache<CachedQuery, Option<Item>>,
-    gates: Box<[Mutex<Gate>]>,
+    gates: Box<[Mutex<FillGuard>]>,
     dropped: Option<CacheRule>,
     /// How many writes have begun, and how many have ended.
     begun: AtomicU64,
@@ -44,7 +44,7 @@ pub struct ItemCache {
 
 /// Decides whether answers about some partitions may be filled in. Fills and removals hold its lock; hits do not.
 #[derive(Debug, Default)]
-struct Gate {
+struct FillGuard {
     /// How many writes have ended.
     generation: u64,
     /// How many writes are under way.
@@ -55,37 +55,37 @@ struct Gate {
 #[derive(Clone, Copy)]
 pub(crate) struct Generation(u64);
 
-/// A read whose answer is one item or none.
+/// A read whose response is one item or none.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(crate) struct CacheQuery<'a> {
-    kind: Kind,
+    kind: EntryKind,
     pk: &'a [u8],
     /// The sort key, or the prefix of the range.
     sk: &'a [u8],
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Kind {
+enum EntryKind {
     Item,
     First,
     Last,
 }
 
 impl<'a> CacheQuery<'a> {
-    pub(crate) fn item(address: &'a Address) -> Self {
-        Self { kind: Kind::Item, pk: address.pk.as_bytes(), sk: address.sk.as_bytes() }
+    pub(crate) fn item(address: &'a PrimaryKey) -> Self {
+        Self { kind: EntryKind::Item, pk: address.pk.as_bytes(), sk: address.sk.as_bytes() }
     }
 
     /// `None` unless the range is read for its first item, and is one of those that [`CacheQuery::ranges_with`] finds.
     pub(crate) fn first_of(range: &'a Range) -> Option<Self> {
         let is_kept = range.limit == Some(1) && range.after.is_none() && range.prefix.ends_with('#');
-        let kind = if range.backward { Kind::Last } else { Kind::First };
+        let kind = if range.backward { EntryKind::Last } else { EntryKind::First };
         is_kept.then_some(Self { kind, pk: range.pk.as_bytes(), sk: range.prefix.as_bytes() })
     }
 
-    fn ranges_with(Address { pk, sk }: &'a Address) -> impl Iterator<Item = Self> {
+    fn ranges_with(PrimaryKey { pk, sk }: &'a PrimaryKey) -> impl Iterator<Item = Self> {
         sk.match_indices('#').flat_map(|(at, _)| {
-            [Kind::First, Kind::Last].map(|kind| Self { kind, pk: pk.as_bytes(), sk: &sk.as_bytes()[..=at] })
+            [EntryKind::First, EntryKind::Last].map(|kind| Self { kind, pk: pk.as_bytes(), sk: &sk.as_bytes()[..=at] })
         })
     }
 }
@@ -93,7 +93,7 @@ impl<'a> CacheQuery<'a> {
 /// A [`CacheQuery`] with its own keys. Short ones are in place, which saves a hit one read of distant memory.
 #[derive(PartialEq, Eq)]
 struct CachedQuery {
-    kind: Kind,
+    kind: EntryKind,
     keys: SmallVec<[u8; 64]>,
     pk_bytes: usize,
 }
@@ -130,7 +130,7 @@ impl ItemCache {
         Self { dropped, ..self }
     }
 
-    /// The answer; or, if the table has to be asked, the generation for the fill.
+    /// The response; or, if the table has to be asked, the generation for the fill.
     pub(crate) fn get(&self, query: CacheQuery<'_>) -> Result<Option<Item>, Generation> {
         self.answers.get(&query).ok_or_else(|| Generation(lock(self.gate(query.pk)).generation))
     }
@@ -187,7 +187,7 @@ impl ItemCache {
     }
 
     /// The hasher has no random seed, so that a schedule of the explorer repeats.
-    fn gate(&self, pk: &[u8]) -> &Mutex<Gate> {
+    fn gate(&self, pk: &[u8]) -> &Mutex<FillGuard> {
         let mut hasher = DefaultHasher::new();
         hasher.write(pk);
         &self.gates[usize::try_from(hasher.finish() % GATES as u64).unwrap_or_default()]
@@ -198,6 +198,6 @@ impl ItemCache {
     }
 }
 
-fn changed(writes: &[Write]) -> impl Iterator<Item = &Address> {
+fn changed(writes: &[Write]) -> impl Iterator<Item = &PrimaryKey> {
     writes.iter().filter(|write| !matches!(write.change, Change::Check)).map(|write| &write.address)
 }

@@ -1,9 +1,10 @@
 //! A table behind an [`ItemCache`].
 
 use crate::cache::{CacheQuery, ItemCache};
-use crate::fairness::charged;
+use crate::fairness::yield_if_over_budget;
 use registrar_store::table::{
-    Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write,
+    AttemptError, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
 };
 use std::pin::Pin;
 use std::sync::Arc;
@@ -12,34 +13,34 @@ use tokio::runtime::Handle;
 
 /// Answers from the cache what it can, and is as consistent as the table. Every write to the table must pass this cache.
 #[derive(Clone, Debug)]
-pub struct Cached {
+pub struct CachedTable {
     /// An embedded table.
     pub table: Arc<dyn Table>,
     /// What is remembered of it.
     pub cache: Arc<ItemCache>,
 }
 
-impl Cached {
-    async fn items(&self, addresses: &[Address]) -> Result<Vec<Found>, Fault> {
+impl CachedTable {
+    async fn items(&self, addresses: &[PrimaryKey]) -> Result<Vec<ReadOutcome>, AttemptError> {
         let (mut found, mut missed) = (Vec::with_capacity(addresses.len()), Vec::new());
         for (at, address) in addresses.iter().enumerate() {
             let kept =
                 self.cache.get(CacheQuery::item(address)).inspect_err(|&generation| missed.push((at, generation)));
-            found.push(kept.map_or(Found::Unread, Found::from));
+            found.push(kept.map_or(ReadOutcome::Unread, ReadOutcome::from));
         }
         if missed.is_empty() {
-            return Ok(charged(found).await);
+            return Ok(yield_if_over_budget(found).await);
         }
-        let rest: Vec<Address> = missed.iter().map(|&(at, _)| addresses[at].clone()).collect();
+        let rest: Vec<PrimaryKey> = missed.iter().map(|&(at, _)| addresses[at].clone()).collect();
         let read = self.table.read(&rest, Consistency::Strong).await?;
-        for ((at, generation), read) in missed.into_iter().zip(read).filter(|(_, read)| *read != Found::Unread) {
+        for ((at, generation), read) in missed.into_iter().zip(read).filter(|(_, read)| *read != ReadOutcome::Unread) {
             self.cache.fill(CacheQuery::item(&addresses[at]), generation, read.clone().into_item());
             found[at] = read;
         }
         Ok(found)
     }
 
-    async fn page(&self, range: &Range) -> Result<Page, Fault> {
+    async fn page(&self, range: &Range) -> Result<Page, AttemptError> {
         let read = || self.table.range(range, Consistency::Strong);
         let Some(query) = CacheQuery::first_of(range) else { return read().await };
         let generation = match self.cache.get(query) {
@@ -54,7 +55,7 @@ impl Cached {
         Ok(page)
     }
 
-    async fn barred<T>(&self, writes: &[Write], call: Call<'_, T>) -> Result<T, Fault> {
+    async fn barred<T>(&self, writes: &[Write], call: TableCall<'_, T>) -> Result<T, AttemptError> {
         self.cache.bar(writes);
         let verdict = call.await;
         self.cache.allow(writes);
@@ -62,16 +63,16 @@ impl Cached {
     }
 }
 
-impl Table for Cached {
-    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
+impl Table for CachedTable {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], _: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(self.items(addresses))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> TableCall<'a, Page> {
         Box::pin(self.page(range))
     }
 
-    fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
         self.table.scan(after, limit)
     }
 
@@ -79,12 +80,12 @@ impl Table for Cached {
         self.cache.quiet()
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         let (this, transaction) = (self.clone(), Arc::clone(transaction));
         to_its_end(async move { this.barred(&transaction.writes, this.table.commit(&transaction)).await })
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         let (this, write) = (self.clone(), Arc::clone(write));
         to_its_end(async move { this.barred(std::slice::from_ref(&write), this.table.update(&write)).await })
     }
@@ -92,14 +93,16 @@ impl Table for Cached {
 
 /// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. The bar has to last
 /// until then, so a write that has begun goes on as a task of its own. Without a runtime the bar stays, which is safe.
-fn to_its_end<T: Send + 'static>(write: impl Future<Output = Result<T, Fault>> + Send + 'static) -> Call<'static, T> {
-    Box::pin(async { Begun(Some(Box::pin(write))).await })
+fn to_its_end<T: Send + 'static>(
+    write: impl Future<Output = Result<T, AttemptError>> + Send + 'static,
+) -> TableCall<'static, T> {
+    Box::pin(async { StartedWrite(Some(Box::pin(write))).await })
 }
 
-struct Begun<T: Send + 'static>(Option<Call<'static, T>>);
+struct StartedWrite<T: Send + 'static>(Option<TableCall<'static, T>>);
 
-impl<T: Send> Future for Begun<T> {
-    type Output = Result<T, Fault>;
+impl<T: Send> Future for StartedWrite<T> {
+    type Output = Result<T, AttemptError>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
         let Some(write) = &mut self.0 else { return Poll::Pending };
@@ -109,7 +112,7 @@ impl<T: Send> Future for Begun<T> {
     }
 }
 
-impl<T: Send> Drop for Begun<T> {
+impl<T: Send> Drop for StartedWrite<T> {
     fn drop(&mut self) {
         if let Some(write) = self.0.take()
             && let Ok(runtime) = Handle::try_current()

@@ -91,7 +91,7 @@ impl DataDir {
     }
 
     /// An existing folder, to read it beside a process that may write to it.
-    pub(crate) fn visit(dir: &Path) -> Result<Self, OpenError> {
+    pub(crate) fn open_for_reading(dir: &Path) -> Result<Self, OpenError> {
         match Self::inspect(dir) {
             // A server runs, so the files of its log are there.
             Err(error) if error.is_in_use() => {

@@ -1,13 +1,14 @@
 //! The table in a folder: one writer, and readers beside it.
 
 use crate::data_dir::{DataDir, Format};
-use crate::fairness::charged;
-use crate::group::{Decided, Verdict};
-use crate::readers::Readers;
-use crate::writer::{self, Plan, Writer};
+use crate::fairness::yield_if_over_budget;
+use crate::group::{WriteOutcome, WriteResult};
+use crate::readers::ReaderPool;
+use crate::writer::{self, WriteSet, Writer};
 use crate::{Marker, OpenError, disk, private, sql, takeover};
 use registrar_store::table::{
-    Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write, limits,
+    AttemptError, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
+    TransactionOutcome, Write, limits,
 };
 use registrar_store::{RefusalCause, StoreError};
 use std::path::Path;
@@ -25,8 +26,8 @@ const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; t
 ///
 /// Fields are dropped in this order. So the writer closes the database last, which removes its log, and then the lock is released.
 #[derive(Debug)]
-pub struct Folder {
-    readers: Arc<Readers>,
+pub struct FolderTable {
+    readers: Arc<ReaderPool>,
     long_ranges: Arc<Semaphore>,
     /// `None` if the folder is read-only.
     writer: Option<Writer>,
@@ -37,9 +38,9 @@ pub struct Folder {
     dir: DataDir,
 }
 
-impl Folder {
+impl FolderTable {
     /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and takes over a folder of registrar
-    /// 0.1.0. A folder that this process may only read is opened as it is ([`Folder::is_read_only`]).
+    /// 0.1.0. A folder that this process may only read is opened as it is ([`FolderTable::is_read_only`]).
     ///
     /// # Errors
     /// One line that says what is wrong and where: the folder cannot be used, another process holds it, its format is newer
@@ -77,7 +78,7 @@ impl Folder {
         let is_new = AtomicBool::new(Marker::New.is_in(dir.path()));
         let file = dir.database();
         let writer = (!dir.is_read_only()).then(|| start_writer(&dir)).transpose()?;
-        let readers = Readers::open(dir.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
+        let readers = ReaderPool::open(dir.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
         Ok(Self {
             readers: Arc::new(readers),
             long_ranges: Arc::new(Semaphore::new(LONG_RANGES)),
@@ -94,13 +95,14 @@ impl Folder {
     }
 
     /// Every item, ordered by address.
-    pub fn items(&self) -> Result<Vec<(Address, Item)>, Fault> {
+    pub fn items(&self) -> Result<Vec<(PrimaryKey, Item)>, AttemptError> {
         self.readers.with(sql::all)
     }
 
     /// Ends all writing once a call finds the database corrupt. The marker carries that over to the next start.
-    fn watch_for_damage<T>(&self, result: Result<T, Fault>) -> Result<T, Fault> {
-        let shows_damage = matches!(result, Err(Fault::Permanent(StoreError::Refused(RefusalCause::Damaged, _))));
+    fn watch_for_damage<T>(&self, result: Result<T, AttemptError>) -> Result<T, AttemptError> {
+        let shows_damage =
+            matches!(result, Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::Damaged, _))));
         if shows_damage && !self.is_damaged.swap(true, Ordering::AcqRel) && !self.is_read_only() {
             tracing::error!(folder = %self.dir.path().display(), "{}", disk::DAMAGED);
             if let Err(error) = Marker::Damaged.put(self.dir.path()) {
@@ -110,14 +112,14 @@ impl Folder {
         result
     }
 
-    async fn write(&self, plan: Plan) -> Result<Verdict, Fault> {
+    async fn write(&self, plan: WriteSet) -> Result<WriteOutcome, AttemptError> {
         if self.is_damaged.load(Ordering::Acquire) {
             return Err(disk::damaged().into());
         }
-        self.watch_for_damage(self.decide(plan).await.map_err(Fault::from))
+        self.watch_for_damage(self.decide(plan).await.map_err(AttemptError::from))
     }
 
-    async fn decide(&self, plan: Plan) -> Decided {
+    async fn decide(&self, plan: WriteSet) -> WriteResult {
         let Some(writer) = &self.writer else {
             let why = if Marker::Backup.is_in(self.dir.path()) { IS_BACKUP } else { disk::READ_ONLY };
             return Err(StoreError::Disk(why.to_owned()));
@@ -137,7 +139,7 @@ impl Folder {
         Ok(())
     }
 
-    async fn page(&self, range: &Range) -> Result<Page, Fault> {
+    async fn page(&self, range: &Range) -> Result<Page, AttemptError> {
         let short = self.readers.with(|db| sql::page(db, range, SHORT_RANGE_BYTES))?;
         if short.next.is_none() || Some(short.items.len()) == range.limit {
             return Ok(short);
@@ -160,24 +162,26 @@ fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
     Writer::start(db).map_err(|error| OpenError::io(dir.path(), "start the writer", error))
 }
 
-impl Table for Folder {
-    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
-        Box::pin(async { Ok(charged(self.watch_for_damage(self.readers.with(|db| sql::read(db, addresses)))?).await) })
+impl Table for FolderTable {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], _: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
+        Box::pin(async {
+            Ok(yield_if_over_budget(self.watch_for_damage(self.readers.with(|db| sql::read(db, addresses)))?).await)
+        })
     }
 
-    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> TableCall<'a, Page> {
         Box::pin(async { self.watch_for_damage(self.page(range).await) })
     }
 
-    fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(async move { self.watch_for_damage(self.readers.with(|db| sql::scan(db, after, limit))) })
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
-        Box::pin(async { Ok(self.write(Plan::Transaction(Arc::clone(transaction))).await?.outcome()) })
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
+        Box::pin(async { Ok(self.write(WriteSet::Transaction(Arc::clone(transaction))).await?.outcome()) })
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
-        Box::pin(async { Ok(self.write(Plan::Single(Arc::clone(write))).await?.item()) })
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
+        Box::pin(async { Ok(self.write(WriteSet::Single(Arc::clone(write))).await?.item()) })
     }
 }

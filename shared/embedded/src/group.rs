@@ -6,21 +6,21 @@ use crate::disk::failure;
 use crate::sql;
 use crate::stamp::WriterId;
 use registrar_store::StoreError;
-use registrar_store::table::{Change, Item, Outcome, Write};
+use registrar_store::table::{Change, Item, TransactionOutcome, Write};
 use rusqlite::Connection;
 
 /// What became of a plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
+pub(crate) enum WriteOutcome {
     /// All writes were made. The last one left this item.
     Written(Option<Item>),
     /// A test failed.
     Refused,
 }
 
-impl Verdict {
-    pub(crate) fn outcome(self) -> Outcome {
-        if self == Self::Refused { Outcome::Overtaken } else { Outcome::Committed }
+impl WriteOutcome {
+    pub(crate) fn outcome(self) -> TransactionOutcome {
+        if self == Self::Refused { TransactionOutcome::Conflict } else { TransactionOutcome::Committed }
     }
 
     pub(crate) fn item(self) -> Option<Item> {
@@ -28,11 +28,11 @@ impl Verdict {
     }
 }
 
-pub(crate) type Decided = Result<Verdict, StoreError>;
+pub(crate) type WriteResult = Result<WriteOutcome, StoreError>;
 
 /// Decides the plans in order, and returns once they are durable. If the group fails, every plan gets its error, also one that
 /// was refused: the refusal may rest on a plan before it. A database in memory has no `writer`, and gets no stamp.
-pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Vec<Decided> {
+pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Vec<WriteResult> {
     try_commit(db, plans, writer).unwrap_or_else(|error| {
         if !db.is_autocommit()
             && let Err(error) = sql::run(db, "ROLLBACK")
@@ -44,7 +44,7 @@ pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterI
     })
 }
 
-fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Result<Vec<Decided>, StoreError> {
+fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Result<Vec<WriteResult>, StoreError> {
     let run = |statement| sql::run(db, statement).map_err(failure);
     run("BEGIN IMMEDIATE")?;
     tracing::trace!(step = "group begun", plans = plans.len());
@@ -71,8 +71,8 @@ fn try_commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> 
 }
 
 /// Stops at the first error, which may leave a plan half written.
-fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, StoreError> {
-    let mut items = sql::Items::of(db).map_err(failure)?;
+fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResult>, StoreError> {
+    let mut items = sql::ItemStatements::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
     for writes in plans {
         verdicts.push(Ok(decide(&mut items, writes)?));
@@ -82,9 +82,9 @@ fn decide_together(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, 
 }
 
 /// Undoes a plan that fails, and goes on with the next.
-fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Decided>, StoreError> {
+fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<WriteResult>, StoreError> {
     let run = |statement| sql::run(db, statement).map_err(failure);
-    let mut items = sql::Items::of(db).map_err(failure)?;
+    let mut items = sql::ItemStatements::of(db).map_err(failure)?;
     let mut verdicts = Vec::with_capacity(plans.len());
     for writes in plans {
         run("SAVEPOINT plan")?;
@@ -103,13 +103,13 @@ fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<De
 }
 
 /// Asks all tests, then makes all writes.
-fn decide(items: &mut sql::Items<'_>, writes: &[Write]) -> Decided {
+fn decide(items: &mut sql::ItemStatements<'_>, writes: &[Write]) -> WriteResult {
     let mut before = Vec::with_capacity(writes.len());
     for write in writes {
         let is_blind = write.tests.is_empty() && !matches!(write.change, Change::Update(_));
         let item = if is_blind { None } else { items.get(&write.address).map_err(failure)? };
         if !write.tests.iter().all(|test| test.holds(item.as_ref())) {
-            return Ok(Verdict::Refused);
+            return Ok(WriteOutcome::Refused);
         }
         before.push(item);
     }
@@ -118,28 +118,28 @@ fn decide(items: &mut sql::Items<'_>, writes: &[Write]) -> Decided {
         after = write.applied_to(before.as_ref())?;
         items.set(&write.address, after.as_ref()).map_err(failure)?;
     }
-    Ok(Verdict::Written(after))
+    Ok(WriteOutcome::Written(after))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use registrar_store::table::{Address, Test, Value};
+    use registrar_store::table::{Condition, PrimaryKey, Value};
 
     fn put(sk: &str, bytes: usize) -> Write {
         let change = Change::Put(vec![("bd", Value::Binary(vec![0; bytes].into()))]);
-        Write { address: Address { pk: "p".into(), sk: sk.into() }, change, tests: vec![Test::Absent] }
+        Write { address: PrimaryKey { pk: "p".into(), sk: sk.into() }, change, tests: vec![Condition::Absent] }
     }
 
     /// Four plans. The second is refused because of the first, and `trouble` is for the second write of the third.
-    fn group_with(trouble: &str) -> (Vec<Option<Outcome>>, String) {
+    fn group_with(trouble: &str) -> (Vec<Option<TransactionOutcome>>, String) {
         let db = Connection::open_in_memory().unwrap();
         sql::create(&db).unwrap();
         db.execute_batch(trouble).unwrap();
         let plans =
             [&[put("a", 1)][..], &[put("b", 1), put("a", 1)], &[put("c", 1), put("d", 300_000)], &[put("e", 1)]];
         let outcomes =
-            commit(&db, &plans, None).into_iter().map(|decided| decided.ok().map(Verdict::outcome)).collect();
+            commit(&db, &plans, None).into_iter().map(|decided| decided.ok().map(WriteOutcome::outcome)).collect();
         assert!(commit(&db, &[&[put("z", 1)]], None)[0].is_ok(), "the next group is committed");
         (outcomes, sql::all(&db).unwrap().into_iter().map(|(address, _)| address.sk).collect())
     }
@@ -150,7 +150,7 @@ mod tests {
 
     #[test]
     fn each_plan_has_its_own_verdict() {
-        let (yes, no) = (Some(Outcome::Committed), Some(Outcome::Overtaken));
+        let (yes, no) = (Some(TransactionOutcome::Committed), Some(TransactionOutcome::Conflict));
         assert_eq!(group_with(""), (vec![yes, no, yes, yes], "acdez".into()));
         assert_eq!(group_with(&raise("ABORT")), (vec![yes, no, None, yes], "aez".into()));
     }

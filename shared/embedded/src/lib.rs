@@ -1,7 +1,7 @@
 //! The table inside the process, on `SQLite`: in a folder, or in memory.
 //!
-//! [`Folder`] and [`Memory`] implement [`Table`](registrar_store::table::Table). Only this process writes to them, so a
-//! [`Cached`] table may stand in front. `docs/internals/embedded.md` has the design.
+//! [`FolderTable`] and [`MemoryTable`] implement [`Table`](registrar_store::table::Table). Only this process writes to them, so a
+//! [`CachedTable`] table may stand in front. `docs/internals/embedded.md` has the design.
 //!
 //! A write to a folder is answered after `SQLite` has synced its write-ahead log. So acknowledged writes survive the end of the
 //! process and a power failure. A call that the disk makes impossible fails with `StoreError::Disk`, and may succeed later.
@@ -29,12 +29,12 @@ mod writer;
 
 pub use backup::{RestoreCopy, backup};
 pub use cache::{CacheRule, ItemCache};
-pub use cached::Cached;
+pub use cached::CachedTable;
 pub use data_dir::{FORMAT_NUMBER, is_data_folder};
 pub use error::OpenError;
-pub use folder::Folder;
+pub use folder::FolderTable;
 pub use marker::Marker;
-pub use memory::Memory;
+pub use memory::MemoryTable;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -1,12 +1,13 @@
 //! The table in memory.
 
 use crate::disk::failure;
-use crate::fairness::charged;
-use crate::group::{self, Decided};
+use crate::fairness::yield_if_over_budget;
+use crate::group::{self, WriteResult};
 use crate::{OpenError, lock, sql};
 use registrar_store::StoreError;
 use registrar_store::table::{
-    Address, Call, Consistency, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write, limits,
+    Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
+    TransactionOutcome, Write, limits,
 };
 use rusqlite::Connection;
 use std::sync::{Arc, Mutex};
@@ -14,9 +15,9 @@ use std::sync::{Arc, Mutex};
 /// A table that is gone with this value. It has the statements and verdicts of a [`Folder`](crate::Folder). There is no sync
 /// to wait for, so each call runs on the thread that makes it, one at a time.
 #[derive(Debug)]
-pub struct Memory(Mutex<Connection>);
+pub struct MemoryTable(Mutex<Connection>);
 
-impl Memory {
+impl MemoryTable {
     /// An empty table.
     pub fn new() -> Result<Self, OpenError> {
         let failed = |error| OpenError::sqlite(None, &error);
@@ -26,36 +27,36 @@ impl Memory {
     }
 
     /// Every item, ordered by address.
-    pub fn items(&self) -> Result<Vec<(Address, Item)>, StoreError> {
+    pub fn items(&self) -> Result<Vec<(PrimaryKey, Item)>, StoreError> {
         sql::all(&lock(&self.0)).map_err(failure)
     }
 
-    fn decide(&self, writes: &[Write]) -> Decided {
+    fn decide(&self, writes: &[Write]) -> WriteResult {
         group::commit(&lock(&self.0), &[writes], None).remove(0)
     }
 }
 
-impl Table for Memory {
-    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
+impl Table for MemoryTable {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], _: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(async {
             let found = sql::read(&lock(&self.0), addresses).map_err(failure)?;
-            Ok(charged(found).await)
+            Ok(yield_if_over_budget(found).await)
         })
     }
 
-    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> TableCall<'a, Page> {
         Box::pin(async { Ok(sql::page(&lock(&self.0), range, limits::PAGE_BYTES).map_err(failure)?) })
     }
 
-    fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(async move { Ok(sql::scan(&lock(&self.0), after, limit).map_err(failure)?) })
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         Box::pin(async { Ok(self.decide(&transaction.writes)?.outcome()) })
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         Box::pin(async { Ok(self.decide(std::slice::from_ref(write))?.item()) })
     }
 }

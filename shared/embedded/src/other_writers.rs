@@ -4,12 +4,12 @@
 //! counts again. Our own connection runs no triggers, so a folder that only this release writes to is never scanned, even after a crash.
 
 use registrar_store::Key;
-use registrar_store::table::Address;
+use registrar_store::table::PrimaryKey;
 use rusqlite::Connection;
 use rusqlite::config::DbConfig;
 
 pub(crate) fn watch(db: &Connection) -> rusqlite::Result<()> {
-    let Address { pk, sk } = Key::CountsBase.address();
+    let PrimaryKey { pk, sk } = Key::CountsBase.address();
     let trigger = |event| {
         format!(
             "CREATE TRIGGER IF NOT EXISTS other_writer_{event} AFTER {event} ON items \

@@ -2,13 +2,13 @@
 
 use crate::disk::failure;
 use crate::lock;
-use registrar_store::table::Fault;
+use registrar_store::table::AttemptError;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::sync::Mutex;
 
 /// A thread holds one connection during one read. So there are at most as many as threads.
 #[derive(Debug)]
-pub(crate) struct Readers {
+pub(crate) struct ReaderPool {
     uri: String,
     idle: Mutex<Vec<Connection>>,
 }
@@ -24,16 +24,16 @@ pub(crate) fn open(uri: &str) -> rusqlite::Result<Connection> {
     Ok(db)
 }
 
-impl Readers {
+impl ReaderPool {
     pub(crate) fn open(uri: String) -> rusqlite::Result<Self> {
         Ok(Self { idle: Mutex::new(vec![open(&uri)?]), uri })
     }
 
-    pub(crate) fn with<T>(&self, read: impl FnOnce(&Connection) -> rusqlite::Result<T>) -> Result<T, Fault> {
+    pub(crate) fn with<T>(&self, read: impl FnOnce(&Connection) -> rusqlite::Result<T>) -> Result<T, AttemptError> {
         let idle = lock(&self.idle).pop();
         let db = idle.map_or_else(|| open(&self.uri), Ok).map_err(|error| match error.sqlite_error_code() {
             // Clients may hold all file descriptors. The first connection is soon free again.
-            Some(ErrorCode::CannotOpen) => Fault::Busy(error.to_string()),
+            Some(ErrorCode::CannotOpen) => AttemptError::Busy(error.to_string()),
             _ => failure(error).into(),
         })?;
         let done = read(&db);

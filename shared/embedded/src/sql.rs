@@ -1,6 +1,6 @@
 //! The one table of items, and its statements. Each is prepared once for a connection.
 
-use registrar_store::table::{Address, Found, Item, Page, Range, Scanned, limits};
+use registrar_store::table::{Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, limits};
 use rusqlite::types::{ToSqlOutput, Type, ValueRef};
 use rusqlite::{CachedStatement, Connection, Error, OptionalExtension, Result, Row};
 
@@ -26,23 +26,23 @@ pub(crate) fn run(db: &Connection, statement: &str) -> Result<()> {
 }
 
 /// The statements for single items, held for many of them.
-pub(crate) struct Items<'db> {
+pub(crate) struct ItemStatements<'db> {
     get: CachedStatement<'db>,
     put: CachedStatement<'db>,
     delete: CachedStatement<'db>,
 }
 
-impl<'db> Items<'db> {
+impl<'db> ItemStatements<'db> {
     pub(crate) fn of(db: &'db Connection) -> Result<Self> {
         Ok(Self { get: db.prepare_cached(GET)?, put: db.prepare_cached(PUT)?, delete: db.prepare_cached(DELETE)? })
     }
 
-    pub(crate) fn get(&mut self, address: &Address) -> Result<Option<Item>> {
+    pub(crate) fn get(&mut self, address: &PrimaryKey) -> Result<Option<Item>> {
         get(&mut self.get, address)
     }
 
     /// Puts an item, or deletes it.
-    pub(crate) fn set(&mut self, Address { pk, sk }: &Address, item: Option<&Item>) -> Result<()> {
+    pub(crate) fn set(&mut self, PrimaryKey { pk, sk }: &PrimaryKey, item: Option<&Item>) -> Result<()> {
         match item {
             Some(item) => self.put.execute((pk, sk, item.packed())).map(drop),
             None => self.delete.execute((pk, sk)).map(drop),
@@ -50,17 +50,17 @@ impl<'db> Items<'db> {
     }
 }
 
-fn get(statement: &mut CachedStatement<'_>, Address { pk, sk }: &Address) -> Result<Option<Item>> {
+fn get(statement: &mut CachedStatement<'_>, PrimaryKey { pk, sk }: &PrimaryKey) -> Result<Option<Item>> {
     statement.query_row((pk, sk), |row| item(sk, row)).optional()
 }
 
-pub(crate) fn read(db: &Connection, addresses: &[Address]) -> Result<Vec<Found>> {
+pub(crate) fn read(db: &Connection, addresses: &[PrimaryKey]) -> Result<Vec<ReadOutcome>> {
     let mut statement = db.prepare_cached(GET)?;
     if addresses.len() > 1 {
         // One transaction takes the locks of the file once.
         run(db, "BEGIN")?;
     }
-    let found = addresses.iter().map(|address| get(&mut statement, address).map(Found::from)).collect();
+    let found = addresses.iter().map(|address| get(&mut statement, address).map(ReadOutcome::from)).collect();
     let ended = if db.is_autocommit() { Ok(()) } else { run(db, "ROLLBACK") };
     ended.and(found)
 }
@@ -94,11 +94,11 @@ fn bounds(range: &Range) -> (Vec<u8>, Vec<u8>) {
     }
 }
 
-pub(crate) fn all(db: &Connection) -> Result<Vec<(Address, Item)>> {
+pub(crate) fn all(db: &Connection) -> Result<Vec<(PrimaryKey, Item)>> {
     db.prepare(ALL)?.query_map((), entry)?.collect()
 }
 
-pub(crate) fn scan(db: &Connection, after: Option<&Address>, limit: usize) -> Result<Scanned> {
+pub(crate) fn scan(db: &Connection, after: Option<&PrimaryKey>, limit: usize) -> Result<ScanPage> {
     let after = after.map_or(("", ""), |after| (&after.pk, &after.sk));
     let (mut items, mut bytes) = (Vec::new(), 0);
     for found in db.prepare_cached(SCAN)?.query_map(after, entry)? {
@@ -106,14 +106,14 @@ pub(crate) fn scan(db: &Connection, after: Option<&Address>, limit: usize) -> Re
         bytes += item.memory();
         items.push((address.clone(), item));
         if bytes >= limits::PAGE_BYTES || items.len() == limit {
-            return Ok(Scanned { items, next: Some(address) });
+            return Ok(ScanPage { items, next: Some(address) });
         }
     }
-    Ok(Scanned { items, next: None })
+    Ok(ScanPage { items, next: None })
 }
 
-fn entry(row: &Row<'_>) -> Result<(Address, Item)> {
-    let address = Address { pk: row.get(2)?, sk: row.get(1)? };
+fn entry(row: &Row<'_>) -> Result<(PrimaryKey, Item)> {
+    let address = PrimaryKey { pk: row.get(2)?, sk: row.get(1)? };
     item(&address.sk, row).map(|item| (address, item))
 }
 

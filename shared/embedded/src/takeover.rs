@@ -7,7 +7,7 @@ use crate::data_dir::DataDir;
 use crate::{OpenError, private, readers, sql};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use registrar_store::table::{Address, Item, Value};
+use registrar_store::table::{Item, PrimaryKey, Value};
 use rusqlite::Connection;
 use serde_json::Value as Json;
 use std::error::Error;
@@ -85,7 +85,7 @@ fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
     // An unfinished copy is thrown away, so it needs no journal.
     db.execute_batch("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF; BEGIN")?;
     sql::create(&db)?;
-    let mut copies = sql::Items::of(&db)?;
+    let mut copies = sql::ItemStatements::of(&db)?;
     each_old_item(dir, |address, item| {
         copies.set(address, Some(item))?;
         tracing::trace!(step = "item copied");
@@ -98,7 +98,7 @@ fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
 fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
     let db = readers::open(&dir.uri(copy)?)?;
     sql::run(&db, "BEGIN")?;
-    let (mut copies, mut items) = (sql::Items::of(&db)?, 0);
+    let (mut copies, mut items) = (sql::ItemStatements::of(&db)?, 0);
     each_old_item(dir, |address, item| {
         items += 1;
         let is_equal = copies.get(address)?.as_ref() == Some(item);
@@ -109,7 +109,7 @@ fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
 }
 
 /// There is no file, or no table in it, if 0.1.0 was stopped during its first start.
-fn each_old_item(dir: &DataDir, mut visit: impl FnMut(&Address, &Item) -> Step<()>) -> Step<()> {
+fn each_old_item(dir: &DataDir, mut visit: impl FnMut(&PrimaryKey, &Item) -> Step<()>) -> Step<()> {
     let file = dir.first_database();
     if !file.try_exists()? {
         return Ok(());
@@ -128,10 +128,10 @@ fn each_old_item(dir: &DataDir, mut visit: impl FnMut(&Address, &Item) -> Step<(
     Ok(())
 }
 
-fn old_item(json: &str) -> Option<(Address, Item)> {
+fn old_item(json: &str) -> Option<(PrimaryKey, Item)> {
     let mut members: serde_json::Map<String, Json> = serde_json::from_str(json).ok()?;
     let mut key = |name| Some(members.remove(name)?["S"].as_str()?.to_owned());
-    let address = Address { pk: key("pk")?, sk: key("sk")? };
+    let address = PrimaryKey { pk: key("pk")?, sk: key("sk")? };
     let attributes = members.iter().map(|(name, value)| Some((name.as_str(), old_value(value)?)));
     let item = Item::new(&address.sk, attributes.collect::<Option<Vec<_>>>()?);
     Some((address, item))

@@ -1,6 +1,6 @@
 //! The one thread that writes to a folder. It commits all plans that wait as one group.
 
-use crate::group::{self, Decided};
+use crate::group::{self, WriteResult};
 use crate::stamp::WriterId;
 use crate::{other_writers, sql};
 use registrar_store::StoreError;
@@ -31,12 +31,12 @@ const SETTINGS: &str = "
 
 /// Writes with one verdict.
 #[derive(Debug)]
-pub(crate) enum Plan {
+pub(crate) enum WriteSet {
     Transaction(Arc<Transaction>),
     Single(Arc<Write>),
 }
 
-impl Plan {
+impl WriteSet {
     fn writes(&self) -> &[Write] {
         match self {
             Self::Transaction(transaction) => &transaction.writes,
@@ -45,19 +45,19 @@ impl Plan {
     }
 }
 
-type Job = (Plan, oneshot::Sender<Decided>);
+type Job = (WriteSet, oneshot::Sender<WriteResult>);
 
 /// The queue of the thread. Fields are dropped in this order: the queue closes, and the thread commits the rest and ends.
 #[derive(Debug)]
 pub(crate) struct Writer {
     queue: Sender<Job>,
-    _thread: Joined,
+    _thread: JoinOnDrop,
 }
 
 #[derive(Debug)]
-struct Joined(Option<JoinHandle<()>>);
+struct JoinOnDrop(Option<JoinHandle<()>>);
 
-impl Drop for Joined {
+impl Drop for JoinOnDrop {
     fn drop(&mut self) {
         if self.0.take().is_some_and(|thread| thread.join().is_err()) {
             tracing::error!("the writer of the data folder has panicked");
@@ -78,14 +78,14 @@ impl Writer {
     pub(crate) fn start(db: Connection) -> std::io::Result<Self> {
         let (queue, jobs) = mpsc::channel();
         let thread = thread::Builder::new().name("writer".to_owned()).spawn(move || work(&db, &jobs))?;
-        Ok(Self { queue, _thread: Joined(Some(thread)) })
+        Ok(Self { queue, _thread: JoinOnDrop(Some(thread)) })
     }
 
     /// The verdict of a plan, once its group is on the disk.
-    pub(crate) async fn decide(&self, plan: Plan) -> Decided {
+    pub(crate) async fn decide(&self, plan: WriteSet) -> WriteResult {
         let gone = || StoreError::Broken("the writer of the data folder has stopped".to_owned());
-        let (answer, verdict) = oneshot::channel();
-        self.queue.send((plan, answer)).map_err(|_| gone())?;
+        let (response, verdict) = oneshot::channel();
+        self.queue.send((plan, response)).map_err(|_| gone())?;
         verdict.await.map_err(|_| gone())?
     }
 }
@@ -97,9 +97,9 @@ fn work(db: &Connection, jobs: &Receiver<Job>) {
         let group = one_group(std::iter::once(first).chain(jobs.try_iter()));
         let plans: Vec<_> = group.iter().map(|(plan, _)| plan.writes()).collect();
         let verdicts = group::commit(db, &plans, Some(writer));
-        for ((_, answer), verdict) in group.into_iter().zip(verdicts) {
+        for ((_, response), verdict) in group.into_iter().zip(verdicts) {
             // The request may be gone.
-            let _ = answer.send(verdict);
+            let _ = response.send(verdict);
             tracing::trace!(step = "plan answered");
         }
     }
@@ -120,14 +120,15 @@ fn one_group(waiting: impl Iterator<Item = Job>) -> Vec<Job> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use registrar_store::table::{Address, Change, Value};
+    use registrar_store::table::{Change, PrimaryKey, Value};
 
     #[test]
     fn a_group_is_bounded_and_leaves_the_rest_waiting() {
         for (bytes, expected) in [(1, GROUP_PLANS), (400_000, 11)] {
             let change = Change::Put(vec![("bd", Value::Binary(vec![0; bytes].into()))]);
-            let write = Arc::new(Write { address: Address { pk: "p".into(), sk: "s".into() }, change, tests: vec![] });
-            let mut waiting = (0..500).map(|_| (Plan::Single(Arc::clone(&write)), oneshot::channel().0));
+            let write =
+                Arc::new(Write { address: PrimaryKey { pk: "p".into(), sk: "s".into() }, change, tests: vec![] });
+            let mut waiting = (0..500).map(|_| (WriteSet::Single(Arc::clone(&write)), oneshot::channel().0));
             assert_eq!((one_group(&mut waiting).len(), waiting.count()), (expected, 500 - expected));
         }
     }

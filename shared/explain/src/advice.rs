@@ -4,7 +4,7 @@
 //! levels and a new subject appear with `--verbose`, in JSON and in the web UI.
 
 use crate::explanation::MAX_LINE_CHARS;
-use crate::fix::{Fix, Objection, join_clauses};
+use crate::fix::{Fix, FixCaveat, join_clauses};
 use crate::registry::{Registry, visible};
 use registrar_access::{Action, Grant};
 use registrar_api::{ErrorCode, Explanation, Validation};
@@ -103,7 +103,7 @@ pub async fn for_caller<R: Registry>(registry: &R, flags: &[String], advice: &mu
 
 /// All advice on one schema.
 #[derive(Clone, Debug, Default)]
-pub struct Advised {
+pub struct Suggestions {
     /// The edits that pass, the best first.
     pub edits: Vec<Fix>,
     /// What lets a refused schema pass as it is.
@@ -120,7 +120,7 @@ pub struct Advised {
     pub is_verbose: bool,
 }
 
-impl Advised {
+impl Suggestions {
     /// Returns the best edit, unless the file is IDL or YAML.
     pub fn fix(&self) -> Option<&Fix> {
         self.edits.first().filter(|fix| fix.is_of_file)
@@ -128,9 +128,9 @@ impl Advised {
 
     /// Returns a sentence on what the best edit does about a cause.
     pub fn remedy(&self, cause: &Cause) -> Option<String> {
-        let cures = &self.edits.first()?.cures;
-        let (_, instruction) = cures.iter().find(|(site, _)| *site == cause.site)?;
-        let has_others = cures.iter().any(|(_, other)| other != instruction);
+        let planned_edits = &self.edits.first()?.planned_edits;
+        let (_, instruction) = planned_edits.iter().find(|(site, _)| *site == cause.site)?;
+        let has_others = planned_edits.iter().any(|(_, other)| other != instruction);
         let others = if has_others { ", together with the other edits" } else { "" };
         Some(format!("To fix this, {}{others}.", shorten(instruction, MAX_LINE_CHARS)))
     }
@@ -138,7 +138,7 @@ impl Advised {
     /// Returns whether restoring the old numbers of its Protobuf type is all that the best edit does about a cause.
     pub fn is_due_to_renumbering(&self, cause: &Cause) -> bool {
         let Some(fix) = self.edits.first() else { return false };
-        let edits_here = fix.cures.iter().filter(|(site, _)| *site == cause.site).count();
+        let edits_here = fix.planned_edits.iter().filter(|(site, _)| *site == cause.site).count();
         if fix.renumbered.contains(&cause.site) {
             return edits_here == 1;
         }
@@ -212,7 +212,7 @@ impl Advised {
         }
     }
 
-    /// Returns the lines on all but [`Advised::fix`], for the web UI.
+    /// Returns the lines on all but [`Suggestions::fix`], for the web UI.
     pub fn alternatives(&self) -> Vec<String> {
         let mut lines: Vec<_> = self.other_edits().collect();
         if self.edits.is_empty() && !self.ways_out.is_empty() && !self.is_fixed_by_lenient {
@@ -227,8 +227,8 @@ impl Advised {
     fn describe(&self, fix: &Fix) -> String {
         let (condition, renames) = match &fix.objection {
             None => ("To fix this", &[][..]),
-            Some(Objection::Guess(renames)) => ("If this is a rename", &renames[..]),
-            Some(Objection::Effects(_)) => return format!("To keep this change, {}", describe_with_effects(fix)),
+            Some(FixCaveat::Guess(renames)) => ("If this is a rename", &renames[..]),
+            Some(FixCaveat::Effects(_)) => return format!("To keep this change, {}", describe_with_effects(fix)),
         };
         let summary = shorten(&fix.summary(), MAX_LINE_CHARS);
         match &self.check_command {
@@ -267,14 +267,14 @@ impl Advised {
 fn describe_with_effects(fix: &Fix) -> String {
     let summary = shorten(&fix.summary(), MAX_LINE_CHARS);
     match &fix.objection {
-        Some(Objection::Effects(effects)) => {
+        Some(FixCaveat::Effects(effects)) => {
             format!("{summary}. However, {}.", shorten(&join_clauses(effects), MAX_LINE_CHARS))
         }
         _ => format!("{summary}."),
     }
 }
 
-impl Serialize for Advised {
+impl Serialize for Suggestions {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let mut members = serializer.serialize_map(None)?;
         if let Some(fix) = self.fix() {

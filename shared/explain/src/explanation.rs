@@ -87,19 +87,19 @@ pub struct Example {
     #[serde(skip_serializing_if = "Option::is_none")]
     message_type: Option<String>,
     #[serde(flatten)]
-    reading: Reading,
+    reading: ReadOutcome,
 }
 
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
-enum Reading {
+enum ReadOutcome {
     ReadAs(Value),
     Error(String),
 }
 
 impl From<Counterexample> for Example {
     fn from(found: Counterexample) -> Self {
-        let reading = found.reading.map_or_else(|error| Reading::Error(error.to_string()), Reading::ReadAs);
+        let reading = found.reading.map_or_else(|error| ReadOutcome::Error(error.to_string()), ReadOutcome::ReadAs);
         Self {
             message: found.message,
             hex: found.payload.as_deref().map(hex::print),
@@ -144,11 +144,11 @@ impl Explanation {
         let name = name.map(|name| format!("{name} ")).unwrap_or_default();
         let focus = Focus::of(&self.cause);
         let lines = match reading {
-            Reading::ReadAs(value) => [
+            ReadOutcome::ReadAs(value) => [
                 format!("The {writer} version writes {name}{}", focus.print(message, Some(value))),
                 format!("The {reader} version reads it as {}", focus.print(value, Some(message))),
             ],
-            Reading::Error(error) => {
+            ReadOutcome::Error(error) => {
                 let lack = focus.missing_field(message, error).map(|field| format!(", without {field}"));
                 [
                     format!(
@@ -165,7 +165,7 @@ impl Explanation {
 }
 
 /// The explanations of one direction.
-pub struct Explained {
+pub struct Explanations {
     /// Those of the differences.
     pub breaks: Vec<Explanation>,
     /// Those of the compatible changes that lose values.
@@ -262,7 +262,7 @@ impl Explainer {
         old: &Version,
         direction: Direction,
         differences: &[Difference],
-    ) -> Explained {
+    ) -> Explanations {
         let pair = PairAnalysis {
             new: (&new.schema, &new.references),
             old: (&old.schema, &old.references),
@@ -275,6 +275,6 @@ impl Explainer {
             && pair.reads_every_record(differences, &mut self.causes.at_most(MAX_STEPS_OF_ONE));
         let [breaks, losses] = [found.breaks, found.losses]
             .map(|all| all.into_iter().map(|cause| Explanation { cause, direction, example: None }).collect());
-        Explained { breaks, losses, are_breaks_harmless }
+        Explanations { breaks, losses, are_breaks_harmless }
     }
 }

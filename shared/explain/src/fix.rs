@@ -24,27 +24,27 @@ pub struct Fix {
     /// The same for people, with long lines broken.
     pub shown: String,
     /// Why it is not applied without being asked for.
-    pub objection: Option<Objection>,
+    pub objection: Option<FixCaveat>,
     /// The renames of the user that it carries out.
     pub renames: Vec<Rename>,
     /// Whether the text is that of the user's file, and not a translation of IDL or YAML.
     pub is_of_file: bool,
     /// Each edited declaration, with the instruction for it.
-    pub(crate) cures: Vec<(Site, String)>,
+    pub(crate) planned_edits: Vec<(Site, String)>,
     /// The Protobuf fields and constants whose numbers it corrects.
     pub(crate) renumbered: HashSet<Site>,
 }
 
 /// Why an edit is only offered.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Objection {
+pub enum FixCaveat {
     /// It is right only if these are renames.
     Guess(Vec<Rename>),
     /// Old values are lost or read differently, or consumers get other types.
     Effects(Vec<String>),
 }
 
-impl fmt::Display for Objection {
+impl fmt::Display for FixCaveat {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Guess(renames) => {
@@ -96,14 +96,14 @@ impl Fix {
     /// Returns what the user is to do, as an imperative clause.
     pub(crate) fn summary(&self) -> String {
         let mut seen = HashSet::new();
-        let mut instructions: Vec<_> = self.cures.iter().map(|(_, instruction)| instruction.clone()).collect();
+        let mut instructions: Vec<_> = self.planned_edits.iter().map(|(_, instruction)| instruction.clone()).collect();
         instructions.retain(|instruction| seen.insert(instruction.clone()));
         join_clauses(&instructions)
     }
 
     /// Whether old values or their types change even if each guess is right.
     pub(crate) fn has_effects(&self) -> bool {
-        matches!(self.objection, Some(Objection::Effects(_)))
+        matches!(self.objection, Some(FixCaveat::Effects(_)))
     }
 }
 

@@ -1,33 +1,33 @@
 //! Why a registry refuses or does not find a schema, and what cures that. The commands and the web UI show these values.
 //!
-//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. A [`Question`] tries edits and other settings, and
+//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. A [`AdviceRequest`] tries edits and other settings, and
 //! returns those that pass as [`Advice`]. [`missing`] and [`affected`] search a [`Registry`] with the caller's own permissions.
 
 mod advice;
 pub mod affected;
-mod cure;
 mod declarations;
 mod edits;
 mod example_text;
 mod explanation;
 mod fix;
+mod fix_search;
 pub mod hazards;
 pub mod missing;
 mod order;
-mod question;
+mod planned_edit;
 mod registry;
 mod rename;
+mod request;
 mod tokens;
-mod trial;
 
-pub use advice::{Advice, Advised, REGISTRY_FLAGS, SOURCE_FLAGS, for_caller};
+pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
 pub use declarations::Declarations;
-pub use explanation::{Example, ExampleSearch, Explained, Explainer, Explanation, Version};
-pub use fix::{Fix, Objection, with_line_breaks};
-pub use order::{Safety, UpgradeOrder};
-pub use question::{Question, SettingPlace, Situation};
+pub use explanation::{Example, ExampleSearch, Explainer, Explanation, Explanations, Version};
+pub use fix::{Fix, FixCaveat, with_line_breaks};
+pub use order::{UpgradeOrder, UpgradeSafety};
 pub use registry::Registry;
 pub use rename::Rename;
+pub use request::{AdviceRequest, SettingPlace, SettingSources};
 pub use tokens::{Token, tokens};
 
 #[cfg(test)]

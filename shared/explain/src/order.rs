@@ -1,6 +1,6 @@
 //! The order of upgrades. It follows from the breaks and losses alone, so whatever makes it stricter than the verdict has a warning.
 
-use crate::explanation::Explained;
+use crate::explanation::Explanations;
 use registrar_formats::review::{Cause, Direction, LossKind};
 use serde::Serialize;
 
@@ -43,12 +43,12 @@ enum Risk {
 
 /// The directions in which a consumer fails or loses a value, over all comparisons of a schema.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Safety {
+pub struct UpgradeSafety {
     new_readers: Risk,
     old_readers: Risk,
 }
 
-impl Safety {
+impl UpgradeSafety {
     fn raise(&mut self, direction: Direction, risk: Risk) {
         let known = direction.arrange(&mut self.new_readers, &mut self.old_readers).0;
         *known = risk.max(*known);
@@ -65,7 +65,7 @@ impl Safety {
     }
 
     /// Takes what was found in one direction.
-    pub fn regard(&mut self, direction: Direction, found: &Explained) {
+    pub fn regard(&mut self, direction: Direction, found: &Explanations) {
         if !found.breaks.is_empty() {
             self.raise(direction, if found.are_breaks_harmless { Risk::OnlyRefused } else { Risk::Harmed });
         }

@@ -1,6 +1,6 @@
 //! That an Avro field or type continues one of another name. Only the author knows that, so only the author's word makes an alias.
 
-use crate::cure::{Cure, Treatment};
+use crate::planned_edit::{EditKind, PlannedEdit};
 use registrar_formats::review::{Cause, Declaration, Edit, Outline, Site, TypeOutline};
 use std::fmt;
 
@@ -28,14 +28,14 @@ fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
     items.next().is_none().then_some(first)
 }
 
-fn alias(owner: &TypeOutline, field: Option<&Declaration>, old: &str) -> Option<Cure> {
+fn alias(owner: &TypeOutline, field: Option<&Declaration>, old: &str) -> Option<PlannedEdit> {
     if field.unwrap_or(&owner.head).aliases.iter().any(|known| known == old) {
         return None;
     }
-    Some(Cure {
+    Some(PlannedEdit {
         site: Site { reference: None, owner: owner.head.name.clone(), member: field.map(|field| field.name.clone()) },
         name: field.map_or_else(|| owner.head.name.clone(), |field| owner.path_of(field)),
-        treatment: Treatment::Edit(Edit::Alias(old.to_owned())),
+        edit_kind: EditKind::Edit(Edit::Alias(old.to_owned())),
         age: 0,
         effect: None,
     })
@@ -53,8 +53,8 @@ impl Rename {
     }
 
     /// Returns the aliases that `new` lacks. A name that is still in use, or that fits several types, gives none.
-    pub(crate) fn aliases(&self, new: &Outline, old: &Outline, all: &[Self]) -> Vec<Cure> {
-        let mut cures =
+    pub(crate) fn aliases(&self, new: &Outline, old: &Outline, all: &[Self]) -> Vec<PlannedEdit> {
+        let mut planned_edits =
             Vec::from_iter(self.types(new, old).and_then(|(after, before)| alias(after, None, &before.head.name)));
         for after in new.types.iter().filter(|one| one.head.kind != "enum") {
             let Some(field) = after.fields.iter().find(|field| ends_with_name(&after.path_of(field), &self.new)) else {
@@ -68,10 +68,10 @@ impl Rename {
                 && after.fields.iter().all(|other| other.name != gone.name && !other.aliases.contains(&gone.name))
                 && before.fields.iter().all(|other| other.name != field.name)
             {
-                cures.extend(alias(after, Some(field), &gone.name));
+                planned_edits.extend(alias(after, Some(field), &gone.name));
             }
         }
-        cures
+        planned_edits
     }
 
     fn types<'a>(&self, new: &'a Outline, old: &'a Outline) -> Option<(&'a TypeOutline, &'a TypeOutline)> {

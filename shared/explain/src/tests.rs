@@ -1,7 +1,9 @@
 //! Edits, orders of upgrades and guesses, each as rows for one checking function.
 
 use crate::missing::mistakes::other_language;
-use crate::{Advised, Explainer, Question, Rename, Safety, SettingPlace, Situation, UpgradeOrder, Version};
+use crate::{
+    AdviceRequest, Explainer, Rename, SettingPlace, SettingSources, Suggestions, UpgradeOrder, UpgradeSafety, Version,
+};
 use registrar_formats::review::Direction;
 use registrar_formats::{Policy, ProtobufRules, SchemaType, Strictness, compatibility_with, parse};
 use registrar_model::Level;
@@ -21,15 +23,15 @@ fn version(short: &str) -> Version {
     Version::new(parse(schema_type, &text, &[], Strictness::New).unwrap(), Vec::new())
 }
 
-fn advice(earlier: &[&str], new: &str, level: Level, renames: &[(&str, &str)]) -> Advised {
-    let situation = Situation {
+fn advice(earlier: &[&str], new: &str, level: Level, renames: &[(&str, &str)]) -> Suggestions {
+    let situation = SettingSources {
         level: SettingPlace::Flag,
         policy: SettingPlace::Flag,
         subject: None,
         file: String::new(),
         flags: Vec::new(),
     };
-    let question = Question {
+    let question = AdviceRequest {
         new: &version(new),
         text: &expanded(new).1,
         is_as_written: true,
@@ -199,7 +201,7 @@ fn no_order_of_upgrades_loses_a_value() {
     ] {
         let [after, before] = [new, old].map(version);
         let mut explainer = Explainer::default();
-        let mut safety = Safety::default();
+        let mut safety = UpgradeSafety::default();
         for direction in [Direction::Backward, Direction::Forward] {
             let (reader, writer) = direction.arrange(&after.schema, &before.schema);
             let differences = compatibility_with(Policy::Lenient, ProtobufRules::default(), reader, writer);

@@ -12,14 +12,14 @@ use registrar_transfer::Api;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-const WORKERS: Workers = Workers { count: Workers::USUAL, reporter: &Log };
+const WORKERS: Workers = Workers { count: Workers::USUAL, reporter: &LogReporter };
 /// The worker repeats a failed step after a pause, so one more attempt of a call is enough.
 const RETRIES: u16 = 1;
 const TABLE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(10));
 
-struct Log;
+struct LogReporter;
 
-impl Reporter for Log {
+impl Reporter for LogReporter {
     fn note(&self, line: &str) {
         tracing::info!("{line}");
     }
@@ -35,17 +35,17 @@ pub(crate) fn fresh(store: &Store) -> Store {
 }
 
 /// This registry without authentication, aliases and a record of fetches. No listener serves it.
-struct Own(HttpService);
+struct LocalTransport(HttpService);
 
-impl InProcess for Own {
+impl InProcess for LocalTransport {
     fn answer(&self, request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
-        Box::pin(self.0.answer(request))
+        Box::pin(self.0.respond(request))
     }
 }
 
 pub(crate) fn source(registry: &Registry) -> Api {
-    let options = HttpOptions { access: registrar_http::Access::ReadsOnly, ..HttpOptions::default() };
-    Api::new(RegistryClient::InProcess(Box::new(Own(service(registry.without_aliases(), options)))), WORKERS)
+    let options = HttpOptions { access: registrar_http::RouteSet::ReadsOnly, ..HttpOptions::default() };
+    Api::new(RegistryClient::InProcess(Box::new(LocalTransport(service(registry.without_aliases(), options)))), WORKERS)
 }
 
 /// The client for the destination of one revision of an exporter. It outlasts a worker, or each change would ask for an OAuth token.
@@ -86,7 +86,7 @@ fn destination(registry: &Registry, exporter: &ExporterItem, https: &HttpsClient
         }
     }
     let remote = Remote::new(https.clone(), &urls, RETRIES, credentials(registry.store(), exporter, https)?, headers)?;
-    Ok(Api::new(RegistryClient::Remote(remote.reporting(&Log).into()), WORKERS))
+    Ok(Api::new(RegistryClient::Remote(remote.reporting(&LogReporter).into()), WORKERS))
 }
 
 fn checked(url: &str, https: &HttpsClient) -> Result<Uri, String> {

@@ -4,7 +4,7 @@ use crate::clients::fresh;
 use registrar_client::{Error, ErrorKind};
 use registrar_model::Subject;
 use registrar_store::{Store, StoreError};
-use registrar_transfer::{MarkStore, Marks};
+use registrar_transfer::{CopyChecksums, MarkStore};
 
 pub(crate) struct TableMarks<'a> {
     pub(crate) store: &'a Store,
@@ -19,11 +19,11 @@ pub(crate) fn unavailable(error: impl Into<StoreError>) -> Error {
 }
 
 impl MarkStore for TableMarks<'_> {
-    async fn load(&self, subject: &Subject) -> Result<Marks, Error> {
+    async fn load(&self, subject: &Subject) -> Result<CopyChecksums, Error> {
         fresh(self.store).export_marks(self.instance, &self.place, subject).await.map_err(unavailable)
     }
 
-    async fn save(&self, subject: &Subject, old: &Marks, new: &Marks) -> Result<(), Error> {
+    async fn save(&self, subject: &Subject, old: &CopyChecksums, new: &CopyChecksums) -> Result<(), Error> {
         fresh(self.store).save_export_marks(self.instance, &self.place, subject, old, new).await.map_err(unavailable)
     }
 }

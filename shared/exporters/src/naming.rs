@@ -3,7 +3,7 @@
 use registrar_model::{ContextName, NamePattern, Subject};
 use registrar_store::ExporterItem;
 
-pub(crate) struct Naming {
+pub(crate) struct SubjectMapping {
     /// Each with its context; `None` for all contexts.
     patterns: Vec<(Option<ContextName>, NamePattern)>,
     /// The context of the destination that takes the default context. The others are named below it, since their ids overlap.
@@ -11,7 +11,7 @@ pub(crate) struct Naming {
     format: String,
 }
 
-impl Naming {
+impl SubjectMapping {
     pub(crate) fn of(exporter: &ExporterItem, cluster_id: &str) -> Result<Self, String> {
         let context = match exporter.context_type.as_str() {
             "NONE" => ".",

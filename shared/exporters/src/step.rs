@@ -2,13 +2,13 @@
 
 use crate::clients::fresh;
 use crate::marks::{TableMarks, unavailable};
-use crate::naming::Naming;
+use crate::naming::SubjectMapping;
 use http::Method;
 use registrar_client::{Call, Error, ErrorKind, Transport, calls, next_query};
 use registrar_model::ChangeKind;
 use registrar_model::Subject;
 use registrar_store::{Effect, ExporterProgress, ExporterScan, FeedCursor, FeedError, StoreError};
-use registrar_transfer::{Api, Ending, MarkStore, Marks, NotCopied, SubjectCopy, copy_keys, note_ending};
+use registrar_transfer::{Api, CopyChecksums, DeleteEvent, MarkStore, NotCopied, SubjectCopy, copy_keys, note_ending};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -26,16 +26,16 @@ const FEED_IS_OFF: &str = "the feed of changes is off; resuming the exporter tur
 type Conflicts = BTreeMap<Subject, String>;
 
 /// A transient failure is repeated later. Any other pauses the exporter.
-pub(crate) struct Step<'a> {
+pub(crate) struct ExportStep<'a> {
     pub(crate) source: Api,
     pub(crate) destination: Arc<Api>,
-    pub(crate) naming: Naming,
+    pub(crate) naming: SubjectMapping,
     pub(crate) copies_keys: bool,
     pub(crate) deletes_missing: bool,
     pub(crate) marks: TableMarks<'a>,
 }
 
-impl Step<'_> {
+impl ExportStep<'_> {
     pub(crate) async fn make(&self, progress: &mut ExporterProgress) -> Result<(), Error> {
         let Some(cursor) = FeedCursor::parse(&progress.cursor) else { return self.begin(None, progress).await };
         let subjects = match progress.scan.clone() {
@@ -87,7 +87,7 @@ impl Step<'_> {
     /// Stores what the feed says has ended before the cursor moves on, since a conflict can hold the delete up for any time.
     async fn note_endings(&self, effects: &[Effect]) -> Result<(), Error> {
         for Effect { subject, outcome, version, .. } in effects {
-            if let Some(ending) = Ending::of(outcome, version.map(|(number, _)| number.get())) {
+            if let Some(ending) = DeleteEvent::of(outcome, version.map(|(number, _)| number.get())) {
                 let old = self.marks.load(subject).await?;
                 let mut new = old.clone();
                 note_ending(&mut new, ending);
@@ -154,7 +154,7 @@ impl Step<'_> {
             } else if self.is_referred_to(&subject).await.map_err(unavailable)? {
                 subjects.insert(subject);
             } else {
-                self.marks.save(&subject, &self.marks.load(&subject).await?, &Marks::new()).await?;
+                self.marks.save(&subject, &self.marks.load(&subject).await?, &CopyChecksums::new()).await?;
             }
         }
         Ok(subjects)

@@ -3,7 +3,7 @@
 use crate::clients::CachedDestination;
 use crate::worker::{LEASES, WorkerContext, due};
 use futures_util::future::BoxFuture;
-use registrar_delivery::{Consumer, DeliveryError, Lease, Next};
+use registrar_delivery::{Consumer, DeliveryError, Lease, NextPoll};
 use registrar_net::{ClientOptions, HttpsClient, Trust, read_roots};
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
@@ -28,11 +28,11 @@ const STACK_BYTES: usize = 8 << 20;
 pub struct Exporters {
     context: Arc<WorkerContext>,
     /// By the instance of the exporter.
-    slots: Mutex<BTreeMap<u64, Slot>>,
+    slots: Mutex<BTreeMap<u64, ExporterSlot>>,
 }
 
 /// What this process knows of one exporter.
-struct Slot {
+struct ExporterSlot {
     lease: Arc<Lease>,
     destination: Arc<CachedDestination>,
     /// Gives the outcome of the worker, if one is at work. Dropping it stops the worker.
@@ -53,9 +53,9 @@ impl Exporters {
         Ok(Some(Self { context: context.into(), slots: Mutex::default() }))
     }
 
-    async fn supervise(&self, store: &Store) -> Result<Next, StoreError> {
+    async fn supervise(&self, store: &Store) -> Result<NextPoll, StoreError> {
         let (mut slots, notified) = (self.slots.lock().await, store.notifier().listen());
-        slots.values_mut().for_each(Slot::collect);
+        slots.values_mut().for_each(ExporterSlot::collect);
         // In this order, a progress without an exporter is that of a deleted one.
         let mut progress: BTreeMap<_, _> =
             store.all_exporter_progress().await?.into_iter().map(|progress| (progress.instance, progress)).collect();
@@ -74,24 +74,24 @@ impl Exporters {
         if let Some(deleted) = progress.into_keys().find(|instance| !slots.contains_key(instance)) {
             store.remove_progress(LEASES, &deleted.to_string()).await?;
             store.sweep_exporter(deleted).await?;
-            return Ok(Next::Again);
+            return Ok(NextPoll::Again);
         }
         let wait = waits.into_iter().min();
         if slots.values().all(|slot| slot.worker.is_none()) {
-            return Ok(wait.map_or(Next::Idle, Next::After));
+            return Ok(wait.map_or(NextPoll::Idle, NextPoll::After));
         }
         // A function must not rest while a worker runs, because Lambda would freeze it. Each worker notifies when it ends.
         store.wait_for(notified, wait.map_or(WAIT, |wait| wait.min(WAIT))).await;
-        Ok(Next::Again)
+        Ok(NextPoll::Again)
     }
 
-    fn slot(&self, instance: u64) -> Slot {
+    fn slot(&self, instance: u64) -> ExporterSlot {
         let lease = Lease::new(LEASES, &instance.to_string(), self.context.is_alone);
-        Slot { lease: lease.into(), destination: Arc::default(), worker: None, not_before: Instant::now() }
+        ExporterSlot { lease: lease.into(), destination: Arc::default(), worker: None, not_before: Instant::now() }
     }
 
     /// The futures of the import cannot move between threads, so a worker is no task.
-    fn start(&self, exporter: &ExporterItem, slot: &mut Slot) {
+    fn start(&self, exporter: &ExporterItem, slot: &mut ExporterSlot) {
         let (context, lease, runtime) = (Arc::clone(&self.context), Arc::clone(&slot.lease), Handle::current());
         let (name, instance, destination) = (exporter.name.clone(), exporter.instance, Arc::clone(&slot.destination));
         let (mut sender, receiver) = oneshot::channel();
@@ -114,7 +114,7 @@ impl Exporters {
     }
 }
 
-impl Slot {
+impl ExporterSlot {
     /// Takes the outcome of a worker that has ended.
     fn collect(&mut self) {
         match self.worker.as_mut().map(oneshot::Receiver::try_recv) {
@@ -146,7 +146,7 @@ impl Consumer for Exporters {
         "exporters".to_owned()
     }
 
-    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, DeliveryError>> {
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>> {
         Box::pin(async move { Ok(self.supervise(store).await?) })
     }
 

@@ -2,8 +2,8 @@
 
 use crate::clients::{self, CachedDestination, fresh};
 use crate::marks::TableMarks;
-use crate::naming::Naming;
-use crate::step::Step;
+use crate::naming::SubjectMapping;
+use crate::step::ExportStep;
 use registrar_client::Error;
 use registrar_delivery::Lease;
 use registrar_net::HttpsClient;
@@ -106,10 +106,10 @@ impl WorkerContext {
         Ok(true)
     }
 
-    fn prepare(&self, exporter: &ExporterItem, destination: &CachedDestination) -> Result<Step<'_>, Error> {
-        let naming = Naming::of(exporter, &self.cluster_id)?;
+    fn prepare(&self, exporter: &ExporterItem, destination: &CachedDestination) -> Result<ExportStep<'_>, Error> {
+        let naming = SubjectMapping::of(exporter, &self.cluster_id)?;
         let place = format!("{} {}", exporter.setting(EXPORTER_URL).unwrap_or_default(), naming.fingerprint());
-        Ok(Step {
+        Ok(ExportStep {
             source: clients::source(&self.registry),
             destination: destination.of(&self.registry, exporter, &self.https)?,
             naming,
@@ -123,7 +123,7 @@ impl WorkerContext {
     async fn advanced(
         &self,
         exporter: &ExporterItem,
-        step: &Result<Step<'_>, Error>,
+        step: &Result<ExportStep<'_>, Error>,
         stored: ExporterProgress,
     ) -> ExporterProgress {
         let ExporterItem { instance, pass, run, .. } = *exporter;

@@ -45,7 +45,7 @@ pub(crate) fn texts(tags: Value<'_>) -> Vec<String> {
 }
 
 /// The tree after `edits`, each of which changes the object with the id beside it.
-pub(crate) fn edited<'e>(
+pub(crate) fn apply_edits<'e>(
     json: &Json,
     edits: impl IntoIterator<Item = (&'e TagEdit, u32)>,
 ) -> Result<Json, SchemaError> {

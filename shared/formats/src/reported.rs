@@ -10,12 +10,12 @@ pub const MAX_DIFFERENCE_BYTES: usize = 2 << 20;
 
 /// Differences while they are collected.
 #[derive(Default)]
-pub(crate) struct Reported {
+pub(crate) struct DifferenceCollector {
     differences: Vec<Difference>,
     bytes: usize,
 }
 
-impl Reported {
+impl DifferenceCollector {
     /// Adds a difference, whose texts count as so many bytes.
     pub(crate) fn add(&mut self, difference: Difference, bytes: usize) {
         self.bytes += bytes;

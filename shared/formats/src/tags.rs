@@ -104,12 +104,12 @@ impl TagList {
 
 /// Entities while they are collected.
 #[derive(Default)]
-pub(crate) struct Collected {
+pub(crate) struct EntityCollector {
     entities: Vec<TaggedEntity>,
     bytes: usize,
 }
 
-impl Collected {
+impl EntityCollector {
     /// Adds an entity, unless it has no tags.
     pub(crate) fn add(&mut self, path: String, kind: EntityKind, tags: Vec<String>) -> Result<(), SchemaError> {
         if tags.is_empty() {

@@ -1,6 +1,6 @@
 //! The author of a request's events, and the copy of all events to a second sink (`docs/security/audit.md`).
 
-use crate::gate::Caller;
+use crate::auth::Caller;
 use crate::protocol::request_id;
 use http::HeaderMap;
 use registrar_access::AuthMethod;

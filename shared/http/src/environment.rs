@@ -7,7 +7,7 @@ pub use pages::is_loopback;
 
 use crate::{AllowedOrigins, HttpOptions, ResponseCacheOptions, ResponseHeaders, Telemetry};
 use registrar_registry::{Destinations, LocalKeyProvider, Settings};
-use registrar_settings::{About, SettingError, Values, declared};
+use registrar_settings::{SettingError, SettingInfo, Values, declared};
 use std::sync::Arc;
 
 /// All settings of a server, except where its data is.
@@ -22,7 +22,7 @@ pub struct ServerSettings {
 impl ServerSettings {
     /// The defaults, changed by the variables that `lookup` has. A variable with an empty value is ignored.
     pub fn from_environment(lookup: impl Fn(&str) -> Option<String>) -> Result<Self, SettingError> {
-        Self::read(&Values::from_variables(About::is_for_serve, lookup)?)
+        Self::read(&Values::from_variables(SettingInfo::is_for_serve, lookup)?)
     }
 
     /// The defaults, changed by the values. This reads the files that they name.

@@ -2,16 +2,16 @@
 //!
 //! [`service`] gives one [`tower::Service`] that `registrar serve`, the Lambda functions and the tests all run. It
 //! takes the path raw, matches its decoded segments against one [route table](ROUTES), turns the request into the
-//! types of `registrar-registry`, and the answer or the error back into JSON. Handlers cannot retry and know no keys.
+//! types of `registrar-registry`, and the response or the error back into JSON. Handlers cannot retry and know no keys.
 //!
 //! From the bottom up: `protocol`, `gate`, `service` (the way of a request, and the place of the web UI), `endpoints` (a folder
 //! for each feature), `openapi`. No folder uses one that uses it.
 
 pub mod audit;
+mod auth;
 mod codecs;
 mod endpoints;
 mod environment;
-mod gate;
 mod log;
 mod openapi;
 mod protocol;
@@ -19,13 +19,13 @@ mod refusal_log;
 mod service;
 mod telemetry;
 
+pub use auth::{AccessMode, DAY_MILLIS, GateOptions, KEY_USE, NamedPerson, Peer, ShownKey, UiUser};
 pub use codecs::{AvroJson, CodecOptions, Codecs, Framing, JsonChoices, MessageContent, WireMessage};
 pub use endpoints::common::schema_request::{content_of, write_rules_of};
 pub use endpoints::server::routes::DOCUMENT;
 pub use endpoints::service;
 pub use endpoints::table::ROUTES;
 pub use environment::{ServerSettings, is_loopback};
-pub use gate::{AccessMode, DAY_MILLIS, GateOptions, KEY_USE, NamedPerson, Peer, ShownKey, Visitor};
 pub use log::start_log;
 pub use openapi::document;
 pub use protocol::cors::AllowedOrigins;
@@ -35,9 +35,9 @@ pub use protocol::reply::Delay;
 pub use protocol::response_headers::ResponseHeaders;
 pub use protocol::response_limit::ResponseLimit;
 pub use registrar_api::ErrorCode;
-pub use service::options::{Access, FeedOptions, HttpOptions, Transport, set_commit};
+pub use service::options::{ConnectionLimits, FeedOptions, HttpOptions, RouteSet, set_commit};
 pub use service::response_cache::ResponseCacheOptions;
 pub use service::route::Route;
-pub use service::web_ui::{Mount, PAGES_PATH, PageOptions, Pages, ServedPages, SigningKey, Standing, Visit};
-pub use service::{HttpService, Received};
+pub use service::web_ui::{Mount, PAGES_PATH, PageOptions, Pages, ServedPages, SigningKey, UiPermissions, UiRequest};
+pub use service::{BufferedRequest, HttpService};
 pub use telemetry::{Telemetry, Traces};

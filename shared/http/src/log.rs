@@ -1,6 +1,6 @@
 //! The log of a process.
 
-use crate::gate::KEY_USE;
+use crate::auth::KEY_USE;
 use registrar_settings::declared::RUST_LOG;
 use tracing_subscriber::filter::{LevelFilter, Targets};
 use tracing_subscriber::layer::{Layer, SubscriberExt};

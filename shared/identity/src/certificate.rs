@@ -1,6 +1,6 @@
 //! The principal of a client certificate. TLS or the front has verified the certificate; this file only names it.
 
-use crate::{Refused, lock};
+use crate::{AuthenticationError, lock};
 use regex_lite::{Captures, Regex};
 use registrar_access::{AuthMethod, Principal};
 use rustls::pki_types::CertificateDer;
@@ -49,15 +49,17 @@ impl CertificateRules {
 
     /// Returns the principal by the first rule that matches the whole subject, which is written as in RFC 4514. If the subject is
     /// empty or no rule names it, the rules are applied to the URI of the certificate.
-    pub fn principal(&self, der: &[u8]) -> Result<Principal, Refused> {
+    pub fn principal(&self, der: &[u8]) -> Result<Principal, AuthenticationError> {
         if let Some(principal) = lock(&self.remembered).get(der) {
             return Ok(principal.clone());
         }
-        let certificate = Certificate::from_der(der).map_err(|_| Refused::Invalid("the certificate is malformed"))?;
+        let certificate =
+            Certificate::from_der(der).map_err(|_| AuthenticationError::Invalid("the certificate is malformed"))?;
         let subject = certificate.tbs_certificate().subject().to_string();
         let named = |text: &str| Principal::new(AuthMethod::Cert, &self.name(text)?);
         let principal = named(&subject).or_else(|| named(&only_uri(&certificate)?));
-        let principal = principal.ok_or(Refused::Invalid("no rule names the subject of the certificate"))?;
+        let principal =
+            principal.ok_or(AuthenticationError::Invalid("no rule names the subject of the certificate"))?;
         let mut remembered = lock(&self.remembered);
         if remembered.len() >= MAX_REMEMBERED {
             remembered.clear();
@@ -166,7 +168,7 @@ mod tests {
         let der = certificate_from_pem("-----BEGIN CERTIFICATE-----\nMAA=\n-----END CERTIFICATE-----").unwrap();
         assert_eq!(
             CertificateRules::parse("DEFAULT").unwrap().principal(&der),
-            Err(Refused::Invalid("the certificate is malformed"))
+            Err(AuthenticationError::Invalid("the certificate is malformed"))
         );
     }
 }

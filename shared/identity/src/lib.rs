@@ -10,14 +10,14 @@ mod token;
 pub use certificate::{CertificateRules, certificate_from_pem};
 pub use files::{FileStamp, read_key_file, read_secret_file, read_secret_text};
 pub use htpasswd::Htpasswd;
-pub use token::{Exchange, Exchanging, Fetch, Fetching, IssuerResponse, Issuers, SignInAttempt};
+pub use token::{IssuerResponse, Issuers, JwksFetcher, JwksFuture, SignInAttempt, TokenExchange, TokenFuture};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};
 
 /// The reason why credentials name no principal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Refused {
+pub enum AuthenticationError {
     /// The credentials are wrong: 401.
     Invalid(&'static str),
     /// The keys or the file to check them with are missing: 503. The text is for the log.

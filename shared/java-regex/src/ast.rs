@@ -1,6 +1,6 @@
 //! The syntax tree of a regular expression.
 
-use crate::fold::Fold;
+use crate::fold::CaseFolding;
 use crate::set::Set;
 
 /// A part of a regular expression.
@@ -8,7 +8,7 @@ use crate::set::Set;
 pub(crate) enum Node {
     Nothing,
     /// A character, with its other cases if the fold says so.
-    Char(char, Fold),
+    Char(char, CaseFolding),
     Set(Set),
     Assert(Assert),
     Sequence(Vec<Self>),
@@ -18,7 +18,7 @@ pub(crate) enum Node {
     Look(Box<Look>),
     /// A part that is tried in one way only: after its first match there is no going back into it.
     Atomic(Box<Self>),
-    Back(usize, Fold),
+    Back(usize, CaseFolding),
 }
 
 #[derive(Debug)]

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::ast::Node;
 use crate::error::SyntaxError;
-use crate::fold::Fold;
+use crate::fold::CaseFolding;
 use crate::limits::MAX_NESTING;
 
 /// The flags in effect.
@@ -155,11 +155,11 @@ impl Cursor {
         SyntaxError::new(format!("{what} near index {} in the pattern", self.position.saturating_sub(1)))
     }
 
-    pub(crate) fn fold(&self) -> Fold {
+    pub(crate) fn fold(&self) -> CaseFolding {
         match (self.flags.has(Flags::ANY_CASE), self.flags.has(Flags::UNICODE_CASE)) {
-            (false, _) => Fold::None,
-            (true, false) => Fold::Ascii,
-            (true, true) => Fold::Unicode,
+            (false, _) => CaseFolding::None,
+            (true, false) => CaseFolding::Ascii,
+            (true, true) => CaseFolding::Unicode,
         }
     }
 

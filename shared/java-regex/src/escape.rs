@@ -4,7 +4,7 @@ use crate::ast::{Assert, Node};
 use crate::cursor::Cursor;
 use crate::error::SyntaxError;
 use crate::property;
-use crate::set::{Named, Set};
+use crate::set::{NamedClass, Set};
 
 /// The meaning of an escape.
 pub(crate) enum Escaped {
@@ -24,16 +24,16 @@ pub(crate) fn read(cursor: &mut Cursor, in_class: bool) -> Result<Escaped, Synta
     let set = |named| Ok(Escaped::Set(Set::Named(named)));
     let no_set = |named| Ok(Escaped::Set(Set::Named(named).not()));
     match c {
-        'd' => set(Named::Digit),
-        'D' => no_set(Named::Digit),
-        's' => set(Named::Space),
-        'S' => no_set(Named::Space),
-        'w' => set(Named::Word),
-        'W' => no_set(Named::Word),
-        'h' => set(Named::HorizontalSpace),
-        'H' => no_set(Named::HorizontalSpace),
-        'v' => set(Named::VerticalSpace),
-        'V' => no_set(Named::VerticalSpace),
+        'd' => set(NamedClass::Digit),
+        'D' => no_set(NamedClass::Digit),
+        's' => set(NamedClass::Space),
+        'S' => no_set(NamedClass::Space),
+        'w' => set(NamedClass::Word),
+        'W' => no_set(NamedClass::Word),
+        'h' => set(NamedClass::HorizontalSpace),
+        'H' => no_set(NamedClass::HorizontalSpace),
+        'v' => set(NamedClass::VerticalSpace),
+        'V' => no_set(NamedClass::VerticalSpace),
         'p' => property(cursor).map(Escaped::Set),
         'P' => property(cursor).map(|set| Escaped::Set(set.not())),
         'a' => Ok(Escaped::Char('\u{7}')),
@@ -68,9 +68,9 @@ fn outside_of_classes(cursor: &mut Cursor, c: char) -> Result<Node, SyntaxError>
         'B' => Ok(Node::Assert(Assert::NoWordBoundary)),
         'R' => {
             let pair = Node::Sequence(vec![cursor.literal('\r'), cursor.literal('\n')]);
-            Ok(Node::Either(vec![pair, Node::Set(Set::Named(Named::VerticalSpace))]))
+            Ok(Node::Either(vec![pair, Node::Set(Set::Named(NamedClass::VerticalSpace))]))
         }
-        'X' => Ok(Node::Set(Set::Named(Named::Everything))),
+        'X' => Ok(Node::Set(Set::Named(NamedClass::Everything))),
         'k' => named_reference(cursor),
         _ => Err(unsupported(cursor)),
     }

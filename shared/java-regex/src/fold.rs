@@ -2,23 +2,25 @@
 
 /// How characters match in another case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fold {
+pub(crate) enum CaseFolding {
     None,
     Ascii,
     Unicode,
 }
 
 /// The other cases of a character.
-pub(crate) fn other_cases(c: char, fold: Fold) -> Vec<char> {
+pub(crate) fn other_cases(c: char, fold: CaseFolding) -> Vec<char> {
     let one = |mut cases: Box<dyn Iterator<Item = char>>| {
         let first = cases.next();
         first.filter(|_| cases.next().is_none())
     };
     match fold {
-        Fold::None => Vec::new(),
-        Fold::Ascii if !c.is_ascii_alphabetic() => Vec::new(),
-        Fold::Ascii => vec![if c.is_ascii_lowercase() { c.to_ascii_uppercase() } else { c.to_ascii_lowercase() }],
-        Fold::Unicode => {
+        CaseFolding::None => Vec::new(),
+        CaseFolding::Ascii if !c.is_ascii_alphabetic() => Vec::new(),
+        CaseFolding::Ascii => {
+            vec![if c.is_ascii_lowercase() { c.to_ascii_uppercase() } else { c.to_ascii_lowercase() }]
+        }
+        CaseFolding::Unicode => {
             let upper = one(Box::new(c.to_uppercase()));
             let lower = one(Box::new(upper.unwrap_or(c).to_lowercase()));
             upper.into_iter().chain(lower).filter(|other| *other != c).collect()

@@ -1,9 +1,9 @@
 //! Runs a program over a text, with a stack of its own and a limited number of steps.
 
 use crate::ast::Assert;
-use crate::fold::{Fold, other_cases};
+use crate::fold::{CaseFolding, other_cases};
 use crate::program::{Loop, MatchStep, Program};
-use crate::set::{Named, Set};
+use crate::set::{NamedClass, Set};
 
 /// The value of a slot that has not been set.
 const UNSET: usize = usize::MAX;
@@ -29,7 +29,7 @@ pub(crate) fn search(program: &Program, text: &str, most_steps: usize) -> (bool,
 }
 
 /// Something to go back to when a match fails.
-enum Choice {
+enum BacktrackPoint {
     /// Another way on: a step and a position in the text.
     Way(usize, usize),
     /// A slot and its value before.
@@ -49,7 +49,7 @@ impl Matcher<'_> {
     fn run(&mut self, block: usize, start: usize, end: Option<usize>) -> Option<usize> {
         let program = self.program;
         let steps = program.blocks.get(block)?;
-        let mut choices: Vec<Choice> = Vec::new();
+        let mut choices: Vec<BacktrackPoint> = Vec::new();
         let (mut at, mut place) = (0, start);
         loop {
             self.steps += 1;
@@ -61,7 +61,7 @@ impl Matcher<'_> {
                 MatchStep::Done => None,
                 MatchStep::Jump(to) => Some((*to, place)),
                 MatchStep::Split(first, second) => {
-                    choices.push(Choice::Way(*second, place));
+                    choices.push(BacktrackPoint::Way(*second, place));
                     Some((*first, place))
                 }
                 MatchStep::Save(slot) => {
@@ -105,17 +105,17 @@ impl Matcher<'_> {
         }
     }
 
-    fn set(&mut self, slot: usize, value: usize, choices: &mut Vec<Choice>) {
-        choices.push(Choice::Slot(slot, self.slots[slot]));
+    fn set(&mut self, slot: usize, value: usize, choices: &mut Vec<BacktrackPoint>) {
+        choices.push(BacktrackPoint::Slot(slot, self.slots[slot]));
         self.slots[slot] = value;
     }
 
     /// Restores the slots set since the last choice, and returns the other way on.
-    fn go_back(&mut self, choices: &mut Vec<Choice>) -> Option<(usize, usize)> {
+    fn go_back(&mut self, choices: &mut Vec<BacktrackPoint>) -> Option<(usize, usize)> {
         loop {
             match choices.pop()? {
-                Choice::Way(at, place) => return Some((at, place)),
-                Choice::Slot(slot, value) => self.slots[slot] = value,
+                BacktrackPoint::Way(at, place) => return Some((at, place)),
+                BacktrackPoint::Slot(slot, value) => self.slots[slot] = value,
             }
         }
     }
@@ -126,7 +126,7 @@ impl Matcher<'_> {
     }
 
     /// The step after a round of a loop: its body or the step past it.
-    fn next_round(&self, around: &Loop, place: usize, choices: &mut Vec<Choice>) -> usize {
+    fn next_round(&self, around: &Loop, place: usize, choices: &mut Vec<BacktrackPoint>) -> usize {
         let count = self.slots[around.counter];
         // A round that matched nothing is the last.
         let idle = count > around.min && self.slots[around.mark] == place;
@@ -137,7 +137,7 @@ impl Matcher<'_> {
             return around.body;
         }
         let (first, second) = if around.greedy { (around.body, around.after) } else { (around.after, around.body) };
-        choices.push(Choice::Way(second, place));
+        choices.push(BacktrackPoint::Way(second, place));
         first
     }
 
@@ -146,7 +146,7 @@ impl Matcher<'_> {
         block: usize,
         place: usize,
         behind: Option<(usize, usize)>,
-        choices: &mut Vec<Choice>,
+        choices: &mut Vec<BacktrackPoint>,
         negative: bool,
     ) -> bool {
         let before = self.copy_slots();
@@ -165,15 +165,15 @@ impl Matcher<'_> {
     }
 
     /// Adds the changes of slots since `before` to those that going back restores.
-    fn keep_undo(&self, before: &[usize], choices: &mut Vec<Choice>) {
+    fn keep_undo(&self, before: &[usize], choices: &mut Vec<BacktrackPoint>) {
         for (slot, (old, new)) in before.iter().zip(&self.slots).enumerate() {
             if old != new {
-                choices.push(Choice::Slot(slot, *old));
+                choices.push(BacktrackPoint::Slot(slot, *old));
             }
         }
     }
 
-    fn repeats(&self, group: usize, fold: Fold, place: usize) -> Option<usize> {
+    fn repeats(&self, group: usize, fold: CaseFolding, place: usize) -> Option<usize> {
         let start = *self.slots.get(2 * group)?;
         let end = *self.slots.get(2 * group + 1)?;
         let captured = self.text.get(start..end)?;
@@ -183,7 +183,7 @@ impl Matcher<'_> {
 
     fn holds(&self, assert: Assert, place: usize) -> bool {
         let length = self.text.len();
-        let terminator = |c: &char| Set::Named(Named::Terminator).contains(*c);
+        let terminator = |c: &char| Set::Named(NamedClass::Terminator).contains(*c);
         let before = place.checked_sub(1).and_then(|index| self.text.get(index));
         let here = self.text.get(place);
         let in_line_break = before == Some(&'\r') && here == Some(&'\n');
@@ -207,6 +207,6 @@ fn is_word(c: Option<&char>) -> bool {
     c.is_some_and(|c| c.is_alphanumeric() || *c == '_')
 }
 
-fn same(left: char, right: char, fold: Fold) -> bool {
+fn same(left: char, right: char, fold: CaseFolding) -> bool {
     left == right || other_cases(left, fold).contains(&right)
 }

@@ -5,8 +5,8 @@ use crate::class_parser;
 use crate::cursor::{Cursor, Flags};
 use crate::error::SyntaxError;
 use crate::escape::{self, Escaped};
-use crate::fold::Fold;
-use crate::set::{Named, Set};
+use crate::fold::CaseFolding;
+use crate::set::{NamedClass, Set};
 
 /// Reads a regular expression.
 ///
@@ -29,7 +29,7 @@ struct Parser {
 impl Parser {
     fn set(&self, set: Set) -> Node {
         match self.cursor.fold() {
-            Fold::None => Node::Set(set),
+            CaseFolding::None => Node::Set(set),
             fold => Node::Set(Set::Folded(Box::new(set), fold)),
         }
     }
@@ -84,9 +84,9 @@ impl Parser {
             '^' => Ok(Node::Assert(Assert::Start)),
             '$' if self.cursor.flags.has(Flags::MANY_LINES) => Ok(Node::Assert(Assert::LineEnd)),
             '$' => Ok(Node::Assert(Assert::LastLineEnd)),
-            '.' if self.cursor.flags.has(Flags::DOT_ALL) => Ok(Node::Set(Set::Named(Named::Everything))),
+            '.' if self.cursor.flags.has(Flags::DOT_ALL) => Ok(Node::Set(Set::Named(NamedClass::Everything))),
             '.' if self.cursor.flags.has(Flags::UNIX_LINES) => Ok(Node::Set(Set::Range('\n', '\n').not())),
-            '.' => Ok(Node::Set(Set::Named(Named::Terminator).not())),
+            '.' => Ok(Node::Set(Set::Named(NamedClass::Terminator).not())),
             _ => Ok(self.cursor.literal(c)),
         }
     }

@@ -1,7 +1,7 @@
 //! The steps by which a regular expression is matched.
 
 use crate::ast::Assert;
-use crate::fold::Fold;
+use crate::fold::CaseFolding;
 use crate::set::Set;
 
 /// A compiled regular expression: blocks of steps, of which the first is the whole expression.
@@ -15,7 +15,7 @@ pub(crate) struct Program {
 /// A step of a program.
 #[derive(Debug)]
 pub(crate) enum MatchStep {
-    Char(char, Fold),
+    Char(char, CaseFolding),
     /// A set, and how many steps it costs to look a character up.
     Set(Set, usize),
     Assert(Assert),
@@ -24,7 +24,7 @@ pub(crate) enum MatchStep {
     Jump(usize),
     /// Notes the position in a slot.
     Save(usize),
-    Back(usize, Fold),
+    Back(usize, CaseFolding),
     /// Sets the counter in a slot to zero.
     Clear(usize),
     /// Goes into the body once more, or past it.

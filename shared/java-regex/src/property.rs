@@ -2,7 +2,7 @@
 //!
 //! Names of blocks (`\p{InGreek}`) are not checked and match nothing.
 
-use crate::set::{Named, Set};
+use crate::set::{NamedClass, Set};
 use crate::unicode;
 
 /// The general categories that Java reads without a prefix.
@@ -77,7 +77,7 @@ fn category(name: &str) -> Option<Set> {
         "LC" => Some(any(&["Lu", "Ll", "Lt"])),
         "LD" => Some(any(&["L", "Nd"])),
         "L1" => Some(Set::Range('\0', '\u{ff}')),
-        "all" => Some(Set::Named(Named::Everything)),
+        "all" => Some(Set::Named(NamedClass::Everything)),
         // There are no lone surrogates in Rust's strings.
         "Cs" => Some(Set::Nothing),
         _ if !name.contains(' ') && CATEGORIES.contains(&format!(" {name} ")) => Some(in_unicode(name)),
@@ -98,8 +98,8 @@ fn posix(name: &str) -> Option<Set> {
         "Graph" => Set::Range('!', '~'),
         "Lower" => Set::Range('a', 'z'),
         "Print" => Set::Range(' ', '~'),
-        "Punct" => Set::Named(Named::Punctuation),
-        "Space" => Set::Named(Named::Space),
+        "Punct" => Set::Named(NamedClass::Punctuation),
+        "Space" => Set::Named(NamedClass::Space),
         "Upper" => Set::Range('A', 'Z'),
         "XDigit" => either(&[('0', '9'), ('a', 'f'), ('A', 'F')]),
         _ => return None,
@@ -109,9 +109,9 @@ fn posix(name: &str) -> Option<Set> {
 /// The classes that are named after methods of `java.lang.Character`.
 fn java(name: &str) -> Option<Set> {
     let set = match name.strip_prefix("java")? {
-        "LowerCase" => Set::Named(Named::Lowercase),
-        "UpperCase" => Set::Named(Named::Uppercase),
-        "Alphabetic" => Set::Named(Named::Alphabetic),
+        "LowerCase" => Set::Named(NamedClass::Lowercase),
+        "UpperCase" => Set::Named(NamedClass::Uppercase),
+        "Alphabetic" => Set::Named(NamedClass::Alphabetic),
         "Ideographic" => any(&["Ideographic"]),
         "TitleCase" => any(&["Lt"]),
         "Digit" => any(&["Nd"]),

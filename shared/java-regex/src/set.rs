@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use crate::fold::{Fold, other_cases};
+use crate::fold::{CaseFolding, other_cases};
 use crate::unicode;
 
 /// Ascending ranges of characters.
@@ -21,18 +21,18 @@ pub(crate) enum Set {
     /// Ascending ranges that do not touch.
     Ranges(Ranges),
     /// `\d`, `\s` and the like.
-    Named(Named),
+    Named(NamedClass),
     Not(Box<Self>),
     Any(Vec<Self>),
     Both(Box<Self>, Box<Self>),
     /// The characters of the set in any case.
-    Folded(Box<Self>, Fold),
+    Folded(Box<Self>, CaseFolding),
     Nothing,
 }
 
 /// Sets with a name of their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Named {
+pub(crate) enum NamedClass {
     Digit,
     Space,
     Word,
@@ -96,7 +96,7 @@ impl Set {
     }
 }
 
-impl Named {
+impl NamedClass {
     fn contains(self, c: char) -> bool {
         match self {
             Self::Digit => c.is_ascii_digit(),

@@ -41,7 +41,7 @@ impl AuditLog {
                 self.client.call("CreateLogStream", &stream).await?;
                 self.client.call("PutLogEvents", &body).await
             }
-            answer => answer,
+            response => response,
         }
     }
 }
@@ -51,8 +51,8 @@ impl AuditSink for &AuditLog {
         // CloudWatch drops what is older than 14 days, so a replay cannot use the time of the event.
         let now = self.client.runtime.now_millis();
         let events = events.iter().map(|(_, line)| json!({ "timestamp": now, "message": line })).collect();
-        let answer = self.put(events).await.map_err(|error| format!("log group {}: {error}", self.group))?;
-        match &answer["rejectedLogEventsInfo"] {
+        let response = self.put(events).await.map_err(|error| format!("log group {}: {error}", self.group))?;
+        match &response["rejectedLogEventsInfo"] {
             Value::Null => Ok(()),
             rejected => Err(format!("log group {} rejects events: {rejected}", self.group)),
         }
@@ -66,10 +66,10 @@ mod tests {
 
     #[tokio::test]
     async fn events_that_a_success_rejects_are_not_delivered() {
-        for (answer, is_delivered) in
+        for (response, is_delivered) in
             [("{}", true), (r#"{"rejectedLogEventsInfo": {"tooNewLogEventStartIndex": 0}}"#, false)]
         {
-            let (endpoint, _) = double(vec![(200, answer.to_owned())]);
+            let (endpoint, _) = double(vec![(200, response.to_owned())]);
             let mut log = &AuditLog { client: client(SERVICE, &endpoint), group: "audit".into(), delay_seconds: 0 };
             assert_eq!(log.deliver(&[(EventId::default(), "{}".into())]).await.is_ok(), is_delivered);
         }

@@ -2,7 +2,7 @@
 //!
 //! CloudFormation cannot make variables from a parameter, so this is how a stack passes the settings that have no parameter.
 
-use registrar_settings::{About, declared, nearest};
+use registrar_settings::{SettingInfo, declared, nearest};
 use std::collections::BTreeSet;
 
 const VARIABLE: &str = declared::REGISTRAR_SETTINGS.name();
@@ -27,8 +27,8 @@ pub(crate) fn validate(environment: impl Fn(&str) -> Option<String>) -> Result<(
             return Err(format!("{VARIABLE}: entry {} is not NAME=VALUE", index + 1));
         };
         if !declared::by_name(name).is_some_and(|setting| setting.about().is_for_functions()) {
-            let hint =
-                nearest(name, About::is_for_functions).map(|about| format!("; the nearest one is {}", about.name));
+            let hint = nearest(name, SettingInfo::is_for_functions)
+                .map(|about| format!("; the nearest one is {}", about.name));
             return Err(format!("{VARIABLE}: {name} is not a setting of a function{}", hint.unwrap_or_default()));
         }
         if environment(name).is_some() {

@@ -1,10 +1,10 @@
 //! A function after its init, which gives each event to the part that its front has.
 
+use crate::after_invocation::AfterInvocation;
 use crate::audit_log::AuditLog;
-use crate::epilogue::Epilogue;
-use crate::missing::Missing;
 use crate::secrets::Secrets;
-use crate::{Answer, Error, EventConfig, Front, fronts, handle_in_time, key_use};
+use crate::setup_hint::SetupHint;
+use crate::{AcceptedSource, Error, EventConfig, EventResponse, event_sources, handle_in_time, key_use};
 use registrar_http::HttpService;
 use registrar_store::{Deadline, Store, TimeLimit};
 use serde_json::Value;
@@ -14,26 +14,26 @@ pub(crate) struct Function {
     pub(crate) service: HttpService,
     pub(crate) config: EventConfig,
     pub(crate) store: Store,
-    pub(crate) missing: Missing,
+    pub(crate) missing: SetupHint,
     /// `None` if no issuer has a secret in Secrets Manager.
     pub(crate) secrets: Option<Secrets>,
     /// `None` if the schedule is not among the fronts.
     pub(crate) audit_log: Option<AuditLog>,
-    pub(crate) epilogue: Epilogue,
+    pub(crate) after_invocation: AfterInvocation,
 }
 
 impl Function {
-    /// Handles an event. Only a request has an answer.
-    pub(crate) async fn invoke(&self, event: Value, limit: TimeLimit) -> Result<Option<Answer>, Error> {
+    /// Handles an event. Only a request has a response.
+    pub(crate) async fn invoke(&self, event: Value, limit: TimeLimit) -> Result<Option<EventResponse>, Error> {
         let store = || self.store.for_request(&Deadline::new(limit));
-        let marks: Vec<_> = Front::marked_in(&event).collect();
+        let marks: Vec<_> = AcceptedSource::marked_in(&event).collect();
         let done = match (&*marks, &self.audit_log) {
-            ([front @ Front::KeyUseLog], _) if self.config.fronts.contains(front) => {
+            ([front @ AcceptedSource::KeyUseLog], _) if self.config.fronts.contains(front) => {
                 key_use::note(&store(), &event).await
             }
-            ([Front::AuditSchedule], Some(log)) => log.copy(&store()).await,
-            ([front @ (Front::KeyUseLog | Front::AuditSchedule)], _) => {
-                Err(format!("{} does not name {front}", fronts::VARIABLE))
+            ([AcceptedSource::AuditSchedule], Some(log)) => log.copy(&store()).await,
+            ([front @ (AcceptedSource::KeyUseLog | AcceptedSource::AuditSchedule)], _) => {
+                Err(format!("{} does not name {front}", event_sources::VARIABLE))
             }
             _ => {
                 return handle_in_time(&self.service, &self.config, self.secrets.as_ref(), &self.missing, event, limit)

@@ -84,7 +84,7 @@ fn kms_error(error: AwsError) -> KmsError {
         AwsError::Permanent(why) => KmsError::Failed(why),
         AwsError::Refused { name, why } => match name.as_str() {
             "AccessDeniedException" => KmsError::Denied(why),
-            // The last is the answer to a ciphertext that is empty or too long.
+            // The last is the response to a ciphertext that is empty or too long.
             "InvalidCiphertextException" | "IncorrectKeyException" | "ValidationException" => KmsError::Foreign(why),
             _ => KmsError::Failed(why),
         },
@@ -124,7 +124,7 @@ mod tests {
     #[tokio::test]
     async fn a_call_names_the_key_and_its_region_and_has_no_context() {
         let answers = [json!({ "CiphertextBlob": "Qg==" }), json!({ "KeyId": ARN, "Plaintext": "QQ==" })];
-        let (endpoint, asked) = double(answers.map(|answer| (200, answer.to_string())).into());
+        let (endpoint, asked) = double(answers.map(|response| (200, response.to_string())).into());
         let (keys, material) = (listed(ARN, "", &endpoint).unwrap().unwrap(), KeyMaterial::new(b"A".into()));
         assert_eq!(keys.wrap(ARN, &material).await, Ok(b"B".into()));
         assert_eq!(keys.unwrap(ARN, b"B").await, Ok(material));

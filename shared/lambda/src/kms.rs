@@ -13,7 +13,7 @@ pub(crate) const SERVICE: AwsService =
 /// made with another context, and a policy can require this one.
 const CONTEXT: (&str, &str) = ("registrar", "metadata");
 
-/// The answer to Decrypt. It has no `Debug`, since it holds a key in clear.
+/// The response to Decrypt. It has no `Debug`, since it holds a key in clear.
 pub(crate) struct Decrypted {
     pub(crate) plaintext: Vec<u8>,
     /// The key that has decrypted it.
@@ -27,8 +27,8 @@ pub(crate) async fn decrypt(kms: &AwsClient, ciphertext: &str) -> Result<Decrypt
 
 /// Encrypts a DEK without a context, as the clients do.
 pub(crate) async fn wrap(kms: &AwsClient, key_arn: &str, dek: &[u8]) -> Result<Vec<u8>, AwsError> {
-    let answer = kms.call("Encrypt", &json!({ "KeyId": key_arn, "Plaintext": STANDARD.encode(dek) })).await?;
-    key_in(&answer, "CiphertextBlob")
+    let response = kms.call("Encrypt", &json!({ "KeyId": key_arn, "Plaintext": STANDARD.encode(dek) })).await?;
+    key_in(&response, "CiphertextBlob")
 }
 
 /// Decrypts a DEK. The call names the key and no context, and KMS refuses a data key for either reason.
@@ -36,9 +36,9 @@ pub(crate) async fn unwrap(kms: &AwsClient, key_arn: &str, wrapped: &[u8]) -> Re
     decrypted(&kms.call("Decrypt", &json!({ "KeyId": key_arn, "CiphertextBlob": STANDARD.encode(wrapped) })).await?)
 }
 
-fn decrypted(answer: &Value) -> Result<Decrypted, AwsError> {
-    let key_arn = answer["KeyId"].as_str().unwrap_or_default().to_owned();
-    Ok(Decrypted { plaintext: key_in(answer, "Plaintext")?, key_arn })
+fn decrypted(response: &Value) -> Result<Decrypted, AwsError> {
+    let key_arn = response["KeyId"].as_str().unwrap_or_default().to_owned();
+    Ok(Decrypted { plaintext: key_in(response, "Plaintext")?, key_arn })
 }
 
 fn key_in(answer: &Value, member: &str) -> Result<Vec<u8>, AwsError> {

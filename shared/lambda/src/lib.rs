@@ -4,47 +4,47 @@
 //! that `/subjects/a%2Fb` and `/subjects/a/b` are equal, and a DELETE could delete another subject. Its events are answered
 //! with 501 before the table is read or written.
 //!
-//! The types of `lambda_http` read the events and write the answers. The step from a typed event to a request is our own
+//! The types of `lambda_http` read the events and write the responses. The step from a typed event to a request is our own
 //! (module `request`), since the request of `lambda_http` differs from the one that the client sent.
 
-mod answer;
+mod after_invocation;
 mod audit_log;
 mod aws;
 mod credential_headers;
 mod embedded_metrics;
-mod epilogue;
 mod event;
+mod event_response;
+mod event_sources;
 mod extra_settings;
-mod fronts;
 mod function;
 mod kek_keys;
 mod key_use;
 mod keys;
 mod kms;
-mod missing;
 mod peer;
 mod request;
 mod run;
 mod secrets;
 mod settings;
+mod setup_hint;
 mod signing_key;
 mod time;
 mod worker;
 
-pub use answer::Answer;
 pub use event::Error;
-pub use fronts::Front;
+pub use event_response::EventResponse;
+pub use event_sources::AcceptedSource;
 pub use registrar_http::set_commit;
 pub use run::{InitError, keyring, run, run_pages};
 pub use worker::{Worker, call_event_bridge};
 
 use event::{Event, EventSource};
 use http::StatusCode;
-use missing::Missing;
 use registrar_http::{AccessMode, HttpService, ResponseLimit};
 use registrar_store::TimeLimit;
 use secrets::Secrets;
 use serde_json::Value;
+use setup_hint::SetupHint;
 
 /// The settings of the event handler.
 #[derive(Clone, Debug)]
@@ -57,7 +57,7 @@ pub struct EventConfig {
     /// The same for a load balancer.
     pub max_alb_answer_bytes: usize,
     /// The fronts whose events are accepted.
-    pub fronts: Vec<Front>,
+    pub fronts: Vec<AcceptedSource>,
     /// The mode of the service. It says which member of a REST API's event names the principal.
     pub mode: AccessMode,
     /// Whether every listener of the load balancer verifies client certificates, and so replaces their header.
@@ -74,7 +74,7 @@ impl Default for EventConfig {
             base_path: String::new(),
             max_answer_bytes: 6 * 1024 * 1024,
             max_alb_answer_bytes: 1024 * 1024,
-            fronts: vec![Front::RestApi, Front::FunctionUrl, Front::LoadBalancer],
+            fronts: vec![AcceptedSource::RestApi, AcceptedSource::FunctionUrl, AcceptedSource::LoadBalancer],
             mode: AccessMode::Keys,
             load_balancer_mtls: false,
             is_sam_local: false,
@@ -83,8 +83,8 @@ impl Default for EventConfig {
 }
 
 /// Answers one event. An event that is no HTTP request is an error.
-pub async fn handle(service: &HttpService, config: &EventConfig, event: Value) -> Result<Answer, Error> {
-    handle_in_time(service, config, None, &Missing::default(), event, TimeLimit::Within(time::LONGEST)).await
+pub async fn handle(service: &HttpService, config: &EventConfig, event: Value) -> Result<EventResponse, Error> {
+    handle_in_time(service, config, None, &SetupHint::default(), event, TimeLimit::Within(time::LONGEST)).await
 }
 
 /// As [`handle`], with a limit of time. `secrets` is `None` if no issuer has one in Secrets Manager.
@@ -92,21 +92,21 @@ async fn handle_in_time(
     service: &HttpService,
     config: &EventConfig,
     secrets: Option<&Secrets>,
-    missing: &Missing,
+    missing: &SetupHint,
     event: Value,
     limit: TimeLimit,
-) -> Result<Answer, Error> {
-    let is_mixed = Front::marked_in(&event).count() > 1;
+) -> Result<EventResponse, Error> {
+    let is_mixed = AcceptedSource::marked_in(&event).count() > 1;
     let event = Event::read(event)?;
     let (source, method, headers) = (event.source, event.method.clone(), event.headers.clone());
     let refuse = |status, message: &str| service.error_response(status, message, &method, &headers);
-    let Some(front) = Front::of(source) else {
-        return Ok(answer::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API)));
+    let Some(front) = AcceptedSource::of(source) else {
+        return Ok(event_response::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API)));
     };
     if is_mixed || !config.fronts.contains(&front) {
         let advice = if is_mixed { String::new() } else { format!("; to serve it, add {front} to that variable") };
         tracing::warn!(%front, is_mixed, "{OTHER_FRONT}{advice}");
-        return Ok(answer::write(source, refuse(StatusCode::FORBIDDEN, &format!("{OTHER_FRONT}{advice}"))));
+        return Ok(event_response::write(source, refuse(StatusCode::FORBIDDEN, &format!("{OTHER_FRONT}{advice}"))));
     }
     let peer = peer::of(&event, config);
     let target = request::target(&event, config)?;
@@ -120,12 +120,12 @@ async fn handle_in_time(
             request.extensions_mut().insert(ResponseLimit(bytes));
             request.extensions_mut().insert(peer);
             request.extensions_mut().insert(mount);
-            service.answer_in_time(request, limit).await
+            service.respond_within(request, limit).await
         }
         Err(refused) => refuse(refused.status(), refused.message()),
     };
     missing.explain(&mut response);
-    Ok(answer::write(source, response))
+    Ok(event_response::write(source, response))
 }
 
 const OTHER_FRONT: &str = "The event is not from a source that REGISTRAR_FRONTS names";

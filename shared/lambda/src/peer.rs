@@ -65,11 +65,11 @@ fn by_user_pool(claims: &Value) -> Option<Principal> {
     Some(principal.in_groups(list(&claims["cognito:groups"], ',')))
 }
 
-fn by_own_authorizer(answer: &Value) -> Option<Principal> {
-    let mut principal = Principal::new(AuthMethod::Authorizer, answer["principalId"].as_str()?)?;
-    let grants: Result<_, String> = list(&answer["roles"], ',').map(str::parse).collect();
+fn by_own_authorizer(response: &Value) -> Option<Principal> {
+    let mut principal = Principal::new(AuthMethod::Authorizer, response["principalId"].as_str()?)?;
+    let grants: Result<_, String> = list(&response["roles"], ',').map(str::parse).collect();
     principal.grants = grants.inspect_err(|why| tracing::warn!(%why, "the authorizer names a wrong role")).ok()?;
-    Some(principal.in_groups(list(&answer["groups"], ',')))
+    Some(principal.in_groups(list(&response["groups"], ',')))
 }
 
 fn list(text: &Value, separator: char) -> impl Iterator<Item = &str> {

@@ -44,14 +44,14 @@ const DECODED_PATH: &AsciiSet = &PATH.add(b'%');
 
 /// Why an event cannot become a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Refused {
+pub(crate) enum EventError {
     /// The event calls the body base64, and the body is not.
     NotBase64,
     /// The path and query are too long to be a URI.
     UriTooLong,
 }
 
-impl Refused {
+impl EventError {
     pub(crate) fn status(self) -> StatusCode {
         match self {
             Self::NotBase64 => StatusCode::BAD_REQUEST,
@@ -87,10 +87,10 @@ pub(crate) fn mount(event: &Event, target: &str) -> Mount {
 }
 
 /// Makes the request for a [`target`].
-pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Refused> {
+pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, EventError> {
     let mut request = Request::new(body(event.body, event.is_base64)?);
     *request.method_mut() = event.method;
-    *request.uri_mut() = Uri::try_from(target).map_err(|_| Refused::UriTooLong)?;
+    *request.uri_mut() = Uri::try_from(target).map_err(|_| EventError::UriTooLong)?;
     *request.headers_mut() = event.headers;
     Ok(request)
 }
@@ -138,12 +138,12 @@ fn escape(text: &str, escaped: &'static AsciiSet) -> String {
     utf8_percent_encode(text, escaped).to_string()
 }
 
-fn body(body: Option<String>, base64: bool) -> Result<Bytes, Refused> {
+fn body(body: Option<String>, base64: bool) -> Result<Bytes, EventError> {
     let body = body.unwrap_or_default();
     if !base64 {
         return Ok(Bytes::from(body));
     }
-    STANDARD.decode(body).map(Bytes::from).map_err(|_| Refused::NotBase64)
+    STANDARD.decode(body).map(Bytes::from).map_err(|_| EventError::NotBase64)
 }
 
 #[cfg(test)]

@@ -1,25 +1,25 @@
 //! The run of a function: settings and one client at init, then one event after another.
 
+use crate::after_invocation::AfterInvocation;
 use crate::audit_log::AuditLog;
 use crate::aws::{self, AwsClient};
 use crate::embedded_metrics::EmbeddedMetrics;
-use crate::epilogue::Epilogue;
 use crate::function::Function;
 use crate::kek_keys::{self, KekKeys};
 use crate::keys::DataKeys;
-use crate::missing::{self, Missing};
 use crate::secrets::{self, Secrets};
+use crate::setup_hint::{self, SetupHint};
 use crate::signing_key::{self, SecretKey};
-use crate::{Front, extra_settings, keys, kms, settings, time};
+use crate::{AcceptedSource, extra_settings, keys, kms, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use futures_util::future::LocalBoxFuture;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, is_bad_certificate};
-use registrar_http::{Access, CodecOptions, HttpService, Pages, ServedPages, service, start_log};
+use registrar_http::{CodecOptions, HttpService, Pages, RouteSet, ServedPages, service, start_log};
 use registrar_identity::Issuers;
 use registrar_registry::Registry;
 use registrar_settings::{declared, unknown_variables};
-use registrar_store::table::{Observed, counted};
+use registrar_store::table::{ObservedTable, counted};
 use registrar_store::{Concurrency, Keyring, Layout, Runtime, Store, StoreError};
 use serde_json::Value;
 use std::fmt;
@@ -51,35 +51,35 @@ impl std::error::Error for InitError {}
 /// Credentials are read from the environment only: they do not change while an instance lives, and other
 /// sources would cost start-up time. `AWS_CA_BUNDLE` holds for every service of AWS. `docs/operate/aws-access.md` has the settings of
 /// the fronts.
-pub fn run(access: Access, codecs: CodecOptions) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
+pub fn run(access: RouteSet, codecs: CodecOptions) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
     Box::pin(async move { run_with(access, codecs, None).await })
 }
 
 /// Runs the function of the pages, which answers no route of the API. Its settings are those of [`run`], and
 /// `REGISTRAR_UI_KEY_ARN`, the secret that signs sessions.
 pub fn run_pages(pages: &'static dyn Pages) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
-    Box::pin(async move { run_with(Access::All, CodecOptions::default(), Some(pages)).await })
+    Box::pin(async move { run_with(RouteSet::All, CodecOptions::default(), Some(pages)).await })
 }
 
 async fn run_with(
-    access: Access,
+    access: RouteSet,
     codecs: CodecOptions,
     pages: Option<&'static dyn Pages>,
 ) -> Result<(), lambda_runtime::Error> {
     start_logging();
     if variable(declared::REGISTRAR_TABLE.name()).is_none() {
-        let answer =
-            |event: LambdaEvent<Value>| ready(missing::without_table(event.payload).map_err(|error| failed(&error)));
-        return lambda_runtime::run(service_fn(answer)).await;
+        let response =
+            |event: LambdaEvent<Value>| ready(setup_hint::without_table(event.payload).map_err(|error| failed(&error)));
+        return lambda_runtime::run(service_fn(response)).await;
     }
     let function = &init(access, codecs, pages, variable).await?;
-    let answer = move |event: LambdaEvent<Value>| async move {
+    let response = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
-        let answer = function.invoke(event.payload, limit).await;
-        function.epilogue.run(&function.store, &function.service).await;
-        answer.map_err(|error| failed(&error))
+        let response = function.invoke(event.payload, limit).await;
+        function.after_invocation.run(&function.store, &function.service).await;
+        response.map_err(|error| failed(&error))
     };
-    lambda_runtime::run(service_fn(answer)).await
+    lambda_runtime::run(service_fn(response)).await
 }
 
 fn failed(error: &crate::Error) -> Diagnostic {
@@ -106,7 +106,7 @@ pub(crate) fn start_logging() {
 }
 
 pub(crate) async fn init(
-    access: Access,
+    access: RouteSet,
     codecs: CodecOptions,
     pages: Option<&'static dyn Pages>,
     lookup: impl Fn(&str) -> Option<String>,
@@ -118,17 +118,17 @@ pub(crate) async fn init(
     settings.http.pages.served = pages.map(|pages| served(pages, !config.is_sam_local, &lookup)).transpose()?;
     let secrets = secrets_of(settings.http.gate.issuers.clone(), pages.is_some(), &lookup)?;
     let audit_log = || AuditLog::new(&lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
-    let audit_log = config.fronts.contains(&Front::AuditSchedule).then(audit_log).transpose()?;
+    let audit_log = config.fronts.contains(&AcceptedSource::AuditSchedule).then(audit_log).transpose()?;
     let connection = connection(&lookup)?;
     let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
-    let epilogue = Epilogue { metrics, traces: settings.http.telemetry.traces.clone() };
-    let missing = Missing::default();
+    let after_invocation = AfterInvocation { metrics, traces: settings.http.telemetry.traces.clone() };
+    let missing = SetupHint::default();
     let name = connection.table.clone();
     let table =
-        Observed { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
+        ObservedTable { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
     let store =
         Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&name, Concurrency::OneRequest);
-    let writes = access == Access::All && !settings.http.replica;
+    let writes = access == RouteSet::All && !settings.http.replica;
     let keys = both_waits(end, data_keys(&store, &lookup), store.check_layout(writes)).await?;
     if let Some(listed) = listed_keys(&keys, &lookup)? {
         settings.registry.key_providers.push(Arc::new(listed));
@@ -147,7 +147,7 @@ pub(crate) async fn init(
             .await
             .map_err(|_| InitError("the feed was not turned on in time".to_owned()))??;
     }
-    Ok(Function { service, config, store, missing, secrets, audit_log, epilogue })
+    Ok(Function { service, config, store, missing, secrets, audit_log, after_invocation })
 }
 
 /// An instance that fails here would write changes that the feed lacks. But an old layout lasts until the operator upgrades it, and must

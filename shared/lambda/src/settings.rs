@@ -1,8 +1,8 @@
 //! The settings of a function: those of every server, closed by default, and those of its fronts.
 
-use crate::{EventConfig, fronts, kek_keys};
-use registrar_http::{Access, AccessMode, ServerSettings};
-use registrar_settings::{About, Readers, SettingError, Values, declared};
+use crate::{EventConfig, event_sources, kek_keys};
+use registrar_http::{AccessMode, RouteSet, ServerSettings};
+use registrar_settings::{Readers, SettingError, SettingInfo, Values, declared};
 
 /// A bcrypt hash would be computed again by each instance, and a function has no connection whose address names a proxy.
 const ONLY_FOR_SERVE: [&str; 3] = [
@@ -14,7 +14,7 @@ const LOCAL_KMS: &str = declared::REGISTRAR_LOCAL_KMS_SECRET.name();
 
 /// Reads the environment. An error names the variable.
 pub(crate) fn read(
-    access: Access,
+    access: RouteSet,
     lookup: &impl Fn(&str) -> Option<String>,
 ) -> Result<(ServerSettings, EventConfig), String> {
     if let Some(name) = ONLY_FOR_SERVE.into_iter().find(|name| lookup(name).is_some()) {
@@ -23,7 +23,7 @@ pub(crate) fn read(
     if lookup(LOCAL_KMS).is_some_and(|secret| !secret.trim().is_empty()) {
         return Err(format!("{LOCAL_KMS} is only for serve; use {}", kek_keys::VARIABLE));
     }
-    let values = Values::from_variables(About::is_for_functions, lookup).map_err(|error| message(&error))?;
+    let values = Values::from_variables(SettingInfo::is_for_functions, lookup).map_err(|error| message(&error))?;
     let mut settings = ServerSettings::read(&values).map_err(|error| message(&error))?;
     let http = &mut settings.http;
     http.access = access;
@@ -38,7 +38,11 @@ pub(crate) fn read(
     let mode = *http.gate.mode.get_or_insert(AccessMode::Keys);
     let config = EventConfig {
         base_path: std::mem::take(&mut http.base_path),
-        fronts: fronts::parse(&values.get(&declared::REGISTRAR_FRONTS), mode, access == Access::All && !http.replica)?,
+        fronts: event_sources::parse(
+            &values.get(&declared::REGISTRAR_FRONTS),
+            mode,
+            access == RouteSet::All && !http.replica,
+        )?,
         mode,
         load_balancer_mtls: values.get(&declared::REGISTRAR_LOAD_BALANCER_MTLS),
         is_sam_local: lookup("AWS_SAM_LOCAL").is_some_and(|value| value == "true"),
@@ -58,35 +62,35 @@ fn message(error: &SettingError) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Front;
+    use crate::AcceptedSource;
 
     #[test]
     fn without_settings_a_function_needs_keys_and_a_rest_api() {
-        let (settings, config) = read(Access::All, &|_| None).unwrap();
+        let (settings, config) = read(RouteSet::All, &|_| None).unwrap();
         assert_eq!((settings.http.gate.mode, settings.http.gate.requests_per_second), (Some(AccessMode::Keys), 0));
-        assert_eq!((config.fronts, config.load_balancer_mtls), (vec![Front::RestApi], false));
+        assert_eq!((config.fronts, config.load_balancer_mtls), (vec![AcceptedSource::RestApi], false));
     }
 
     #[test]
     fn kept_answers_take_at_most_an_eighth_of_the_memory() {
         for (megabytes, bytes) in [("128", 16_000_000), ("512", 48_000_000)] {
             let lookup = |name: &str| (name == "AWS_LAMBDA_FUNCTION_MEMORY_SIZE").then(|| megabytes.to_owned());
-            assert_eq!(read(Access::All, &lookup).unwrap().0.http.response_cache.bytes, bytes);
+            assert_eq!(read(RouteSet::All, &lookup).unwrap().0.http.response_cache.bytes, bytes);
         }
     }
 
     #[test]
     fn settings_that_a_function_cannot_keep_stop_it() {
         for (access, variables, expected) in [
-            (Access::All, "HTPASSWD_FILE=users", "REGISTRAR_HTPASSWD_FILE is only for serve"),
-            (Access::All, "PROXIES=10.0.0.1", "REGISTRAR_PROXIES is only for serve"),
-            (Access::All, "LOCAL_KMS_SECRET=s", "REGISTRAR_LOCAL_KMS_SECRET is only for serve"),
-            (Access::All, "LOAD_BALANCER_MTLS=on", "'on' is not true or false"),
-            (Access::All, "FRONTS=http-api", "'http-api' is not one of rest-api, function-url, "),
-            (Access::All, "FRONTS=rest-api,function-url ACCESS=iam", "function-url needs REGISTRAR_ACCESS=keys"),
-            (Access::All, "FRONTS=load-balancer ACCESS=authorizer", "load-balancer needs REGISTRAR_ACCESS=keys"),
-            (Access::All, "FRONTS=audit-schedule REPLICA=true", "not for a replica"),
-            (Access::ReadsOnly, "FRONTS=key-use-log", "only for the write function"),
+            (RouteSet::All, "HTPASSWD_FILE=users", "REGISTRAR_HTPASSWD_FILE is only for serve"),
+            (RouteSet::All, "PROXIES=10.0.0.1", "REGISTRAR_PROXIES is only for serve"),
+            (RouteSet::All, "LOCAL_KMS_SECRET=s", "REGISTRAR_LOCAL_KMS_SECRET is only for serve"),
+            (RouteSet::All, "LOAD_BALANCER_MTLS=on", "'on' is not true or false"),
+            (RouteSet::All, "FRONTS=http-api", "'http-api' is not one of rest-api, function-url, "),
+            (RouteSet::All, "FRONTS=rest-api,function-url ACCESS=iam", "function-url needs REGISTRAR_ACCESS=keys"),
+            (RouteSet::All, "FRONTS=load-balancer ACCESS=authorizer", "load-balancer needs REGISTRAR_ACCESS=keys"),
+            (RouteSet::All, "FRONTS=audit-schedule REPLICA=true", "not for a replica"),
+            (RouteSet::ReadsOnly, "FRONTS=key-use-log", "only for the write function"),
         ] {
             let lookup = |name: &str| {
                 let name = name.strip_prefix("REGISTRAR_")?;

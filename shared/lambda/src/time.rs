@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime};
 /// Longest wait for the table, whatever the function's own limit is: clients and gateways give up after 29 seconds.
 pub(crate) const LONGEST: Duration = Duration::from_secs(20);
 
-/// The time to write the answer before Lambda ends the invocation.
+/// The time to write the response before Lambda ends the invocation.
 const RESERVE: Duration = Duration::from_secs(2);
 
 /// The limit of a request in an invocation that began `now` and ends at `deadline`. A commit gives no more time, since

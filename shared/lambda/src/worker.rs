@@ -4,8 +4,8 @@ use crate::aws::{AwsClient, AwsService};
 use crate::function::Function;
 use crate::run::{InitError, init, start_logging, variable};
 use crate::secrets;
-use registrar_http::{Access, CodecOptions, HttpService};
-use registrar_settings::{About, Values, declared};
+use registrar_http::{CodecOptions, HttpService, RouteSet};
+use registrar_settings::{SettingInfo, Values, declared};
 use registrar_store::Store;
 use serde_json::Value;
 use std::time::Duration;
@@ -30,15 +30,15 @@ impl Worker {
     /// Starts the log and opens the table, as [`run`](crate::run) does.
     pub async fn start() -> Result<Self, InitError> {
         start_logging();
-        let values = Values::from_variables(About::is_for_functions, variable);
+        let values = Values::from_variables(SettingInfo::is_for_functions, variable);
         let values = values.map_err(|error| InitError(error.to_string()))?;
-        let function = init(Access::ReadsOnly, CodecOptions::default(), None, variable).await?;
+        let function = init(RouteSet::ReadsOnly, CodecOptions::default(), None, variable).await?;
         Ok(Self { service: function.service.clone(), store: function.store.clone(), values, function })
     }
 
     /// Writes metrics and traces. Call it at the end of each invocation.
     pub async fn finish(&self) {
-        self.function.epilogue.run(&self.store, &self.service).await;
+        self.function.after_invocation.run(&self.store, &self.service).await;
     }
 
     /// Reads the current value of a secret of Secrets Manager, in one attempt.
@@ -49,6 +49,6 @@ impl Worker {
 
 /// Calls an operation of EventBridge, in one attempt.
 pub async fn call_event_bridge(operation: &str, request: &Value) -> Result<Value, String> {
-    let answer = timeout(TIMEOUT, AwsClient::new(EVENTS, &variable)?.call(operation, request)).await;
-    answer.map_err(|_| "EventBridge did not respond in time")?.map_err(|error| error.to_string())
+    let response = timeout(TIMEOUT, AwsClient::new(EVENTS, &variable)?.call(operation, request)).await;
+    response.map_err(|_| "EventBridge did not respond in time")?.map_err(|error| error.to_string())
 }

@@ -9,12 +9,12 @@ use registrar_http::{HttpService, Peer};
 use tokio::runtime::Handle;
 
 /// The program can write the data, so it is their administrator, also where the URL needs a key.
-pub(crate) struct Owner {
+pub(crate) struct DirectTransport {
     pub(crate) service: HttpService,
     pub(crate) threads: Handle,
 }
 
-impl InProcess for Owner {
+impl InProcess for DirectTransport {
     fn answer(&self, mut request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
         let mut principal = Principal::new(AuthMethod::Owner, "program");
         if let Some(principal) = &mut principal {
@@ -23,7 +23,7 @@ impl InProcess for Owner {
         request.extensions_mut().insert(Peer { principal, ..Peer::default() });
         let service = self.service.clone();
         Box::pin(async move {
-            self.threads.spawn(async move { service.answer(request).await }).await.unwrap_or_else(|error| {
+            self.threads.spawn(async move { service.respond(request).await }).await.unwrap_or_else(|error| {
                 let mut failed = Response::new(serde_json::json!({"message": error.to_string()}).to_string().into());
                 *failed.status_mut() = StatusCode::INTERNAL_SERVER_ERROR;
                 failed

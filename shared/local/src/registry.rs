@@ -1,17 +1,17 @@
 //! Starting a registry.
 
-use crate::client::Owner;
+use crate::client::DirectTransport;
 use crate::threads::Threads;
 use registrar_client::{Exit, Failure, RegistryClient};
 use registrar_http::ServerSettings;
-use registrar_server::{DataPlace, Hosted};
+use registrar_server::{DataLocation, HostedRegistry};
 use registrar_settings::declared;
 use std::path::Path;
 
 /// A registry that runs until it is dropped.
 pub struct LocalRegistry {
     client: RegistryClient,
-    hosted: Hosted,
+    hosted: HostedRegistry,
     threads: Threads,
 }
 
@@ -39,10 +39,10 @@ impl LocalRegistry {
         if !settings.http.base_path.is_empty() {
             return Err(Exit::Usage.because("REGISTRAR_BASE_PATH cannot be set for a registry inside a program"));
         }
-        let place = folder.map_or(DataPlace::Memory, |folder| DataPlace::Folder(folder.to_owned()));
+        let place = folder.map_or(DataLocation::Memory, |folder| DataLocation::Folder(folder.to_owned()));
         let threads = Threads::start().map_err(|error| format!("cannot start threads: {error}"))?;
-        let hosted = threads.wait_for(async || Box::pin(Hosted::open(&place, settings)).await)?;
-        let owner = Owner { service: hosted.service.clone(), threads: threads.handle.clone() };
+        let hosted = threads.wait_for(async || Box::pin(HostedRegistry::open(&place, settings)).await)?;
+        let owner = DirectTransport { service: hosted.service.clone(), threads: threads.handle.clone() };
         Ok(Self { client: RegistryClient::InProcess(Box::new(owner)), hosted, threads })
     }
 

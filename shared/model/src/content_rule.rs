@@ -113,7 +113,7 @@ impl ContentRuleType {
 pub enum Severity {
     /// The schema is refused.
     Error,
-    /// The schema is registered, and the answer has a warning.
+    /// The schema is registered, and the response has a warning.
     Warn,
 }
 

@@ -5,7 +5,7 @@ use crate::api::{Api, ReadAhead};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
-use registrar_explain::{Advised, Explainer, Explanation, Safety, UpgradeOrder, Version};
+use registrar_explain::{Explainer, Explanation, Suggestions, UpgradeOrder, UpgradeSafety, Version};
 use registrar_formats::review::{Cause, Direction, LossKind, drift};
 use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
 use registrar_formats::{Budget, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, compatibility_within};
@@ -27,7 +27,7 @@ pub(crate) struct CheckRules<'a> {
 
 /// The question whether a schema may follow a version and those below it.
 #[derive(Clone, Copy)]
-pub(crate) struct Question<'a> {
+pub(crate) struct ComparisonRequest<'a> {
     pub(crate) schema: &'a Version,
     pub(crate) metadata: Option<&'a Metadata>,
     pub(crate) summary: &'a Summary,
@@ -36,10 +36,10 @@ pub(crate) struct Question<'a> {
 }
 
 /// The obstacles in one direction against one version. There is at least one.
-pub(crate) struct Obstacles {
+pub(crate) struct Incompatibilities {
     pub(crate) against: u32,
     pub(crate) direction: Direction,
-    pub(crate) first: Vec<Obstacle>,
+    pub(crate) first: Vec<Incompatibility>,
     /// With those that are not described.
     pub(crate) count: usize,
     /// Whether the comparison has stopped counting.
@@ -47,7 +47,7 @@ pub(crate) struct Obstacles {
 }
 
 /// A reason why one schema cannot read what the other wrote.
-pub(crate) struct Obstacle {
+pub(crate) struct Incompatibility {
     pub(crate) kind: &'static str,
     /// The field, or else the path.
     pub(crate) place: String,
@@ -59,17 +59,17 @@ pub(crate) struct Obstacle {
 
 /// The reason why the registry does not compare a version.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Skip {
+pub(crate) enum SkipReason {
     Deleted,
     Disabled,
     OtherGroup,
 }
 
 /// The verdict for one level.
-pub(crate) enum Verdict<'a> {
+pub(crate) enum LevelResult<'a> {
     Compatible,
     /// Without obstacles if only reserved fields are the reason.
-    Incompatible(Vec<&'a Obstacles>),
+    Incompatible(Vec<&'a Incompatibilities>),
     /// No obstacle was found, but not all versions were compared, for this reason.
     Undecided(&'a str),
 }
@@ -79,11 +79,11 @@ pub(crate) struct Comparison {
     /// The versions that were compared, newest first.
     pub(crate) compared: Vec<u32>,
     /// The versions that were passed over, newest first.
-    pub(crate) skipped: Vec<(u32, Skip)>,
+    pub(crate) skipped: Vec<(u32, SkipReason)>,
     /// The registry's messages about reserved fields. They hold for NONE, too.
     pub(crate) reserved: Vec<String>,
     /// In each direction, those of the newest version that has any.
-    obstacles: Vec<Obstacles>,
+    incompatibilities: Vec<Incompatibilities>,
     /// The first changes that pass although they lose values, in both directions.
     losses: Vec<Explanation>,
     /// The newest version that was compared. What it already does to older versions is not the fault of the new one.
@@ -91,7 +91,7 @@ pub(crate) struct Comparison {
     drift_budget: Budget,
     /// Whether the search for losses against older versions has run out of steps.
     pub(crate) is_drift_incomplete: bool,
-    safety: Safety,
+    safety: UpgradeSafety,
     explainer: Explainer,
     /// Why the comparison ended before it had a verdict.
     cut: Option<String>,
@@ -99,15 +99,15 @@ pub(crate) struct Comparison {
 
 impl Comparison {
     /// Compares the versions that `level` regards. The result serves all levels that are as transitive as `level`.
-    pub(crate) async fn of(page: &Page<'_>, question: Question<'_>, level: Level) -> Result<Self, PageError> {
-        let Question { schema, metadata, summary, follows, rules } = question;
+    pub(crate) async fn of(page: &Page<'_>, question: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
+        let ComparisonRequest { schema, metadata, summary, follows, rules } = question;
         let api = page.api;
-        api.visit.admit(usize::MAX).await;
+        api.ui_request.admit(usize::MAX).await;
         let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
         comparison.explainer.set_policy(rules.policy);
-        let mut budget = Budget::new(api.visit.settings().max_check_steps);
+        let mut budget = Budget::new(api.ui_request.settings().max_check_steps);
         let (mut read, mut newest_metadata) = (0, None);
-        let unread = Unread::of(summary, level);
+        let unread = SkippedVersions::of(summary, level);
         let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
         let versions: Vec<u32> = std::iter::once(follows).chain(below).collect();
         let wanted =
@@ -130,10 +130,10 @@ impl Comparison {
             let old = reader.take(version).await?;
             let old_metadata = old.content.properties();
             if rules.group.is_none_or(|group| is_same_group(group, metadata, old_metadata.as_ref())) {
-                let found = obstacles(api, &mut budget, question, &old, &open, &mut comparison).await;
+                let found = incompatibilities(api, &mut budget, question, &old, &open, &mut comparison).await;
                 comparison.add(version, found)?;
             } else {
-                comparison.skipped.push((version, Skip::OtherGroup));
+                comparison.skipped.push((version, SkipReason::OtherGroup));
             }
             if read == 0 {
                 newest_metadata = old_metadata;
@@ -149,14 +149,15 @@ impl Comparison {
     /// Returns the directions in which one more version could change the verdict.
     fn open_directions(&self, level: Level) -> Vec<Direction> {
         let goes_on = self.cut.is_none() && (level.is_transitive() || self.compared.is_empty());
-        let is_open = |direction: &Direction| goes_on && self.obstacles.iter().all(|one| one.direction != *direction);
+        let is_open =
+            |direction: &Direction| goes_on && self.incompatibilities.iter().all(|one| one.direction != *direction);
         [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
     }
 
-    fn add(&mut self, version: u32, found: Result<Vec<Obstacles>, PageError>) -> Result<(), PageError> {
+    fn add(&mut self, version: u32, found: Result<Vec<Incompatibilities>, PageError>) -> Result<(), PageError> {
         match found {
             Ok(found) => {
-                self.obstacles.extend(found);
+                self.incompatibilities.extend(found);
                 self.compared.push(version);
             }
             Err(error) if error.status.is_client_error() => self.cut = Some(error.message),
@@ -195,10 +196,10 @@ impl Comparison {
     }
 
     /// Says at each obstacle what the best edit does about it.
-    pub(crate) fn name_remedies(&mut self, advice: &Advised) {
-        for obstacle in self.obstacles.iter_mut().flat_map(|all| &mut all.first) {
-            if let Some(cause) = &obstacle.cause {
-                obstacle.remedy = advice.remedy(cause);
+    pub(crate) fn name_remedies(&mut self, advice: &Suggestions) {
+        for incompatibility in self.incompatibilities.iter_mut().flat_map(|all| &mut all.first) {
+            if let Some(cause) = &incompatibility.cause {
+                incompatibility.remedy = advice.remedy(cause);
             }
         }
     }
@@ -212,57 +213,62 @@ impl Comparison {
         }
     }
 
-    pub(crate) fn verdict(&self, level: Level) -> Verdict<'_> {
-        let counts = |obstacle: &&Obstacles| match obstacle.direction {
+    pub(crate) fn verdict(&self, level: Level) -> LevelResult<'_> {
+        let counts = |incompatibility: &&Incompatibilities| match incompatibility.direction {
             Direction::Backward => level.checks_backward(),
             Direction::Forward => level.checks_forward(),
         };
-        let counted: Vec<_> = self.obstacles.iter().filter(counts).collect();
+        let counted: Vec<_> = self.incompatibilities.iter().filter(counts).collect();
         match &self.cut {
-            _ if !counted.is_empty() || !self.reserved.is_empty() => Verdict::Incompatible(counted),
-            Some(why) if level != Level::None => Verdict::Undecided(why),
-            _ => Verdict::Compatible,
+            _ if !counted.is_empty() || !self.reserved.is_empty() => LevelResult::Incompatible(counted),
+            Some(why) if level != Level::None => LevelResult::Undecided(why),
+            _ => LevelResult::Compatible,
         }
     }
 }
 
 /// The versions that a level passes over because of their state.
-struct Unread(HashMap<u32, Skip>);
+struct SkippedVersions(HashMap<u32, SkipReason>);
 
-impl Unread {
+impl SkippedVersions {
     fn of(summary: &Summary, level: Level) -> Self {
         let disabled = summary.disabled_versions.iter().filter(|_| !regards_disabled(level));
-        let deleted = summary.deleted_versions.iter().map(|&version| (version, Skip::Deleted));
-        Self(disabled.map(|&version| (version, Skip::Disabled)).chain(deleted).collect())
+        let deleted = summary.deleted_versions.iter().map(|&version| (version, SkipReason::Deleted));
+        Self(disabled.map(|&version| (version, SkipReason::Disabled)).chain(deleted).collect())
     }
 
-    fn skip(&self, version: u32) -> Option<Skip> {
+    fn skip(&self, version: u32) -> Option<SkipReason> {
         self.0.get(&version).copied()
     }
 }
 
-async fn obstacles(
+async fn incompatibilities(
     api: Api<'_>,
     budget: &mut Budget,
-    Question { schema: new, rules, .. }: Question<'_>,
+    ComparisonRequest { schema: new, rules, .. }: ComparisonRequest<'_>,
     stored: &StoredVersion,
     directions: &[Direction],
     comparison: &mut Comparison,
-) -> Result<Vec<Obstacles>, PageError> {
+) -> Result<Vec<Incompatibilities>, PageError> {
     let against = stored.version;
     if stored.content.schema_type != new.schema.schema_type() {
         for &direction in directions {
             comparison.safety.harm(direction);
         }
-        let other_language = || Obstacle {
+        let other_language = || Incompatibility {
             kind: "SCHEMA_TYPE_CHANGED",
             place: "/".to_owned(),
             description: vec!["The versions have different languages".to_owned()],
             remedy: Some("Use a new subject for the other language.".to_owned()),
             cause: None,
         };
-        let only =
-            |&direction| Obstacles { against, direction, first: vec![other_language()], count: 1, may_be_more: false };
+        let only = |&direction| Incompatibilities {
+            against,
+            direction,
+            first: vec![other_language()],
+            count: 1,
+            may_be_more: false,
+        };
         return Ok(directions.iter().map(only).collect());
     }
     let old = api.parsed_within(budget, stored).await?;
@@ -270,7 +276,7 @@ async fn obstacles(
     for &direction in directions {
         let (reader, writer) = direction.arrange(&new.schema, &old.schema);
         let differences =
-            compatibility_within(budget, rules.policy, api.visit.settings().protobuf_rules, reader, writer);
+            compatibility_within(budget, rules.policy, api.ui_request.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
         let mut explained = comparison.explainer.explain(new, &old, direction, &differences);
         if !comparison.compared.is_empty() {
@@ -284,7 +290,7 @@ async fn obstacles(
         }
         comparison.losses.append(&mut explained.losses);
         let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
-        found.extend((!differences.is_empty()).then(|| Obstacles {
+        found.extend((!differences.is_empty()).then(|| Incompatibilities {
             against,
             direction,
             first: explained.breaks.iter().map(described).collect(),
@@ -300,9 +306,9 @@ async fn obstacles(
     Ok(found)
 }
 
-fn described(one: &Explanation) -> Obstacle {
+fn described(one: &Explanation) -> Incompatibility {
     let path = one.cause.difference.as_ref().map_or("", |difference| &difference.path);
-    Obstacle {
+    Incompatibility {
         kind: one.cause.kind,
         place: cut::line(one.cause.field.as_deref().unwrap_or(path)).into(),
         description: one.lines(),

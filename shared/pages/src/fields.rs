@@ -33,9 +33,9 @@ pub(crate) const MAX_LINE_FIELD_BYTES: usize = 32 << 10;
 
 /// Names and values, in the order sent. A file is a field with its text, and a field `filename`.
 #[derive(Debug, Default)]
-pub(crate) struct Fields(Vec<(String, String)>);
+pub(crate) struct FormFields(Vec<(String, String)>);
 
-impl Fields {
+impl FormFields {
     pub(crate) fn of_query(query: &[u8]) -> Result<Self, PageError> {
         let mut fields = Self::default();
         form_urlencoded::parse(query).try_for_each(|(name, value)| fields.add(&name, &value))?;

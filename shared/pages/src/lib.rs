@@ -14,6 +14,7 @@
 mod address;
 mod api;
 mod assets;
+mod byte_budget;
 mod comparison;
 mod error;
 mod fields;
@@ -22,7 +23,6 @@ mod outline;
 mod page;
 mod pages;
 mod response;
-mod room;
 mod router;
 mod session;
 mod site;
@@ -31,7 +31,7 @@ mod type_names;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Response, StatusCode};
-use registrar_http::{Pages, Visit, Visitor};
+use registrar_http::{Pages, UiRequest, UiUser};
 
 /// The value of [`registrar_http::ServedPages::pages`].
 pub const PAGES: &dyn Pages = &AllPages;
@@ -40,15 +40,15 @@ pub const PAGES: &dyn Pages = &AllPages;
 struct AllPages;
 
 impl Pages for AllPages {
-    fn answer<'a>(&self, visit: Visit<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>> {
-        Box::pin(router::answer(visit, body))
+    fn respond<'a>(&self, ui_request: UiRequest<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>> {
+        Box::pin(router::respond(ui_request, body))
     }
 
-    fn visitor<'a>(&self, visit: Visit<'a>) -> BoxFuture<'a, Visitor> {
-        Box::pin(router::visitor(visit))
+    fn ui_user<'a>(&self, ui_request: UiRequest<'a>) -> BoxFuture<'a, UiUser> {
+        Box::pin(router::ui_user(ui_request))
     }
 
-    fn refusal(&self, visit: &Visit<'_>, status: StatusCode, message: &str) -> Response<Bytes> {
-        router::refusal(visit, &error::PageError::new(status, message))
+    fn refusal(&self, ui_request: &UiRequest<'_>, status: StatusCode, message: &str) -> Response<Bytes> {
+        router::refusal(ui_request, &error::PageError::new(status, message))
     }
 }

@@ -11,7 +11,7 @@ const MAX_PATH_BYTES: usize = 4 << 20;
 
 /// Showing an outline is long work, however short the text is.
 pub(crate) async fn of(page: &Page<'_>, schema: &Schema) -> Result<Outline, PageError> {
-    page.visit.admit(usize::MAX).await;
+    page.ui_request.admit(usize::MAX).await;
     let outline = outline(schema).map_err(PageError::unfit)?;
     let namespace = outline.namespace.as_ref().map_or(0, String::len);
     let paths = outline.types.iter().flat_map(|one| {

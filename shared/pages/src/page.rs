@@ -1,10 +1,10 @@
-//! The input of a page, and its answer.
+//! The input of a page, and its response.
 
 use crate::address::{Address, PageName};
 use crate::api::Api;
+use crate::byte_budget::ByteBudget;
 use crate::error::PageError;
-use crate::fields::Fields;
-use crate::room::Room;
+use crate::fields::FormFields;
 use crate::session::Signer;
 use crate::site::Site;
 use crate::{html, response};
@@ -14,26 +14,26 @@ use maud::Markup;
 use registrar_access::{Action, Resource};
 use registrar_explain::ExampleSearch;
 use registrar_formats::json_extent;
-use registrar_http::{Standing, Visit};
+use registrar_http::{UiPermissions, UiRequest};
 use registrar_model::Subject;
 use serde_json::Value;
 
-pub(crate) type Answer = Result<Response<Bytes>, PageError>;
+pub(crate) type PageResult = Result<Response<Bytes>, PageError>;
 
 /// A request whose session, and for POST whose origin and token, are checked.
 pub(crate) struct Page<'a> {
     pub(crate) name: PageName,
-    pub(crate) visit: &'a Visit<'a>,
+    pub(crate) ui_request: &'a UiRequest<'a>,
     pub(crate) site: &'a Site,
     pub(crate) signer: &'a Signer,
     pub(crate) api: Api<'a>,
     /// `None` if the gate does not let the visitor in. Then only the pages that sign in are shown.
-    pub(crate) standing: Option<Standing>,
+    pub(crate) ui_permissions: Option<UiPermissions>,
     /// The value that each form must send.
     pub(crate) token: String,
     /// The query of GET, or the form of POST.
-    pub(crate) fields: Fields,
-    pub(crate) room: Room,
+    pub(crate) fields: FormFields,
+    pub(crate) room: ByteBudget,
     pub(crate) examples: ExampleSearch,
 }
 
@@ -71,7 +71,7 @@ impl Page<'_> {
 
     /// Reads JSON that the visitor has entered. It is counted first, as a body is: its tree takes many times its text.
     pub(crate) fn json(&self, label: &str, text: &str) -> Result<Value, PageError> {
-        let most = self.visit.options().max_values;
+        let most = self.ui_request.options().max_values;
         if json_extent(text.as_bytes()).values > most {
             return Err(PageError::new(
                 StatusCode::PAYLOAD_TOO_LARGE,
@@ -82,21 +82,21 @@ impl Page<'_> {
     }
 
     pub(crate) fn principal(&self) -> Option<&str> {
-        self.standing.as_ref()?.principal()
+        self.ui_permissions.as_ref()?.principal()
     }
 
     pub(crate) fn may(&self, action: Action, resource: Resource<'_>) -> bool {
-        self.standing.as_ref().is_some_and(|standing| standing.may(action, resource))
+        self.ui_permissions.as_ref().is_some_and(|ui_permissions| ui_permissions.may(action, resource))
     }
 
     /// Whether to offer a change. A replica makes none.
     pub(crate) fn may_change(&self, action: Action, resource: Resource<'_>) -> bool {
-        !self.visit.options().replica && self.may(action, resource)
+        !self.ui_request.options().replica && self.may(action, resource)
     }
 
     /// Whether the visitor may make a version live without a draft.
     pub(crate) fn may_skip_approval(&self, subject: &Subject) -> bool {
-        !self.visit.settings().require_approval || self.may(Action::ApproveDraft, Resource::Subject(subject))
+        !self.ui_request.settings().require_approval || self.may(Action::ApproveDraft, Resource::Subject(subject))
     }
 
     pub(crate) fn may_register(&self, subject: &Subject) -> bool {
@@ -104,8 +104,8 @@ impl Page<'_> {
     }
 
     /// Refuses a page that only offers a change, if the visitor may not make it.
-    pub(crate) fn demand(&self, action: Action, subject: &Subject) -> Result<(), PageError> {
-        if self.visit.options().replica {
+    pub(crate) fn require_permission(&self, action: Action, subject: &Subject) -> Result<(), PageError> {
+        if self.ui_request.options().replica {
             return Err(PageError::forbidden("This registry is a replica. Make changes in the region that writes."));
         }
         if self.may(action, Resource::Subject(subject)) {

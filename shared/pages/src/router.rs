@@ -2,10 +2,10 @@
 
 use crate::address::PageName;
 use crate::api::{Api, ReferenceCache};
+use crate::byte_budget::{ByteBudget, MAX_PAGE_BYTES};
 use crate::error::PageError;
-use crate::fields::Fields;
-use crate::page::{Answer, Page};
-use crate::room::{MAX_PAGE_BYTES, Room};
+use crate::fields::FormFields;
+use crate::page::{Page, PageResult};
 use crate::session::{Cookie, Session, Signer};
 use crate::site::Site;
 use crate::{assets, html, pages, response};
@@ -14,29 +14,32 @@ use futures_util::future::{BoxFuture, FutureExt};
 use http::header::{ALLOW, ORIGIN, SET_COOKIE};
 use http::{HeaderValue, Method, Response, StatusCode};
 use registrar_explain::ExampleSearch;
-use registrar_http::{Visit, Visitor};
+use registrar_http::{UiRequest, UiUser};
 
-pub(crate) async fn answer(visit: Visit<'_>, body: Bytes) -> Response<Bytes> {
-    routed(&visit, body).await.and_then(within_limit).unwrap_or_else(|error| refusal(&visit, &error))
+pub(crate) async fn respond(ui_request: UiRequest<'_>, body: Bytes) -> Response<Bytes> {
+    routed(&ui_request, body).await.and_then(within_limit).unwrap_or_else(|error| refusal(&ui_request, &error))
 }
 
 /// The last guard, for a page whose parts have not kept to its room.
-fn within_limit(response: Response<Bytes>) -> Answer {
+fn within_limit(response: Response<Bytes>) -> PageResult {
     if response.body().len() > MAX_PAGE_BYTES {
         return Err(PageError::unfit(format!("This page would have more than {MAX_PAGE_BYTES} bytes. Use the API.")));
     }
     Ok(response)
 }
 
-pub(crate) async fn visitor(visit: Visit<'_>) -> Visitor {
-    let Ok(site) = Site::of(&visit) else { return Visitor::Anonymous };
-    let Ok(signer) = Signer::of(&visit, &site).await else { return Visitor::Anonymous };
-    signer.read::<Session>(Cookie::Session, &visit.request().headers).map(|session| session.visitor).unwrap_or_default()
+pub(crate) async fn ui_user(ui_request: UiRequest<'_>) -> UiUser {
+    let Ok(site) = Site::of(&ui_request) else { return UiUser::Anonymous };
+    let Ok(signer) = Signer::of(&ui_request, &site).await else { return UiUser::Anonymous };
+    signer
+        .read::<Session>(Cookie::Session, &ui_request.request().headers)
+        .map(|session| session.ui_user)
+        .unwrap_or_default()
 }
 
 /// The page about an error, for a visitor of whom nothing is known.
-pub(crate) fn refusal(visit: &Visit<'_>, error: &PageError) -> Response<Bytes> {
-    let site = Site::of(visit).unwrap_or_else(|_| Site::without_origin(visit));
+pub(crate) fn refusal(ui_request: &UiRequest<'_>, error: &PageError) -> Response<Bytes> {
+    let site = Site::of(ui_request).unwrap_or_else(|_| Site::without_origin(ui_request));
     // A 401 would need a challenge, and the browser would ask for a password.
     let ended = PageError::forbidden("Your session has ended. Sign in, and send the form again.");
     let error = if error.status == StatusCode::UNAUTHORIZED { &ended } else { error };
@@ -47,40 +50,40 @@ pub(crate) fn refusal(visit: &Visit<'_>, error: &PageError) -> Response<Bytes> {
     response
 }
 
-async fn routed(visit: &Visit<'_>, body: Bytes) -> Answer {
-    let (request, site) = (visit.request(), Site::of(visit)?);
+async fn routed(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
+    let (request, site) = (ui_request.request(), Site::of(ui_request)?);
     if !matches!(request.method, Method::GET | Method::HEAD | Method::POST) {
         return Err(PageError::new(StatusCode::METHOD_NOT_ALLOWED, "The web UI takes GET, HEAD and POST."));
     }
-    let name = visit.path().trim_matches('/');
+    let name = ui_request.path().trim_matches('/');
     if name.is_empty() {
-        let context = Fields::of_query(request.uri.query().unwrap_or_default().as_bytes())?.context();
+        let context = FormFields::of_query(request.uri.query().unwrap_or_default().as_bytes())?.context();
         return Ok(response::redirect(&site.address(PageName::Subjects).within(&context)));
     }
     if let Some(asset) = name.strip_prefix("assets/").filter(|_| request.method != Method::POST) {
-        return assets::answer(asset, request.uri.query()).ok_or_else(no_page);
+        return assets::respond(asset, request.uri.query()).ok_or_else(no_page);
     }
     let name = name.parse().map_err(|_| no_page())?;
-    let signer = Signer::of(visit, &site).await?;
+    let signer = Signer::of(ui_request, &site).await?;
     let session = signer.read(Cookie::Session, &request.headers);
     if request.method == Method::POST {
-        check_origin(visit, &site)?;
+        check_origin(ui_request, &site)?;
         let session = session.ok_or_else(|| PageError::new(StatusCode::UNAUTHORIZED, "no session"))?;
-        let fields = Fields::of_form(&request.headers, body).await?;
+        let fields = FormFields::of_form(&request.headers, body).await?;
         if !signer.is_token(&session, fields.text("token")) {
             return Err(PageError::forbidden(
                 "The form belongs to another session. Reload the page, and send the form again.",
             ));
         }
-        return in_session(name, visit, &site, &signer, &session, fields).await;
+        return in_session(name, ui_request, &site, &signer, &session, fields).await;
     }
-    let fields = Fields::of_query(request.uri.query().unwrap_or_default().as_bytes())?;
+    let fields = FormFields::of_query(request.uri.query().unwrap_or_default().as_bytes())?;
     if let Some(session) = session {
-        return in_session(name, visit, &site, &signer, &session, fields).await;
+        return in_session(name, ui_request, &site, &signer, &session, fields).await;
     }
     // Only GET begins a session. A POST of another site arrives without the cookie, and must not replace it.
-    let session = Session::new(Visitor::Anonymous)?;
-    let mut response = in_session(name, visit, &site, &signer, &session, fields).await?;
+    let session = Session::new(UiUser::Anonymous)?;
+    let mut response = in_session(name, ui_request, &site, &signer, &session, fields).await?;
     if name != PageName::Callback {
         response.headers_mut().append(SET_COOKIE, signer.write(Cookie::Session, &session)?);
     }
@@ -91,8 +94,8 @@ fn no_page() -> PageError {
     PageError::new(StatusCode::NOT_FOUND, "There is no page at this address.")
 }
 
-fn check_origin(visit: &Visit<'_>, site: &Site) -> Result<(), PageError> {
-    if visit.request().headers.get_all(ORIGIN).iter().eq([&site.origin]) {
+fn check_origin(ui_request: &UiRequest<'_>, site: &Site) -> Result<(), PageError> {
+    if ui_request.request().headers.get_all(ORIGIN).iter().eq([&site.origin]) {
         return Ok(());
     }
     Err(PageError::forbidden(format!(
@@ -103,48 +106,48 @@ fn check_origin(visit: &Visit<'_>, site: &Site) -> Result<(), PageError> {
 
 async fn in_session(
     name: PageName,
-    visit: &Visit<'_>,
+    ui_request: &UiRequest<'_>,
     site: &Site,
     signer: &Signer,
     session: &Session,
-    fields: Fields,
-) -> Answer {
-    let standing = match visit.standing(&session.visitor).await {
-        Ok(standing) => Some(standing),
-        Err(answer) if answer.status() == StatusCode::UNAUTHORIZED => None,
-        Err(answer) => return Err(PageError::of(&answer)),
+    fields: FormFields,
+) -> PageResult {
+    let ui_permissions = match ui_request.load_permissions(&session.ui_user).await {
+        Ok(ui_permissions) => Some(ui_permissions),
+        Err(response) if response.status() == StatusCode::UNAUTHORIZED => None,
+        Err(response) => return Err(PageError::of(&response)),
     };
     let references = ReferenceCache::default();
-    let api = Api::new(visit, &session.visitor, &references);
+    let api = Api::new(ui_request, &session.ui_user, &references);
     let token = signer.token(session);
     let page = Page {
         name,
-        visit,
+        ui_request,
         site,
         signer,
         api,
-        standing,
+        ui_permissions,
         token,
         fields,
-        room: Room::of(visit),
+        room: ByteBudget::of(ui_request),
         examples: ExampleSearch::default(),
     };
-    let is_post = visit.request().method == Method::POST;
+    let is_post = ui_request.request().method == Method::POST;
     let is_door = matches!(name, PageName::SignIn | PageName::SignOut | PageName::Authorize | PageName::Callback);
-    let answer = if page.standing.is_none() && !is_door {
+    let response = if page.ui_permissions.is_none() && !is_door {
         Err(PageError::new(StatusCode::UNAUTHORIZED, "not signed in"))
     } else {
         handler(&page, is_post).ok_or_else(no_page)?.await
     };
-    match answer {
+    match response {
         Err(error) if error.status == StatusCode::UNAUTHORIZED && is_post => Err(error),
         Err(error) if error.status == StatusCode::UNAUTHORIZED => Ok(pages::sign_in::first(&page)),
         Err(error) => Ok(page.show_with(Some(&error), html::layout::title_of(&error), &html::layout::way_out(site))),
-        answer => answer,
+        response => response,
     }
 }
 
-fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, Answer>> {
+fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, PageResult>> {
     Some(match (page.name, is_post) {
         (PageName::Subjects, false) => pages::subjects::show(page).boxed(),
         (PageName::Subject | PageName::Version, false) => pages::subject::show(page).boxed(),

@@ -8,7 +8,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use http::header::COOKIE;
 use http::{HeaderMap, HeaderValue};
-use registrar_http::{Visit, Visitor};
+use registrar_http::{UiRequest, UiUser};
 use ring::hmac;
 use ring::rand::{SecureRandom, SystemRandom};
 use serde::de::DeserializeOwned;
@@ -23,7 +23,7 @@ const MAX_COOKIE_BYTES: usize = 4_096;
 #[derive(Clone, Copy)]
 pub(crate) enum Cookie {
     Session,
-    /// A sign-in that waits for the answer of an issuer.
+    /// A sign-in that waits for the response of an issuer.
     Attempt,
 }
 
@@ -47,16 +47,16 @@ impl Cookie {
 pub(crate) struct Session {
     /// Random, and new with each sign-in.
     id: u128,
-    pub(crate) visitor: Visitor,
+    pub(crate) ui_user: UiUser,
 }
 
 impl Session {
-    pub(crate) fn new(visitor: Visitor) -> Result<Self, PageError> {
+    pub(crate) fn new(ui_user: UiUser) -> Result<Self, PageError> {
         let mut id = [0; 16];
         let failed =
             |_| PageError::unavailable("No session can be made now.", "the system's random number generator failed");
         SystemRandom::new().fill(&mut id).map_err(failed)?;
-        Ok(Self { id: u128::from_be_bytes(id), visitor })
+        Ok(Self { id: u128::from_be_bytes(id), ui_user })
     }
 }
 
@@ -71,15 +71,15 @@ pub(crate) struct Signer {
 }
 
 impl Signer {
-    pub(crate) async fn of(visit: &Visit<'_>, site: &Site) -> Result<Self, PageError> {
-        let key = visit.served().signing_key.read().await;
+    pub(crate) async fn of(ui_request: &UiRequest<'_>, site: &Site) -> Result<Self, PageError> {
+        let key = ui_request.served().signing_key.read().await;
         let key = key.map_err(|why| PageError::unavailable("The key that signs sessions cannot be read now.", &why))?;
         let (is_secure, tag) = (site.is_secure(), xxh3_64([&*site.origin, &site.root].concat().as_bytes()) >> 32);
         Ok(Self {
             key: hmac::Key::new(hmac::HMAC_SHA256, &key),
             prefix: format!("{}registrar-{tag:08x}", if is_secure { "__Host-" } else { "" }),
             is_secure,
-            now: visit.now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs(),
+            now: ui_request.now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs(),
         })
     }
 

@@ -4,7 +4,7 @@ use crate::address::{Address, PageName};
 use crate::error::PageError;
 use http::header::HOST;
 use http::uri::Authority;
-use registrar_http::{PAGES_PATH, Visit, is_loopback};
+use registrar_http::{PAGES_PATH, UiRequest, is_loopback};
 
 pub(crate) struct Site {
     /// As browsers write it in `Origin`.
@@ -17,25 +17,25 @@ pub(crate) struct Site {
 impl Site {
     /// By `REGISTRAR_UI_URL`, or else by the request. Without TLS, only loopback is believed to be `http`: any other host may have a
     /// proxy in front, and never gets a cookie that travels in clear.
-    pub(crate) fn of(visit: &Visit<'_>) -> Result<Self, PageError> {
-        let mount = visit.mount();
-        if let Some(url) = &visit.options().pages.url {
+    pub(crate) fn of(ui_request: &UiRequest<'_>) -> Result<Self, PageError> {
+        let mount = ui_request.mount();
+        if let Some(url) = &ui_request.options().pages.url {
             let (origin, root) = url.split_at(url.match_indices('/').nth(2).map_or(url.len(), |(at, _)| at));
             return Ok(Self { origin: origin.to_owned(), root: root.to_owned(), has_api: mount.has_api });
         }
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-_:[]".contains(&byte);
-        let host = visit.request().headers.get(HOST).filter(|host| host.as_bytes().iter().copied().all(is_plain));
+        let host = ui_request.request().headers.get(HOST).filter(|host| host.as_bytes().iter().copied().all(is_plain));
         let host = host.and_then(|host| Authority::try_from(host.as_bytes()).ok());
         let host = host.ok_or_else(|| PageError::invalid("The request has no valid Host header."))?;
-        let is_secure = visit.served().has_tls || !is_loopback(host.host());
+        let is_secure = ui_request.served().has_tls || !is_loopback(host.host());
         let (scheme, port) = if is_secure { ("https", ":443") } else { ("http", ":80") };
         let host = host.as_str().strip_suffix(port).unwrap_or(host.as_str()).to_ascii_lowercase();
         Ok(Self { origin: format!("{scheme}://{host}"), root: mount.prefix + PAGES_PATH, has_api: mount.has_api })
     }
 
     /// For a page about a request that has no host.
-    pub(crate) fn without_origin(visit: &Visit<'_>) -> Self {
-        Self { origin: String::new(), root: visit.mount().prefix + PAGES_PATH, has_api: false }
+    pub(crate) fn without_origin(ui_request: &UiRequest<'_>) -> Self {
+        Self { origin: String::new(), root: ui_request.mount().prefix + PAGES_PATH, has_api: false }
     }
 
     pub(crate) fn is_secure(&self) -> bool {

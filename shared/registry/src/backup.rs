@@ -1,25 +1,25 @@
 //! What a complete export reads and a restore writes, beyond the ordinary operations.
 
-use crate::{Denied, Registry, RegistryError};
+use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, ContextName, Guid, SchemaId, Subject};
-use registrar_store::table::Address;
+use registrar_store::table::PrimaryKey;
 use registrar_store::{Effect, InventoryItem, KeyItem, Plan, PlanName};
 use std::collections::HashSet;
 use std::sync::Arc;
 
 /// What a restored write keeps of its original. The audit event still has the caller and the time of the restore.
 #[derive(Clone, Debug, Default)]
-pub struct Original {
+pub struct RestoredAttributes {
     /// `None` if the write gets the present time and the caller as its author.
-    pub history: Option<History>,
+    pub history: Option<Authorship>,
     /// The number of a draft or the epoch of a policy. It counts unless the registry has passed it.
     pub number: Option<u64>,
 }
 
 /// When and by whom something was written. Times are milliseconds since the epoch.
 #[derive(Clone, Debug, Default)]
-pub struct History {
+pub struct Authorship {
     /// The time.
     pub written: u64,
     /// The principal, if one is known.
@@ -40,17 +40,17 @@ pub struct InventoryPage {
     /// The number of DEKs that it may not see.
     pub hidden_deks: u64,
     /// Where the table goes on.
-    pub next: Option<Address>,
+    pub next: Option<PrimaryKey>,
 }
 
 impl Registry {
     /// The same registry for a write of a restore. It also stores the text of an imported version exactly as it is given.
     #[must_use]
-    pub fn restoring(self, original: Original) -> Self {
+    pub fn restoring(self, original: RestoredAttributes) -> Self {
         Self { original: Some(Arc::new(original)), ..self }
     }
 
-    pub(crate) fn original_history(&self) -> Option<&History> {
+    pub(crate) fn original_history(&self) -> Option<&Authorship> {
         self.original.as_ref()?.history.as_ref()
     }
 
@@ -71,7 +71,7 @@ impl Registry {
     /// Reads one page of the table. What the caller may not see is only counted.
     pub async fn inventory(
         &self,
-        after: Option<&Address>,
+        after: Option<&PrimaryKey>,
         with_versions: bool,
     ) -> Result<InventoryPage, RegistryError> {
         let (items, next) = self.store.inventory(after, with_versions).await?;
@@ -104,7 +104,7 @@ impl Registry {
             let range = self.store.id_range();
             if let Some(floor) = floor {
                 if floor > range.last() {
-                    return Err(Denied::IdsUsedUp(Subject::parse(""), range).into());
+                    return Err(DeniedOperation::IdsUsedUp(Subject::parse(""), range).into());
                 }
                 self.store.raise_floor(floor).await?;
             }

@@ -1,6 +1,6 @@
 //! Errors of operations. `error_text` has their sentences, and one table in `http` their codes.
 
-use crate::{Disabled, DraftError, Forbidden};
+use crate::{DisabledUse, DraftError, Forbidden};
 use registrar_formats::Exceeded;
 use registrar_model::{
     AssociationType, ContextName, IdRange, RuleSetError, SchemaContent, SchemaId, Subject, Version, VersionSpec,
@@ -27,7 +27,7 @@ pub enum RegistryError {
     /// Permanent delete of a live version.
     VersionNotSoftDeleted(Subject, Version),
     /// A disabled version is asked for, by its number or by its content.
-    Disabled(Disabled),
+    Disabled(DisabledUse),
     /// A new schema refers to this disabled version.
     TargetDisabled(Subject, Version),
     /// No configuration is set exactly there.
@@ -45,7 +45,7 @@ pub enum RegistryError {
     /// A mode that cannot be set.
     InvalidMode(InvalidMode),
     /// The mode in force, or another setting, forbids it.
-    Denied(Denied),
+    Denied(DeniedOperation),
     /// A schema refers to this version, so it cannot be deleted or cleared for an import.
     Referenced(Subject, Version),
     /// Nothing may be stored under this name.
@@ -121,7 +121,7 @@ pub enum RegistryError {
 }
 
 impl RegistryError {
-    pub(crate) fn advised(self, advice: Option<String>) -> Self {
+    pub(crate) fn with_advice(self, advice: Option<String>) -> Self {
         match advice {
             Some(advice) => Self::Advised(self.into(), advice),
             None => self,
@@ -159,7 +159,7 @@ pub enum Limit {
     CheckPairs(usize),
     /// `max_answer_bytes`
     AnswerBytes(usize),
-    /// Bytes that the transport can send as the answer of a write: no setting.
+    /// Bytes that the transport can send as the response of a write: no setting.
     PendingBytes(usize),
 }
 
@@ -173,7 +173,7 @@ pub enum InvalidSchema {
     /// The text does not parse or breaks a rule of its language.
     Unparsable {
         /// The request, which the message for Avro repeats.
-        request: Box<Posted>,
+        request: Box<RequestExcerpt>,
         /// The message of the parser.
         details: String,
     },
@@ -182,7 +182,7 @@ pub enum InvalidSchema {
     /// The text parses, but breaks a rule beyond that, or has no normal form.
     Unsound {
         /// The request, which the message repeats.
-        request: Box<Posted>,
+        request: Box<RequestExcerpt>,
         /// The rule, in words.
         details: String,
     },
@@ -194,7 +194,7 @@ pub enum InvalidSchema {
 
 /// The part of a request that a message about an unparsable schema repeats.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Posted {
+pub struct RequestExcerpt {
     /// The subject.
     pub subject: Subject,
     /// The version asked for, 0 for none.
@@ -216,7 +216,7 @@ pub enum InvalidMode {
 
 /// The operation that is not permitted (42205; rest-api.md §5 "42205 texts").
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Denied {
+pub enum DeniedOperation {
     /// The scope is read-only; `None` is the top level.
     ReadOnly(Option<Subject>),
     /// The scope of an association's subject is read-only.
@@ -264,8 +264,8 @@ impl From<InvalidSchema> for RegistryError {
     }
 }
 
-impl From<Denied> for RegistryError {
-    fn from(error: Denied) -> Self {
+impl From<DeniedOperation> for RegistryError {
+    fn from(error: DeniedOperation) -> Self {
         Self::Denied(error)
     }
 }

@@ -1,7 +1,7 @@
 //! The sentences of errors, most of which Confluent defines (rest-api.md §5). One about a limit ends with its setting.
 
 use crate::posted::invalid_schema;
-use crate::{Denied, Disabled, Forbidden, InvalidMode, InvalidSchema, Limit, RegistryError};
+use crate::{DeniedOperation, DisabledUse, Forbidden, InvalidMode, InvalidSchema, Limit, RegistryError};
 use registrar_model::{ContextName, IdRange, MAX_STRICT_NAME, Subject};
 use std::fmt;
 
@@ -167,7 +167,7 @@ impl fmt::Display for Limit {
     }
 }
 
-impl fmt::Display for Disabled {
+impl fmt::Display for DisabledUse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Version(subject, version) => write!(f, "Version {version} of subject '{subject}' is disabled"),
@@ -219,34 +219,34 @@ fn invalid_mode(reason: InvalidMode) -> &'static str {
     }
 }
 
-fn denied(reason: &Denied) -> String {
+fn denied(reason: &DeniedOperation) -> String {
     let not_in = |subject: &Subject, mode: &str| {
         format!("Subject {subject} in context {} is not in {mode} mode", subject.context().qualified())
     };
     match reason {
-        Denied::ReadOnly(subject) => {
+        DeniedOperation::ReadOnly(subject) => {
             let name = subject.as_ref().map_or_else(|| "null".to_owned(), ToString::to_string);
             let context = subject.as_ref().map(Subject::context).map(ContextName::qualified).unwrap_or_default();
             format!("Subject {name} in context {context} is in read-only mode")
         }
-        Denied::ReadOnlyAssociation(subject) => {
+        DeniedOperation::ReadOnlyAssociation(subject) => {
             format!("Subject {} in context {} is in read-only mode", subject.name(), subject.context().as_str())
         }
-        Denied::NotImport(subject) => not_in(subject, "import"),
-        Denied::NotReadWrite(subject) => not_in(subject, "read-write"),
-        Denied::OverwriteId(subject, id) => {
+        DeniedOperation::NotImport(subject) => not_in(subject, "import"),
+        DeniedOperation::NotReadWrite(subject) => not_in(subject, "read-write"),
+        DeniedOperation::OverwriteId(subject, id) => {
             let context = subject.context().qualified();
             format!("Overwrite new schema with id {id} in context {context} is not permitted.")
         }
-        Denied::IdsUsedUp(subject, range) if *range == IdRange::ALL => {
+        DeniedOperation::IdsUsedUp(subject, range) if *range == IdRange::ALL => {
             format!("No schema ids are left in context {}", subject.context().as_str())
         }
-        Denied::IdsUsedUp(subject, range) => {
+        DeniedOperation::IdsUsedUp(subject, range) => {
             format!("No schema ids of the range {range} are left in context {}", subject.context().as_str())
         }
-        Denied::ExistingSubjects => "Cannot import since found existing subjects".to_owned(),
-        Denied::ModeImmutable => "Mode changes are not allowed".to_owned(),
-        Denied::StronglyAssociated(subject) => {
+        DeniedOperation::ExistingSubjects => "Cannot import since found existing subjects".to_owned(),
+        DeniedOperation::ModeImmutable => "Mode changes are not allowed".to_owned(),
+        DeniedOperation::StronglyAssociated(subject) => {
             format!("Subject '{subject}' has a strong association and cannot be referenced")
         }
     }

@@ -1,6 +1,6 @@
 //! The feed of changes as callers see it, its switch, and the requests to its consumers (`docs/guides/changes.md`).
 
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, Subject};
@@ -33,7 +33,7 @@ impl Registry {
                 return Ok(());
             }
             if is_on && self.store.layout(true).await? != Layout::Current {
-                return Err(Stop::Failed(FeedError::OldLayout.into()));
+                return Err(Abort::Failed(FeedError::OldLayout.into()));
             }
             let effect = Effect::new(
                 &Subject::parse(""),

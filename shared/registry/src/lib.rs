@@ -35,13 +35,13 @@ mod window;
 
 pub use access::{Forbidden, Permissions, Rotation};
 pub use associations::{
-    Associated, AssociatedSchema, AssociationFilter, AssociationGet, AssociationInfo, AssociationOp,
-    AssociationRequest, ListedLifecycle, ResourceAssociation, SubjectAssociations, check_batch_size,
+    AssociatedSchema, AssociationFilter, AssociationGet, AssociationInfo, AssociationOp, AssociationRequest,
+    ListedLifecycle, ResourceAssociation, ResourceAssociations, SubjectAssociations, check_batch_size,
 };
-pub use backup::{History, InventoryPage, Original};
+pub use backup::{Authorship, InventoryPage, RestoredAttributes};
 pub use content_rules::ContentRuleError;
 pub use drafts::{DraftError, MAX_DRAFTS};
-pub use error::{Denied, InvalidMode, InvalidSchema, Limit, Posted, RegistryError};
+pub use error::{DeniedOperation, InvalidMode, InvalidSchema, Limit, RegistryError, RequestExcerpt};
 pub use exporters::{
     Destinations, EXPORTER_TOKEN_URL, EXPORTER_URL, ExporterChange, ExporterError, ExporterRequest, HIDDEN,
     MAX_EXPORTERS,
@@ -54,17 +54,19 @@ pub use key_registry::{
 pub use pending_response::{PendingResponse, ResponseCheck};
 pub use protocol::expectation::{Expectation, ExpectedId};
 pub use reading::{FoundVersion, SchemaAddress, SearchQuery, UsedVersion, WholeSchema};
-pub use registering::{Pending, PendingSchema, Validation, ViolationLog};
+pub use registering::{PendingSchema, PendingWrites, Validation, ViolationLog};
 pub use registrar_content_rules::{PRESETS, Preset, Violation};
 pub use registry::Registry;
 pub use request::{
     CheckOptions, IdQuery, LookupOptions, ReferenceRequest, RegisterOptions, RegisterPurpose, SchemaRequest,
     SchemasQuery, SubjectFilter, TagChanges, TagRequest, VersionFilter, VersionOptions,
 };
-pub use response::{ContextDescription, ListedSchema, LossReport, Registered, SchemaById, Verdict, VersionedSchema};
+pub use response::{
+    CompatibilityResult, ContextDescription, ListedSchema, LossReport, Registered, SchemaById, VersionedSchema,
+};
 pub use response_cache::RecordedChecks;
 pub use scheduler::{LIGHT_BYTES, MODERATE_BYTES, Scheduler};
 pub use server_settings::{MAX_REFERENCES, Settings};
 pub use settings::{Precondition, SettingStamp, SettingStates};
-pub use states::{Disabled, StatedVersion, SubjectSummary};
-pub use window::{Cursor, Paged, Window};
+pub use states::{DisabledUse, StatedVersion, SubjectSummary};
+pub use window::{Cursor, PageRequest, Paged};

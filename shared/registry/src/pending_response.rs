@@ -1,6 +1,6 @@
 //! The response of a write before its commit, for a transport that cannot send responses of every length.
 
-use crate::{Associated, Registered, Registry, RegistryError};
+use crate::{Registered, Registry, RegistryError, ResourceAssociations};
 use registrar_model::{Config, Version};
 use std::fmt;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ pub enum PendingResponse {
     /// The new configuration, or the deleted one.
     Config(Box<Config>),
     /// All associations of a resource after a run of changes, with the schemas of that run. The response may have fewer.
-    Associated(Associated),
+    Associated(ResourceAssociations),
 }
 
 /// The judge of pending responses.

@@ -1,12 +1,12 @@
 //! The message about a schema that does not parse, which for Avro repeats the request as Java prints it
 //! (rest-api.md §5 "42201 texts").
 
-use crate::{InvalidSchema, Posted};
+use crate::{InvalidSchema, RequestExcerpt};
 use registrar_model::{JavaString, Metadata, Reference, Rule, RuleSet, SchemaType};
 use std::fmt::Display;
 
 /// `details` is the message of the parser.
-fn parse_failure(posted: &Posted, details: &str) -> String {
+fn parse_failure(posted: &RequestExcerpt, details: &str) -> String {
     let name = posted.content.schema_type.name();
     let inner = match posted.content.schema_type {
         SchemaType::Avro => {
@@ -19,12 +19,12 @@ fn parse_failure(posted: &Posted, details: &str) -> String {
 }
 
 /// `details` says which rule the schema breaks.
-fn validation_failure(posted: &Posted, details: &str) -> String {
+fn validation_failure(posted: &RequestExcerpt, details: &str) -> String {
     format!("Invalid schema {}, details: {details}", schema(posted))
 }
 
 /// The members that the server adds to a stored schema are printed as null.
-fn schema(posted: &Posted) -> String {
+fn schema(posted: &RequestExcerpt) -> String {
     let content = &posted.content;
     let id = posted.id.map_or(-1, |id| i64::from(id.get()));
     format!(
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
     use registrar_model::{SchemaContent, SchemaId, Subject};
 
-    fn posted(schema_type: SchemaType) -> Posted {
+    fn posted(schema_type: SchemaType) -> RequestExcerpt {
         let content = SchemaContent {
             schema_type,
             text: "{\"type\": 1}".into(),
@@ -128,7 +128,7 @@ mod tests {
             }),
             rule_set: None,
         };
-        Posted { subject: Subject::parse(":.c:s"), version: 3, id: SchemaId::new(7), content }
+        RequestExcerpt { subject: Subject::parse(":.c:s"), version: 3, id: SchemaId::new(7), content }
     }
 
     #[test]

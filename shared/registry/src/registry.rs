@@ -19,21 +19,21 @@ pub struct Registry {
     /// Whether the last registration or lookup was configured to normalize: a guess at the lookup row to read first. A wrong
     /// guess costs a round trip.
     pub(crate) normalizes: Arc<AtomicBool>,
-    /// The locks of this process' writers. They save attempts; no answer depends on them.
+    /// The locks of this process' writers. They save attempts; no response depends on them.
     pub(crate) locks: SubjectLocks,
     /// Whether a request about an alias is answered with `Aliased`.
     pub(crate) follows_aliases: bool,
     /// `None` if long work may run anywhere.
     pub(crate) scheduler: Option<Arc<dyn Scheduler>>,
-    /// `None` if every answer can be sent.
+    /// `None` if every response can be sent.
     pub(crate) response_check: Option<Arc<dyn ResponseCheck>>,
     /// Set only by [`Registry::validate_after`].
-    pub(crate) pending: Option<Arc<crate::Pending>>,
+    pub(crate) pending: Option<Arc<crate::PendingWrites>>,
     /// `None` if everything is permitted.
     pub(crate) permissions: Option<Arc<Permissions>>,
     /// `None` unless the request restores a write.
-    pub(crate) original: Option<Arc<crate::Original>>,
-    /// `None` unless the answer may be kept.
+    pub(crate) original: Option<Arc<crate::RestoredAttributes>>,
+    /// `None` unless the response may be kept.
     pub(crate) checks: Option<Arc<Mutex<RecordedChecks>>>,
     /// `None` if a setting is written whatever its state.
     pub(crate) precondition: Option<Arc<Precondition>>,

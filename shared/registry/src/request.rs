@@ -1,6 +1,6 @@
 //! Requests, without HTTP.
 
-use crate::{SubjectAssociations, Window};
+use crate::{PageRequest, SubjectAssociations};
 use registrar_formats::TaggedEntity;
 use registrar_model::{Metadata, RuleSet, SchemaId, SubjectPrefix};
 
@@ -74,7 +74,7 @@ pub struct ReferenceRequest {
 pub struct RegisterOptions {
     /// Normalize; OR-ed with the configuration.
     pub normalize: bool,
-    /// Rendering of the text in the answer.
+    /// Rendering of the text in the response.
     pub format: String,
     /// Skip the compatibility check.
     pub force: bool,
@@ -112,7 +112,7 @@ pub struct LookupOptions {
     pub normalize: bool,
     /// Find soft-deleted and disabled versions, too.
     pub deleted: bool,
-    /// Rendering of the text in the answer.
+    /// Rendering of the text in the response.
     pub format: String,
 }
 
@@ -173,7 +173,7 @@ pub struct SchemasQuery {
     /// Only schemas of subjects with such associations, which are shown then.
     pub associations: Option<SubjectAssociations>,
     /// The part of the list.
-    pub window: Window,
+    pub window: PageRequest,
 }
 
 /// Query of the calls by id (rest-api.md §4.3, §6.4).

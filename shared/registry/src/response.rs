@@ -1,4 +1,4 @@
-//! The answers of operations, without HTTP. `http` decides the order of members on the wire.
+//! The responses of operations, without HTTP. `http` decides the order of members on the wire.
 
 use crate::ResourceAssociation;
 use registrar_formats::TaggedEntity;
@@ -17,7 +17,7 @@ pub struct VersionedSchema {
     pub guid: Guid,
     /// Type, text, references, metadata, rules.
     pub content: SchemaContent,
-    /// When the row was written, in milliseconds since the epoch; absent where the answer is built from the request.
+    /// When the row was written, in milliseconds since the epoch; absent where the response is built from the request.
     pub ts: Option<u64>,
     /// Whether the row is soft-deleted; absent likewise.
     pub deleted: Option<bool>,
@@ -29,7 +29,7 @@ pub struct VersionedSchema {
     pub created_by: Option<Box<str>>,
 }
 
-/// The answer to a registration (rest-api.md §3.8).
+/// The response to a registration (rest-api.md §3.8).
 #[derive(Clone, Debug)]
 #[allow(missing_docs, reason = "as `VersionedSchema`")]
 pub struct Registered {
@@ -88,7 +88,7 @@ pub struct SchemaById {
     pub ts: Option<u64>,
     /// Whether that version is soft-deleted.
     pub deleted: Option<bool>,
-    /// The state of that version; enabled if the answer names no version.
+    /// The state of that version; enabled if the response names no version.
     pub state: DatedState,
     /// The tagged entities that were asked for.
     pub tagged: Vec<TaggedEntity>,
@@ -103,9 +103,9 @@ pub struct ContextDescription {
     pub description: Option<String>,
 }
 
-/// The answer of a compatibility check (rest-api.md §3.10).
+/// The response of a compatibility check (rest-api.md §3.10).
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Verdict {
+pub struct CompatibilityResult {
     /// Whether the schema may follow.
     pub is_compatible: bool,
     /// Why not. Always filled; clients see them only if they ask.

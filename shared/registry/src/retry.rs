@@ -1,75 +1,75 @@
 //! Starting an operation again after another writer was faster.
 
-use crate::{Denied, InvalidSchema, Limit, Registry, RegistryError};
+use crate::{DeniedOperation, InvalidSchema, Limit, Registry, RegistryError};
 use futures_util::FutureExt;
 use registrar_formats::Exceeded;
-use registrar_store::table::Outcome;
+use registrar_store::table::TransactionOutcome;
 use registrar_store::{Plan, PlanError, StoreError};
 
-/// Why an attempt at an operation ended without its answer.
+/// Why an attempt at an operation ended without its response.
 #[derive(Debug)]
-pub(crate) enum Stop {
+pub(crate) enum Abort {
     /// Another writer changed what was read. The next attempt begins with the first read.
-    Overtaken,
+    Conflict,
     /// The operation ends with this error.
     Failed(RegistryError),
 }
 
-impl From<RegistryError> for Stop {
+impl From<RegistryError> for Abort {
     fn from(error: RegistryError) -> Self {
         Self::Failed(error)
     }
 }
 
-impl From<StoreError> for Stop {
+impl From<StoreError> for Abort {
     fn from(error: StoreError) -> Self {
         Self::Failed(error.into())
     }
 }
 
-impl From<PlanError> for Stop {
+impl From<PlanError> for Abort {
     fn from(error: PlanError) -> Self {
         match error {
-            PlanError::Inconsistent => Self::Overtaken,
+            PlanError::Inconsistent => Self::Conflict,
             PlanError::Store(error) => error.into(),
         }
     }
 }
 
-impl From<Denied> for Stop {
-    fn from(denied: Denied) -> Self {
+impl From<DeniedOperation> for Abort {
+    fn from(denied: DeniedOperation) -> Self {
         Self::Failed(denied.into())
     }
 }
 
-impl From<InvalidSchema> for Stop {
+impl From<InvalidSchema> for Abort {
     fn from(error: InvalidSchema) -> Self {
         Self::Failed(error.into())
     }
 }
 
-impl From<Limit> for Stop {
+impl From<Limit> for Abort {
     fn from(limit: Limit) -> Self {
         Self::Failed(limit.into())
     }
 }
 
-impl From<Exceeded> for Stop {
+impl From<Exceeded> for Abort {
     fn from(exceeded: Exceeded) -> Self {
         Self::Failed(exceeded.into())
     }
 }
 
-/// Returns `Overtaken` unless the items that were read are unchanged.
-pub(crate) fn confirm(unchanged: bool) -> Result<(), Stop> {
-    if unchanged { Ok(()) } else { Err(Stop::Overtaken) }
+/// Returns `Conflict` unless the items that were read are unchanged.
+pub(crate) fn confirm(unchanged: bool) -> Result<(), Abort> {
+    if unchanged { Ok(()) } else { Err(Abort::Conflict) }
 }
 
 impl Registry {
     /// Makes attempts until one is not overtaken, or the retry budget is spent. `doing` is for the message.
     pub(crate) async fn retry<T, F>(&self, doing: &str, mut attempt: impl FnMut() -> F) -> Result<T, RegistryError>
     where
-        F: Future<Output = Result<T, Stop>>,
+        F: Future<Output = Result<T, Abort>>,
     {
         self.retry_with(doing, (), |()| attempt().map(|outcome| (outcome, ()))).await
     }
@@ -82,25 +82,25 @@ impl Registry {
         mut attempt: impl FnMut(S) -> F,
     ) -> Result<T, RegistryError>
     where
-        F: Future<Output = (Result<T, Stop>, S)>,
+        F: Future<Output = (Result<T, Abort>, S)>,
     {
         let mut budget = self.store.retry_budget();
         loop {
             let (outcome, left) = Box::pin(attempt(state)).await;
             match outcome {
-                Ok(answer) => return Ok(answer),
-                Err(Stop::Failed(error)) => return Err(error),
-                Err(Stop::Overtaken) => budget.conflict(doing).await?,
+                Ok(response) => return Ok(response),
+                Err(Abort::Failed(error)) => return Err(error),
+                Err(Abort::Conflict) => budget.conflict(doing).await?,
             }
             state = left;
         }
     }
 
     /// Commits a plan. A condition that does not hold means that the operation was overtaken.
-    pub(crate) async fn commit(&self, plan: Plan) -> Result<(), Stop> {
+    pub(crate) async fn commit(&self, plan: Plan) -> Result<(), Abort> {
         match self.store.commit(plan).await? {
-            Outcome::Committed => Ok(()),
-            Outcome::Overtaken => Err(Stop::Overtaken),
+            TransactionOutcome::Committed => Ok(()),
+            TransactionOutcome::Conflict => Err(Abort::Conflict),
         }
     }
 }

@@ -15,7 +15,7 @@ pub struct Cursor {
 
 /// A part of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Window {
+pub struct PageRequest {
     /// The list begins after this position.
     pub after: Option<Cursor>,
     /// How many entries to leave out from there.
@@ -33,7 +33,7 @@ pub struct Paged<T> {
     pub next: Option<Cursor>,
 }
 
-impl Window {
+impl PageRequest {
     /// The whole list.
     pub const ALL: Self = Self { after: None, offset: 0, limit: usize::MAX };
 
@@ -43,7 +43,7 @@ impl Window {
 }
 
 /// Takes the entries of a list in order, and keeps those in a window. One more shows that there is a next page.
-pub(crate) struct Collector<T> {
+pub(crate) struct PageCollector<T> {
     skips: usize,
     limit: usize,
     items: Vec<T>,
@@ -51,8 +51,8 @@ pub(crate) struct Collector<T> {
     pub(crate) stop: Option<(Subject, u32)>,
 }
 
-impl<T> Collector<T> {
-    pub(crate) fn new(window: &Window) -> Self {
+impl<T> PageCollector<T> {
+    pub(crate) fn new(window: &PageRequest) -> Self {
         Self {
             skips: window.offset.saturating_add(window.after.as_ref().map_or(0, |after| after.skips)),
             stop: None,

@@ -33,7 +33,7 @@ fn written(write: impl FnOnce(&mut Vec<u8>) -> AvroResult<usize>) -> AvroResult<
 }
 
 /// One schema for both the codecs and the library.
-struct Loaded {
+struct LoadedSchema {
     codec: Codec,
     prepared: Prepared,
 }
@@ -50,7 +50,7 @@ struct Prepared {
     writer: GenericDatumWriter<'this>,
 }
 
-impl Loaded {
+impl LoadedSchema {
     fn new(schema: Schema, codec: Codec) -> Result<Self, Error> {
         let prepare = || {
             Prepared::try_new(
@@ -69,7 +69,7 @@ pub struct AvroSerializer<T> {
     text: String,
     name: Option<String>,
     write: fn(&GenericDatumWriter<'_>, &T) -> AvroResult<Vec<u8>>,
-    cache: Cache<Slot, Arc<(Loaded, Destination)>>,
+    cache: Cache<Slot, Arc<(LoadedSchema, Destination)>>,
 }
 
 impl<T: AvroSchema + Serialize> AvroSerializer<T> {
@@ -121,11 +121,11 @@ impl<T> AvroSerializer<T> {
         Ok(destination.frame(registered.reframed(Frame::datum(&datum)).map_err(Error::data)?))
     }
 
-    async fn prepare(&self, subject: &str) -> Result<Arc<(Loaded, Destination)>, Error> {
+    async fn prepare(&self, subject: &str) -> Result<Arc<(LoadedSchema, Destination)>, Error> {
         let references = self.producer.references();
         let request = self.producer.request(&self.text, &references);
         let own = self.producer.registry.link(SchemaType::Avro, self.text.clone(), Some(subject), references).await?;
-        let own = Loaded::new(load(&own.parsed()?)?, own.codec)?;
+        let own = LoadedSchema::new(load(&own.parsed()?)?, own.codec)?;
         Ok(Arc::new((own, self.producer.destination(subject, request).await?)))
     }
 }
@@ -134,9 +134,9 @@ impl<T> AvroSerializer<T> {
 pub struct AvroDeserializer<T> {
     registry: Registry,
     /// `None` if each record is read with its own schema.
-    reader: Option<Loaded>,
+    reader: Option<LoadedSchema>,
     read: fn(&GenericDatumReader<'_>, &[u8]) -> AvroResult<T>,
-    cache: Cache<SchemaKey, Arc<Loaded>>,
+    cache: Cache<SchemaKey, Arc<LoadedSchema>>,
 }
 
 impl<T: AvroSchema + DeserializeOwned> AvroDeserializer<T> {
@@ -163,7 +163,10 @@ impl<T> AvroDeserializer<T> {
     /// The same deserializer, which resolves each record into this schema.
     pub fn with_reader(self, schema: &str) -> Result<Self, Error> {
         let codec = Codec::new(SchemaType::Avro, schema, &[]).map_err(Error::schema)?;
-        Ok(Self { reader: Some(Loaded::new(guarded(Error::Schema, || Schema::parse_str(schema))?, codec)?), ..self })
+        Ok(Self {
+            reader: Some(LoadedSchema::new(guarded(Error::Schema, || Schema::parse_str(schema))?, codec)?),
+            ..self
+        })
     }
 
     /// Reads a key or value. `header` is that of [`Role::header`](crate::Role::header), if the record has it.
@@ -178,10 +181,10 @@ impl<T> AvroDeserializer<T> {
         guarded(Error::Data, || (self.read)(reader.prepared.borrow_reader(), &datum))
     }
 
-    async fn fetch(&self, key: SchemaKey) -> Result<Arc<Loaded>, Error> {
+    async fn fetch(&self, key: SchemaKey) -> Result<Arc<LoadedSchema>, Error> {
         let found = self.registry.to_read(key, SchemaType::Avro).await?;
         // With a reader, the library never sees the writer's schema, so it need not be able to load it.
         let schema = if self.reader.is_some() { Schema::Null } else { load(&found.parsed()?)? };
-        Ok(Arc::new(Loaded::new(schema, found.codec)?))
+        Ok(Arc::new(LoadedSchema::new(schema, found.codec)?))
     }
 }

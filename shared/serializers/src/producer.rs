@@ -1,6 +1,6 @@
 //! What the serializers of all formats share: finding the version to write with, and naming it in a record.
 
-use crate::registry::{Fetched, refuse_rules};
+use crate::registry::{FetchedSchema, refuse_rules};
 use crate::{Error, Framing, Options, Registry, VersionChoice};
 use registrar_api::SchemaReference;
 use registrar_client::{Transport, calls};
@@ -23,7 +23,7 @@ pub struct Serialized {
 
 /// The version that records of one subject are written with.
 pub(crate) struct Destination {
-    pub(crate) schema: Fetched,
+    pub(crate) schema: FetchedSchema,
     key: SchemaKey,
 }
 

@@ -2,7 +2,7 @@
 
 use crate::error::guarded;
 use crate::producer::{Destination, Producer, Slot};
-use crate::registry::Fetched;
+use crate::registry::FetchedSchema;
 use crate::{Error, Options, Registry, Serialized, VersionChoice};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -106,12 +106,12 @@ fn imports(file: &FileDescriptor) -> Vec<FileDescriptor> {
     file.dependencies().filter(|import| registrar_formats::protobuf::built_in_text(import.name()).is_none()).collect()
 }
 
-struct Written {
-    schema: Fetched,
+struct WriterSchema {
+    schema: FetchedSchema,
     pool: OnceLock<Result<DescriptorPool, Error>>,
 }
 
-impl Written {
+impl WriterSchema {
     fn pool(&self) -> Result<DescriptorPool, Error> {
         self.pool.get_or_init(|| load(&[("default.proto".to_owned(), self.schema.parsed()?)])).clone()
     }
@@ -121,7 +121,7 @@ impl Written {
 pub struct ProtobufDeserializer {
     registry: Registry,
     map_entries: Option<MapEntries>,
-    cache: Cache<SchemaKey, Arc<Written>>,
+    cache: Cache<SchemaKey, Arc<WriterSchema>>,
 }
 
 impl ProtobufDeserializer {
@@ -171,10 +171,10 @@ impl ProtobufDeserializer {
         self.written(SchemaKey::Id(id)).await?.pool()
     }
 
-    async fn written(&self, key: SchemaKey) -> Result<Arc<Written>, Error> {
+    async fn written(&self, key: SchemaKey) -> Result<Arc<WriterSchema>, Error> {
         let fetch = async {
             let schema = Box::pin(self.registry.to_read(key, SchemaType::Protobuf)).await?;
-            Ok(Arc::new(Written { schema, pool: OnceLock::new() }))
+            Ok(Arc::new(WriterSchema { schema, pool: OnceLock::new() }))
         };
         self.cache.get_or_insert_async(&key, fetch).await
     }

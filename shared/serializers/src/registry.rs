@@ -57,7 +57,7 @@ impl Registry {
     }
 
     /// Reads the schema of a record.
-    pub(crate) async fn to_read(&self, key: SchemaKey, format: SchemaType) -> Result<Fetched, Error> {
+    pub(crate) async fn to_read(&self, key: SchemaKey, format: SchemaType) -> Result<FetchedSchema, Error> {
         let found = match key {
             SchemaKey::Id(id) => self.client().schema_of_id(id, None).await?,
             SchemaKey::Guid(guid) => self.client().schema_of_guid(guid).await?.0,
@@ -70,7 +70,7 @@ impl Registry {
         &self,
         found: Whole<SchemaString<'static>>,
         format: SchemaType,
-    ) -> Result<Fetched, Error> {
+    ) -> Result<FetchedSchema, Error> {
         let SchemaString { schema_type, schema, references, subject, guid, .. } = found.typed;
         match SchemaType::parse(&schema_type) {
             Some(found) if found == format => {}
@@ -81,7 +81,7 @@ impl Registry {
             }
         }
         let linked = self.link(format, schema.into_owned(), subject.as_deref(), references).await?;
-        Ok(Fetched { guid: guid.as_deref().and_then(Guid::parse), ..linked })
+        Ok(FetchedSchema { guid: guid.as_deref().and_then(Guid::parse), ..linked })
     }
 
     /// Reads what a text refers to.
@@ -91,9 +91,9 @@ impl Registry {
         text: String,
         subject: Option<&str>,
         references: Vec<SchemaReference<'static>>,
-    ) -> Result<Fetched, Error> {
+    ) -> Result<FetchedSchema, Error> {
         let referenced = self.client().referenced_texts(subject, references).await?;
-        Ok(Fetched {
+        Ok(FetchedSchema {
             codec: Codec::new(format, &text, &referenced).map_err(Error::schema)?,
             format,
             text,
@@ -105,7 +105,7 @@ impl Registry {
 
 /// A schema with all that it refers to.
 #[cfg_attr(not(any(feature = "avro", feature = "protobuf")), expect(dead_code, reason = "JSON needs only the codec"))]
-pub(crate) struct Fetched {
+pub(crate) struct FetchedSchema {
     pub(crate) codec: Codec,
     pub(crate) guid: Option<Guid>,
     format: SchemaType,
@@ -114,7 +114,7 @@ pub(crate) struct Fetched {
 }
 
 #[cfg(any(feature = "avro", feature = "protobuf"))]
-impl Fetched {
+impl FetchedSchema {
     pub(crate) fn parsed(&self) -> Result<registrar_formats::Schema, Error> {
         registrar_formats::parse(self.format, &self.text, &self.referenced, registrar_formats::Strictness::Existing)
             .map_err(Error::schema)

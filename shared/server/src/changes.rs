@@ -1,6 +1,6 @@
 //! What `serve` does for the feed of changes beside requests: it numbers changes and runs their consumers (`docs/guides/changes.md`).
 
-use registrar_delivery::{Consumer, Numbering, Receiver, Webhook, keep_running};
+use registrar_delivery::{Consumer, Receiver, Sequencer, Webhook, keep_running};
 use registrar_http::HttpService;
 use registrar_identity::read_key_file;
 use registrar_settings::{Values, declared};
@@ -55,7 +55,7 @@ pub(crate) async fn start(
         begun.map_err(|why| format!("{}: {why}", consumer.name()))?;
     }
     let poll = |time| (!is_alone).then_some(time);
-    let numbering = Numbering { days: values.get(&declared::REGISTRAR_CHANGES_DAYS) };
+    let numbering = Sequencer { days: values.get(&declared::REGISTRAR_CHANGES_DAYS) };
     tokio::spawn(keep_running(store.clone(), Arc::new(numbering), poll(OUTBOX_POLL)));
     for consumer in consumers {
         tokio::spawn(keep_running(store.clone(), consumer, poll(CONSUMER_POLL)));

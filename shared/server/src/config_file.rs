@@ -2,7 +2,7 @@
 //!
 //! No message quotes a line of the file, which may hold a secret.
 
-use registrar_settings::{About, Commas, Declared, Form, Origin, Readers, Values, declared, nearest};
+use registrar_settings::{AnySetting, CommaEscape, Origin, Readers, SettingInfo, TomlForm, Values, declared, nearest};
 use registrar_text::Comments;
 use serde_json::Value;
 use std::path::Path;
@@ -76,36 +76,36 @@ impl ConfigFile<'_> {
             }
             return;
         }
-        let last = key.rsplit('.').next().and_then(by_key).map(Declared::about).filter(|about| is_key_of_file(about));
-        let known = last.or_else(|| nearest(key, is_key_of_file)).map(About::key).unwrap_or_default();
+        let last = key.rsplit('.').next().and_then(by_key).map(AnySetting::about).filter(|about| is_key_of_file(about));
+        let known = last.or_else(|| nearest(key, is_key_of_file)).map(SettingInfo::key).unwrap_or_default();
         let (place, key) = (self.place(at), key.escape_debug());
         warnings.push(format!("{place}: {key} is not a setting and is ignored; the nearest one is {known}"));
     }
 
     /// Returns the text of the variable, or what the value should be.
-    fn text(&self, setting: &dyn Declared, value: &DeValue<'_>) -> Result<String, String> {
+    fn text(&self, setting: &dyn AnySetting, value: &DeValue<'_>) -> Result<String, String> {
         match (setting.form(), value) {
-            (Form::Path, DeValue::String(path)) if !path.is_empty() => {
+            (TomlForm::Path, DeValue::String(path)) if !path.is_empty() => {
                 Ok(self.path.parent().unwrap_or(self.path).join(&**path).display().to_string())
             }
             (_, DeValue::String(text)) => Ok(text.trim().to_owned()),
-            (Form::Boolean, DeValue::Boolean(is_true)) => Ok(is_true.to_string()),
-            (Form::Number, DeValue::Integer(number)) => {
+            (TomlForm::Boolean, DeValue::Boolean(is_true)) => Ok(is_true.to_string()),
+            (TomlForm::Number, DeValue::Integer(number)) => {
                 integer(number).map(|number| number.to_string()).ok_or_else(|| setting.valid_values())
             }
-            (Form::Number, DeValue::Float(number)) => Ok(number.as_str().to_owned()),
+            (TomlForm::Number, DeValue::Float(number)) => Ok(number.as_str().to_owned()),
             // An empty text would mean the default, which is not empty.
-            (Form::List(_), DeValue::Array(items)) if items.is_empty() && setting.default_text().is_some() => {
+            (TomlForm::List(_), DeValue::Array(items)) if items.is_empty() && setting.default_text().is_some() => {
                 Err("a list with at least one item".to_owned())
             }
-            (Form::List(commas), DeValue::Array(items)) => list(items, commas),
-            (Form::Json, DeValue::Array(_) | DeValue::Table(_)) => json(value)
+            (TomlForm::List(commas), DeValue::Array(items)) => list(items, commas),
+            (TomlForm::Json, DeValue::Array(_) | DeValue::Table(_)) => json(value)
                 .map(|json| json.to_string())
                 .ok_or_else(|| "free of dates and of numbers that JSON lacks".to_owned()),
-            (Form::Boolean | Form::Number, _) => Err(setting.valid_values()),
-            (Form::Text | Form::Path, _) => Err(format!("a string in quotes: {}", setting.valid_values())),
-            (Form::List(_), _) => Err("an array of strings".to_owned()),
-            (Form::Json, _) => Err("a table or an array".to_owned()),
+            (TomlForm::Boolean | TomlForm::Number, _) => Err(setting.valid_values()),
+            (TomlForm::Text | TomlForm::Path, _) => Err(format!("a string in quotes: {}", setting.valid_values())),
+            (TomlForm::List(_), _) => Err("an array of strings".to_owned()),
+            (TomlForm::Json, _) => Err("a table or an array".to_owned()),
         }
     }
 }
@@ -118,15 +118,15 @@ fn entries<'a, 'i>(table: &'a DeTable<'i>) -> Vec<(usize, &'a str, &'a DeValue<'
     entries
 }
 
-fn by_key(key: &str) -> Option<&'static dyn Declared> {
+fn by_key(key: &str) -> Option<&'static dyn AnySetting> {
     declared::all().find(|setting| setting.about().key() == key)
 }
 
-fn is_key_of_file(about: &About) -> bool {
+fn is_key_of_file(about: &SettingInfo) -> bool {
     about.is_for_serve() && about.name != declared::REGISTRAR_CONFIG.name()
 }
 
-fn why_not(about: &About) -> &'static str {
+fn why_not(about: &SettingInfo) -> &'static str {
     match about.readers {
         Readers::Servers | Readers::Serve => "one configuration file cannot name another",
         Readers::Functions => "only the Lambda functions read it",
@@ -139,12 +139,12 @@ fn integer(number: &DeInteger<'_>) -> Option<i128> {
     i128::from_str_radix(number.as_str(), number.radix()).ok()
 }
 
-fn list(items: &[Spanned<DeValue<'_>>], commas: Commas) -> Result<String, String> {
+fn list(items: &[Spanned<DeValue<'_>>], commas: CommaEscape) -> Result<String, String> {
     let item = |item: &Spanned<DeValue<'_>>| match (item.get_ref().as_str(), commas) {
         (None, _) => Err("an array of strings"),
         (Some(text), _) if text.trim().is_empty() => Err("an array without empty strings"),
-        (Some(text), Commas::Never) if text.contains(',') => Err("an array whose strings have no commas"),
-        (Some(text), Commas::Quoted) => Ok(format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))),
+        (Some(text), CommaEscape::Never) if text.contains(',') => Err("an array whose strings have no commas"),
+        (Some(text), CommaEscape::Quoted) => Ok(format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))),
         (Some(text), _) => Ok(text.to_owned()),
     };
     Ok(items.iter().map(item).collect::<Result<Vec<_>, _>>()?.join(","))

@@ -1,7 +1,7 @@
 //! The sources of settings, from the strongest: flags, variables, the configuration file.
 
 use crate::config_file;
-use registrar_settings::{About, Declared, Origin, Values, declared, unknown_variables};
+use registrar_settings::{AnySetting, Origin, SettingInfo, Values, declared, unknown_variables};
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
 
@@ -25,7 +25,11 @@ pub struct Configuration {
 
 impl Configuration {
     /// Reads the flags, the variables that are `wanted`, and the file that one of them names.
-    pub fn gather(flags: &Flags, environment: &Environment, wanted: impl Fn(&About) -> bool) -> Result<Self, String> {
+    pub fn gather(
+        flags: &Flags,
+        environment: &Environment,
+        wanted: impl Fn(&SettingInfo) -> bool,
+    ) -> Result<Self, String> {
         let mut values = Values::default();
         for setting in declared::all().filter(|setting| wanted(setting.about())) {
             if let Some((text, origin)) = strongest(setting, flags, environment)? {
@@ -41,7 +45,7 @@ impl Configuration {
 }
 
 fn strongest<'a>(
-    setting: &dyn Declared,
+    setting: &dyn AnySetting,
     flags: &'a Flags,
     environment: &'a Environment,
 ) -> Result<Option<(&'a str, Origin)>, String> {

@@ -12,7 +12,7 @@ use hyper::service::service_fn;
 use hyper::{HeaderMap, Method, Request, Response, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_http::{Delay, HttpOptions, HttpService, Peer, Received, Transport};
+use registrar_http::{BufferedRequest, ConnectionLimits, Delay, HttpOptions, HttpService, Peer};
 use std::future::ready;
 use std::io;
 use std::sync::Arc;
@@ -32,7 +32,7 @@ const HEAD_TOO_LONG: (StatusCode, &str) = (
 #[derive(Clone)]
 pub(crate) struct Acceptor {
     service: HttpService,
-    transport: Transport,
+    transport: ConnectionLimits,
     body_time: Duration,
     long_work: Arc<LongWork>,
     connections: Arc<Semaphore>,
@@ -105,7 +105,7 @@ impl Acceptor {
             }
             parts.extensions.insert(peer.clone());
             // On the heap, so that a cached response does not move the state of the long way.
-            Either::Right(Box::pin(acceptor.clone().answer(Request::from_parts(parts, body))))
+            Either::Right(Box::pin(acceptor.clone().respond(Request::from_parts(parts, body))))
         });
         let connection = http1::Builder::new()
             .timer(TokioTimer::new())
@@ -121,7 +121,7 @@ impl Acceptor {
         });
     }
 
-    async fn answer(self, request: Request<Incoming>) -> io::Result<Response<Full<Bytes>>> {
+    async fn respond(self, request: Request<Incoming>) -> io::Result<Response<Full<Bytes>>> {
         if head_bytes(&request) > self.transport.max_header_bytes {
             let (status, message) = HEAD_TOO_LONG;
             let mut refused = self.service.error_response(status, message, request.method(), request.headers());
@@ -133,9 +133,10 @@ impl Acceptor {
             Ok(received) => received,
             Err(refused) => return Ok(delayed(refused.map(Full::new)).await),
         };
-        let work = |received: Received| {
+        let work = |received: BufferedRequest| {
             let has_body = received.has_body();
-            let restarted = self.service.again(&received).map(|received| answered(self.service.clone(), received));
+            let restarted =
+                self.service.copy_if_read_only(&received).map(|received| answered(self.service.clone(), received));
             self.long_work.run(answered(self.service.clone(), received), restarted, has_body)
         };
         match self.service.within_time_limit(received, work).await {
@@ -145,7 +146,7 @@ impl Acceptor {
     }
 }
 
-/// Holds back the answer to a guess. Only its connection waits.
+/// Holds back the response to a guess. Only its connection waits.
 async fn delayed<B>(response: Response<B>) -> Response<B> {
     if let Some(&Delay(delay)) = response.extensions().get() {
         tokio::time::sleep(delay).await;
@@ -160,12 +161,12 @@ fn head_bytes(request: &Request<Incoming>) -> usize {
     request.headers().iter().fold(uri, |bytes, (name, value)| bytes + name.as_str().len() + value.len())
 }
 
-fn answered(service: HttpService, received: Received) -> Work {
-    Box::pin(async move { service.answer_received(received).await.map(Full::new) })
+fn answered(service: HttpService, received: BufferedRequest) -> Work {
+    Box::pin(async move { service.respond_to_received(received).await.map(Full::new) })
 }
 
-/// The answer that replaces an empty one of hyper, which it gives to a request that is invalid or too long. All other answers
-/// have a body, or are to HEAD and have the length of one. `refuse` makes an answer of a status and a message.
+/// The response that replaces an empty one of hyper, which it gives to a request that is invalid or too long. All other answers
+/// have a body, or are to HEAD and have the length of one. `refuse` makes a response of a status and a message.
 fn with_body(written: &[u8], refuse: impl Fn(StatusCode, &str) -> Response<Bytes>) -> Option<Bytes> {
     const EMPTY: &[u8] = b"\r\ncontent-length: 0\r\n";
     let (status, message) = match written.strip_prefix(b"HTTP/1.")?.get(2..5)? {

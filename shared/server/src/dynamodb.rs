@@ -114,9 +114,9 @@ async fn create(store: &Store, is_being_created: impl AsyncFn() -> bool) -> Resu
 #[cfg(test)]
 mod tests {
     use super::*;
-    use registrar_embedded::Memory;
+    use registrar_embedded::MemoryTable;
     use registrar_harness::instant_runtime;
-    use registrar_store::table::{Call, Fault, Observed, Observer, Operation};
+    use registrar_store::table::{AttemptError, ObservedTable, Observer, Operation, TableCall};
     use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
     /// Keeps a table from being ready while the flag is set.
@@ -124,15 +124,16 @@ mod tests {
     struct Creating(Arc<AtomicBool>);
 
     impl Observer for Creating {
-        fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+        fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
             let is_busy = operation == Operation::Ready && self.0.load(Relaxed);
-            if is_busy { Box::pin(async { Err(Fault::Busy("not yet".to_owned())) }) } else { call }
+            if is_busy { Box::pin(async { Err(AttemptError::Busy("not yet".to_owned())) }) } else { call }
         }
     }
 
     fn unready() -> (Store, Arc<AtomicBool>) {
         let flag = Arc::new(AtomicBool::new(true));
-        let table = Observed { table: Arc::new(Memory::new().unwrap()), observer: Creating(Arc::clone(&flag)) };
+        let table =
+            ObservedTable { table: Arc::new(MemoryTable::new().unwrap()), observer: Creating(Arc::clone(&flag)) };
         (Store::new(Arc::new(table), instant_runtime(1)), flag)
     }
 

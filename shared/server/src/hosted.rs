@@ -3,7 +3,7 @@
 use crate::access;
 use crate::connection::Acceptor;
 use crate::long_work::{LongWork, ThreadScheduler};
-use crate::place::DataPlace;
+use crate::place::DataLocation;
 use crate::serve::{accept, read_keys};
 use registrar_http::{HttpService, ServerSettings, service};
 use registrar_registry::Registry;
@@ -15,15 +15,15 @@ use tokio::net::TcpListener;
 const LOOPBACK: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
 /// A registry that is open. Its data stay locked until it is dropped, together with the runtime on which it listens.
-pub struct Hosted {
+pub struct HostedRegistry {
     /// What answers requests.
     pub service: HttpService,
     acceptor: Acceptor,
 }
 
-impl Hosted {
+impl HostedRegistry {
     /// Opens the data as `serve` does on loopback. An error is one line.
-    pub async fn open(place: &DataPlace, mut settings: ServerSettings) -> Result<Self, String> {
+    pub async fn open(place: &DataLocation, mut settings: ServerSettings) -> Result<Self, String> {
         access::check_settings(&settings.http.gate)?;
         settings.http.gate.check_policy_file()?;
         settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;

@@ -1,7 +1,7 @@
 //! The registry as a process on any machine: all of `registrar serve` but its command line.
 //!
 //! [`Configuration`] gathers the settings from flags, variables and files, [`ServeOptions`] checks them, and [`serve`] listens until a
-//! signal comes. Commands that work on the data itself open it as a [`DataPlace`].
+//! signal comes. Commands that work on the data itself open it as a [`DataLocation`].
 
 mod access;
 mod audit;
@@ -33,13 +33,13 @@ mod usage;
 
 pub use changes::test_webhook;
 pub use configuration::{Configuration, Environment, Flags};
-pub use hosted::Hosted;
+pub use hosted::HostedRegistry;
 pub use key_file::parse_key_file;
 pub use options::ServeOptions;
-pub use place::{DataPlace, Opened, with_remedy};
+pub use place::{DataLocation, OpenStore, with_remedy};
 pub use place_error::PlaceError;
 pub use probe::probe;
-pub use restore::{NextIds, Restore, RestoreError, Restored, repair};
+pub use restore::{NextIds, Restore, RestoreError, RestoreReport, repair};
 pub use serve::{read_keys, serve};
 pub use shutdown::Signals;
 pub use table_setup::TableSetup;

@@ -22,7 +22,7 @@
 use http_body_util::Full;
 use hyper::Response;
 use hyper::body::Bytes;
-use registrar_http::Transport;
+use registrar_http::ConnectionLimits;
 use registrar_registry::{MODERATE_BYTES, Scheduler};
 use std::cell::RefCell;
 use std::future::poll_fn;
@@ -65,7 +65,7 @@ struct LaneChange {
 }
 
 /// What the parts of a request ask for during one poll.
-struct Polled {
+struct PollRequests {
     here: Lane,
     /// The parts that ask to move. A combinator such as `buffered` polls a part again only after its waker was called.
     movers: Vec<Waker>,
@@ -75,7 +75,7 @@ struct Polled {
 
 thread_local! {
     /// `None` unless [`stay`] is polling a request on this thread.
-    static POLLED: RefCell<Option<Polled>> = const { RefCell::new(None) };
+    static POLLED: RefCell<Option<PollRequests>> = const { RefCell::new(None) };
 }
 
 /// The scheduler of `serve`. It knows a request by the thread that polls it.
@@ -112,7 +112,7 @@ fn on(wanted: Lane, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     }))
 }
 
-/// The future of a request's answer.
+/// The future of a request's response.
 pub(crate) type Work = Pin<Box<dyn Future<Output = Response<Full<Bytes>>> + Send>>;
 
 /// The threads for long work, and the queue in front of them.
@@ -138,7 +138,7 @@ pub(crate) struct LongWork {
 
 impl LongWork {
     /// With as many threads for long work as the limits say. Reads in the queue may hold `read_bytes` together.
-    pub(crate) fn new(limits: &Transport, read_bytes: usize) -> io::Result<Self> {
+    pub(crate) fn new(limits: &ConnectionLimits, read_bytes: usize) -> io::Result<Self> {
         let threads = limits.heavy_threads;
         let heavy = Builder::new_multi_thread()
             .worker_threads(threads)
@@ -159,7 +159,7 @@ impl LongWork {
         })
     }
 
-    /// Returns the answer of a request; `None` if the process ends first. `restarted` is the same request from its start. It
+    /// Returns the response of a request; `None` if the process ends first. `restarted` is the same request from its start. It
     /// replaces a request that has to wait, if there is no room for what that one holds.
     pub(crate) async fn run(
         &self,
@@ -177,11 +177,11 @@ impl LongWork {
             } else {
                 // The task owns the places, because it may still be computing when the client has gone.
                 let task = self.heavy.as_ref()?.spawn(async move { (stay(work, lane).await, places) });
-                (end, places) = Running(task).await?;
+                (end, places) = AbortOnDrop(task).await?;
             }
             let change;
             (work, change) = match end {
-                StayEnd::Answered(answer) => return Some(answer),
+                StayEnd::Answered(response) => return Some(response),
                 StayEnd::Left(work, change) => (work, change),
             };
             lane = change.to;
@@ -238,11 +238,11 @@ enum StayEnd {
 /// Polls a request in this lane until it is answered or asks to move.
 async fn stay(mut work: Work, here: Lane) -> StayEnd {
     let end = poll_fn(|context| {
-        POLLED.set(Some(Polled { here, movers: Vec::new(), change: LaneChange { to: Lane::Light, held: 0 } }));
-        let answer = work.as_mut().poll(context);
-        match (answer, POLLED.take()) {
-            (Poll::Ready(answer), _) => Poll::Ready(Ok(answer)),
-            (Poll::Pending, Some(Polled { movers, change, .. })) if !movers.is_empty() => {
+        POLLED.set(Some(PollRequests { here, movers: Vec::new(), change: LaneChange { to: Lane::Light, held: 0 } }));
+        let response = work.as_mut().poll(context);
+        match (response, POLLED.take()) {
+            (Poll::Ready(response), _) => Poll::Ready(Ok(response)),
+            (Poll::Pending, Some(PollRequests { movers, change, .. })) if !movers.is_empty() => {
                 // Nothing polls the request until it has moved, and then these parts are due.
                 movers.into_iter().for_each(Waker::wake);
                 Poll::Ready(Err(change))
@@ -251,7 +251,7 @@ async fn stay(mut work: Work, here: Lane) -> StayEnd {
         }
     });
     match end.await {
-        Ok(answer) => StayEnd::Answered(answer),
+        Ok(response) => StayEnd::Answered(response),
         Err(change) => StayEnd::Left(work, change),
     }
 }
@@ -266,9 +266,9 @@ impl Drop for LongWork {
 }
 
 /// A task that is aborted when this is dropped, which happens when the client has gone.
-struct Running<T>(JoinHandle<T>);
+struct AbortOnDrop<T>(JoinHandle<T>);
 
-impl<T> Future for Running<T> {
+impl<T> Future for AbortOnDrop<T> {
     type Output = Option<T>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut std::task::Context<'_>) -> Poll<Option<T>> {
@@ -276,7 +276,7 @@ impl<T> Future for Running<T> {
     }
 }
 
-impl<T> Drop for Running<T> {
+impl<T> Drop for AbortOnDrop<T> {
     fn drop(&mut self) {
         self.0.abort();
     }

@@ -2,7 +2,7 @@
 
 use crate::configuration::Configuration;
 use crate::confluent::ConfluentSettings;
-use crate::place::DataPlace;
+use crate::place::DataLocation;
 use crate::tls::TlsFiles;
 use registrar_http::ServerSettings;
 use registrar_settings::{Origin, Values, declared};
@@ -14,7 +14,7 @@ pub struct ServeOptions {
     /// Host and port.
     pub listen: String,
     /// The place of the data.
-    pub place: DataPlace,
+    pub place: DataLocation,
     /// The file with the keys for sensitive metadata.
     pub key_file: Option<PathBuf>,
     /// The absolute path of the file that gets a copy of the audit events.
@@ -59,7 +59,7 @@ impl ServeOptions {
         Ok(Self {
             listen: confluent.listen(own_listen, tls.is_some())?.unwrap_or(listen),
             replaces_confluent: confluent.are_given,
-            place: DataPlace::read(&values)?,
+            place: DataLocation::read(&values)?,
             key_file: values.get(&declared::REGISTRAR_KEY_FILE).map(PathBuf::from),
             audit_file: audit_file.map_err(|error| format!("--audit-file: {error}"))?,
             tls,

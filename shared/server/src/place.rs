@@ -2,9 +2,9 @@
 
 use crate::trace::traced;
 use crate::{PlaceError, dynamodb, upgrade};
-use registrar_embedded::{Cached, Folder, ItemCache, Marker, Memory};
+use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
 use registrar_http::ServerSettings;
-use registrar_settings::{Declared, Origin, Values, declared};
+use registrar_settings::{AnySetting, Origin, Values, declared};
 use registrar_store::table::{Table, counted};
 use registrar_store::{Concurrency, Keyring, Runtime, Store, StoreError};
 use std::fmt;
@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// The place of the data.
 #[derive(Debug, PartialEq, Eq)]
-pub enum DataPlace {
+pub enum DataLocation {
     /// An embedded database in a folder.
     Folder(PathBuf),
     /// An embedded database in memory.
@@ -32,13 +32,13 @@ pub enum DataPlace {
 }
 
 /// A store that is ready for use. A folder stays locked until the last clone of its store is dropped.
-pub struct Opened {
+pub struct OpenStore {
     /// The data.
     pub store: Store,
     pub(crate) is_read_only: bool,
 }
 
-impl Opened {
+impl OpenStore {
     /// The same data with the keys of a key file, if it has any. They replace those that KMS has decrypted.
     #[must_use]
     pub fn with_keys(self, keys: Keyring) -> Self {
@@ -46,7 +46,7 @@ impl Opened {
     }
 }
 
-impl fmt::Display for DataPlace {
+impl fmt::Display for DataLocation {
     /// The name of the data in the ready line.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -57,7 +57,7 @@ impl fmt::Display for DataPlace {
     }
 }
 
-impl DataPlace {
+impl DataLocation {
     /// Returns the place that the settings name.
     pub fn read(values: &Values) -> Result<Self, PlaceError> {
         let data = &declared::REGISTRAR_DATA;
@@ -82,7 +82,7 @@ impl DataPlace {
     }
 
     /// Opens the data, with a cache of `cache_bytes` if no other process can write to it.
-    pub async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<Opened, PlaceError> {
+    pub async fn open(&self, cache_bytes: usize, is_replica: bool) -> Result<OpenStore, PlaceError> {
         if is_replica && matches!(self, Self::Table { create: true, .. }) {
             return Err(PlaceError::CreateReplica);
         }
@@ -98,8 +98,12 @@ impl DataPlace {
         Ok(opened)
     }
 
-    /// As [`DataPlace::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
-    pub(crate) async fn open_to_serve(&self, settings: &ServerSettings, keys: Keyring) -> Result<Opened, PlaceError> {
+    /// As [`DataLocation::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
+    pub(crate) async fn open_to_serve(
+        &self,
+        settings: &ServerSettings,
+        keys: Keyring,
+    ) -> Result<OpenStore, PlaceError> {
         let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
         let range = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).map(|_| settings.registry.id_range);
         if range.is_none() && matches!(self, Self::Folder(folder) if Marker::Backup.is_in(folder)) {
@@ -131,29 +135,29 @@ impl DataPlace {
             tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
         }
         let is_damaged = matches!(self, Self::Folder(folder) if Marker::Damaged.is_in(folder));
-        Ok(Opened { store, is_read_only: opened.is_read_only || is_damaged })
+        Ok(OpenStore { store, is_read_only: opened.is_read_only || is_damaged })
     }
 
     fn store_error(&self, source: StoreError) -> PlaceError {
         PlaceError::Store { place: self.to_string(), source }
     }
 
-    /// As [`DataPlace::connect`], but no byte of a folder changes.
-    pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<Opened, PlaceError> {
+    /// As [`DataLocation::connect`], but no byte of a folder changes.
+    pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<OpenStore, PlaceError> {
         let Self::Folder(folder) = self else { return self.connect(cache_bytes).await };
-        let folder = Folder::open_to_read(folder)?;
-        Ok(Opened { store: store_over(cached(Arc::new(folder), cache_bytes)), is_read_only: true })
+        let folder = FolderTable::open_to_read(folder)?;
+        Ok(OpenStore { store: store_over(cached(Arc::new(folder), cache_bytes)), is_read_only: true })
     }
 
     /// Opens the data, whatever the layout of the data.
-    pub async fn connect(&self, cache_bytes: usize) -> Result<Opened, PlaceError> {
+    pub async fn connect(&self, cache_bytes: usize) -> Result<OpenStore, PlaceError> {
         let (table, is_read_only): (Arc<dyn Table>, bool) = match self {
             Self::Folder(folder) => {
-                let folder = Folder::open(folder)?;
+                let folder = FolderTable::open(folder)?;
                 let is_read_only = folder.is_read_only();
                 (cached(Arc::new(folder), cache_bytes), is_read_only)
             }
-            Self::Memory => (cached(Arc::new(Memory::new()?), cache_bytes), false),
+            Self::Memory => (cached(Arc::new(MemoryTable::new()?), cache_bytes), false),
             Self::Table { name, endpoint, region, create } => {
                 let (table, config) = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
                 if *create {
@@ -161,10 +165,10 @@ impl DataPlace {
                 }
                 let store = store_over(Arc::new(table));
                 let keys = dynamodb::data_keys(&config, &store).await?;
-                return Ok(Opened { store: store.with_keys(keys), is_read_only: false });
+                return Ok(OpenStore { store: store.with_keys(keys), is_read_only: false });
             }
         };
-        Ok(Opened { store: store_over(table), is_read_only })
+        Ok(OpenStore { store: store_over(table), is_read_only })
     }
 }
 
@@ -184,7 +188,7 @@ pub fn with_remedy(error: &StoreError) -> String {
 
 /// As variables, the same settings may be meant for other programs, such as the functions, so there they are no error.
 fn refuse_flags_of_table(values: &Values) -> Result<(), PlaceError> {
-    let of_table: [&dyn Declared; 3] =
+    let of_table: [&dyn AnySetting; 3] =
         [&declared::REGISTRAR_ENDPOINT, &declared::REGISTRAR_REGION, &declared::REGISTRAR_CREATE_TABLE];
     let typed = of_table.into_iter().filter(|&setting| values.origin(setting) == Some(&Origin::Flag));
     let flags: Vec<_> = typed.filter_map(|setting| values.label(setting)).collect();
@@ -192,5 +196,5 @@ fn refuse_flags_of_table(values: &Values) -> Result<(), PlaceError> {
 }
 
 fn cached(table: Arc<dyn Table>, bytes: usize) -> Arc<dyn Table> {
-    if bytes == 0 { table } else { Arc::new(Cached { table, cache: Arc::new(ItemCache::new(bytes)) }) }
+    if bytes == 0 { table } else { Arc::new(CachedTable { table, cache: Arc::new(ItemCache::new(bytes)) }) }
 }

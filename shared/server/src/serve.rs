@@ -4,7 +4,7 @@ use crate::connection::Acceptor;
 use crate::key_file::parse_key_file;
 use crate::long_work::{LongWork, ThreadScheduler};
 use crate::options::ServeOptions;
-use crate::place::DataPlace;
+use crate::place::DataLocation;
 use crate::shutdown::Signals;
 use crate::signing_key::GeneratedKey;
 use crate::telemetry::Background;
@@ -63,7 +63,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     settings.http.gate.mode = Some(access::mode(&settings.http.gate, &opened.store, address).await?);
     settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
-    settings.http.is_alone = !matches!(place, DataPlace::Table { .. });
+    settings.http.is_alone = !matches!(place, DataLocation::Table { .. });
     settings.http.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
     if !may_write && !receivers.is_empty() {
         return Err("webhooks store their progress in the data, which this server may not write".to_owned());
@@ -82,7 +82,8 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     }
     let registry = Registry::new(opened.store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
     // A second read of an embedded table costs little; one of DynamoDB costs time and money.
-    let read_bytes = if matches!(place, DataPlace::Table { .. }) { settings.http.max_bytes_in_flight / 2 } else { 0 };
+    let read_bytes =
+        if matches!(place, DataLocation::Table { .. }) { settings.http.max_bytes_in_flight / 2 } else { 0 };
     let long_work = LongWork::new(&settings.http.transport, read_bytes)
         .map_err(|error| format!("cannot start threads: {error}"))?;
     let store = registry.store().clone();
@@ -130,7 +131,7 @@ fn print_ready(address_and_data: &str, replaces_confluent: bool) {
     }
 }
 
-fn pages(values: &Values, place: &DataPlace, is_read_only: bool, has_tls: bool) -> Option<ServedPages> {
+fn pages(values: &Values, place: &DataLocation, is_read_only: bool, has_tls: bool) -> Option<ServedPages> {
     let key_file = values.get(&declared::REGISTRAR_UI_KEY_FILE).map(Into::into);
     let signing_key = Arc::new(GeneratedKey::of(key_file, place, is_read_only));
     values.get(&declared::REGISTRAR_UI).then_some(ServedPages {

@@ -1,6 +1,6 @@
 //! The key that signs the sessions of the web UI (`docs/guides/web-ui.md`, "The signing key").
 
-use crate::place::DataPlace;
+use crate::place::DataLocation;
 use futures_util::future::BoxFuture;
 use registrar_http::SigningKey;
 use registrar_identity::read_secret_file;
@@ -30,12 +30,12 @@ pub(crate) enum GeneratedKey {
 
 impl GeneratedKey {
     /// The file that the settings name, else one in a folder that can be written.
-    pub(crate) fn of(file: Option<PathBuf>, place: &DataPlace, is_read_only: bool) -> Self {
+    pub(crate) fn of(file: Option<PathBuf>, place: &DataLocation, is_read_only: bool) -> Self {
         match (file, place) {
             (Some(file), _) => Self::File(file),
-            (None, DataPlace::Folder(folder)) if !is_read_only => Self::OwnFile(folder.join(FILE)),
+            (None, DataLocation::Folder(folder)) if !is_read_only => Self::OwnFile(folder.join(FILE)),
             (None, _) => {
-                Self::Memory { key: OnceLock::new(), is_table_shared: matches!(place, DataPlace::Table { .. }) }
+                Self::Memory { key: OnceLock::new(), is_table_shared: matches!(place, DataLocation::Table { .. }) }
             }
         }
     }

@@ -1,4 +1,4 @@
-//! A client's stream. It closes the connection of a client that reads nothing for too long, and replaces the answers without a
+//! A client's stream. It closes the connection of a client that reads nothing for too long, and replaces the responses without a
 //! body that hyper makes itself.
 
 use hyper::body::Bytes;
@@ -9,8 +9,8 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
-/// Returns the answer that replaces one of hyper's; `None` for any other answer.
-pub(crate) type Instead = Box<dyn Fn(&[u8]) -> Option<Bytes> + Send>;
+/// Returns the response that replaces one of hyper's; `None` for any other answer.
+pub(crate) type ResponseRewriter = Box<dyn Fn(&[u8]) -> Option<Bytes> + Send>;
 
 /// TCP, or TLS over it.
 pub(crate) trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
@@ -22,16 +22,16 @@ pub(crate) struct ClientStream {
     patience: Duration,
     /// The time-out; it runs while the client reads nothing.
     waiting: Option<Pin<Box<Sleep>>>,
-    instead: Instead,
+    instead: ResponseRewriter,
     /// The rest of the replacement answer.
     rest: Bytes,
-    /// The length of hyper's answer in bytes, while its replacement is written.
+    /// The length of hyper's response in bytes, while its replacement is written.
     replaced: usize,
 }
 
 impl ClientStream {
     /// `instead` sees everything that is written in one piece.
-    pub(crate) fn new(socket: Box<dyn Socket>, patience: Duration, instead: Instead) -> Self {
+    pub(crate) fn new(socket: Box<dyn Socket>, patience: Duration, instead: ResponseRewriter) -> Self {
         Self { socket, patience, waiting: None, instead, rest: Bytes::new(), replaced: 0 }
     }
 

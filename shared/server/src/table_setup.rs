@@ -3,7 +3,7 @@
 use crate::dynamodb;
 use futures_util::future::LocalBoxFuture;
 use registrar_dynamodb::{DynamoDb, is_missing_table};
-use registrar_store::table::Fault;
+use registrar_store::table::AttemptError;
 use registrar_store::{Runtime, Store, StoreError};
 use std::sync::Arc;
 use std::time::Duration;
@@ -80,19 +80,22 @@ impl TableSetup {
     }
 }
 
-async fn repeated<T>(attempt: impl AsyncFn() -> Result<T, Fault>) -> Result<T, StoreError> {
+async fn repeated<T>(attempt: impl AsyncFn() -> Result<T, AttemptError>) -> Result<T, StoreError> {
     retry_while_busy(BUSY_PAUSES, attempt).await
 }
 
-async fn retry_while_busy<T>(busy_pauses: u32, attempt: impl AsyncFn() -> Result<T, Fault>) -> Result<T, StoreError> {
+async fn retry_while_busy<T>(
+    busy_pauses: u32,
+    attempt: impl AsyncFn() -> Result<T, AttemptError>,
+) -> Result<T, StoreError> {
     let mut pauses = 0;
     loop {
         let (why, limit) = match attempt().await {
             Ok(value) => return Ok(value),
-            Err(Fault::Permanent(error)) => return Err(error),
-            Err(Fault::Lost(why)) => (why, LOST_PAUSES),
-            Err(Fault::Busy(why)) => (why, busy_pauses),
-            Err(Fault::Conflict(_)) => ("other writers are at work".to_owned(), busy_pauses),
+            Err(AttemptError::Permanent(error)) => return Err(error),
+            Err(AttemptError::Lost(why)) => (why, LOST_PAUSES),
+            Err(AttemptError::Busy(why)) => (why, busy_pauses),
+            Err(AttemptError::Conflict(_)) => ("other writers are at work".to_owned(), busy_pauses),
         };
         if pauses >= limit {
             return Err(StoreError::Exhausted(why));

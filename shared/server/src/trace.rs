@@ -1,6 +1,6 @@
 //! A line in the log for each call of the table, of either kind: `RUST_LOG=registrar_store=trace`.
 
-use registrar_store::table::{Call, Observed, Observer, Operation, Table};
+use registrar_store::table::{ObservedTable, Observer, Operation, Table, TableCall};
 use std::sync::Arc;
 use std::time::Instant;
 use tracing::Level;
@@ -12,7 +12,7 @@ pub(crate) fn traced(table: Arc<dyn Table>) -> Arc<dyn Table> {
     if !tracing::enabled!(target: TARGET, Level::TRACE) {
         return table;
     }
-    Arc::new(Observed { table, observer: Trace { opened: Instant::now() } })
+    Arc::new(ObservedTable { table, observer: Trace { opened: Instant::now() } })
 }
 
 /// Times are microseconds, `began` since the opening.
@@ -22,15 +22,15 @@ struct Trace {
 }
 
 impl Observer for Trace {
-    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
             let began = self.opened.elapsed().as_micros();
             // An embedded table answers at once, and calls side by side would look like a chain.
             tokio::task::yield_now().await;
-            let answer = call.await;
+            let response = call.await;
             let took = self.opened.elapsed().as_micros() - began;
             tracing::trace!(target: TARGET, operation = format!("{operation:?}"), began, took, "call");
-            answer
+            response
         })
     }
 }

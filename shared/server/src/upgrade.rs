@@ -1,6 +1,6 @@
 //! `registrar upgrade`, and the same at the start of `serve` over a folder.
 
-use crate::place::DataPlace;
+use crate::place::DataLocation;
 use registrar_formats::search::hint_of;
 use registrar_registry::{Registry, Settings};
 use registrar_store::{INTENT_LIFETIME, LAYOUT, Layout, Store, StoreError};
@@ -12,13 +12,13 @@ const LOGGED: usize = 50_000;
 
 /// Upgrades the data, clears what dead processes have left, and rebuilds the indexes and counts. `report` gets a line after
 /// each of the two parts. An error is one line.
-pub async fn upgrade(place: &DataPlace, report: impl Fn(&str)) -> Result<(), String> {
-    if matches!(place, DataPlace::Folder(folder) if !folder.is_dir()) {
+pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), String> {
+    if matches!(place, DataLocation::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is not a folder"));
     }
     let store = place.connect(0).await?.store;
     let failed = |error| format!("{place}: {error}");
-    if matches!(place, DataPlace::Table { .. }) && store.is_empty().await.map_err(failed)? {
+    if matches!(place, DataLocation::Table { .. }) && store.is_empty().await.map_err(failed)? {
         report(&format!(
             "{place} is empty, so nothing is written; if it ever had schemas, run `registrar restore` with --first-id before a writer starts"
         ));

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 /// The type and the default of a setting.
-pub trait Kind: Sync {
+pub trait SettingType: Sync {
     /// What the code gets.
     type Value;
 
@@ -18,12 +18,12 @@ pub trait Kind: Sync {
     /// The valid values, in words that can follow "is not".
     fn valid_values(&self) -> String;
     /// How a configuration file writes the values.
-    fn form(&self) -> Form;
+    fn form(&self) -> TomlForm;
 }
 
 /// How a configuration file writes a value. A string with the text of the variable is valid for every form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum TomlForm {
     /// `true` or `false`.
     Boolean,
     /// A number.
@@ -33,14 +33,14 @@ pub enum Form {
     /// A string that names a file or a folder, relative to the configuration file.
     Path,
     /// An array of strings. The variable has commas between them.
-    List(Commas),
+    List(CommaEscape),
     /// Tables and arrays. The variable has them as JSON.
     Json,
 }
 
 /// How the variable of a list writes a comma inside an item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Commas {
+pub enum CommaEscape {
     /// No item can have one.
     Never,
     /// The item stands in double quotes.
@@ -55,7 +55,7 @@ pub struct Boolean {
     pub(crate) default: bool,
 }
 
-impl Kind for Boolean {
+impl SettingType for Boolean {
     type Value = bool;
 
     fn parse(&self, text: &str) -> Option<bool> {
@@ -74,8 +74,8 @@ impl Kind for Boolean {
         "true or false".to_owned()
     }
 
-    fn form(&self) -> Form {
-        Form::Boolean
+    fn form(&self) -> TomlForm {
+        TomlForm::Boolean
     }
 }
 
@@ -88,7 +88,7 @@ pub struct Number<T> {
     pub(crate) most: Option<T>,
 }
 
-impl<T: Copy + Display + From<u8> + FromStr + PartialOrd + Sync> Kind for Number<T> {
+impl<T: Copy + Display + From<u8> + FromStr + PartialOrd + Sync> SettingType for Number<T> {
     type Value = T;
 
     fn parse(&self, text: &str) -> Option<T> {
@@ -111,8 +111,8 @@ impl<T: Copy + Display + From<u8> + FromStr + PartialOrd + Sync> Kind for Number
         }
     }
 
-    fn form(&self) -> Form {
-        Form::Number
+    fn form(&self) -> TomlForm {
+        TomlForm::Number
     }
 }
 
@@ -123,7 +123,7 @@ pub struct Choice {
     pub(crate) words: &'static [&'static str],
 }
 
-impl Kind for Choice {
+impl SettingType for Choice {
     type Value = &'static str;
 
     fn parse(&self, text: &str) -> Option<&'static str> {
@@ -145,8 +145,8 @@ impl Kind for Choice {
         }
     }
 
-    fn form(&self) -> Form {
-        Form::Text
+    fn form(&self) -> TomlForm {
+        TomlForm::Text
     }
 }
 
@@ -155,26 +155,26 @@ impl Kind for Choice {
 #[derive(Debug)]
 pub struct Text {
     values: &'static str,
-    form: Form,
+    form: TomlForm,
     is_valid: fn(&str) -> bool,
 }
 
 impl Text {
     pub(crate) const ANY: Self = Self::of("a text");
-    pub(crate) const FILE: Self = Self::new(Form::Path, "a file");
+    pub(crate) const FILE: Self = Self::new(TomlForm::Path, "a file");
     pub(crate) const URL: Self = Self::of("a URL");
     pub(crate) const ADDRESS: Self = Self { is_valid: is_address, ..Self::of("HOST:PORT") };
     pub(crate) const URI_REFERENCE: Self = Self { is_valid: uri::is_reference, ..Self::of("a URI reference") };
 
     pub(crate) const fn of(values: &'static str) -> Self {
-        Self::new(Form::Text, values)
+        Self::new(TomlForm::Text, values)
     }
 
     pub(crate) const fn list(values: &'static str) -> Self {
-        Self::new(Form::List(Commas::Never), values)
+        Self::new(TomlForm::List(CommaEscape::Never), values)
     }
 
-    pub(crate) const fn new(form: Form, values: &'static str) -> Self {
+    pub(crate) const fn new(form: TomlForm, values: &'static str) -> Self {
         Self { values, form, is_valid: |_| true }
     }
 
@@ -187,7 +187,7 @@ fn is_address(text: &str) -> bool {
     text.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
 }
 
-impl Kind for Text {
+impl SettingType for Text {
     type Value = Option<String>;
 
     fn parse(&self, text: &str) -> Option<Self::Value> {
@@ -206,7 +206,7 @@ impl Kind for Text {
         self.values.to_owned()
     }
 
-    fn form(&self) -> Form {
+    fn form(&self) -> TomlForm {
         self.form
     }
 }
@@ -219,7 +219,7 @@ pub struct TextOr {
     pub default: &'static str,
 }
 
-impl Kind for TextOr {
+impl SettingType for TextOr {
     type Value = String;
 
     fn parse(&self, text: &str) -> Option<String> {
@@ -238,7 +238,7 @@ impl Kind for TextOr {
         self.text.valid_values()
     }
 
-    fn form(&self) -> Form {
+    fn form(&self) -> TomlForm {
         self.text.form
     }
 }
@@ -248,12 +248,12 @@ impl Kind for TextOr {
 pub struct Parsed<T> {
     pub(crate) default: fn() -> T,
     pub(crate) values: &'static str,
-    pub(crate) form: Form,
+    pub(crate) form: TomlForm,
     pub(crate) parse: fn(&str) -> Option<T>,
     pub(crate) print: fn(T) -> String,
 }
 
-impl<T> Kind for Parsed<T> {
+impl<T> SettingType for Parsed<T> {
     type Value = T;
 
     fn parse(&self, text: &str) -> Option<T> {
@@ -272,7 +272,7 @@ impl<T> Kind for Parsed<T> {
         self.values.to_owned()
     }
 
-    fn form(&self) -> Form {
+    fn form(&self) -> TomlForm {
         self.form
     }
 }

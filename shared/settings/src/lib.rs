@@ -12,7 +12,7 @@ mod unknown;
 mod uri;
 mod values;
 
-pub use kinds::{Boolean, Choice, Commas, Form, Kind, Number, Parsed, Text, TextOr};
-pub use setting::{About, Declared, Group, Readers, Setting};
+pub use kinds::{Boolean, Choice, CommaEscape, Number, Parsed, SettingType, Text, TextOr, TomlForm};
+pub use setting::{AnySetting, Group, Readers, Setting, SettingInfo};
 pub use unknown::{nearest, unknown_variables};
-pub use values::{Origin, SettingError, Values, Why};
+pub use values::{InvalidReason, Origin, SettingError, Values};

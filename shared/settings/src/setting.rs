@@ -1,6 +1,6 @@
 //! The declaration of a setting.
 
-use crate::kinds::{Form, Kind};
+use crate::kinds::{SettingType, TomlForm};
 
 /// The beginning of the names of our own variables.
 pub(crate) const PREFIX: &str = "REGISTRAR_";
@@ -9,7 +9,7 @@ pub(crate) const PREFIX: &str = "REGISTRAR_";
 #[derive(Debug)]
 pub struct Setting<K> {
     /// Its names and meaning.
-    pub about: About,
+    pub about: SettingInfo,
     /// Its type and default.
     pub kind: K,
 }
@@ -38,7 +38,7 @@ pub enum Readers {
 
 /// The part of a declaration that does not depend on its type.
 #[derive(Clone, Copy, Debug)]
-pub struct About {
+pub struct SettingInfo {
     /// The name of the environment variable.
     pub name: &'static str,
     meaning: &'static str,
@@ -54,7 +54,7 @@ pub struct About {
     pub is_hidden: bool,
 }
 
-impl About {
+impl SettingInfo {
     pub(crate) const fn new(name: &'static str, meaning: &'static str, readers: Readers) -> Self {
         Self { name, meaning, readers, confluent: None, flag_value: None, is_secret: false, is_hidden: false }
     }
@@ -110,11 +110,11 @@ impl About {
 }
 
 /// A setting of any kind.
-pub trait Declared: Sync {
+pub trait AnySetting: Sync {
     /// Its names and meaning.
-    fn about(&self) -> &About;
+    fn about(&self) -> &SettingInfo;
     /// How a configuration file writes its values.
-    fn form(&self) -> Form;
+    fn form(&self) -> TomlForm;
     /// The valid values, in words that can follow "is not".
     fn valid_values(&self) -> String;
     /// The default as a variable would give it.
@@ -123,12 +123,12 @@ pub trait Declared: Sync {
     fn accepts(&self, text: &str) -> bool;
 }
 
-impl<K: Kind> Declared for Setting<K> {
-    fn about(&self) -> &About {
+impl<K: SettingType> AnySetting for Setting<K> {
+    fn about(&self) -> &SettingInfo {
         &self.about
     }
 
-    fn form(&self) -> Form {
+    fn form(&self) -> TomlForm {
         self.kind.form()
     }
 
@@ -150,12 +150,12 @@ pub struct Group {
     /// The heading in the help and on the reference page.
     pub title: &'static str,
     /// The settings, in the order of their declarations.
-    pub settings: &'static [&'static dyn Declared],
+    pub settings: &'static [&'static dyn AnySetting],
 }
 
 /// Declares the settings of one group: a static for each, named as its variable, and `GROUP`, which lists them.
 ///
-/// The doc comment is the meaning. Methods of [`About`] may follow the kind, with commas between.
+/// The doc comment is the meaning. Methods of [`SettingInfo`] may follow the kind, with commas between.
 macro_rules! settings {
     (
         title: $title:literal, readers: $readers:ident;
@@ -164,7 +164,7 @@ macro_rules! settings {
         $(
             $(#[doc = $line])+
             pub static $name: $crate::Setting<$kind> = $crate::Setting {
-                about: $crate::About::new(stringify!($name), concat!($($line),+), $crate::Readers::$readers)
+                about: $crate::SettingInfo::new(stringify!($name), concat!($($line),+), $crate::Readers::$readers)
                     $(.$method($($argument)?))*,
                 kind: $value,
             };

@@ -1,7 +1,7 @@
 //! Warnings about names that no setting has. They never show a value, which may be a secret under a mistyped name.
 
 use crate::declared;
-use crate::setting::{About, PREFIX};
+use crate::setting::{PREFIX, SettingInfo};
 use std::ffi::OsString;
 
 /// The source of an import has the variables of a client with this in front.
@@ -36,13 +36,13 @@ fn is_of_kubernetes(name: &str, value: &str) -> bool {
 }
 
 /// Returns the `wanted` setting whose key, or name in Confluent's server, is most like `name`.
-pub fn nearest(name: &str, wanted: impl Fn(&About) -> bool) -> Option<&'static About> {
+pub fn nearest(name: &str, wanted: impl Fn(&SettingInfo) -> bool) -> Option<&'static SettingInfo> {
     let name = plain(name);
-    let likeness = |about: &About| {
+    let likeness = |about: &SettingInfo| {
         let of = |known: &str| strsim::normalized_damerau_levenshtein(&name, &plain(known));
         of(about.name).max(about.confluent.map_or(0.0, of))
     };
-    let candidates = declared::all().map(crate::Declared::about).filter(|about| !about.is_hidden && wanted(about));
+    let candidates = declared::all().map(crate::AnySetting::about).filter(|about| !about.is_hidden && wanted(about));
     candidates.map(|about| (likeness(about), about)).max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, about)| about)
 }
 

@@ -1,8 +1,8 @@
 //! The values that a process was given, each with its origin.
 
 use crate::declared;
-use crate::kinds::{Kind, Text};
-use crate::setting::{About, Declared, Setting};
+use crate::kinds::{SettingType, Text};
+use crate::setting::{AnySetting, Setting, SettingInfo};
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -27,7 +27,7 @@ pub enum Origin {
 
 impl Origin {
     /// Names a setting as its operator wrote it.
-    fn label(&self, about: &About) -> String {
+    fn label(&self, about: &SettingInfo) -> String {
         match self {
             Self::Flag => about.flag_name().map_or_else(|| about.name.to_owned(), |flag| format!("--{flag}")),
             Self::Variable => about.name.to_owned(),
@@ -38,7 +38,7 @@ impl Origin {
 }
 
 /// Why a value is invalid, if that takes more than the description of the valid values.
-pub type Why = Option<String>;
+pub type InvalidReason = Option<String>;
 
 /// A setting with an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,11 +52,11 @@ pub struct SettingError {
     /// The valid values.
     pub values: String,
     /// The part of the value that is invalid, and why.
-    pub why: Why,
+    pub why: InvalidReason,
 }
 
 impl SettingError {
-    fn new(setting: &dyn Declared, given: &Given, why: Why) -> Self {
+    fn new(setting: &dyn AnySetting, given: &GivenValue, why: InvalidReason) -> Self {
         let about = setting.about();
         let may_have_password = given.text.split_once("://").is_some_and(|(_, rest)| rest.contains('@'));
         let value = if about.is_secret || may_have_password { "…".to_owned() } else { given.text.clone() };
@@ -74,14 +74,14 @@ impl fmt::Display for SettingError {
 impl std::error::Error for SettingError {}
 
 #[derive(Clone)]
-struct Given {
+struct GivenValue {
     text: String,
     origin: Origin,
 }
 
 /// The settings that are set. Each value is of the type of its setting, so reading one cannot fail.
 #[derive(Clone, Default)]
-pub struct Values(BTreeMap<&'static str, Given>);
+pub struct Values(BTreeMap<&'static str, GivenValue>);
 
 /// Shows no value, since some are secrets.
 impl fmt::Debug for Values {
@@ -93,7 +93,7 @@ impl fmt::Debug for Values {
 impl Values {
     /// Reads the variables of the settings that are `wanted`.
     pub fn from_variables(
-        wanted: impl Fn(&About) -> bool,
+        wanted: impl Fn(&SettingInfo) -> bool,
         lookup: impl Fn(&str) -> Option<String>,
     ) -> Result<Self, SettingError> {
         let mut values = Self::default();
@@ -106,11 +106,11 @@ impl Values {
     }
 
     /// Sets a value. An empty one is ignored, because environments are often filled from templates, which leave empty values.
-    pub fn set(&mut self, setting: &dyn Declared, text: &str, origin: Origin) -> Result<(), SettingError> {
+    pub fn set(&mut self, setting: &dyn AnySetting, text: &str, origin: Origin) -> Result<(), SettingError> {
         if text.is_empty() {
             return Ok(());
         }
-        let given = Given { text: text.to_owned(), origin };
+        let given = GivenValue { text: text.to_owned(), origin };
         if !setting.accepts(text) {
             return Err(SettingError::new(setting, &given, None));
         }
@@ -132,7 +132,7 @@ impl Values {
     }
 
     /// Returns the value, or else the declared default.
-    pub fn get<K: Kind>(&self, setting: &Setting<K>) -> K::Value {
+    pub fn get<K: SettingType>(&self, setting: &Setting<K>) -> K::Value {
         let given = self.0.get(setting.name()).and_then(|given| setting.kind.parse(&given.text));
         given.unwrap_or_else(|| setting.kind.default_value())
     }
@@ -146,19 +146,19 @@ impl Values {
     pub fn parse<T>(
         &self,
         setting: &Setting<Text>,
-        parse: impl FnOnce(&str) -> Result<T, Why>,
+        parse: impl FnOnce(&str) -> Result<T, InvalidReason>,
     ) -> Result<Option<T>, SettingError> {
-        let read = |given: &Given| parse(&given.text).map_err(|why| SettingError::new(setting, given, why));
+        let read = |given: &GivenValue| parse(&given.text).map_err(|why| SettingError::new(setting, given, why));
         self.0.get(setting.name()).map(read).transpose()
     }
 
     /// `None` if the setting is not set.
-    pub fn origin(&self, setting: &dyn Declared) -> Option<&Origin> {
+    pub fn origin(&self, setting: &dyn AnySetting) -> Option<&Origin> {
         self.0.get(setting.about().name).map(|given| &given.origin)
     }
 
     /// Returns the flag, the variable, or the file with line and key that has set a setting.
-    pub fn label(&self, setting: &dyn Declared) -> Option<String> {
+    pub fn label(&self, setting: &dyn AnySetting) -> Option<String> {
         self.origin(setting).map(|origin| origin.label(setting.about()))
     }
 }

@@ -11,7 +11,7 @@ fn members_but(value: Value<'_>, left_out: &str) -> Vec<(String, String)> {
 }
 
 /// Takes the texts of the documents by their URLs.
-pub(crate) fn bundled(top: &str, documents: &BTreeMap<String, String>) -> Result<String, InvalidText> {
+pub(crate) fn bundle_documents(top: &str, documents: &BTreeMap<String, String>) -> Result<String, InvalidText> {
     let top = json::read(top)?;
     let draft = top.root().get("$schema").and_then(Value::as_str).unwrap_or_default();
     let holder = if draft.contains("/draft/20") { "$defs" } else { "definitions" };

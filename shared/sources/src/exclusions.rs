@@ -2,7 +2,7 @@
 
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
-use crate::search::Search;
+use crate::search::FileSearch;
 use crate::tree::{FileTree, relative};
 use registrar_client::{Error, Reporter};
 use std::collections::{BTreeMap, HashSet};
@@ -14,7 +14,7 @@ pub(crate) fn name_some(names: &[impl AsRef<str>]) -> String {
     if names.len() > NAMED { format!("{named} and {} more", names.len() - NAMED) } else { named }
 }
 
-impl Search {
+impl FileSearch {
     /// Counts the excluded files, and warns of each rule that has no effect because its files are not read.
     pub fn report_exclusions(&self, reporter: &dyn Reporter) -> Result<(), Error> {
         let project = &self.project;

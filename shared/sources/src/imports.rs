@@ -1,6 +1,6 @@
 //! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where it is used.
 
-use crate::input::{self, EXTENSIONS, Reason, Syntax};
+use crate::input::{self, EXTENSIONS, ReadReason, Syntax};
 use crate::invalid::InvalidText;
 use crate::project::Project;
 use crate::text::{Import, LinkedSchema, SchemaText, SourceFile};
@@ -29,7 +29,7 @@ pub(crate) struct Reader<'a> {
     shown: PathBuf,
     /// The folder of the source, then the other folders with imports.
     pub(crate) roots: Vec<PathBuf>,
-    files: HashMap<(PathBuf, Reason), Schemas>,
+    files: HashMap<(PathBuf, ReadReason), Schemas>,
     /// The direct imports of each schema, by its label.
     direct: HashMap<String, Rc<[Import]>>,
     /// The definitions of each Avro name and `$id`; read at the first need.
@@ -83,14 +83,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the schemas of a file whose syntax is known.
-    pub(crate) fn read(&mut self, path: &Path, reason: Reason) -> io::Result<Schemas> {
+    pub(crate) fn read(&mut self, path: &Path, reason: ReadReason) -> io::Result<Schemas> {
         let key = (path.to_owned(), reason);
         if let Some(known) = self.files.get(&key) {
             return Ok(known.clone());
         }
         let content = if self.declared(path).is_some() { self.tree.read_declared(path) } else { self.tree.read(path) };
         let schemas = match content? {
-            Content::Header(_) if reason == Reason::Found => Vec::new(),
+            Content::Header(_) if reason == ReadReason::Found => Vec::new(),
             content => {
                 let file = SourceFile { path: path.to_owned(), label: self.label(path), text: content.into_text() };
                 self.schemas_of(file, reason).map_err(|failure| io::Error::other(failure.message))?
@@ -100,9 +100,9 @@ impl<'a> Reader<'a> {
         Ok(schemas)
     }
 
-    pub(crate) fn schemas_of(&self, file: SourceFile, reason: Reason) -> Result<Schemas, Error> {
-        let reason = self.declared(&file.path).map_or(reason, |language| Reason::Named(Some(language)));
-        let told = if let Reason::Named(told) = reason { told } else { None };
+    pub(crate) fn schemas_of(&self, file: SourceFile, reason: ReadReason) -> Result<Schemas, Error> {
+        let reason = self.declared(&file.path).map_or(reason, |language| ReadReason::Named(Some(language)));
+        let told = if let ReadReason::Named(told) = reason { told } else { None };
         let unknown = || ErrorKind::Usage.because(format!("{} is not an {EXTENSIONS} file; give --type", file.label));
         let syntax = Syntax::of(&file.path).or(told.map(Syntax::of_language)).ok_or_else(unknown)?;
         let converted =
@@ -213,7 +213,7 @@ impl<'a> Reader<'a> {
         }
         let Some(path) = path else { return Ok(None) };
         let schemas =
-            self.read(&path, Reason::Named(Some(user.schema_type))).map_err(|error| unreadable(&path, &error))?;
+            self.read(&path, ReadReason::Named(Some(user.schema_type))).map_err(|error| unreadable(&path, &error))?;
         Ok(schemas.into_iter().next())
     }
 
@@ -262,7 +262,7 @@ impl<'a> Reader<'a> {
             for file in self.tree.files_below(folder)?.into_iter().filter(has_names).collect::<Vec<_>>() {
                 // Excluded files come last, since they are often copies.
                 let root = root + if self.project.excludes(&file, folder) { self.roots.len() } else { 0 };
-                let schemas = match self.read(&file, Reason::Found) {
+                let schemas = match self.read(&file, ReadReason::Found) {
                     // Such a file defines nothing. If it was needed, the parser names the type that is missing.
                     Err(error) if is_no_text(&error) || self.project.excludes(&file, folder) => continue,
                     schemas => schemas.map_err(|error| unreadable(&file, &error))?,

@@ -1,7 +1,7 @@
 //! The layout of `apply`: a folder for each subject, a file for each version, and the references in `subject.json`.
 
 use crate::imports::Reader;
-use crate::input::{Reason, Syntax};
+use crate::input::{ReadReason, Syntax};
 use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::unreadable;
 use registrar_client::Error;
@@ -141,7 +141,7 @@ impl Layout {
                     let number = version.unsigned_abs();
                     let found = self.named(&subject).and_then(|folder| Some((folder, folder.files.get(&number)?)));
                     let Some((folder, file)) = found else { continue };
-                    let schemas = reader.read(file, Reason::Named(Some(own.schema_type)));
+                    let schemas = reader.read(file, ReadReason::Named(Some(own.schema_type)));
                     let schemas = schemas.map_err(|error| unreadable(file, &error))?;
                     steps.extend(schemas.first().map(|one| Step::Keep(Import { name, schema: Rc::clone(one) })));
                     steps.extend(folder.steps(number));

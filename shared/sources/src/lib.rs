@@ -1,6 +1,6 @@
 //! Schema files as teams keep them. Results are values, which the caller prints.
 //!
-//! A [`Search`] finds the schemas at a path: `tree` has the files of the disk or of a git revision, `input` turns a file into
+//! A [`FileSearch`] finds the schemas at a path: `tree` has the files of the disk or of a git revision, `input` turns a file into
 //! schemas, `imports` links them, and `project` is `registrar.toml`. [`review`] compares them with earlier versions, [`push`]
 //! registers them, and [`pull`] writes registered ones as files.
 
@@ -29,6 +29,6 @@ pub use init::{InitOptions, ProjectFile, first_project_file};
 pub use input::{EXTENSIONS, MAX_FILE_BYTES};
 pub use invalid::InvalidText;
 pub use project::{Glob, PROJECT_FILE, Project};
-pub use search::{Key, SchemaSet, Search, read_alone};
+pub use search::{FileSearch, SchemaKey, SchemaSet, read_alone};
 pub use settings::Settings;
 pub use text::{LinkedSchema, SchemaText};

@@ -2,7 +2,7 @@
 
 pub(crate) mod rules;
 
-use crate::bundle::bundled;
+use crate::bundle::bundle_documents;
 use crate::input::Syntax;
 use crate::push::compare_spelling;
 use crate::registered;
@@ -28,7 +28,7 @@ const MAX_FILES: usize = 10_000;
 
 /// A file of a pull.
 #[derive(Clone, Default, Serialize)]
-pub struct Pulled {
+pub struct PulledFile {
     /// Its path in the folder.
     pub file: String,
     /// Its subject and version, or `built in`.
@@ -44,7 +44,7 @@ pub struct Pulled {
     subjects: Vec<String>,
 }
 
-impl Pulled {
+impl PulledFile {
     fn add_subjects(&mut self, subjects: &[String]) {
         for subject in subjects {
             if !self.subjects.contains(subject) {
@@ -62,28 +62,28 @@ impl Pulled {
 pub struct Pull<'a> {
     client: &'a RegistryClient,
     reporter: &'a dyn Reporter,
-    files: BTreeMap<PathBuf, Pulled>,
-    asked: Vec<Asked>,
+    files: BTreeMap<PathBuf, PulledFile>,
+    asked: Vec<RequestedSchema>,
     is_tree: bool,
 }
 
 /// A schema that the user has named, with all that it refers to.
-struct Asked {
+struct RequestedSchema {
     language: SchemaType,
-    own: Pulled,
-    imports: Vec<Needed>,
+    own: PulledFile,
+    imports: Vec<RequiredFile>,
 }
 
-struct Needed {
-    pulled: Pulled,
+struct RequiredFile {
+    pulled: PulledFile,
     /// The URL that a `$ref` to it resolves to, if any.
     url: Option<String>,
     is_found_by_id: bool,
 }
 
-impl Asked {
+impl RequestedSchema {
     /// Gives each file its path. So far an import has the name of its reference.
-    fn placed(language: SchemaType, mut own: Pulled, imports: Vec<Pulled>) -> Result<Self, Error> {
+    fn placed(language: SchemaType, mut own: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
         own.file = with_extension(&Subject::parse(&own.subject).name().replace(':', "_"), language);
         check_inside(Path::new(&own.file), &own.source)?;
         let mut needed = Vec::new();
@@ -92,8 +92,8 @@ impl Asked {
                 imports.iter().map(|one| NamedText { name: one.file.clone(), text: one.text.clone() }).collect();
             for one in document_paths(&own.file, &own.text, &texts).map_err(|why| format!("{}: {why}", own.source))? {
                 match one.reference {
-                    Some(at) => needed.push(Needed {
-                        pulled: Pulled { file: one.path, ..imports[at].clone() },
+                    Some(at) => needed.push(RequiredFile {
+                        pulled: PulledFile { file: one.path, ..imports[at].clone() },
                         url: one.url,
                         is_found_by_id: one.is_found_by_id,
                     }),
@@ -105,7 +105,7 @@ impl Asked {
                 if language == SchemaType::Avro {
                     pulled.file = with_extension(&pulled.file, language);
                 }
-                needed.push(Needed { pulled, url: None, is_found_by_id: false });
+                needed.push(RequiredFile { pulled, url: None, is_found_by_id: false });
             }
         }
         Ok(Self { language, own, imports: needed })
@@ -117,7 +117,7 @@ impl Asked {
             return Ok(None);
         }
         let by_url = self.imports.iter().filter_map(|one| Some((one.url.clone()?, one.pulled.text.clone()))).collect();
-        let whole = bundled(&self.own.text, &by_url).map_err(|why| format!("{}: {why}", self.own.source))?;
+        let whole = bundle_documents(&self.own.text, &by_url).map_err(|why| format!("{}: {why}", self.own.source))?;
         Ok(Some(format!("{}\n", indented(&whole).trim_end())))
     }
 }
@@ -187,7 +187,7 @@ impl<'a> Pull<'a> {
                 waiting.push((Some(one.name.clone()), one.target(subject.context()), one.version.to_string()));
             }
             let text = self.file_text(own, &subject, references).await?;
-            found.push(Pulled {
+            found.push(PulledFile {
                 file: name.unwrap_or_default(),
                 source,
                 text,
@@ -196,7 +196,7 @@ impl<'a> Pull<'a> {
                 version: answer.version.unwrap_or_default(),
             });
         }
-        self.asked.push(Asked::placed(language, found.remove(0), found)?);
+        self.asked.push(RequestedSchema::placed(language, found.remove(0), found)?);
         Ok(())
     }
 
@@ -224,7 +224,7 @@ impl<'a> Pull<'a> {
     }
 
     /// Over the years, schemas come to refer to old versions of each other. A tree has one text for each subject.
-    async fn align_imports(&self, asked: &mut [Asked]) -> Result<(), Error> {
+    async fn align_imports(&self, asked: &mut [RequestedSchema]) -> Result<(), Error> {
         let mut chosen: HashMap<_, _> = asked.iter().map(|one| (one.own.subject.clone(), one.own.clone())).collect();
         let mut outdated = HashSet::new();
         for user in asked.iter_mut() {
@@ -232,7 +232,7 @@ impl<'a> Pull<'a> {
                 // An Avro file has its own copy of each type.
                 user.imports.retain(|import| !chosen.contains_key(&import.pulled.subject));
             }
-            for Needed { pulled, .. } in &user.imports {
+            for RequiredFile { pulled, .. } in &user.imports {
                 let Some(latest) = chosen.get_mut(&pulled.subject) else { continue };
                 if pulled.version >= latest.version || pulled.text == latest.text {
                     continue;
@@ -248,7 +248,7 @@ impl<'a> Pull<'a> {
                 ));
             }
         }
-        for Asked { own, imports, .. } in asked {
+        for RequestedSchema { own, imports, .. } in asked {
             for pulled in imports.iter_mut().map(|import| &mut import.pulled).chain([own]) {
                 if let Some(text) = chosen.get(&pulled.subject) {
                     pulled.take_text_of(text);
@@ -258,25 +258,26 @@ impl<'a> Pull<'a> {
         Ok(())
     }
 
-    async fn is_spelling_of(&self, later: &Pulled, earlier: &Pulled) -> Result<bool, Error> {
-        let read = async |one: &Pulled| registered::numbered(self.client, &one.subject, one.version).await;
+    async fn is_spelling_of(&self, later: &PulledFile, earlier: &PulledFile) -> Result<bool, Error> {
+        let read = async |one: &PulledFile| registered::numbered(self.client, &one.subject, one.version).await;
         Ok(compare_spelling(&read(later).await?, &read(earlier).await?)? != Likeness::Different)
     }
 
-    async fn merge(&mut self, asked: &[Asked]) -> Result<(), Error> {
+    async fn merge(&mut self, asked: &[RequestedSchema]) -> Result<(), Error> {
         let texts: HashSet<_> = asked.iter().map(|one| &one.own.text).collect();
-        for Needed { pulled, is_found_by_id, .. } in asked.iter().flat_map(|one| &one.imports) {
+        for RequiredFile { pulled, is_found_by_id, .. } in asked.iter().flat_map(|one| &one.imports) {
             if !(*is_found_by_id && texts.contains(&pulled.text)) {
                 self.keep(pulled.clone()).await?;
             }
         }
-        for Asked { language, own, .. } in asked {
+        for RequestedSchema { language, own, .. } in asked {
             // A file that is also imported is written once, since protoc refuses a second definition.
             let defines = *language == SchemaType::Protobuf
                 && ["message ", "enum ", "service ", "extend "].iter().any(|word| own.text.contains(word));
             let is_tree = self.is_tree;
-            let is_same_file =
-                |other: &&mut Pulled| (defines || (is_tree && other.subject == own.subject)) && other.text == own.text;
+            let is_same_file = |other: &&mut PulledFile| {
+                (defines || (is_tree && other.subject == own.subject)) && other.text == own.text
+            };
             match self.files.values_mut().filter(is_same_file).min_by_key(|other| other.subject != own.subject) {
                 Some(other) => other.add_subjects(&own.subjects),
                 None => self.keep(own.clone()).await?,
@@ -291,7 +292,7 @@ impl<'a> Pull<'a> {
         Ok(())
     }
 
-    async fn keep(&mut self, mut pulled: Pulled) -> Result<(), Error> {
+    async fn keep(&mut self, mut pulled: PulledFile) -> Result<(), Error> {
         let path = PathBuf::from(&pulled.file);
         check_inside(&path, &pulled.source)?;
         pulled.file = with_slashes(&path);
@@ -305,7 +306,7 @@ impl<'a> Pull<'a> {
     }
 
     /// Two versions fit one file only if the later is the earlier in the spelling of a producer.
-    async fn authored(&self, mut both: [Pulled; 2]) -> Result<Pulled, Error> {
+    async fn authored(&self, mut both: [PulledFile; 2]) -> Result<PulledFile, Error> {
         both.sort_by_key(|one| one.version);
         let [earlier, later] = both;
         if !self.is_spelling_of(&later, &earlier).await? {
@@ -328,7 +329,7 @@ impl<'a> Pull<'a> {
     fn add_own_text(&mut self, file: String, text: &str) {
         self.files.insert(
             file.clone().into(),
-            Pulled { file, source: "built in".to_owned(), text: text.to_owned(), ..Pulled::default() },
+            PulledFile { file, source: "built in".to_owned(), text: text.to_owned(), ..PulledFile::default() },
         );
     }
 
@@ -351,7 +352,7 @@ impl<'a> Pull<'a> {
     }
 
     /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
-    pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<Pulled>, Error> {
+    pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<PulledFile>, Error> {
         let mut asked = std::mem::take(&mut self.asked);
         if self.is_tree {
             self.align_imports(&mut asked).await?;

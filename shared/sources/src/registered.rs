@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 /// How many of the earlier versions a command needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Depth {
+pub enum HistoryDepth {
     /// The newest one that is not disabled.
     Latest,
     /// All that are not deleted.
@@ -55,7 +55,7 @@ pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaT
 }
 
 /// Returns versions of a subject, the oldest first. A subject that does not exist has none.
-pub async fn versions(client: &RegistryClient, subject: &str, depth: Depth) -> Result<Vec<LinkedSchema>, Error> {
+pub async fn versions(client: &RegistryClient, subject: &str, depth: HistoryDepth) -> Result<Vec<LinkedSchema>, Error> {
     versions_where(client, subject, depth, |_| true).await
 }
 
@@ -63,11 +63,11 @@ pub async fn versions(client: &RegistryClient, subject: &str, depth: Depth) -> R
 pub(crate) async fn versions_where(
     client: &RegistryClient,
     subject: &str,
-    depth: Depth,
+    depth: HistoryDepth,
     counts: impl Fn(&Value) -> bool,
 ) -> Result<Vec<LinkedSchema>, Error> {
     let mut numbers = match client
-        .list(calls::versions(subject).with("deleted", depth == Depth::WithDeleted))
+        .list(calls::versions(subject).with("deleted", depth == HistoryDepth::WithDeleted))
         .await
         .map_err(Error::from)
     {
@@ -80,11 +80,11 @@ pub(crate) async fn versions_where(
         // The list has said which versions count. A disabled one is read only with this parameter.
         let Whole { typed: version, json } =
             client.schema(calls::version(subject, number).flag("deleted", true).read_as()).await?;
-        if !counts(&json) || (depth == Depth::Latest && json["state"] == VersionState::Disabled.name()) {
+        if !counts(&json) || (depth == HistoryDepth::Latest && json["state"] == VersionState::Disabled.name()) {
             continue;
         }
         found.push(linked(client, version, format!("subject:{subject}@{number}")).await?);
-        if depth == Depth::Latest {
+        if depth == HistoryDepth::Latest {
             break;
         }
     }
@@ -92,10 +92,10 @@ pub(crate) async fn versions_where(
     Ok(found)
 }
 
-fn unless_missing<T>(answer: Result<T, Error>) -> Result<Option<T>, Error> {
-    match answer {
+fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
+    match response {
         Err(failure) if failure.is_not_found() => Ok(None),
-        answer => answer.map(Some).map_err(cause_first),
+        response => response.map(Some).map_err(cause_first),
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::exclusions::name_some;
 use crate::git::Repository;
 use crate::imports::{Reader, Schemas};
-use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, Reason, Syntax};
+use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, ReadReason, Syntax};
 use crate::layout::{Layout, MANIFEST, Version, number_of};
 use crate::project::{Names, Project};
 use crate::settings::Settings;
@@ -21,7 +21,7 @@ use std::rc::Rc;
 
 /// How files are found and read.
 #[derive(Default)]
-pub struct Search {
+pub struct FileSearch {
     /// The language of a file; in a folder, the only one to read.
     pub language: Option<SchemaType>,
     /// Further folders with imports.
@@ -31,15 +31,15 @@ pub struct Search {
 }
 
 /// The path of a file in its folder, which is empty for a single file, and the type in a file that has several.
-pub type Key = (PathBuf, Option<String>);
+pub type SchemaKey = (PathBuf, Option<String>);
 
 /// What a file or folder has.
 #[derive(Default)]
 pub struct SchemaSet {
     pub(crate) is_folder: bool,
-    pub(crate) entries: BTreeMap<Key, Entry>,
+    pub(crate) entries: BTreeMap<SchemaKey, Entry>,
     /// The files that look like schemas and were not read.
-    pub(crate) unread: BTreeMap<PathBuf, Unread>,
+    pub(crate) unread: BTreeMap<PathBuf, UnreadableFile>,
     /// The labels of the files that were read and are no schemas.
     pub(crate) others: BTreeMap<PathBuf, String>,
     /// The files that its schemas import.
@@ -59,7 +59,7 @@ pub(crate) struct Entry {
     pub(crate) is_beside: bool,
 }
 
-pub(crate) struct Unread {
+pub(crate) struct UnreadableFile {
     pub(crate) label: String,
     pub(crate) why: String,
     pub(crate) digest: Option<String>,
@@ -77,11 +77,11 @@ pub(crate) struct Listing<'a> {
 impl SchemaSet {
     /// Returns a set of one schema.
     pub fn of(schema: LinkedSchema) -> Self {
-        Self { entries: [(Key::default(), Entry::of(schema))].into(), ..Self::default() }
+        Self { entries: [(SchemaKey::default(), Entry::of(schema))].into(), ..Self::default() }
     }
 
     /// Returns the key that a schema has, or would have, in a set that [`Self::absorb`] has made.
-    pub(crate) fn key_of(&self, schema: &LinkedSchema) -> Key {
+    pub(crate) fn key_of(&self, schema: &LinkedSchema) -> SchemaKey {
         let (identity, alone) = (schema.own.identity(), (schema.own.path().to_owned(), None));
         if self.entries.get(&alone).is_some_and(|entry| entry.schema.own.identity() == identity) {
             alone
@@ -91,11 +91,11 @@ impl SchemaSet {
     }
 
     /// Returns the schemas by their keys.
-    pub fn schemas(&self) -> BTreeMap<&Key, &LinkedSchema> {
+    pub fn schemas(&self) -> BTreeMap<&SchemaKey, &LinkedSchema> {
         self.asked().map(|(key, entry)| (key, &entry.schema)).collect()
     }
 
-    pub(crate) fn asked(&self) -> impl Iterator<Item = (&Key, &Entry)> {
+    pub(crate) fn asked(&self) -> impl Iterator<Item = (&SchemaKey, &Entry)> {
         self.entries.iter().filter(|(_, entry)| !entry.is_beside)
     }
 
@@ -167,7 +167,7 @@ impl Entry {
     }
 }
 
-impl Unread {
+impl UnreadableFile {
     fn sentence(&self) -> String {
         format!("{} is not read: {}", self.label, self.why)
     }
@@ -196,7 +196,7 @@ pub fn read_alone(file: &Path) -> Result<(&'static str, String), String> {
     Syntax::of(file).ok_or_else(|| at(&format!("a version ends in {EXTENSIONS}")))?;
     let project = Project::default();
     let mut reader = Reader::new(&FileTree::Disk, &project, "", Path::new(""), Vec::new());
-    let schemas = reader.read(file, Reason::Named(None)).map_err(|error| at(&error))?;
+    let schemas = reader.read(file, ReadReason::Named(None)).map_err(|error| at(&error))?;
     let own = &schemas[outermost(&schemas).map_err(|failure| at(&failure))?];
     own.fault.as_ref().map_or_else(|| Ok((own.schema_type.name(), own.text.clone())), |why| Err(at(why)))
 }
@@ -215,7 +215,7 @@ fn split_member(path: &Path) -> (&Path, Option<&str>) {
     parts.map_or((path, None), |(file, member)| (Path::new(file), Some(member)))
 }
 
-impl Search {
+impl FileSearch {
     /// Returns the schemas of a file, of a folder, or of stdin for `-`.
     pub fn on_disk(&self, path: &Path) -> Result<SchemaSet, Error> {
         self.linked(self.list(&FileTree::Disk, "", path)?)
@@ -260,7 +260,7 @@ impl Search {
             |file: &PathBuf| Syntax::of(file).is_some() && !file.exists() && !self.project.excludes(file, top);
         for file in tree.files_below(top)?.into_iter().filter(has_vanished) {
             // These files are not asked for, so one that is no text or cannot be linked must not fail the command by itself.
-            let schemas = match reader.read(&file, Reason::Found) {
+            let schemas = match reader.read(&file, ReadReason::Found) {
                 Err(error) if tree::is_no_text(&error) => continue,
                 schemas => schemas.map_err(|error| unreadable(&file, &error))?,
             };
@@ -322,8 +322,8 @@ impl Search {
         } else {
             folder.join(path.file_name().unwrap_or_default())
         };
-        let mut schemas =
-            reader.schemas_of(SourceFile { path: file, label: label.clone(), text }, Reason::Named(self.language))?;
+        let mut schemas = reader
+            .schemas_of(SourceFile { path: file, label: label.clone(), text }, ReadReason::Named(self.language))?;
         if let Some(name) = member {
             let is_named = |full: &String| full == name || full.ends_with(&format!(".{name}"));
             schemas.retain(|one| one.fault.is_some() || one.links.defined.first().is_some_and(is_named));
@@ -367,8 +367,11 @@ impl Search {
                 continue;
             }
             let is_declared = self.project.lists_subjects_of(&file, root);
-            let reason =
-                if is_declared || layout.version(&file).is_some() { Reason::Named(None) } else { Reason::Found };
+            let reason = if is_declared || layout.version(&file).is_some() {
+                ReadReason::Named(None)
+            } else {
+                ReadReason::Found
+            };
             let why = match reader.syntax_of(&file).map(|_| reader.read(&file, reason)) {
                 Some(Ok(found)) if found.is_empty() => {
                     rest.others.insert(key, label);
@@ -390,7 +393,7 @@ impl Search {
                 }
                 None => continue,
             };
-            rest.unread.insert(key, Unread { label, why, digest: tree.digest(&file) });
+            rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
         }
         self.drop_links(tree, root, &mut schemas);
         for own in std::mem::take(&mut schemas) {
@@ -402,7 +405,7 @@ impl Search {
             if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut reader, &file) {
                 let (label, why) = (reader.label(&file), "it is hidden and was not given as a path".to_owned());
                 let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
-                rest.unread.insert(key, Unread { label, why, digest: tree.digest(&file) });
+                rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
             }
         }
         Ok(Listing { reader, layout, schemas, rest })
@@ -428,7 +431,7 @@ impl Search {
     fn is_hidden_schema(&self, reader: &mut Reader<'_>, file: &Path) -> bool {
         let Some(syntax) = Syntax::of(file) else { return is_of_other_syntax(reader.tree, file) };
         let is_data_format = matches!(syntax, Syntax::Json | Syntax::Yaml);
-        let Ok(found) = reader.read(file, Reason::Found) else { return !is_data_format };
+        let Ok(found) = reader.read(file, ReadReason::Found) else { return !is_data_format };
         found.iter().any(|one| self.language.is_none_or(|only| only == one.schema_type))
             && (!is_data_format || reader.tree.may_hold_schema(file))
     }
@@ -439,7 +442,7 @@ impl Search {
         let asked = schemas.first().filter(|_| !set.is_folder).map(|one| one.path().to_owned());
         let mut beside = Vec::new();
         for file in asked.iter().flat_map(|file| layout.versions_before(file)) {
-            beside.extend(reader.read(file, Reason::Named(None)).map_err(|error| unreadable(file, &error))?);
+            beside.extend(reader.read(file, ReadReason::Named(None)).map_err(|error| unreadable(file, &error))?);
         }
         let is_single = !set.is_folder && schemas.len() == 1;
         for own in schemas.into_iter().chain(beside) {

@@ -10,7 +10,7 @@
 //! | `click/2.0.0.yaml` | `click` | nothing |
 
 use crate::imports::{Reader, Schemas};
-use crate::input::{Reason, Syntax};
+use crate::input::{ReadReason, Syntax};
 use crate::review::History;
 use crate::search::Entry;
 use crate::text::{LinkedSchema, SchemaText};
@@ -97,7 +97,7 @@ impl Reader<'_> {
     }
 
     fn read_sibling(&mut self, file: &Path, own: &SchemaText) -> Result<Option<Rc<SchemaText>>, Error> {
-        let schemas = self.read(file, Reason::Named(None)).map_err(|error| unreadable(file, &error))?;
+        let schemas = self.read(file, ReadReason::Named(None)).map_err(|error| unreadable(file, &error))?;
         Ok(schemas.into_iter().find(|schema| schema.member == own.member))
     }
 

@@ -4,7 +4,7 @@
 use crate::protocol::key::escape;
 use crate::protocol::parse_key::{NotePartition, unexpected_key};
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Change, Edit, Item, Range, Test};
+use crate::table::{Change, Condition, Edit, Item, Range};
 use crate::{Key, Store, StoreError};
 use registrar_model::{ContextName, Guid, SchemaId};
 use std::sync::atomic::Ordering;
@@ -87,7 +87,7 @@ impl Store {
     pub async fn begin_fetches(&self, day: u64) -> Result<(), StoreError> {
         if self.fetches_since().await?.is_none() {
             let change = Change::Update(vec![Edit::Set(SINCE, number(day))]);
-            self.update(Key::Layout, change, Some(Test::Below(SINCE, 1))).await?;
+            self.update(Key::Layout, change, Some(Condition::Below(SINCE, 1))).await?;
         }
         Ok(())
     }
@@ -97,7 +97,7 @@ impl Store {
         if self.fetches_since().await?.is_none() {
             return Ok(false);
         }
-        self.update(Key::Layout, Change::Update(vec![Edit::Remove(SINCE)]), Some(Test::Above(SINCE, 0))).await?;
+        self.update(Key::Layout, Change::Update(vec![Edit::Remove(SINCE)]), Some(Condition::Above(SINCE, 0))).await?;
         Ok(true)
     }
 

@@ -2,7 +2,7 @@
 
 use crate::subjects::head::{APART, CONFIG, MODE, TOTAL};
 use crate::table::attributes::Attributes;
-use crate::table::{Address, Item, limits};
+use crate::table::{Item, PrimaryKey, limits};
 use crate::{DraftList, Key, Scope, Store, StoreError, StoredIds, VersionRow};
 use registrar_model::{SchemaId, Subject};
 
@@ -39,9 +39,9 @@ impl Store {
     /// Scans one page after an address, and returns where the table goes on. Versions are included only `with_versions`.
     pub async fn inventory(
         &self,
-        after: Option<&Address>,
+        after: Option<&PrimaryKey>,
         with_versions: bool,
-    ) -> Result<(Vec<InventoryItem>, Option<Address>), StoreError> {
+    ) -> Result<(Vec<InventoryItem>, Option<PrimaryKey>), StoreError> {
         if after.is_some_and(|after| !limits::fits(&after.pk, &after.sk)) {
             return Ok((Vec::new(), None));
         }
@@ -51,7 +51,7 @@ impl Store {
     }
 }
 
-fn classify(address: &Address, item: &Item, with_versions: bool) -> Result<Option<InventoryItem>, StoreError> {
+fn classify(address: &PrimaryKey, item: &Item, with_versions: bool) -> Result<Option<InventoryItem>, StoreError> {
     let Some(key) = Key::parse(&address.pk, &address.sk) else { return Ok(None) };
     Ok(match key {
         Key::Layout => StoredIds::decode(item)?.floor.map(InventoryItem::Floor),

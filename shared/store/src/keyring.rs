@@ -93,7 +93,7 @@ struct Keys {
 
 /// A sealed value as it is stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Sealed {
+pub(crate) struct EncryptedValue {
     /// The name of the key.
     pub(crate) key: String,
     /// Nonce, ciphertext and tag.
@@ -120,7 +120,7 @@ impl Keyring {
     }
 
     /// Seals a value for its place; `None` where there is no key.
-    pub(crate) fn seal(&self, value: &str, slot: &Slot<'_>) -> Result<Option<Sealed>, StoreError> {
+    pub(crate) fn seal(&self, value: &str, slot: &Slot<'_>) -> Result<Option<EncryptedValue>, StoreError> {
         let Some(keys) = &self.0 else { return Ok(None) };
         let DataKey { name, key } = &keys.seals;
         let mut nonce = [0; NONCE_LEN];
@@ -132,11 +132,11 @@ impl Keyring {
         let tag =
             key.seal_in_place_separate_tag(Nonce::assume_unique_for_key(nonce), bound, &mut text).map_err(failed)?;
         let bytes = [&nonce[..], &text, tag.as_ref()].concat();
-        Ok(Some(Sealed { key: name.clone(), bytes }))
+        Ok(Some(EncryptedValue { key: name.clone(), bytes }))
     }
 
     /// Opens a value that was sealed for this very place; [`StoreError::Locked`] where that cannot be done.
-    pub(crate) fn open(&self, sealed: &Sealed, slot: &Slot<'_>) -> Result<String, StoreError> {
+    pub(crate) fn open(&self, sealed: &EncryptedValue, slot: &Slot<'_>) -> Result<String, StoreError> {
         let (name, property) = (&sealed.key, slot.property);
         let mut keys = self.0.iter().flat_map(|keys| keys.older.iter().chain([&keys.seals]));
         let Some(DataKey { key, .. }) = keys.find(|key| key.name == *name) else {

@@ -58,7 +58,7 @@ pub use exporters::{
     ExportMarks, ExporterItem, ExporterProgress, ExporterScan, ExporterSecret, ExporterState, ExporterValue,
     remove_exporter, set_exporter,
 };
-pub use feed::key::Lane;
+pub use feed::key::OrderingKey;
 pub use feed::{
     DeadLetter, FeedCursor, FeedEntry, FeedError, FeedHead, FeedNotifier, FeedPage, Notified, Progress, ask_consumer,
     forget_consumer, switch_feed,
@@ -75,7 +75,7 @@ pub use protocol::deadline::{Deadline, TimeLimit};
 pub use protocol::guards::{PlanName, ProtocolGuard, ProtocolStep};
 pub use protocol::key::{COPIES, Key, Scope};
 pub use protocol::plan::{Action, Guard, GuardName, Plan, PlanError};
-pub use protocol::read::Fetched;
+pub use protocol::read::FetchedItems;
 pub use protocol::retry_budget::RetryBudget;
 pub use protocol::runtime::{Entropy, Runtime};
 pub use quick_cache::Equivalent;
@@ -84,7 +84,7 @@ pub use references::intent_life::INTENT_LIFETIME;
 pub use references::pin::{Pin, PinKey};
 pub use references::plans::ReferenceTarget;
 pub use refusals::RefusalNote;
-pub use repair::{LOST_AND_FOUND, Repair, RowDescriber};
+pub use repair::{LOST_AND_FOUND, RepairReport, RowDescriber};
 pub use response_cache::{CacheDependencies, CacheRule, RESPONSE_LIFETIME, ResponseKind, SETTLING};
 pub use schemas::body::Body;
 pub use schemas::counter::Counter;
@@ -92,7 +92,7 @@ pub use schemas::fingerprint::{Fingerprint, Share};
 pub use schemas::invariants::comes_of_imports;
 pub use schemas::item::{Chunks, SchemaItem};
 pub use schemas::usage::Usage;
-pub use schemas::users::Users;
+pub use schemas::users::UsageReader;
 pub use schemas::uses::{ContentIds, DeletedRow};
 pub use search::hints::{HintGaps, HintMaker};
 pub use search::list::{HintedSubject, SearchHints};
@@ -105,7 +105,7 @@ pub use subjects::delete::{clear_subject, purge_subject, soft_delete_subject};
 pub use subjects::directory::{DirectoryEntry, ListedState};
 pub use subjects::head::Head;
 pub use subjects::list::{Directory, Listing};
-pub use subjects::seen::{Seen, SettingsSeen};
+pub use subjects::snapshot::{SettingsSeen, SubjectSnapshot};
 pub use subjects::sweep::{end_purge, sweep_rows};
 pub use verify::{Items, Verification};
 pub use versions::change_state::{StateChange, set_state};

@@ -2,7 +2,7 @@
 
 use crate::subjects::head::{HIGHEST, LOST_THROUGH, REVISION};
 use crate::table::attributes::{Attributes, optional_version};
-use crate::table::{Address, Item};
+use crate::table::{Item, PrimaryKey};
 use crate::{Counter, Key, Store, StoreError, StoredIds, VersionRow};
 use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject, Version};
 use std::collections::BTreeMap;
@@ -73,7 +73,7 @@ impl Store {
 }
 
 impl Lineage {
-    fn add(&mut self, address: Address, item: &Item) -> Result<(), StoreError> {
+    fn add(&mut self, address: PrimaryKey, item: &Item) -> Result<(), StoreError> {
         self.items += 1;
         let attributes = Attributes::of(item);
         match Key::parse(&address.pk, &address.sk) {

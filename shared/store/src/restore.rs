@@ -4,7 +4,7 @@ use crate::layout::ids::{FLOOR, FLOOR_OF_ALL, RANGE, RESTORED_AFTER, RESTORING};
 use crate::schemas::counter::LAST;
 use crate::subjects::head::{LOST_THROUGH, REVISION};
 use crate::table::attributes::{number, text};
-use crate::table::{Change, Edit, Outcome, Test, Value};
+use crate::table::{Change, Condition, Edit, TransactionOutcome, Value};
 use crate::{COPIES, Counter, Key, Layout, Plan, PlanName, Store, StoreError, StoredIds, layout};
 use registrar_model::{ContextName, IdRange, SchemaId, Subject, Version};
 
@@ -33,7 +33,7 @@ impl Store {
     /// Keeps new versions of a subject above a number that is lost.
     pub async fn retire_versions(&self, subject: &Subject, through: Version) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(LOST_THROUGH, number(through.get())), Edit::Add(REVISION, 1)]);
-        let is_lower = Test::NotReached(LOST_THROUGH, through.get().into());
+        let is_lower = Condition::NotReached(LOST_THROUGH, through.get().into());
         self.update(Key::Head(subject.clone()), change, Some(is_lower)).await?;
         Ok(())
     }
@@ -51,7 +51,7 @@ impl Store {
     pub async fn raise_floor(&self, floor: SchemaId) -> Result<(), StoreError> {
         for name in [FLOOR_OF_ALL, FLOOR] {
             let change = Change::Update(vec![Edit::Set(name, number(floor.get()))]);
-            self.update(Key::Layout, change, Some(Test::Below(name, floor.get().into()))).await?;
+            self.update(Key::Layout, change, Some(Condition::Below(name, floor.get().into()))).await?;
         }
         self.check_layout(false).await
     }
@@ -71,7 +71,7 @@ impl Store {
             let head = self.feed().await?;
             let mut plan = Plan::new(PlanName::Clear);
             head.restarted(self).at_rest().replace(head, &mut plan);
-            if !head.is_on || self.commit(plan).await? == Outcome::Committed {
+            if !head.is_on || self.commit(plan).await? == TransactionOutcome::Committed {
                 return Ok(());
             }
             budget.conflict("invalidate the cursors of the feed").await?;

@@ -5,9 +5,9 @@ use crate::feed::FeedMemory;
 use crate::outage::{OutageWatch, ReadSet};
 use crate::protocol::deadline::Deadline;
 use crate::protocol::guards::ProtocolGuard;
-use crate::response_cache::{CacheValidator, Trace};
+use crate::response_cache::{CacheValidator, ReadTracker};
 use crate::schemas::body::Bodies;
-use crate::settings::large::Configs;
+use crate::settings::large::ConfigCache;
 use crate::table::Table;
 use crate::{Author, Keyring, Runtime, TimeLimit};
 use registrar_model::{IdRange, SchemaContent, Sha256Hash};
@@ -25,13 +25,13 @@ pub const MAX_PINS_PER_COMMIT: usize = 40;
 /// The table. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Store {
-    pub(crate) shared: Arc<Shared>,
+    pub(crate) shared: Arc<StoreState>,
     /// The deadline of the request that this handle is for, or of the start of the process.
     pub(crate) deadline: Deadline,
     /// `None` unless the authorization of the request is still to be confirmed.
     pub(crate) pending_authorization: Option<Arc<PendingAuthorization>>,
-    /// `None` unless the answer of the request may be kept.
-    pub(crate) trace: Option<Arc<Trace>>,
+    /// `None` unless the response of the request may be kept.
+    pub(crate) trace: Option<Arc<ReadTracker>>,
     /// `None` unless what is read may be used during an outage.
     pub(crate) read_set: Option<Arc<ReadSet>>,
     /// `None` if no request makes the changes.
@@ -40,7 +40,7 @@ pub struct Store {
 
 /// What the handles of all requests have in common.
 #[derive(Clone, Debug)]
-pub(crate) struct Shared {
+pub(crate) struct StoreState {
     pub(crate) table: Arc<dyn Table>,
     runtime: Runtime,
     keys: Keyring,
@@ -48,8 +48,8 @@ pub(crate) struct Shared {
     /// `None` until the layout item has been read.
     pub(crate) stored_ids: Arc<std::sync::Mutex<Option<crate::StoredIds>>>,
     pub(crate) bodies: Arc<Bodies>,
-    pub(crate) configs: Arc<Configs>,
-    /// `None` if the process keeps no answers.
+    pub(crate) configs: Arc<ConfigCache>,
+    /// `None` if the process keeps no responses.
     pub(crate) cache_validator: Option<Arc<CacheValidator>>,
     /// `None` for an embedded table, and in a command.
     pub(crate) outage_watch: Option<Arc<OutageWatch>>,
@@ -76,7 +76,7 @@ impl Store {
         let (keys, bodies, configs, exact_hash, dropped) = Default::default();
         let (ids, pins_per_commit) = (IdRange::ALL, MAX_PINS_PER_COMMIT);
         Self {
-            shared: Arc::new(Shared {
+            shared: Arc::new(StoreState {
                 table,
                 runtime,
                 keys,
@@ -122,7 +122,7 @@ impl Store {
     pub fn with_body_cache(mut self, bytes: usize) -> Self {
         let shared = Arc::make_mut(&mut self.shared);
         shared.bodies = Arc::new(Bodies::new(bytes - bytes / 4));
-        shared.configs = Arc::new(Configs::new(bytes / 4));
+        shared.configs = Arc::new(ConfigCache::new(bytes / 4));
         self
     }
 

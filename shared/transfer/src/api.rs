@@ -92,7 +92,7 @@ impl Api {
         serde_json::from_value(entries.into()).map_err(|error| self.unreadable(&Method::GET, path, &error))
     }
 
-    /// Makes a change whose answer is of no use.
+    /// Makes a change whose response is of no use.
     pub(crate) async fn change<T>(&self, call: Call<T>) -> Result<(), Error> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
     }
@@ -103,14 +103,14 @@ impl Api {
         call: Call<T>,
         is_tolerated: fn(&Response<Bytes>) -> bool,
     ) -> Result<Option<String>, Error> {
-        let answer = self.respond(&call).await?;
-        if answer.status().is_success() {
+        let response = self.respond(&call).await?;
+        if response.status().is_success() {
             return Ok(None);
         }
-        if is_tolerated(&answer) {
-            return Ok(Some(self.client.typed().refused(&call.method, &call.path, &answer).message));
+        if is_tolerated(&response) {
+            return Ok(Some(self.client.typed().refused(&call.method, &call.path, &response).message));
         }
-        Err(self.refused(&call.method, &call.path, &answer))
+        Err(self.refused(&call.method, &call.path, &response))
     }
 
     /// Returns whether this is the compatibility API of Apicurio, which has none of the additions of Confluent or registrar.
@@ -131,9 +131,9 @@ impl Api {
 
     /// Returns whether the health check names Karapace. A gateway may hide it, so `false` proves nothing.
     pub(crate) async fn says_karapace(&self) -> Result<bool, Error> {
-        let answer = self.respond(&Call::<()>::new(Method::GET, "/_health", None)).await?;
-        let server = answer.headers().get(http::header::SERVER);
-        let health: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
+        let response = self.respond(&Call::<()>::new(Method::GET, "/_health", None)).await?;
+        let server = response.headers().get(http::header::SERVER);
+        let health: Value = serde_json::from_slice(response.body()).unwrap_or_default();
         Ok(health["karapace_version"].is_string()
             || server.is_some_and(|name| name.as_bytes().starts_with(b"Karapace/")))
     }
@@ -145,24 +145,24 @@ impl Api {
 
     /// Returns `None` for 404 with any error code: old registries have other codes.
     pub(crate) async fn find<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Error> {
-        let answer = self.respond(&call).await?;
-        (!is_not_found(&answer)).then(|| self.read(&call, &answer)).transpose()
+        let response = self.respond(&call).await?;
+        (!is_not_found(&response)).then(|| self.read(&call, &response)).transpose()
     }
 
     /// Returns `None` also if the registry lacks the call. A denial or an outage is a failure.
     pub(crate) async fn find_if_supported<T: DeserializeOwned>(&self, call: Call<T>) -> Result<Option<T>, Error> {
-        let answer = self.respond(&call).await?;
-        (!is_unsupported(&answer)).then(|| self.read(&call, &answer)).transpose()
+        let response = self.respond(&call).await?;
+        (!is_unsupported(&response)).then(|| self.read(&call, &response)).transpose()
     }
 
     /// Looks a schema up in a subject. It also finds a disabled version, which only `deleted=true` shows.
     pub(crate) async fn look_up(&self, subject: &Subject, body: &Value) -> Result<Option<NamedVersion>, Error> {
         let call = calls::look_up(shown(subject), body.clone()).whole();
-        let answer = self.respond(&call).await?;
-        let error = serde_json::from_slice::<ErrorBody>(answer.body()).ok();
+        let response = self.respond(&call).await?;
+        let error = serde_json::from_slice::<ErrorBody>(response.body()).ok();
         let found = match error.and_then(|error| error.code()) {
             Some(ErrorCode::Disabled) => self.find(call.clone().flag("deleted", true)).await?,
-            _ => (!is_not_found(&answer)).then(|| self.read(&call, &answer)).transpose()?,
+            _ => (!is_not_found(&response)).then(|| self.read(&call, &response)).transpose()?,
         };
         found.map(NamedVersion::answered).transpose().map_err(|error| self.unreadable(&call.method, &call.path, &error))
     }
@@ -193,7 +193,7 @@ impl Api {
         let mut entries = Vec::new();
         // Otherwise a subject with a slash would seem empty behind a proxy that decodes it.
         let is_absent: fn(&Response<Bytes>) -> bool = if call.path.contains("%2F") {
-            |answer| is_not_found(answer) && !is_unknown_route(answer)
+            |response| is_not_found(response) && !is_unknown_route(response)
         } else {
             is_not_found
         };
@@ -203,7 +203,7 @@ impl Api {
         }
     }
 
-    /// Shows each entry of a list with texts, and holds one page at a time. Pages shrink until they fit into an answer. The list
+    /// Shows each entry of a list with texts, and holds one page at a time. Pages shrink until they fit into a response. The list
     /// then begins again, so an entry may be shown twice.
     pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Error> {
         let mut limit = USUAL_LIMIT;
@@ -230,13 +230,13 @@ impl Api {
         loop {
             let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
             // Apicurio has no cursors, so it gets only the requests whose responses we have recorded.
-            let answer =
+            let response =
                 if self.is_apicurio() { self.respond(&call).await? } else { reader.fetch(self, &next).await? };
-            if is_absent(&answer) && !has_links {
+            if is_absent(&response) && !has_links {
                 return Ok(if count == 0 { Listing::Unsupported } else { Listing::OnePage });
             }
-            let page = match self.read(&call, &answer) {
-                Err(failure) if answer.status() == StatusCode::UNPROCESSABLE_ENTITY => {
+            let page = match self.read(&call, &response) {
+                Err(failure) if response.status() == StatusCode::UNPROCESSABLE_ENTITY => {
                     return Ok(Listing::TooLarge(failure));
                 }
                 page => page?,
@@ -246,7 +246,7 @@ impl Api {
             if !page.is_empty() && seen.len() == known {
                 return Ok(Listing::OnePage);
             }
-            let (is_empty, link) = (page.is_empty(), next_query(answer.headers()));
+            let (is_empty, link) = (page.is_empty(), next_query(response.headers()));
             count += page.len();
             page.into_iter().for_each(&mut *take);
             next = match link {
@@ -259,29 +259,29 @@ impl Api {
     }
 }
 
-/// Returns whether an answer refuses one schema for its text or size.
-pub(crate) fn is_odd_schema(answer: &Response<Bytes>) -> bool {
-    let code = serde_json::from_slice::<ErrorBody>(answer.body()).ok().and_then(|error| error.code());
-    answer.status() == StatusCode::PAYLOAD_TOO_LARGE
+/// Returns whether a response refuses one schema for its text or size.
+pub(crate) fn is_odd_schema(response: &Response<Bytes>) -> bool {
+    let code = serde_json::from_slice::<ErrorBody>(response.body()).ok().and_then(|error| error.code());
+    response.status() == StatusCode::PAYLOAD_TOO_LARGE
         || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
 }
 
-/// Returns whether an answer refuses one request for what it has, for a missing permission, or because the registry lacks the feature.
-pub(crate) fn is_refusal(answer: &Response<Bytes>) -> bool {
-    matches!(answer.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
+/// Returns whether a response refuses one request for what it has, for a missing permission, or because the registry lacks the feature.
+pub(crate) fn is_refusal(response: &Response<Bytes>) -> bool {
+    matches!(response.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
 }
 
 /// As [`is_refusal`], but a missing permission for settings ends the command, with the exit status that scripts know for it.
-pub(crate) fn refuses_setting(answer: &Response<Bytes>) -> bool {
-    is_refusal(answer) && answer.status() != StatusCode::FORBIDDEN
+pub(crate) fn refuses_setting(response: &Response<Bytes>) -> bool {
+    is_refusal(response) && response.status() != StatusCode::FORBIDDEN
 }
 
-pub(crate) fn is_unsupported(answer: &Response<Bytes>) -> bool {
-    matches!(answer.status(), StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND) || is_unknown_route(answer)
+pub(crate) fn is_unsupported(response: &Response<Bytes>) -> bool {
+    matches!(response.status(), StatusCode::BAD_REQUEST | StatusCode::NOT_FOUND) || is_unknown_route(response)
 }
 
-fn is_not_found(answer: &Response<Bytes>) -> bool {
-    answer.status() == StatusCode::NOT_FOUND
+fn is_not_found(response: &Response<Bytes>) -> bool {
+    response.status() == StatusCode::NOT_FOUND
 }
 
 fn version(key: &VersionKey) -> Call<Schema<'static>> {

@@ -55,14 +55,14 @@ fn faults(folder: &Inventory) -> Vec<Finding> {
 }
 
 /// A folder on its way into a registry.
-pub struct Application<'a> {
+pub struct FolderApply<'a> {
     api: &'a Api,
     folder: &'a Inventory,
     /// The number in the registry of each version of the folder that it has.
     numbers: RefCell<BTreeMap<VersionKey, u32>>,
 }
 
-impl<'a> Application<'a> {
+impl<'a> FolderApply<'a> {
     /// Nothing is called yet.
     pub fn new(api: &'a Api, folder: &'a SchemaFolder) -> Self {
         Self { api, folder: &folder.0, numbers: RefCell::default() }

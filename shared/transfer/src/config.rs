@@ -1,4 +1,4 @@
-//! A configuration, from the answer of any registry to the request that sets it (rest-api.md §3.9).
+//! A configuration, from the response of any registry to the request that sets it (rest-api.md §3.9).
 
 use crate::inventory::LEVEL;
 use crate::version::{tidy_metadata, tidy_rules};
@@ -20,7 +20,7 @@ pub(crate) const MEMBERS: [&str; 13] = [
     "overrideRuleSet",
 ];
 
-/// The name of the level in requests, and in the answers of some registries.
+/// The name of the level in requests, and in the responses of some registries.
 const LEVEL_IN_REQUESTS: &str = "compatibility";
 
 /// Returns the members that are set.
@@ -52,7 +52,7 @@ pub(crate) fn request(config: &Value) -> Value {
         .collect()
 }
 
-/// Returns the members in which an answer differs from what was set. A server fills in a level that is not set.
+/// Returns the members in which a response differs from what was set. A server fills in a level that is not set.
 pub(crate) fn differences(set: &Value, answered: &Value) -> Vec<&'static str> {
     let differs = |name: &&str| set[name] != answered[name] && !(*name == LEVEL && set[name].is_null());
     MEMBERS.into_iter().filter(differs).collect()

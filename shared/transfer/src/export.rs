@@ -5,7 +5,7 @@ use crate::entries::EntryKind;
 use crate::finding::Finding;
 use crate::import::partial_read::read_matching;
 use crate::inventory::Inventory;
-use crate::origins::server::Reading;
+use crate::origins::server::ReadOptions;
 use crate::origins::signature::SigningKey;
 use crate::origins::{bundle, folder, server, server_entries};
 use crate::{Note, files, soundness};
@@ -100,7 +100,7 @@ impl Export {
         {
             return Ok(part);
         }
-        let reading = Reading { with_history: self.complete, goes_past_damage: true, ..Reading::default() };
+        let reading = ReadOptions { with_history: self.complete, goes_past_damage: true, ..ReadOptions::default() };
         let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
         Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
         Ok(inventory)

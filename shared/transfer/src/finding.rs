@@ -15,12 +15,12 @@ pub struct Finding {
     pub(crate) kind: &'static str,
     pub(crate) message: String,
     #[serde(skip)]
-    pub(crate) reach: Reach,
+    pub(crate) reach: ConflictScope,
 }
 
 /// What a conflict stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Reach {
+pub(crate) enum ConflictScope {
     /// Its subject, and the versions that refer to that.
     Subject,
     /// All writes of an import.
@@ -29,17 +29,17 @@ pub(crate) enum Reach {
 
 impl Finding {
     pub(crate) fn new(kind: &'static str, subject: &Subject, message: impl Into<String>) -> Self {
-        Self { subject: subject.clone(), kind, message: message.into(), reach: Reach::Import }
+        Self { subject: subject.clone(), kind, message: message.into(), reach: ConflictScope::Import }
     }
 
     /// The finding of a text that cannot be read or stored.
     pub(crate) fn text(subject: &Subject, message: impl Into<String>) -> Self {
-        Self { reach: Reach::Subject, ..Self::new("text", subject, message) }
+        Self { reach: ConflictScope::Subject, ..Self::new("text", subject, message) }
     }
 
     /// The finding of a reference that leads to no version that can be copied.
     pub(crate) fn unresolved(subject: &Subject, message: impl Into<String>) -> Self {
-        Self { reach: Reach::Subject, ..Self::new("reference", subject, message) }
+        Self { reach: ConflictScope::Subject, ..Self::new("reference", subject, message) }
     }
 }
 

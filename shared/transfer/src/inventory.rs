@@ -20,7 +20,7 @@ pub(crate) enum SettingKind {
     Context,
     /// The list of a subject's associations.
     Associations,
-    /// The answer of `GET /config`, which includes the alias.
+    /// The response of `GET /config`, which includes the alias.
     Config,
     /// The name of a mode.
     Mode,
@@ -78,7 +78,7 @@ impl Inventory {
     /// Adds a version, and returns the one that it replaces.
     pub(crate) fn insert(&mut self, key: VersionKey, mut version: StoredVersion) -> Option<StoredVersion> {
         self.raise(key.subject.context(), version.id);
-        if version.content.mend() {
+        if version.content.replace_lone_surrogates() {
             self.notes.insert(format!("{key} has half a surrogate pair, which becomes a question mark"));
         }
         version.content.tidy();

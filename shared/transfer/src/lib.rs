@@ -21,13 +21,13 @@ mod verify;
 mod version;
 
 pub use api::Api;
-pub use apply::{Application, SchemaFolder};
+pub use apply::{FolderApply, SchemaFolder};
 pub use export::{Export, Exported};
 pub use finding::Finding;
-pub use import::{Comparison, Count, Import, ImportOptions, Mapping, Origin, Outcome, PlanSummary, Source};
-pub use import::{Ending, MarkStore, Marks, NotCopied, SubjectCopy, copy_keys, note_ending};
+pub use import::{Comparison, Count, Import, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
+pub use import::{CopyChecksums, DeleteEvent, MarkStore, NotCopied, SubjectCopy, copy_keys, note_ending};
 pub use origins::folder::ReadSchema;
-pub use verify::{Verified, verify};
+pub use verify::{VerifyReport, verify};
 
 /// Takes a line for the user while the work goes on: a warning, or what was left out.
 pub type Note = fn(&str);

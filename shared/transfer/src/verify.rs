@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// What was checked, and what is wrong.
 #[derive(Debug, Serialize)]
-pub struct Verified {
+pub struct VerifyReport {
     /// The number of subjects.
     pub subjects: usize,
     /// The number of versions.
@@ -26,10 +26,10 @@ pub struct Verified {
 }
 
 /// Reads the whole registry, and fetches each schema in every way.
-pub async fn verify(api: &Api) -> Result<Verified, Error> {
+pub async fn verify(api: &Api) -> Result<VerifyReport, Error> {
     let inventory = server::read(api, &BTreeSet::new()).await?;
     let findings = check_answers(api, &inventory).await?;
-    Ok(Verified {
+    Ok(VerifyReport {
         subjects: inventory.subjects().len(),
         versions: inventory.versions.len(),
         ids: ids(&inventory).len(),
@@ -90,9 +90,9 @@ async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Res
 }
 
 async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Option<Content>, Error> {
-    let Some(answer) = api.find(call.clone().whole()).await? else { return Ok(None) };
-    let mut content = Content::answered(answer).map_err(|error| api.unreadable(&call.method, &call.path, &error))?;
-    content.mend();
+    let Some(response) = api.find(call.clone().whole()).await? else { return Ok(None) };
+    let mut content = Content::answered(response).map_err(|error| api.unreadable(&call.method, &call.path, &error))?;
+    content.replace_lone_surrogates();
     content.tidy();
     Ok(Some(content))
 }
@@ -101,8 +101,8 @@ async fn check_latest(api: &Api, inventory: &Inventory, subject: &Subject) -> Re
     let Some((key, version)) = inventory.versions_of(subject).rfind(|(_, version)| version.is_usable()) else {
         return Ok(None);
     };
-    let answer = api.find(calls::version(shown(subject), "latest").whole()).await?;
-    let differs = answer.is_none_or(|latest| (latest.typed.version, latest.typed.id) != (key.number, version.id));
+    let response = api.find(calls::version(shown(subject), "latest").whole()).await?;
+    let differs = response.is_none_or(|latest| (latest.typed.version, latest.typed.id) != (key.number, version.id));
     Ok(differs
         .then(|| Finding::new("latest", subject, format!("it is not version {} with id {}", key.number, version.id))))
 }

@@ -1,6 +1,6 @@
 //! A version as bundles, folders, state files and the records of a topic have it.
 //!
-//! These are stored formats with checksums, so they do not follow the types of the API: a new member of an answer must not change
+//! These are stored formats with checksums, so they do not follow the types of the API: a new member of a response must not change
 //! them. Metadata and rules stay JSON, so that members which registrar does not know are copied too.
 
 use crate::inventory::shown;
@@ -147,16 +147,16 @@ impl Content {
         schema_type: &str,
         references: Vec<SchemaReference<'_>>,
         schema: String,
-        answer: &Value,
+        response: &Value,
     ) -> serde_json::Result<Self> {
-        require_text(answer, "schema")?;
+        require_text(response, "schema")?;
         let stored = |one: SchemaReference<'_>| StoredReference {
             name: one.name.into(),
             subject: one.subject.into(),
             version: one.version.into(),
         };
         let [metadata, rule_set] =
-            ["metadata", "ruleSet"].map(|name| answer.get(name).filter(|value| !value.is_null()).cloned());
+            ["metadata", "ruleSet"].map(|name| response.get(name).filter(|value| !value.is_null()).cloned());
         let references = references.into_iter().map(stored).collect();
         Ok(Self { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: schema.into() })
     }
@@ -171,7 +171,7 @@ impl Content {
     }
 
     /// Replaces half surrogate pairs, and returns whether there were any.
-    pub(crate) fn mend(&mut self) -> bool {
+    pub(crate) fn replace_lone_surrogates(&mut self) -> bool {
         let text =
             if self.schema_type == "PROTOBUF" { (&*self.schema).into() } else { surrogates::marked(&self.schema) };
         let mut is_mended = text.contains(MARK);
@@ -216,9 +216,9 @@ impl StoredReference {
     }
 }
 
-/// The types of answers read a missing text as an empty one, which a copy must not take for the truth.
-fn require_text(answer: &Value, member: &'static str) -> serde_json::Result<()> {
-    if answer[member].is_string() { Ok(()) } else { Err(Error::missing_field(member)) }
+/// The types of responses read a missing text as an empty one, which a copy must not take for the truth.
+fn require_text(response: &Value, member: &'static str) -> serde_json::Result<()> {
+    if response[member].is_string() { Ok(()) } else { Err(Error::missing_field(member)) }
 }
 
 fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(input: D) -> Result<T, D::Error> {

@@ -1,10 +1,10 @@
 //! Avro's object container files: a header with the schema, and blocks of values.
 
 use crate::failure::Failure;
+use crate::messages::buffers::{InputBuffer, MAX_HELD_BYTES, OutputBuffer};
 use crate::messages::decoder::{Decoder, Record};
 use crate::messages::schemas::FetchedSchema;
 use crate::messages::unfit;
-use crate::messages::window::{MAX_HELD_BYTES, Printer, Window};
 use registrar_codecs::{Codec, Extent, Frame, SchemaType};
 use std::collections::HashMap;
 use std::io::Read;
@@ -23,7 +23,7 @@ struct Header {
 
 type Decompress = fn(Vec<u8>) -> std::io::Result<Vec<u8>>;
 
-pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let header = match (Cursor { input, out: &mut decoder.out }).header() {
         Ok(header) => header,
         Err(failure) => return decoder.refuse(failure, &input.name),
@@ -74,8 +74,8 @@ fn values(
 }
 
 struct Cursor<'a> {
-    input: &'a mut Window,
-    out: &'a mut Printer,
+    input: &'a mut InputBuffer,
+    out: &'a mut OutputBuffer,
 }
 
 impl Cursor<'_> {

@@ -4,12 +4,12 @@
 //! lengths of key and value both come first, since `kcat` has no binary length for keys. -1 stands for null.
 
 use crate::failure::Failure;
+use crate::messages::buffers::{InputBuffer, MAX_HELD_BYTES, OutputBuffer};
 use crate::messages::decoder::{Decoder, Record};
 use crate::messages::unfit;
-use crate::messages::window::{MAX_HELD_BYTES, Printer, Window};
 use std::ops::Range;
 
-pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let mut number = 0_u64;
     while input.has(1, &mut decoder.out)? {
         if input.bytes()[0] == b'\n' {
@@ -32,8 +32,8 @@ pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), 
 }
 
 struct Cursor<'a> {
-    input: &'a mut Window,
-    out: &'a mut Printer,
+    input: &'a mut InputBuffer,
+    out: &'a mut OutputBuffer,
     at: usize,
 }
 

@@ -2,10 +2,10 @@
 
 use super::WrittenAs;
 use crate::failure::Failure;
+use crate::messages::buffers::{BYTE_ORDER_MARK, InputBuffer};
 use crate::messages::decoder::{Decoder, Record};
 use crate::messages::diagnosis::Origin;
 use crate::messages::glue;
-use crate::messages::window::{BYTE_ORDER_MARK, Window};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_codecs::{Extent, Guess, hex};
@@ -15,7 +15,7 @@ const WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
 /// Most lines of one message that begin like another message.
 const MAX_DOUBTS: usize = 1000;
 
-pub(super) fn read(input: &mut Window, format: WrittenAs, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let (has_keys, lack_prefix, mut number) = (decoder.flags.keys, decoder.flags.lack_prefix(), 0_usize);
     loop {
         let mut end = input.line_end(0, &mut decoder.out)?;
@@ -101,7 +101,7 @@ fn explained(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Fai
 
 /// Returns where the message ends whose first line ends at `end` and is as wide as tools wrap, and the number of its lines.
 fn wrapped(
-    input: &mut Window,
+    input: &mut InputBuffer,
     mut end: usize,
     format: WrittenAs,
     decoder: &mut Decoder<'_>,

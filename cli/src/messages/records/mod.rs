@@ -6,9 +6,9 @@ mod lines;
 mod raw;
 mod tool_json;
 
+use super::buffers::InputBuffer;
 use super::decoder::{Decoder, Record};
 use super::diagnosis::{Origin, is_protobuf_after_line_feed};
-use super::window::Window;
 use crate::failure::{Exit, Failure};
 use clap::ValueEnum;
 use registrar_codecs::{after_tombstone, hex};
@@ -50,7 +50,7 @@ impl WrittenAs {
 /// Decodes all records of a file.
 pub(crate) fn read(path: &Path, format: Option<WrittenAs>, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let is_binary = matches!(format, Some(WrittenAs::Raw | WrittenAs::Length | WrittenAs::Container));
-    let input = &mut Window::open(path, !is_binary)?;
+    let input = &mut InputBuffer::open(path, !is_binary)?;
     input.has(if format.is_none() { 4 } else { 1 }, &mut decoder.out)?;
     let may_be_raw = format.is_none_or(|format| format == WrittenAs::Raw);
     let format = format.unwrap_or_else(|| WrittenAs::detect(input.bytes()));

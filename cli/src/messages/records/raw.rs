@@ -1,16 +1,16 @@
 //! The bytes of one message, or of several with a line feed after each. Only the schema tells such a line feed from data.
 
 use crate::failure::{Exit, Failure};
+use crate::messages::buffers::InputBuffer;
 use crate::messages::decoder::{Decoder, Record, SAFE_FLAGS};
 use crate::messages::unfit;
-use crate::messages::window::Window;
 use crate::output::note;
 use registrar_codecs::{Extent, after_tombstone};
 
 /// The magic byte and the id.
 const PREFIX_BYTES: usize = 5;
 
-pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     if decoder.flags.lack_prefix() || !input.has(1, &mut decoder.out)? {
         input.until(&mut decoder.out, |_| None)?;
         return decoder.take(Record::of(None, Some(input.bytes())), &input.name);
@@ -41,7 +41,7 @@ pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), 
 type Lengths = (Option<usize>, usize);
 
 /// The outer error is one of the input, and the inner one of the record.
-fn next(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<Result<Lengths, Failure>, Failure> {
+fn next(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<Result<Lengths, Failure>, Failure> {
     if input.bytes().starts_with(b"N") {
         input.has(b"NULL\n".len(), &mut decoder.out)?;
     }

@@ -4,10 +4,10 @@
 //! and `jq` that character itself.
 
 use crate::failure::Failure;
-use crate::messages::decoder::{Decoder, Loss, Part, Record, SAFE_FLAGS};
+use crate::messages::buffers::InputBuffer;
+use crate::messages::decoder::{Decoder, Record, RecordPart, ReplacementCharacter, SAFE_FLAGS};
 use crate::messages::diagnosis::Origin;
 use crate::messages::unfit;
-use crate::messages::window::Window;
 use serde::Deserialize;
 use serde::de::{Deserializer, IgnoredAny, Visitor};
 use serde_json::Value;
@@ -89,7 +89,7 @@ fn with_value(printed: Printed<Header>, text: &[u8]) -> Result<Printed<Header>, 
     }
 }
 
-pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let mut number = 0_u64;
     while let Some(length) = input.next_json(&mut decoder.out)? {
         number += 1;
@@ -104,16 +104,21 @@ pub(super) fn read(input: &mut Window, decoder: &mut Decoder<'_>) -> Result<(), 
     Ok(())
 }
 
-fn loss(text: &[u8]) -> Loss {
+fn loss(text: &[u8]) -> ReplacementCharacter {
     match str::from_utf8(text) {
-        Ok(text) if text.contains(r"\ufffd") || text.contains(r"\uFFFD") => Loss::Certain,
-        Ok(_) => Loss::Possible,
-        Err(_) => Loss::None,
+        Ok(text) if text.contains(r"\ufffd") || text.contains(r"\uFFFD") => ReplacementCharacter::Certain,
+        Ok(_) => ReplacementCharacter::Possible,
+        Err(_) => ReplacementCharacter::None,
     }
 }
 
 impl Printed<Header> {
-    fn hand_over(&self, loss: Loss, place: fmt::Arguments<'_>, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
+    fn hand_over(
+        &self,
+        loss: ReplacementCharacter,
+        place: fmt::Arguments<'_>,
+        decoder: &mut Decoder<'_>,
+    ) -> Result<(), Failure> {
         let (key, value) = (
             self.part(self.key.as_ref(), b"__key_schema_id", loss),
             self.part(self.value.as_ref(), b"__value_schema_id", loss),
@@ -125,9 +130,9 @@ impl Printed<Header> {
         decoder.take(record, format_args!("{place} (partition {partition}, offset {offset})"))
     }
 
-    fn part<'a>(&'a self, bytes: Option<&'a Bytes>, header: &[u8], loss: Loss) -> Part<'a> {
+    fn part<'a>(&'a self, bytes: Option<&'a Bytes>, header: &[u8], loss: ReplacementCharacter) -> RecordPart<'a> {
         let found = self.headers.iter().rfind(|one| one.key.as_ref().is_some_and(|name| name.0 == header));
         let header = found.and_then(|one| one.value.as_ref()).map(|value| &value.0[..]);
-        Part { bytes: bytes.map(|bytes| &bytes.0[..]), header, loss }
+        RecordPart { bytes: bytes.map(|bytes| &bytes.0[..]), header, loss }
     }
 }

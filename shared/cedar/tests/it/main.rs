@@ -27,7 +27,7 @@ fn the_table_and_cedar_agree() {
         let cedar = Policies::parse(&[("roles", &in_cedar(&grant))]).unwrap().for_principal(&Principal::anonymous());
         for &action in Action::ALL {
             for &resource in resources.iter().filter(|resource| action.applies_to(**resource)) {
-                let permits = matches!(cedar.judge(action, resource), CustomVerdict::Permit(_));
+                let permits = matches!(cedar.evaluate(action, resource), CustomVerdict::Permit(_));
                 assert_eq!(grant.permits(action, resource), permits, "{grant}: {action:?} on {resource}");
                 counts[usize::from(permits)] += 1;
             }
@@ -101,7 +101,7 @@ fn no_policy_overflows_the_stack() {
             );
             let judge =
                 Policies::parse(&[("t", &policy)]).map(|policies| policies.for_principal(&Principal::anonymous()));
-            let verdict = judge.map(|judge| judge.judge(Action::ReadServer, Resource::Registry));
+            let verdict = judge.map(|judge| judge.evaluate(Action::ReadServer, Resource::Registry));
             assert!(depth == 490 || verdict.is_ok() == (depth == 160), "{open} {depth}");
         }
     }

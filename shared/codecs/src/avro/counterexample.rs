@@ -2,7 +2,7 @@
 
 use super::AvroCodec;
 use super::example::Definitions;
-use super::plan::{Plan, Shape};
+use super::plan::{CompiledSchema, TypeKind};
 use crate::counterexample::{Counterexample, printed};
 use crate::limits::schema_json;
 use crate::text::Json;
@@ -19,7 +19,7 @@ impl AvroCodec {
         let payload = self.encode(&Json::of(&value), options).ok()?;
         let frame = Frame::bare(&payload, None);
         let message = printed(|out| self.decode(frame, None, options, out)).ok()?;
-        let writer = Self { plan: without_logical_types(Plan::new(&json).ok()?), resolved: String::new() };
+        let writer = Self { plan: without_logical_types(CompiledSchema::new(&json).ok()?), resolved: String::new() };
         let read = |reader: &Self| printed(|out| writer.decode(frame, Some(reader), options, out));
         let mut reading = read(reader);
         if reading.is_err() {
@@ -42,9 +42,9 @@ impl AvroCodec {
     }
 
     fn narrowed(&self, dotted_name: &str) -> Option<Self> {
-        let mut plan = Plan::new(&schema_json(&self.resolved).ok()?).ok()?;
+        let mut plan = CompiledSchema::new(&schema_json(&self.resolved).ok()?).ok()?;
         for one in &mut plan.types {
-            if let Shape::Record(record) = &mut one.shape {
+            if let TypeKind::Record(record) = &mut one.shape {
                 record.fields.retain(|field| dotted_name.split('.').any(|name| name == field.name));
                 record.positions = record.fields.iter().map(|field| field.name.clone()).zip(0..).collect();
             }
@@ -54,11 +54,11 @@ impl AvroCodec {
 }
 
 /// Our resolver refuses another scale or unit. Other libraries read the bytes with the reader's, and an example shows what they do.
-fn without_logical_types(mut plan: Plan) -> Plan {
+fn without_logical_types(mut plan: CompiledSchema) -> CompiledSchema {
     for one in &mut plan.types {
         match &mut one.shape {
-            Shape::Int(time) | Shape::Long(time) => *time = None,
-            Shape::Bytes(_, decimal) => *decimal = None,
+            TypeKind::Int(time) | TypeKind::Long(time) => *time = None,
+            TypeKind::Bytes(_, decimal) => *decimal = None,
             _ => {}
         }
     }

@@ -1,53 +1,53 @@
 //! From Avro's bytes straight to JSON that encodes to the same value.
 
 use super::decimal::Decimal;
-use super::plan::{Plan, Record, Shape, TypeId, Union};
+use super::plan::{CompiledSchema, Record, TypeId, TypeKind, Union};
 use super::time::Time;
 use super::wire::{self, Blocks};
 use crate::binary::{array, utf8};
 use crate::error::{CodecError, Result};
-use crate::limits::Tally;
+use crate::limits::ValueCounter;
 use crate::options::{AvroJson, JsonOptions};
 use crate::text::print;
 
 pub(super) struct Decoder<'a> {
-    pub(super) plan: &'a Plan,
+    pub(super) plan: &'a CompiledSchema,
     pub(super) options: JsonOptions,
     /// The bytes that are not read yet.
     pub(super) rest: &'a [u8],
     pub(super) out: &'a mut Vec<u8>,
-    pub(super) tally: Tally,
+    pub(super) tally: ValueCounter,
 }
 
 impl Decoder<'_> {
     pub(super) fn value(&mut self, of: TypeId, depth: usize) -> Result<()> {
         let shape = &self.plan.types[of].shape;
-        if !matches!(shape, Shape::Union(_)) {
+        if !matches!(shape, TypeKind::Union(_)) {
             self.tally.count(0, depth)?;
         }
         match shape {
-            Shape::Union(union) => self.union(union, depth),
-            Shape::Record(record) => self.record(record, depth + 1),
-            Shape::Array(item) => self.array(*item, depth + 1),
-            Shape::Map(item) => self.map(*item, depth + 1),
+            TypeKind::Union(union) => self.union(union, depth),
+            TypeKind::Record(record) => self.record(record, depth + 1),
+            TypeKind::Array(item) => self.array(*item, depth + 1),
+            TypeKind::Map(item) => self.map(*item, depth + 1),
             scalar => self.scalar(scalar),
         }
     }
 
-    fn scalar(&mut self, shape: &Shape) -> Result<()> {
+    fn scalar(&mut self, shape: &TypeKind) -> Result<()> {
         let rest = &mut self.rest;
         match shape {
-            Shape::Boolean => match array(rest)? {
+            TypeKind::Boolean => match array(rest)? {
                 [byte @ (0 | 1)] => print::boolean(self.out, byte == 1),
                 [byte] => return Err(CodecError::new(format_args!("the byte {byte:#04x} is not a boolean"))),
             },
-            Shape::Int(time) => wire::int(rest).map(|number| self.whole(number.into(), *time))?,
-            Shape::Long(time) => wire::long(rest).map(|number| self.whole(number, *time))?,
-            Shape::Float => print::floating(self.out, f32::from_le_bytes(array(rest)?))?,
-            Shape::Double => print::floating(self.out, f64::from_le_bytes(array(rest)?))?,
-            Shape::String => wire::sized(rest, None).and_then(|bytes| self.string(utf8(bytes)?))?,
-            Shape::Bytes(size, decimal) => wire::sized(rest, *size).and_then(|bytes| self.bytes(bytes, *decimal))?,
-            Shape::Enum(known) => wire::chosen(rest, &known.symbols, "symbol").and_then(|name| self.string(name))?,
+            TypeKind::Int(time) => wire::int(rest).map(|number| self.whole(number.into(), *time))?,
+            TypeKind::Long(time) => wire::long(rest).map(|number| self.whole(number, *time))?,
+            TypeKind::Float => print::floating(self.out, f32::from_le_bytes(array(rest)?))?,
+            TypeKind::Double => print::floating(self.out, f64::from_le_bytes(array(rest)?))?,
+            TypeKind::String => wire::sized(rest, None).and_then(|bytes| self.string(utf8(bytes)?))?,
+            TypeKind::Bytes(size, decimal) => wire::sized(rest, *size).and_then(|bytes| self.bytes(bytes, *decimal))?,
+            TypeKind::Enum(known) => wire::chosen(rest, &known.symbols, "symbol").and_then(|name| self.string(name))?,
             _ => self.out.extend_from_slice(b"null"),
         }
         Ok(())
@@ -82,7 +82,7 @@ impl Decoder<'_> {
     fn union(&mut self, union: &Union, depth: usize) -> Result<()> {
         let id = *wire::chosen(&mut self.rest, &union.branches, "branch")?;
         let branch = &self.plan.types[id];
-        if matches!(branch.shape, Shape::Null) || !(union.is_choice || self.is_standard()) {
+        if matches!(branch.shape, TypeKind::Null) || !(union.is_choice || self.is_standard()) {
             return self.value(id, depth);
         }
         self.tally.count(branch.name.len(), depth)?;

@@ -1,11 +1,11 @@
 //! From JSON straight to Avro's bytes.
 
 use super::decimal::Decimal;
-use super::plan::{Field, Plan, Record, Shape, Type, TypeId, Union};
+use super::plan::{CompiledSchema, Field, Record, Type, TypeId, TypeKind, Union};
 use super::time::Time;
 use super::wire::{put_long, put_size, put_sized};
 use crate::error::{Cause, CodecError, Result};
-use crate::limits::Tally;
+use crate::limits::ValueCounter;
 use crate::options::AvroJson;
 use crate::text::{Digits, Json, Member, nearest};
 use std::collections::BTreeMap;
@@ -15,7 +15,7 @@ const BRANCHES_PER_VALUE: usize = 16;
 
 /// How JSON is read.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Form {
+enum JsonForm {
     /// The plain form, where the standard form does not contradict it.
     Unchosen,
     Plain,
@@ -25,12 +25,12 @@ enum Form {
 }
 
 pub(super) struct Encoder<'a> {
-    plan: &'a Plan,
-    form: Form,
+    plan: &'a CompiledSchema,
+    form: JsonForm,
     pub(super) out: Vec<u8>,
-    tally: Tally,
+    tally: ValueCounter,
     /// For second readings, which must not use up what the message may cost.
-    other_tally: Tally,
+    other_tally: ValueCounter,
     /// What rounding has cost the branch that is being weighed; `None` while none is.
     loss: Option<usize>,
     /// The winners of [`Self::closest`] by the addresses of union and value. Without them each level would double the work.
@@ -40,13 +40,13 @@ pub(super) struct Encoder<'a> {
 }
 
 impl<'a> Encoder<'a> {
-    pub(super) fn new(plan: &'a Plan, chosen: Option<AvroJson>) -> Self {
+    pub(super) fn new(plan: &'a CompiledSchema, chosen: Option<AvroJson>) -> Self {
         let form = match chosen {
-            None => Form::Unchosen,
-            Some(AvroJson::Plain) => Form::Plain,
-            Some(AvroJson::Standard) => Form::Standard,
+            None => JsonForm::Unchosen,
+            Some(AvroJson::Plain) => JsonForm::Plain,
+            Some(AvroJson::Standard) => JsonForm::Standard,
         };
-        let (tally, other_tally) = (Tally::default(), Tally::default());
+        let (tally, other_tally) = (ValueCounter::default(), ValueCounter::default());
         Self {
             plan,
             form,
@@ -61,17 +61,17 @@ impl<'a> Encoder<'a> {
 
     pub(super) fn value(&mut self, of: TypeId, value: &Json<'_>, depth: usize) -> Result<()> {
         let of = &self.plan.types[of];
-        if let Shape::Union(union) = &of.shape {
+        if let TypeKind::Union(union) = &of.shape {
             return self.union(union, value, depth);
         }
         self.tally.count(value.own_bytes(), depth)?;
         match (&of.shape, value) {
-            (Shape::Record(record), Json::Object(members)) => self.record(&of.name, record, members, depth + 1),
-            (Shape::Array(item), Json::Array(items)) => self.array(*item, items, depth + 1),
-            (Shape::Map(item), Json::Object(members)) => self.map(*item, members, depth + 1),
-            (Shape::Bytes(size, decimal), _) => self.bytes(of, *size, *decimal, value),
+            (TypeKind::Record(record), Json::Object(members)) => self.record(&of.name, record, members, depth + 1),
+            (TypeKind::Array(item), Json::Array(items)) => self.array(*item, items, depth + 1),
+            (TypeKind::Map(item), Json::Object(members)) => self.map(*item, members, depth + 1),
+            (TypeKind::Bytes(size, decimal), _) => self.bytes(of, *size, *decimal, value),
             (shape, _) => self.scalar(shape, value).ok_or_else(|| match shape {
-                Shape::Int(Some(time)) | Shape::Long(Some(time)) if value.as_str().is_some() => {
+                TypeKind::Int(Some(time)) | TypeKind::Long(Some(time)) if value.as_str().is_some() => {
                     value.is_not(&time.expected())
                 }
                 _ => value.is_not(&of.name),
@@ -79,22 +79,22 @@ impl<'a> Encoder<'a> {
         }
     }
 
-    fn scalar(&mut self, shape: &Shape, value: &Json<'_>) -> Option<()> {
+    fn scalar(&mut self, shape: &TypeKind, value: &Json<'_>) -> Option<()> {
         if let Some(loss) = &mut self.loss
-            && self.form != Form::Default
+            && self.form != JsonForm::Default
         {
             *loss += rounding(shape, value);
         }
         let out = &mut self.out;
         match (shape, value) {
-            (Shape::Null, Json::Null) => {}
-            (Shape::Boolean, Json::Bool(flag)) => out.push(u8::from(*flag)),
-            (Shape::Int(time), _) => put_long(out, i32::try_from(whole(value, *time)?).ok()?.into()),
-            (Shape::Long(time), _) => put_long(out, whole(value, *time)?),
-            (Shape::Float, _) => out.extend_from_slice(&nearest::<f32>(value)?.to_le_bytes()),
-            (Shape::Double, _) => out.extend_from_slice(&nearest::<f64>(value)?.to_le_bytes()),
-            (Shape::String, Json::String(text)) => put_sized(out, text.as_bytes()),
-            (Shape::Enum(known), Json::String(symbol)) => put_size(out, *known.positions.get(&**symbol)?),
+            (TypeKind::Null, Json::Null) => {}
+            (TypeKind::Boolean, Json::Bool(flag)) => out.push(u8::from(*flag)),
+            (TypeKind::Int(time), _) => put_long(out, i32::try_from(whole(value, *time)?).ok()?.into()),
+            (TypeKind::Long(time), _) => put_long(out, whole(value, *time)?),
+            (TypeKind::Float, _) => out.extend_from_slice(&nearest::<f32>(value)?.to_le_bytes()),
+            (TypeKind::Double, _) => out.extend_from_slice(&nearest::<f64>(value)?.to_le_bytes()),
+            (TypeKind::String, Json::String(text)) => put_sized(out, text.as_bytes()),
+            (TypeKind::Enum(known), Json::String(symbol)) => put_size(out, *known.positions.get(&**symbol)?),
             _ => return None,
         }
         Some(())
@@ -102,7 +102,7 @@ impl<'a> Encoder<'a> {
 
     fn bytes(&mut self, of: &Type, size: Option<usize>, decimal: Option<Decimal>, value: &Json<'_>) -> Result<()> {
         self.tally.text(decimal.map_or(0, |decimal| size.unwrap_or(decimal.precision)))?;
-        let bytes = match (decimal.filter(|_| matches!(self.form, Form::Unchosen | Form::Plain)), value) {
+        let bytes = match (decimal.filter(|_| matches!(self.form, JsonForm::Unchosen | JsonForm::Plain)), value) {
             (Some(_), Json::Number(number)) if number.is_rounded => {
                 return Err(CodecError::new("a decimal of more than 15 digits must be a string, or be given as text"));
             }
@@ -112,7 +112,7 @@ impl<'a> Encoder<'a> {
             }
             // Java fills a short default up with zeros.
             (_, Json::String(text))
-                if self.form == Form::Default && size.is_some_and(|size| text.chars().count() < size) =>
+                if self.form == JsonForm::Default && size.is_some_and(|size| text.chars().count() < size) =>
             {
                 self.tally.text(size.unwrap_or(0))?;
                 let mut bytes = latin1(text).ok_or_else(|| value.is_not(&of.name))?;
@@ -123,7 +123,7 @@ impl<'a> Encoder<'a> {
                 .filter(|bytes| size.is_none_or(|size| size == bytes.len()))
                 .ok_or_else(|| value.is_not(&of.name))?,
         };
-        if let (Some(decimal), Form::Standard) = (decimal, self.form) {
+        if let (Some(decimal), JsonForm::Standard) = (decimal, self.form) {
             decimal.check(&bytes)?;
             self.has_typed_bytes |= value.as_str().is_some_and(is_typed);
         }
@@ -138,7 +138,8 @@ impl<'a> Encoder<'a> {
     #[cold]
     fn explained(&self, error: CodecError, decimal: Decimal, text: &str, size: Option<usize>) -> CodecError {
         let fits = |bytes: Vec<u8>| size.is_none_or(|size| size == bytes.len()) && decimal.check(&bytes).is_ok();
-        let is_open = self.form == Form::Unchosen && (1..=size.unwrap_or(decimal.precision) * 2).contains(&text.len());
+        let is_open =
+            self.form == JsonForm::Unchosen && (1..=size.unwrap_or(decimal.precision) * 2).contains(&text.len());
         if is_open && !is_typed(text) && latin1(text).is_some_and(fits) {
             return error.prefixed("the value fits only in Avro's standard JSON form").caused(Cause::DecimalBytes);
         }
@@ -197,10 +198,10 @@ impl<'a> Encoder<'a> {
     pub(super) fn default(&mut self, field: &Field, depth: usize) -> Result<()> {
         let value = field.default.as_ref().ok_or_else(|| CodecError::new("a field without a default is missing"))?;
         self.tally.text(field.name.len())?;
-        self.in_form(Form::Default, |encoder| encoder.value(field.of, value, depth))
+        self.in_form(JsonForm::Default, |encoder| encoder.value(field.of, value, depth))
     }
 
-    fn in_form<T>(&mut self, form: Form, work: impl FnOnce(&mut Self) -> T) -> T {
+    fn in_form<T>(&mut self, form: JsonForm, work: impl FnOnce(&mut Self) -> T) -> T {
         let outer = std::mem::replace(&mut self.form, form);
         let result = work(self);
         self.form = outer;
@@ -212,7 +213,7 @@ impl<'a> Encoder<'a> {
         self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
         let (plan, form, start, loss) = (self.plan, self.form, self.out.len(), self.loss);
         let wrapped = wrapped(plan, union, value);
-        let is_wrapper_first = union.is_choice && form != Form::Default;
+        let is_wrapper_first = union.is_choice && form != JsonForm::Default;
         let plain = plain_branches(plan, union, value, form).map(|index| (index, value));
         let readings = wrapped.filter(|_| is_wrapper_first).into_iter().chain(plain);
         let mut furthest: Option<CodecError> = None;
@@ -225,7 +226,7 @@ impl<'a> Encoder<'a> {
             };
             match written {
                 Ok(()) => {
-                    let may_differ = form == Form::Unchosen && (plan.has_decimals || std::ptr::eq(content, value));
+                    let may_differ = form == JsonForm::Unchosen && (plan.has_decimals || std::ptr::eq(content, value));
                     return wrapped
                         .filter(|_| may_differ)
                         .map_or(Ok(()), |other| self.compare(union, other, start, depth));
@@ -240,18 +241,18 @@ impl<'a> Encoder<'a> {
             self.out.truncate(start);
             self.loss = loss;
         }
-        if let Some(reading) = wrapped.filter(|_| form == Form::Unchosen)
+        if let Some(reading) = wrapped.filter(|_| form == JsonForm::Unchosen)
             && self.in_standard_form(union, reading, depth)?.is_some_and(|other| !other.has_typed_bytes)
         {
             return Err(CodecError::new("the value fits only in Avro's standard JSON form").caused(Cause::AvroJson));
         }
         Err(furthest.filter(|error| error.depth() > 0 || !union.is_choice || wrapped.is_some()).unwrap_or_else(|| {
             let names = union.branches.iter().map(|id| &*plan.types[*id].name).collect::<Vec<_>>().join(" or ");
-            value.is_not(&if form == Form::Standard { format!("an object that names {names}") } else { names })
+            value.is_not(&if form == JsonForm::Standard { format!("an object that names {names}") } else { names })
         }))
     }
 
-    fn branch(&mut self, union: &Union, (index, content): Reading<'_, '_>, depth: usize) -> Result<()> {
+    fn branch(&mut self, union: &Union, (index, content): BranchValue<'_, '_>, depth: usize) -> Result<()> {
         put_size(&mut self.out, index);
         self.value(union.branches[index], content, depth)
     }
@@ -260,7 +261,7 @@ impl<'a> Encoder<'a> {
     fn closest(&mut self, union: &Union, first: usize, value: &Json<'_>, depth: usize) -> Result<()> {
         let (plan, start) = (self.plan, self.out.len());
         let takes_objects =
-            |index: &usize| matches!(plan.types[union.branches[*index]].shape, Shape::Record(_) | Shape::Map(_));
+            |index: &usize| matches!(plan.types[union.branches[*index]].shape, TypeKind::Record(_) | TypeKind::Map(_));
         if !takes_objects(&first) {
             return self.branch(union, (first, value), depth);
         }
@@ -293,7 +294,7 @@ impl<'a> Encoder<'a> {
     }
 
     /// Writes a branch, and returns what rounding has cost.
-    fn weighed(&mut self, union: &Union, reading: Reading<'_, '_>, depth: usize) -> Result<usize> {
+    fn weighed(&mut self, union: &Union, reading: BranchValue<'_, '_>, depth: usize) -> Result<usize> {
         let outer = self.loss.replace(0);
         let written = self.branch(union, reading, depth);
         let loss = std::mem::replace(&mut self.loss, outer);
@@ -301,7 +302,7 @@ impl<'a> Encoder<'a> {
     }
 
     /// Refuses the bytes from `start` on if the standard form gives others.
-    fn compare(&mut self, union: &Union, reading: Reading<'_, '_>, start: usize, depth: usize) -> Result<()> {
+    fn compare(&mut self, union: &Union, reading: BranchValue<'_, '_>, start: usize, depth: usize) -> Result<()> {
         if self.in_standard_form(union, reading, depth)?.is_some_and(|other| other.out != self.out[start..]) {
             let problem =
                 "the union wrapper has one meaning in Avro's plain JSON form and another in the standard form";
@@ -310,7 +311,7 @@ impl<'a> Encoder<'a> {
         Ok(())
     }
 
-    fn in_standard_form(&mut self, union: &Union, reading: Reading<'_, '_>, depth: usize) -> Result<Option<Self>> {
+    fn in_standard_form(&mut self, union: &Union, reading: BranchValue<'_, '_>, depth: usize) -> Result<Option<Self>> {
         let mut other = Self::new(self.plan, Some(AvroJson::Standard));
         other.tally = std::mem::take(&mut self.other_tally);
         let written = other.branch(union, reading, depth);
@@ -332,30 +333,35 @@ fn is_typed(text: &str) -> bool {
 }
 
 /// The position of a branch, and the value for it.
-type Reading<'v, 't> = (usize, &'v Json<'t>);
+type BranchValue<'v, 't> = (usize, &'v Json<'t>);
 
-fn wrapped<'v, 't>(plan: &Plan, union: &Union, value: &'v Json<'t>) -> Option<Reading<'v, 't>> {
+fn wrapped<'v, 't>(plan: &CompiledSchema, union: &Union, value: &'v Json<'t>) -> Option<BranchValue<'v, 't>> {
     let [(name, content)] = value.members() else { return None };
     Some((union.branches.iter().position(|id| plan.types[*id].name == *name)?, content))
 }
 
 /// Returns the positions of the branches that a value without a wrapper may mean, the best first.
-fn plain_branches(plan: &Plan, union: &Union, value: &Json<'_>, form: Form) -> impl Iterator<Item = usize> {
-    let is_ranked = union.is_choice && form != Form::Default;
+fn plain_branches(
+    plan: &CompiledSchema,
+    union: &Union,
+    value: &Json<'_>,
+    form: JsonForm,
+) -> impl Iterator<Item = usize> {
+    let is_ranked = union.is_choice && form != JsonForm::Default;
     let shapes = move || union.branches.iter().map(move |id| &plan.types[*id].shape);
-    let has_double = is_ranked && shapes().any(|shape| matches!(shape, Shape::Double));
-    let rank = move |shape: &Shape| match (shape, value) {
+    let has_double = is_ranked && shapes().any(|shape| matches!(shape, TypeKind::Double));
+    let rank = move |shape: &TypeKind| match (shape, value) {
         _ if !is_ranked => 0,
-        (Shape::Float, _) if has_double => 3,
-        (Shape::Float | Shape::Double, Json::Number(_)) => 2 * u8::from(rounding(shape, value) > 0),
+        (TypeKind::Float, _) if has_double => 3,
+        (TypeKind::Float | TypeKind::Double, Json::Number(_)) => 2 * u8::from(rounding(shape, value) > 0),
         // `21.0` is a whole number only if no branch takes it as it is written.
-        (Shape::Int(_) | Shape::Long(_), Json::Number(number)) if number.text.contains(['.', 'e', 'E']) => 1,
+        (TypeKind::Int(_) | TypeKind::Long(_), Json::Number(number)) if number.text.contains(['.', 'e', 'E']) => 1,
         // A text is a time, or a number such as NaN, only if no branch takes it as it is.
-        (Shape::Int(_) | Shape::Long(_) | Shape::Float | Shape::Double, Json::String(_)) => 1,
+        (TypeKind::Int(_) | TypeKind::Long(_) | TypeKind::Float | TypeKind::Double, Json::String(_)) => 1,
         _ => 0,
     };
-    let may_fit = move |shape: &Shape| {
-        matches!(shape, Shape::Null) == value.is_null() && (form != Form::Standard || value.is_null())
+    let may_fit = move |shape: &TypeKind| {
+        matches!(shape, TypeKind::Null) == value.is_null() && (form != JsonForm::Standard || value.is_null())
     };
     (0..if is_ranked { 4 } else { 1 }).flat_map(move |wanted| {
         shapes().enumerate().filter(move |(_, shape)| may_fit(shape) && rank(shape) == wanted).map(|(index, _)| index)
@@ -363,10 +369,10 @@ fn plain_branches(plan: &Plan, union: &Union, value: &Json<'_>, form: Form) -> i
 }
 
 /// Returns what it costs to store a value in this type: nothing if it keeps its digits, and more in a float than in a double.
-fn rounding(shape: &Shape, value: &Json<'_>) -> usize {
+fn rounding(shape: &TypeKind, value: &Json<'_>) -> usize {
     match (shape, value) {
-        (Shape::Float, Json::Number(number)) if !is_kept::<f32>(&number.text, f32::DIGITS) => 2,
-        (Shape::Double, Json::Number(number)) if !is_kept::<f64>(&number.text, f64::DIGITS) => 1,
+        (TypeKind::Float, Json::Number(number)) if !is_kept::<f32>(&number.text, f32::DIGITS) => 2,
+        (TypeKind::Double, Json::Number(number)) if !is_kept::<f64>(&number.text, f64::DIGITS) => 1,
         _ => 0,
     }
 }

@@ -69,14 +69,21 @@ impl<'a> Definitions<'a> {
     /// A decimal is a number if `has_numbers`. Unlike a text, that cannot be taken for bytes in a union wrapper.
     pub(super) fn example(&self, budget: &mut Budget, has_numbers: bool) -> Result<Value> {
         let field = Field { name: "", default: &Value::Null, depth: 0, route: None };
-        Walk { named: &self.named, budget, has_numbers, open: Vec::new(), wanted: None }.value(self.root, field)
+        ExampleBuilder { named: &self.named, budget, has_numbers, open: Vec::new(), wanted: None }
+            .value(self.root, field)
     }
 
     /// Returns a value that has the part which a probe names.
     pub(super) fn reaching(&self, probe: &Probe, budget: &mut Budget) -> Result<Value> {
         let field = Field { name: "", default: &Value::Null, depth: 0, route: Some(&probe.route) };
-        Walk { named: &self.named, budget, has_numbers: false, open: Vec::new(), wanted: probe.value.as_deref() }
-            .value(self.root, field)
+        ExampleBuilder {
+            named: &self.named,
+            budget,
+            has_numbers: false,
+            open: Vec::new(),
+            wanted: probe.value.as_deref(),
+        }
+        .value(self.root, field)
     }
 }
 
@@ -102,7 +109,7 @@ impl<'a> Field<'a> {
     }
 }
 
-struct Walk<'a> {
+struct ExampleBuilder<'a> {
     named: &'a HashMap<&'a str, Type<'a>>,
     budget: &'a mut Budget,
     has_numbers: bool,
@@ -112,7 +119,7 @@ struct Walk<'a> {
     wanted: Option<&'a str>,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> ExampleBuilder<'a> {
     fn value(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Value> {
         let of = self.definition(of)?;
         if let (Some([]), Some(wanted)) = (field.route, self.wanted) {

@@ -13,12 +13,12 @@ mod wire;
 use crate::error::{CodecError, Result};
 use crate::example::fullest;
 use crate::frame::{Extent, Frame, MessageType};
-use crate::limits::{MAX_SCHEMA_BYTES, Tally, check_length, schema_json};
+use crate::limits::{MAX_SCHEMA_BYTES, ValueCounter, check_length, schema_json};
 use crate::options::JsonOptions;
 use crate::text::Json;
 use decode::Decoder;
 use encode::Encoder;
-use plan::{Plan, Shape};
+use plan::{CompiledSchema, TypeKind};
 use resolve::Resolver;
 use serde_json::Value;
 use std::borrow::Cow;
@@ -27,7 +27,7 @@ use std::borrow::Cow;
 const MAX_RESOLVED_BYTES: usize = 4 * MAX_SCHEMA_BYTES;
 
 pub(crate) struct AvroCodec {
-    plan: Plan,
+    plan: CompiledSchema,
     /// The text of the schema, from which an example is made.
     resolved: String,
 }
@@ -40,7 +40,7 @@ impl AvroCodec {
                 "with full names it has more than {MAX_RESOLVED_BYTES} bytes"
             )));
         }
-        Ok(Self { plan: Plan::new(&schema_json(resolved)?)?, resolved: resolved.to_owned() })
+        Ok(Self { plan: CompiledSchema::new(&schema_json(resolved)?)?, resolved: resolved.to_owned() })
     }
 
     /// Returns the fullest example that `accept` takes.
@@ -58,7 +58,7 @@ impl AvroCodec {
 
     /// If the whole schema is `bytes`, Confluent's clients write no length, whatever its logical type.
     fn is_bytes(&self) -> bool {
-        matches!(self.plan.types[self.plan.root].shape, Shape::Bytes(None, _))
+        matches!(self.plan.types[self.plan.root].shape, TypeKind::Bytes(None, _))
     }
 
     fn lacks_length(&self, frame: Frame<'_>) -> bool {
@@ -84,7 +84,7 @@ impl AvroCodec {
             return Ok(Extent::Open);
         }
         let mut rest = frame.body;
-        wire::skip(&self.plan, self.plan.root, &mut rest, &mut Tally::default(), 0)?;
+        wire::skip(&self.plan, self.plan.root, &mut rest, &mut ValueCounter::default(), 0)?;
         Ok(Extent::Ends { rest: rest.len() })
     }
 
@@ -94,7 +94,7 @@ impl AvroCodec {
         }
         let datum = self.datum(frame, None)?;
         let mut rest = &*datum;
-        finished(wire::skip(&self.plan, self.plan.root, &mut rest, &mut Tally::default(), 0), &datum, rest)?;
+        finished(wire::skip(&self.plan, self.plan.root, &mut rest, &mut ValueCounter::default(), 0), &datum, rest)?;
         Ok(datum)
     }
 
@@ -123,7 +123,7 @@ impl AvroCodec {
     ) -> Result<()> {
         let datum = self.datum(frame, reader)?;
         let plan = &reader.unwrap_or(self).plan;
-        let mut decoder = Decoder { plan, options, rest: &datum, out, tally: Tally::default() };
+        let mut decoder = Decoder { plan, options, rest: &datum, out, tally: ValueCounter::default() };
         finished(decoder.value(plan.root, 0), &datum, decoder.rest)
     }
 }

@@ -12,7 +12,7 @@ use std::collections::HashMap;
 pub(super) type TypeId = usize;
 
 #[derive(Default)]
-pub(super) struct Plan {
+pub(super) struct CompiledSchema {
     pub(super) types: Vec<Type>,
     pub(super) root: TypeId,
     pub(super) has_decimals: bool,
@@ -24,10 +24,10 @@ pub(super) struct Type {
     /// The name as that of a JSON member.
     pub(super) label: Box<[u8]>,
     pub(super) aliases: Vec<String>,
-    pub(super) shape: Shape,
+    pub(super) shape: TypeKind,
 }
 
-pub(super) enum Shape {
+pub(super) enum TypeKind {
     Null,
     Boolean,
     Int(Option<Time>),
@@ -70,7 +70,7 @@ pub(super) struct Union {
     pub(super) is_choice: bool,
 }
 
-impl Plan {
+impl CompiledSchema {
     /// Reads the JSON of `with_full_names`, which the parser of the registry has checked.
     pub(super) fn new(json: &Value) -> Result<Self> {
         let mut builder = Builder::default();
@@ -81,12 +81,12 @@ impl Plan {
 
 #[derive(Default)]
 struct Builder<'a> {
-    plan: Plan,
+    plan: CompiledSchema,
     named: HashMap<&'a str, TypeId>,
 }
 
 impl<'a> Builder<'a> {
-    fn push(&mut self, name: &str, shape: Shape) -> TypeId {
+    fn push(&mut self, name: &str, shape: TypeKind) -> TypeId {
         self.plan.types.push(Type { name: name.to_owned(), label: print::label(name), aliases: Vec::new(), shape });
         self.plan.types.len() - 1
     }
@@ -95,21 +95,21 @@ impl<'a> Builder<'a> {
         if let Value::Array(branches) = json {
             let branches: Vec<_> = branches.iter().map(|branch| self.add(branch)).collect::<Result<_>>()?;
             let is_choice = branches.iter().filter(|id| self.plan.types[**id].name != "null").count() > 1;
-            return Ok(self.push("union", Shape::Union(Union { branches, is_choice })));
+            return Ok(self.push("union", TypeKind::Union(Union { branches, is_choice })));
         }
         let kind = text(json.get("type").unwrap_or(json))?;
         let time = || Time::of(kind, json["logicalType"].as_str()?);
         let shape = match kind {
             "record" | "error" | "enum" | "fixed" if json.is_object() => return self.define(kind, json),
-            "array" if json.is_object() => Shape::Array(self.add(&json["items"])?),
-            "map" if json.is_object() => Shape::Map(self.add(&json["values"])?),
-            "null" => Shape::Null,
-            "boolean" => Shape::Boolean,
-            "int" => Shape::Int(time()),
-            "long" => Shape::Long(time()),
-            "float" => Shape::Float,
-            "double" => Shape::Double,
-            "string" => Shape::String,
+            "array" if json.is_object() => TypeKind::Array(self.add(&json["items"])?),
+            "map" if json.is_object() => TypeKind::Map(self.add(&json["values"])?),
+            "null" => TypeKind::Null,
+            "boolean" => TypeKind::Boolean,
+            "int" => TypeKind::Int(time()),
+            "long" => TypeKind::Long(time()),
+            "float" => TypeKind::Float,
+            "double" => TypeKind::Double,
+            "string" => TypeKind::String,
             "bytes" => self.bytes(json, None),
             name => {
                 let unknown = || CodecError::of_schema(format_args!("{name} is not defined"));
@@ -119,16 +119,16 @@ impl<'a> Builder<'a> {
         Ok(self.push(kind, shape))
     }
 
-    fn bytes(&mut self, json: &Value, size: Option<usize>) -> Shape {
+    fn bytes(&mut self, json: &Value, size: Option<usize>) -> TypeKind {
         let decimal = Decimal::of(json);
         self.plan.has_decimals |= decimal.is_some();
-        Shape::Bytes(size, decimal)
+        TypeKind::Bytes(size, decimal)
     }
 
     /// The type gets its position before its shape, since a record may contain itself.
     fn define(&mut self, kind: &str, json: &'a Value) -> Result<TypeId> {
         let name = text(&json["name"])?;
-        let id = self.push(name, Shape::Null);
+        let id = self.push(name, TypeKind::Null);
         self.named.insert(name, id);
         let full = |alias: String| match (alias.strip_prefix('.'), name.rsplit_once('.')) {
             (Some(bare), _) => bare.to_owned(),
@@ -145,9 +145,9 @@ impl<'a> Builder<'a> {
                 let symbols = texts(&json["symbols"])?;
                 let positions: HashMap<_, _> = symbols.iter().cloned().zip(0..).collect();
                 let default = json["default"].as_str().and_then(|symbol| positions.get(symbol).copied());
-                Shape::Enum(Enum { symbols, positions, default })
+                TypeKind::Enum(Enum { symbols, positions, default })
             }
-            _ => Shape::Record(self.record(json)?),
+            _ => TypeKind::Record(self.record(json)?),
         };
         Ok(id)
     }

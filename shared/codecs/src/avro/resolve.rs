@@ -1,36 +1,36 @@
 //! Avro's schema resolution: the bytes of a value in the writer's schema become its bytes in the reader's.
 
 use super::encode::Encoder;
-use super::plan::{Plan, Record, Shape, Type, TypeId};
+use super::plan::{CompiledSchema, Record, Type, TypeId, TypeKind};
 use super::wire::{self, Blocks, put_size};
 use crate::error::{CodecError, Result};
-use crate::limits::Tally;
+use crate::limits::ValueCounter;
 
 /// Branches and aliases are searched one by one. So many of them count as a value.
 const NAMES_PER_VALUE: usize = 16;
 
 pub(super) struct Resolver<'a> {
-    writer: &'a Plan,
-    reader: &'a Plan,
+    writer: &'a CompiledSchema,
+    reader: &'a CompiledSchema,
     pub(super) rest: &'a [u8],
-    tally: Tally,
+    tally: ValueCounter,
     /// Writes the defaults of the reader, all within one limit.
     defaults: Encoder<'a>,
 }
 
 impl<'a> Resolver<'a> {
-    pub(super) fn new(writer: &'a Plan, reader: &'a Plan, rest: &'a [u8]) -> Self {
-        Self { writer, reader, rest, tally: Tally::default(), defaults: Encoder::new(reader, None) }
+    pub(super) fn new(writer: &'a CompiledSchema, reader: &'a CompiledSchema, rest: &'a [u8]) -> Self {
+        Self { writer, reader, rest, tally: ValueCounter::default(), defaults: Encoder::new(reader, None) }
     }
 
     pub(super) fn value(&mut self, from: TypeId, to: TypeId, out: &mut Vec<u8>, depth: usize) -> Result<()> {
         let (written, wanted) = (&self.writer.types[from], &self.reader.types[to]);
         match (&written.shape, &wanted.shape) {
-            (Shape::Union(union), _) => {
+            (TypeKind::Union(union), _) => {
                 let branch = *wire::chosen(&mut self.rest, &union.branches, "branch")?;
                 return self.value(branch, to, out, depth);
             }
-            (_, Shape::Union(union)) => {
+            (_, TypeKind::Union(union)) => {
                 self.tally.add(union.branches.len() / NAMES_PER_VALUE)?;
                 let branches = union.branches.iter().map(|id| &self.reader.types[*id]);
                 let index = branch_for(written, &branches).ok_or_else(|| unreadable(written, wanted))?;
@@ -41,9 +41,9 @@ impl<'a> Resolver<'a> {
             _ => self.tally.count(wanted.aliases.len(), depth)?,
         }
         match (&written.shape, &wanted.shape) {
-            (Shape::Record(written), Shape::Record(wanted)) => self.record(written, wanted, out, depth + 1),
-            (Shape::Array(from), Shape::Array(to)) => self.items(false, *from, *to, out, depth + 1),
-            (Shape::Map(from), Shape::Map(to)) => self.items(true, *from, *to, out, depth + 1),
+            (TypeKind::Record(written), TypeKind::Record(wanted)) => self.record(written, wanted, out, depth + 1),
+            (TypeKind::Array(from), TypeKind::Array(to)) => self.items(false, *from, *to, out, depth + 1),
+            (TypeKind::Map(from), TypeKind::Map(to)) => self.items(true, *from, *to, out, depth + 1),
             _ => self.scalar(from, wanted, out),
         }
     }
@@ -52,19 +52,23 @@ impl<'a> Resolver<'a> {
     fn scalar(&mut self, from: TypeId, wanted: &Type, out: &mut Vec<u8>) -> Result<()> {
         let rest = &mut self.rest;
         match (&self.writer.types[from].shape, &wanted.shape) {
-            (Shape::Int(_) | Shape::Long(_), Shape::Float) => out.extend((wire::long(rest)? as f32).to_le_bytes()),
-            (Shape::Int(_) | Shape::Long(_), Shape::Double) => out.extend((wire::long(rest)? as f64).to_le_bytes()),
-            (Shape::Float, Shape::Double) => {
+            (TypeKind::Int(_) | TypeKind::Long(_), TypeKind::Float) => {
+                out.extend((wire::long(rest)? as f32).to_le_bytes())
+            }
+            (TypeKind::Int(_) | TypeKind::Long(_), TypeKind::Double) => {
+                out.extend((wire::long(rest)? as f64).to_le_bytes())
+            }
+            (TypeKind::Float, TypeKind::Double) => {
                 out.extend(f64::from(f32::from_le_bytes(crate::binary::array(rest)?)).to_le_bytes());
             }
-            (Shape::Enum(written), Shape::Enum(known)) => {
+            (TypeKind::Enum(written), TypeKind::Enum(known)) => {
                 let symbol = wire::chosen(rest, &written.symbols, "symbol")?;
                 let unknown = || CodecError::new(format_args!("the reader's {} has no symbol {symbol}", wanted.name));
                 put_size(out, known.positions.get(symbol).copied().or(known.default).ok_or_else(unknown)?);
             }
             _ => {
                 let before = *rest;
-                wire::skip(self.writer, from, rest, &mut Tally::default(), 0)?;
+                wire::skip(self.writer, from, rest, &mut ValueCounter::default(), 0)?;
                 out.extend_from_slice(&before[..before.len() - rest.len()]);
             }
         }
@@ -122,7 +126,7 @@ fn branch_for<'a>(written: &Type, branches: &(impl Iterator<Item = &'a Type> + C
     if let Some(exact) = by_alias.or_else(|| branches.clone().position(|branch| branch.name == written.name)) {
         return Some(exact);
     }
-    let is_named = matches!(written.shape, Shape::Record(_) | Shape::Enum(_) | Shape::Bytes(Some(_), _));
+    let is_named = matches!(written.shape, TypeKind::Record(_) | TypeKind::Enum(_) | TypeKind::Bytes(Some(_), _));
     let mut fitting = branches
         .clone()
         .enumerate()
@@ -141,21 +145,20 @@ fn matches(written: &Type, wanted: &Type) -> bool {
     let is_named =
         || std::iter::once(&wanted.name).chain(&wanted.aliases).any(|name| short(name) == short(&written.name));
     match (&written.shape, &wanted.shape) {
-        (Shape::Record(_), Shape::Record(_)) | (Shape::Enum(_), Shape::Enum(_)) => is_named(),
-        (Shape::Bytes(size, decimal), Shape::Bytes(wanted_size, wanted_decimal)) => {
+        (TypeKind::Record(_), TypeKind::Record(_)) | (TypeKind::Enum(_), TypeKind::Enum(_)) => is_named(),
+        (TypeKind::Bytes(size, decimal), TypeKind::Bytes(wanted_size, wanted_decimal)) => {
             size == wanted_size && is_named() && decimal.zip(*wanted_decimal).is_none_or(|(a, b)| a.scale == b.scale)
         }
-        (Shape::Int(time), Shape::Int(other) | Shape::Long(other)) | (Shape::Long(time), Shape::Long(other)) => {
-            time.zip(*other).is_none_or(|(time, other)| time == other)
-        }
-        (Shape::Null, Shape::Null)
-        | (Shape::Boolean, Shape::Boolean)
-        | (Shape::Int(_) | Shape::Long(_) | Shape::Float, Shape::Float | Shape::Double)
-        | (Shape::Double, Shape::Double)
-        | (Shape::String, Shape::String | Shape::Bytes(None, None))
-        | (Shape::Bytes(None, _), Shape::String)
-        | (Shape::Array(_), Shape::Array(_))
-        | (Shape::Map(_), Shape::Map(_)) => true,
+        (TypeKind::Int(time), TypeKind::Int(other) | TypeKind::Long(other))
+        | (TypeKind::Long(time), TypeKind::Long(other)) => time.zip(*other).is_none_or(|(time, other)| time == other),
+        (TypeKind::Null, TypeKind::Null)
+        | (TypeKind::Boolean, TypeKind::Boolean)
+        | (TypeKind::Int(_) | TypeKind::Long(_) | TypeKind::Float, TypeKind::Float | TypeKind::Double)
+        | (TypeKind::Double, TypeKind::Double)
+        | (TypeKind::String, TypeKind::String | TypeKind::Bytes(None, None))
+        | (TypeKind::Bytes(None, _), TypeKind::String)
+        | (TypeKind::Array(_), TypeKind::Array(_))
+        | (TypeKind::Map(_), TypeKind::Map(_)) => true,
         _ => false,
     }
 }

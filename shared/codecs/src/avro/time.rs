@@ -5,12 +5,12 @@ use crate::calendar::{self, NANOS_PER_DAY};
 /// What a number counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Time {
-    meaning: Meaning,
+    meaning: TimeKind,
     unit_nanos: i64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Meaning {
+enum TimeKind {
     Date,
     OfDay,
     Instant,
@@ -20,15 +20,15 @@ enum Meaning {
 impl Time {
     pub(super) fn of(primitive: &str, logical_type: &str) -> Option<Self> {
         let (meaning, unit_nanos) = match (primitive, logical_type) {
-            ("int", "date") => (Meaning::Date, NANOS_PER_DAY.try_into().ok()?),
-            ("int", "time-millis") => (Meaning::OfDay, 1_000_000),
-            ("long", "time-micros") => (Meaning::OfDay, 1000),
-            ("long", "timestamp-millis") => (Meaning::Instant, 1_000_000),
-            ("long", "timestamp-micros") => (Meaning::Instant, 1000),
-            ("long", "timestamp-nanos") => (Meaning::Instant, 1),
-            ("long", "local-timestamp-millis") => (Meaning::Local, 1_000_000),
-            ("long", "local-timestamp-micros") => (Meaning::Local, 1000),
-            ("long", "local-timestamp-nanos") => (Meaning::Local, 1),
+            ("int", "date") => (TimeKind::Date, NANOS_PER_DAY.try_into().ok()?),
+            ("int", "time-millis") => (TimeKind::OfDay, 1_000_000),
+            ("long", "time-micros") => (TimeKind::OfDay, 1000),
+            ("long", "timestamp-millis") => (TimeKind::Instant, 1_000_000),
+            ("long", "timestamp-micros") => (TimeKind::Instant, 1000),
+            ("long", "timestamp-nanos") => (TimeKind::Instant, 1),
+            ("long", "local-timestamp-millis") => (TimeKind::Local, 1_000_000),
+            ("long", "local-timestamp-micros") => (TimeKind::Local, 1000),
+            ("long", "local-timestamp-nanos") => (TimeKind::Local, 1),
             _ => return None,
         };
         Some(Self { meaning, unit_nanos })
@@ -38,20 +38,20 @@ impl Time {
     pub(super) fn print(self, number: i64) -> Option<String> {
         let nanos = i128::from(number) * i128::from(self.unit_nanos);
         match self.meaning {
-            Meaning::Date => Some(calendar::print_date(number.into())),
-            Meaning::OfDay => (0..NANOS_PER_DAY).contains(&nanos).then(|| calendar::print_time(nanos)),
-            Meaning::Instant => Some(calendar::print_date_time(nanos) + "Z"),
-            Meaning::Local => Some(calendar::print_date_time(nanos)),
+            TimeKind::Date => Some(calendar::print_date(number.into())),
+            TimeKind::OfDay => (0..NANOS_PER_DAY).contains(&nanos).then(|| calendar::print_time(nanos)),
+            TimeKind::Instant => Some(calendar::print_date_time(nanos) + "Z"),
+            TimeKind::Local => Some(calendar::print_date_time(nanos)),
         }
     }
 
     /// Returns `None` also for a text that is finer than the unit.
     pub(super) fn parse(self, text: &str) -> Option<i64> {
         let nanos = match self.meaning {
-            Meaning::Date => calendar::parse_date(text)? * NANOS_PER_DAY,
-            Meaning::OfDay => calendar::parse_time(text)?,
-            Meaning::Instant => calendar::parse_instant(text)?,
-            Meaning::Local => calendar::parse_date_time(text)?,
+            TimeKind::Date => calendar::parse_date(text)? * NANOS_PER_DAY,
+            TimeKind::OfDay => calendar::parse_time(text)?,
+            TimeKind::Instant => calendar::parse_instant(text)?,
+            TimeKind::Local => calendar::parse_date_time(text)?,
         };
         let unit = i128::from(self.unit_nanos);
         (nanos / unit).try_into().ok().filter(|_| nanos % unit == 0)
@@ -60,10 +60,10 @@ impl Time {
     /// Says what [`parse`](Self::parse) takes.
     pub(super) fn expected(self) -> String {
         let example = match self.meaning {
-            Meaning::Date => return "a number or a date such as 2024-01-31".to_owned(),
-            Meaning::OfDay => "12:30:00",
-            Meaning::Instant => "2024-01-31T12:30:00Z",
-            Meaning::Local => "2024-01-31T12:30:00",
+            TimeKind::Date => return "a number or a date such as 2024-01-31".to_owned(),
+            TimeKind::OfDay => "12:30:00",
+            TimeKind::Instant => "2024-01-31T12:30:00Z",
+            TimeKind::Local => "2024-01-31T12:30:00",
         };
         let digits = 9 - self.unit_nanos.ilog10();
         format!("a number or a time such as {example} with at most {digits} digits after the seconds")

@@ -1,9 +1,9 @@
 //! The parts of Avro's binary encoding.
 
-use super::plan::{Plan, Shape, TypeId};
+use super::plan::{CompiledSchema, TypeId, TypeKind};
 use crate::binary::{array, put_varint, take, unzigzag, varint, zigzag};
 use crate::error::{CodecError, Result};
-use crate::limits::{MAX_MESSAGE_BYTES, Tally};
+use crate::limits::{MAX_MESSAGE_BYTES, ValueCounter};
 
 pub(super) fn long(bytes: &mut &[u8]) -> Result<i64> {
     varint(bytes).map(unzigzag)
@@ -54,27 +54,33 @@ impl Blocks {
 }
 
 /// Takes a value off `bytes`.
-pub(super) fn skip(plan: &Plan, of: TypeId, bytes: &mut &[u8], tally: &mut Tally, depth: usize) -> Result<()> {
+pub(super) fn skip(
+    plan: &CompiledSchema,
+    of: TypeId,
+    bytes: &mut &[u8],
+    tally: &mut ValueCounter,
+    depth: usize,
+) -> Result<()> {
     let shape = &plan.types[of].shape;
-    if !matches!(shape, Shape::Union(_)) {
+    if !matches!(shape, TypeKind::Union(_)) {
         tally.count(0, depth)?;
     }
     match shape {
-        Shape::Null => Ok(()),
-        Shape::Boolean => array::<1>(bytes).map(drop),
-        Shape::Int(_) | Shape::Long(_) | Shape::Enum(_) => varint(bytes).map(drop),
-        Shape::Float => array::<4>(bytes).map(drop),
-        Shape::Double => array::<8>(bytes).map(drop),
-        Shape::String => sized(bytes, None).map(drop),
-        Shape::Bytes(size, _) => sized(bytes, *size).map(drop),
-        Shape::Union(union) => skip(plan, *chosen(bytes, &union.branches, "branch")?, bytes, tally, depth),
-        Shape::Record(record) => {
+        TypeKind::Null => Ok(()),
+        TypeKind::Boolean => array::<1>(bytes).map(drop),
+        TypeKind::Int(_) | TypeKind::Long(_) | TypeKind::Enum(_) => varint(bytes).map(drop),
+        TypeKind::Float => array::<4>(bytes).map(drop),
+        TypeKind::Double => array::<8>(bytes).map(drop),
+        TypeKind::String => sized(bytes, None).map(drop),
+        TypeKind::Bytes(size, _) => sized(bytes, *size).map(drop),
+        TypeKind::Union(union) => skip(plan, *chosen(bytes, &union.branches, "branch")?, bytes, tally, depth),
+        TypeKind::Record(record) => {
             record.fields.iter().try_for_each(|field| skip(plan, field.of, bytes, tally, depth + 1))
         }
-        Shape::Array(item) | Shape::Map(item) => {
+        TypeKind::Array(item) | TypeKind::Map(item) => {
             let mut blocks = Blocks::default();
             while blocks.has_next(bytes)? {
-                if matches!(shape, Shape::Map(_)) {
+                if matches!(shape, TypeKind::Map(_)) {
                     sized(bytes, None)?;
                 }
                 skip(plan, *item, bytes, tally, depth + 1)?;

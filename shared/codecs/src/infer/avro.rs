@@ -1,7 +1,7 @@
 //! An Avro schema from samples.
 
 use super::Inferred;
-use super::observed::{JsonKind, Observed, count_type, one_or_list, only_null, shown};
+use super::observed::{JsonKind, ObservedType, count_type, one_or_list, only_null, shown};
 use crate::error::{CodecError, Result};
 use crate::limits::MAX_NAME_BYTES;
 use serde_json::{Value, json};
@@ -9,7 +9,7 @@ use std::collections::HashSet;
 
 pub(super) const PRIMITIVES: [&str; 8] = ["null", "boolean", "int", "long", "float", "double", "bytes", "string"];
 
-pub(super) fn schema(name: &str, top: &Observed) -> Result<Inferred> {
+pub(super) fn schema(name: &str, top: &ObservedType) -> Result<Inferred> {
     check_full_name(name)?;
     let mut inference = Inference::default();
     let schema = inference.type_of(name, "", top, false)?;
@@ -57,7 +57,13 @@ pub(super) struct Inference {
 
 impl Inference {
     /// A record at this place gets `name`, which is made of its path, so that it stays when other records appear.
-    pub(super) fn type_of(&mut self, name: &str, path: &str, observed: &Observed, is_optional: bool) -> Result<Value> {
+    pub(super) fn type_of(
+        &mut self,
+        name: &str,
+        path: &str,
+        observed: &ObservedType,
+        is_optional: bool,
+    ) -> Result<Value> {
         count_type(&mut self.types)?;
         let mut kinds = observed.kinds();
         if kinds.iter().all(|&kind| kind == JsonKind::Null) {
@@ -69,7 +75,7 @@ impl Inference {
         kinds.into_iter().map(|kind| self.branch(kind, name, path, observed)).collect::<Result<_>>().map(one_or_list)
     }
 
-    fn branch(&mut self, kind: JsonKind, name: &str, path: &str, observed: &Observed) -> Result<Value> {
+    fn branch(&mut self, kind: JsonKind, name: &str, path: &str, observed: &ObservedType) -> Result<Value> {
         let inner = format!("{path}/*");
         Ok(match (kind, &observed.map) {
             (JsonKind::Null | JsonKind::Boolean | JsonKind::String, _) => kind.name().into(),
@@ -79,7 +85,7 @@ impl Inference {
                 "double".into()
             }
             (JsonKind::Array, _) => {
-                let none = Observed::default();
+                let none = ObservedType::default();
                 let items = observed.items.as_deref().unwrap_or(&none);
                 json!({"type": "array", "items": self.type_of(&format!("{name}_item"), &inner, items, false)?})
             }
@@ -94,7 +100,7 @@ impl Inference {
         })
     }
 
-    fn record(&mut self, name: &str, path: &str, observed: &Observed) -> Result<Value> {
+    fn record(&mut self, name: &str, path: &str, observed: &ObservedType) -> Result<Value> {
         let name = unused_name(name, &mut self.records);
         check_full_name(&name)?;
         if observed.members.is_empty() {

@@ -1,11 +1,11 @@
 //! A JSON Schema from samples.
 
 use super::Inferred;
-use super::observed::{JsonKind, Observed, count_type, one_or_list, only_null};
+use super::observed::{JsonKind, ObservedType, count_type, one_or_list, only_null};
 use crate::error::Result;
 use serde_json::{Value, json};
 
-pub(super) fn schema(title: &str, top: &Observed) -> Result<Inferred> {
+pub(super) fn schema(title: &str, top: &ObservedType) -> Result<Inferred> {
     let schema = described(json!({"$schema": "http://json-schema.org/draft-07/schema#", "title": title}), top, &mut 0)?;
     let mut notes = Vec::new();
     note_nulls(top, "", &mut notes);
@@ -13,7 +13,7 @@ pub(super) fn schema(title: &str, top: &Observed) -> Result<Inferred> {
 }
 
 /// Names the places where the samples do not tell a type.
-pub(super) fn note_nulls(observed: &Observed, path: &str, notes: &mut Vec<String>) {
+pub(super) fn note_nulls(observed: &ObservedType, path: &str, notes: &mut Vec<String>) {
     if observed.kinds().iter().all(|&kind| kind == JsonKind::Null) {
         notes.push(only_null(path));
     }
@@ -24,9 +24,9 @@ pub(super) fn note_nulls(observed: &Observed, path: &str, notes: &mut Vec<String
 }
 
 /// Adds to `schema` the keywords that describe the values.
-pub(super) fn described(mut schema: Value, observed: &Observed, types: &mut usize) -> Result<Value> {
+pub(super) fn described(mut schema: Value, observed: &ObservedType, types: &mut usize) -> Result<Value> {
     count_type(types)?;
-    let Observed { items, members, .. } = observed;
+    let ObservedType { items, members, .. } = observed;
     schema["type"] = one_or_list(observed.kinds().into_iter().map(|kind| kind.name().into()).collect());
     if let Some(items) = items {
         schema["items"] = described(json!({}), items, types)?;

@@ -43,7 +43,7 @@ impl JsonKind {
 }
 
 #[derive(Clone, Default)]
-pub(super) struct Observed {
+pub(super) struct ObservedType {
     seen: BTreeSet<JsonKind>,
     pub(super) has_large_number: bool,
     /// Whether the nearest double of a number prints with other digits.
@@ -62,7 +62,7 @@ pub(super) struct Observed {
     last_holder: usize,
 }
 
-impl Observed {
+impl ObservedType {
     /// The kinds of the values. Numbers include the integers.
     pub(super) fn kinds(&self) -> BTreeSet<JsonKind> {
         let has_numbers = self.seen.contains(&JsonKind::Number);
@@ -123,7 +123,7 @@ fn too_many_types() -> String {
 }
 
 /// What holds for all places.
-pub(super) struct Reading {
+pub(super) struct InferenceState {
     /// Whether a key that is not a valid name in Avro makes a map.
     pub(super) has_maps: bool,
     pub(super) places: usize,
@@ -131,7 +131,7 @@ pub(super) struct Reading {
     pub(super) samples: usize,
 }
 
-impl Reading {
+impl InferenceState {
     fn add_place<E: de::Error>(&mut self) -> std::result::Result<(), E> {
         self.places += 1;
         if self.places > MAX_PLACES { Err(E::custom(too_many_types())) } else { Ok(()) }
@@ -140,8 +140,8 @@ impl Reading {
 
 /// Adds the next value of a parser to a place.
 pub(super) struct Observer<'a> {
-    pub(super) place: &'a mut Observed,
-    pub(super) reading: &'a mut Reading,
+    pub(super) place: &'a mut ObservedType,
+    pub(super) reading: &'a mut InferenceState,
     /// The text of the last number, which the parser does not tell. It is empty for samples that have no text.
     pub(super) written: &'a RefCell<String>,
     pub(super) depth: usize,

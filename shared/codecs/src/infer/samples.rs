@@ -1,6 +1,6 @@
 //! Samples, read one after another.
 
-use super::observed::{JsonKind, Observed, Observer, Reading};
+use super::observed::{InferenceState, JsonKind, ObservedType, Observer};
 use super::{Inferred, avro, json};
 use crate::error::{CodecError, Result};
 use registrar_model::SchemaType;
@@ -21,8 +21,8 @@ pub enum TopArray {
 
 /// The structure of samples. Its memory does not grow with their number.
 pub struct Samples {
-    top: Observed,
-    reading: Reading,
+    top: ObservedType,
+    reading: InferenceState,
 }
 
 impl Samples {
@@ -31,8 +31,8 @@ impl Samples {
         if schema_type == SchemaType::Protobuf {
             return Err(CodecError::new("samples do not tell the field numbers of Protobuf; use AVRO or JSON"));
         }
-        let reading = Reading { has_maps: schema_type == SchemaType::Avro, places: 0, samples: 0 };
-        Ok(Self { top: Observed::default(), reading })
+        let reading = InferenceState { has_maps: schema_type == SchemaType::Avro, places: 0, samples: 0 };
+        Ok(Self { top: ObservedType::default(), reading })
     }
 
     /// Adds one sample.
@@ -68,7 +68,7 @@ impl Samples {
         if self.reading.has_maps { avro::schema(name, self.top()?) } else { json::schema(name, self.top()?) }
     }
 
-    pub(super) fn top(&self) -> Result<&Observed> {
+    pub(super) fn top(&self) -> Result<&ObservedType> {
         if self.reading.samples == 0 { Err(CodecError::new("there are no samples")) } else { Ok(&self.top) }
     }
 

@@ -96,7 +96,7 @@ enum Rule {
     },
 }
 
-struct Exact {
+struct ExactKeyword {
     rule: Rule,
     refusal: String,
 }
@@ -114,13 +114,13 @@ pub(super) fn bound(keyword: &str, parent: &Map<String, Value>, value: &Value) -
         (Ordering::Less, "exclusiveMaximum", "greater than", "maximum")
     };
     if keyword == flag && value.is_boolean() {
-        return Ok(Box::new(Exact { rule: Rule::Flag, refusal: String::new() }));
+        return Ok(Box::new(ExactKeyword { rule: Rule::Flag, refusal: String::new() }));
     }
     let (text, limit) = number_of(keyword, value)?;
     let nearest = text.parse::<f64>().map_err(|error| ValidationError::custom(error.to_string()))?;
     let is_exclusive = keyword == flag || parent.get(flag) == Some(&Value::Bool(true));
     let refusal = format!("value is {words}{} the {name} of {text}", if is_exclusive { " or equal to" } else { "" });
-    Ok(Box::new(Exact { rule: Rule::Bound { limit, nearest, side, is_exclusive }, refusal }))
+    Ok(Box::new(ExactKeyword { rule: Rule::Bound { limit, nearest, side, is_exclusive }, refusal }))
 }
 
 pub(super) fn multiple_of(value: &Value) -> Compiled {
@@ -131,7 +131,7 @@ pub(super) fn multiple_of(value: &Value) -> Compiled {
             Digits::MAX_DIVISOR_DIGITS
         )));
     }
-    Ok(Box::new(Exact { rule: Rule::Multiple(divisor), refusal: format!("value is not a multiple of {text}") }))
+    Ok(Box::new(ExactKeyword { rule: Rule::Multiple(divisor), refusal: format!("value is not a multiple of {text}") }))
 }
 
 /// Compiles [`CONST`] or [`ENUM`].
@@ -143,10 +143,10 @@ pub(super) fn one_of(list: &Value) -> Compiled {
         [only] => format!("{only} was expected"),
         _ => format!("value is not one of {list}"),
     };
-    Ok(Box::new(Exact { rule: Rule::OneOf { values, has_collections }, refusal: numbers::unquoted(&refusal) }))
+    Ok(Box::new(ExactKeyword { rule: Rule::OneOf { values, has_collections }, refusal: numbers::unquoted(&refusal) }))
 }
 
-impl<'i> Keyword<'i, MeteredJson> for Exact {
+impl<'i> Keyword<'i, MeteredJson> for ExactKeyword {
     fn validate(&self, instance: Metered<&'i Json<'i>>) -> Result<(), ValidationError<'i>> {
         if self.is_valid(instance) {
             return Ok(());

@@ -2,12 +2,12 @@
 
 use super::decode::{Decoder, missing_field};
 use super::encode::Encoder;
-use super::plan::{Count, Field, Kind, Message, MessageId};
+use super::plan::{Field, FieldCardinality, FieldKind, Message, MessageId};
 use super::{ProtobufCodec, example};
 use crate::counterexample::{Counterexample, pay, printed};
 use crate::error::{CodecError, Result};
 use crate::example::Budget;
-use crate::limits::{Tally, children};
+use crate::limits::{ValueCounter, children};
 use crate::text::Json;
 use registrar_formats::review::{Cause, Probe, Step};
 use serde_json::Value;
@@ -24,7 +24,7 @@ impl ProtobufCodec {
         let made = self.reaching(&cause.probe, &mut own);
         pay(budget, own.spent());
         let (id, fields, value) = made?;
-        let mut encoder = Encoder { plan: &self.plan, out: Vec::new(), tally: Tally::default() };
+        let mut encoder = Encoder { plan: &self.plan, out: Vec::new(), tally: ValueCounter::default() };
         encoder.message(id, &Json::of(&value)).ok()?;
         let name = &self.plan.messages[id].name;
         let message = self.reading(name, &encoder.out).ok()?;
@@ -36,7 +36,7 @@ impl ProtobufCodec {
                 // The decoder names only the first required field that is missing.
                 let missing = read.fields.iter().find(|field| Some(&field.name) == cause.site.member.as_ref())?;
                 reading = reading.map_err(|_| missing_field(&missing.name));
-                missing.count == Count::Required && message.get(&missing.name).is_none() && reading.is_err()
+                missing.count == FieldCardinality::Required && message.get(&missing.name).is_none() && reading.is_err()
             }
             Some(read) => fields.iter().any(|field| is_misread(field, &message, (read, &reading), cause)),
         };
@@ -54,7 +54,7 @@ impl ProtobufCodec {
                 prints_zeros: false,
                 out,
                 json_names: false,
-                tally: Tally::default(),
+                tally: ValueCounter::default(),
                 is_lossy: true,
                 unknown_fields: 0,
             }
@@ -66,7 +66,7 @@ impl ProtobufCodec {
         let mut names =
             probe.route.iter().filter_map(|step| if let Step::Member(name) = step { Some(name) } else { None });
         let (id, fields, wanted) = match *self.plan.types.get(&probe.type_name)? {
-            Kind::Message(id) => {
+            FieldKind::Message(id) => {
                 let message = &self.plan.messages[id];
                 let fields = names.filter_map(|name| message.fields.get(*message.positions.get(name)?));
                 (id, fields.collect(), probe.value.as_ref().and_then(|text| text.parse().ok()))
@@ -102,13 +102,15 @@ fn is_misread(field: &Field, message: &Value, (reader, reading): (&Message, &Res
 /// Puts the wanted value into that of a field, or else a second item into a list.
 fn telling(field: &Field, made: Value, wanted: Option<Value>) -> Value {
     match (made, wanted) {
-        (Value::Array(items), None) if field.kind == Kind::String => [items, vec!["another".into()]].concat().into(),
+        (Value::Array(items), None) if field.kind == FieldKind::String => {
+            [items, vec!["another".into()]].concat().into()
+        }
         (Value::Array(items), None) => [items.clone(), items].concat().into(),
         (Value::Array(_), Some(wanted)) => vec![wanted].into(),
         (Value::Object(entries), Some(Value::Object(wanted))) => {
             wanted.keys().cloned().zip(entries.into_values()).collect()
         }
-        (Value::Object(entries), Some(wanted)) if matches!(field.count, Count::Map(_)) => {
+        (Value::Object(entries), Some(wanted)) if matches!(field.count, FieldCardinality::Map(_)) => {
             entries.into_iter().map(|(key, _)| (key, wanted.clone())).collect()
         }
         (made, wanted) => wanted.unwrap_or(made),

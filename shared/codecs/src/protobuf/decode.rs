@@ -1,27 +1,27 @@
 //! From Protobuf's bytes straight to its JSON mapping.
 
-use super::plan::{Count, Field, Integer, Kind, Message, MessageId, Plan, Special};
+use super::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Integer, Message, MessageId, WellKnownType};
 use super::well_known;
-use super::wire::{self, SIZED, START_GROUP, Written};
+use super::wire::{self, SIZED, START_GROUP, WireField};
 use crate::binary::{unzigzag, utf8};
 use crate::error::{CodecError, Result};
-use crate::limits::Tally;
+use crate::limits::ValueCounter;
 use crate::text::print;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use std::collections::HashMap;
 
 /// The position of a field in its message, and one value of it.
-type Found<'b> = (usize, Written<'b>);
+type FieldOccurrence<'b> = (usize, WireField<'b>);
 
 pub(super) struct Decoder<'a> {
-    pub(super) plan: &'a Plan,
+    pub(super) plan: &'a CompiledSchema,
     pub(super) prints_zeros: bool,
     pub(super) json_names: bool,
     /// Whether it reads as other libraries do, which skip a field of another wire type and drop the bits that do not fit.
     pub(super) is_lossy: bool,
     pub(super) out: &'a mut Vec<u8>,
-    pub(super) tally: Tally,
+    pub(super) tally: ValueCounter,
     pub(super) unknown_fields: usize,
 }
 
@@ -35,12 +35,12 @@ impl Decoder<'_> {
             return self.members(message, &found, depth + 1);
         };
         match special {
-            Special::Any => self.any(utf8(last(&found, 0).bytes)?, last(&found, 1).bytes, depth + 1),
-            Special::Timestamp => self.seconds(message, &found, well_known::print_timestamp),
-            Special::Duration => self.seconds(message, &found, well_known::print_duration),
-            Special::FieldMask => self.mask(&found),
-            Special::Transparent => self.field(&message.fields[0], &found, depth + 1),
-            Special::Value => match found.last() {
+            WellKnownType::Any => self.any(utf8(last(&found, 0).bytes)?, last(&found, 1).bytes, depth + 1),
+            WellKnownType::Timestamp => self.seconds(message, &found, well_known::print_timestamp),
+            WellKnownType::Duration => self.seconds(message, &found, well_known::print_duration),
+            WellKnownType::FieldMask => self.mask(&found),
+            WellKnownType::Transparent => self.field(&message.fields[0], &found, depth + 1),
+            WellKnownType::Value => match found.last() {
                 Some((1, number)) if !f64::from_bits(number.bits).is_finite() => {
                     Err(CodecError::new("a google.protobuf.Value is not finite, which its JSON cannot say"))
                 }
@@ -50,7 +50,7 @@ impl Decoder<'_> {
     }
 
     /// Returns the values that count, in the order of their fields. Packed lists are taken apart.
-    fn scan<'b>(&mut self, message: &Message, mut bytes: &'b [u8], depth: usize) -> Result<Vec<Found<'b>>> {
+    fn scan<'b>(&mut self, message: &Message, mut bytes: &'b [u8], depth: usize) -> Result<Vec<FieldOccurrence<'b>>> {
         let (mut found, mut in_oneofs) = (Vec::new(), 0_usize);
         while !bytes.is_empty() {
             let written = wire::next(&mut bytes, depth)?;
@@ -64,7 +64,7 @@ impl Decoder<'_> {
             in_oneofs += usize::from(field.oneof.is_some());
             // Versions that were stored from descriptors do not say which messages are groups, so both forms are read.
             if written.wire_type == expected
-                || (written.wire_type == START_GROUP && matches!(field.kind, Kind::Message(_)))
+                || (written.wire_type == START_GROUP && matches!(field.kind, FieldKind::Message(_)))
             {
                 self.keep(message, (at, written), &mut found)?;
             } else if written.wire_type == SIZED && field.is_repeated() {
@@ -88,9 +88,17 @@ impl Decoder<'_> {
         Ok(found)
     }
 
-    fn keep<'b>(&mut self, message: &Message, mut one: Found<'b>, found: &mut Vec<Found<'b>>) -> Result<()> {
+    fn keep<'b>(
+        &mut self,
+        message: &Message,
+        mut one: FieldOccurrence<'b>,
+        found: &mut Vec<FieldOccurrence<'b>>,
+    ) -> Result<()> {
         if self.is_lossy
-            && matches!(message.fields[one.0].kind, Kind::Enum(_) | Kind::Integer(Integer { has_64_bits: false, .. }))
+            && matches!(
+                message.fields[one.0].kind,
+                FieldKind::Enum(_) | FieldKind::Integer(Integer { has_64_bits: false, .. })
+            )
         {
             one.1.bits &= u64::from(u32::MAX);
         }
@@ -102,14 +110,14 @@ impl Decoder<'_> {
         self.tally.add(1)
     }
 
-    fn is_unknown_number(&self, kind: Kind, written: Written<'_>) -> bool {
-        let Kind::Enum(id) = kind else { return false };
+    fn is_unknown_number(&self, kind: FieldKind, written: WireField<'_>) -> bool {
+        let FieldKind::Enum(id) = kind else { return false };
         let known = &self.plan.enums[id];
         known.is_closed && int32(written.bits).is_some_and(|number| !known.names.contains_key(&number))
     }
 
     /// Writes the members of an object that is begun, and ends it.
-    fn members(&mut self, message: &Message, found: &[Found<'_>], depth: usize) -> Result<()> {
+    fn members(&mut self, message: &Message, found: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
         self.tally.text(message.required.len())?;
         if let Some(missing) =
             message.required.iter().find(|at| found.binary_search_by_key(*at, |(at, _)| *at).is_err())
@@ -122,7 +130,11 @@ impl Decoder<'_> {
             self.zeros(&message.fields[next..at], depth)?;
             next = at + 1;
             let field = &message.fields[at];
-            if self.prints_zeros || field.count != Count::Implicit || written.bits != 0 || !written.bytes.is_empty() {
+            if self.prints_zeros
+                || field.count != FieldCardinality::Implicit
+                || written.bits != 0
+                || !written.bytes.is_empty()
+            {
                 self.member(field, values, depth)?;
             }
         }
@@ -136,12 +148,13 @@ impl Decoder<'_> {
             return Ok(());
         }
         self.tally.add(absent.len())?;
-        let has_zero =
-            |field: &&Field| field.count == Count::Implicit || (field.is_repeated() && !field.name.starts_with('['));
+        let has_zero = |field: &&Field| {
+            field.count == FieldCardinality::Implicit || (field.is_repeated() && !field.name.starts_with('['))
+        };
         absent.iter().filter(has_zero).try_for_each(|field| self.member(field, &[], depth))
     }
 
-    fn member(&mut self, field: &Field, values: &[Found<'_>], depth: usize) -> Result<()> {
+    fn member(&mut self, field: &Field, values: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
         self.tally.text(field.name.len())?;
         if self.json_names && !field.name.starts_with('[') {
             print::string(self.out, &field.json_name);
@@ -155,10 +168,10 @@ impl Decoder<'_> {
     }
 
     /// Writes a field from all its values; its zero if there are none.
-    fn field(&mut self, field: &Field, values: &[Found<'_>], depth: usize) -> Result<()> {
+    fn field(&mut self, field: &Field, values: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
         match (field.count, field.kind, values) {
-            (Count::Map(entry), ..) => self.map(&self.plan.messages[entry], values, depth),
-            (Count::List | Count::PackedList, ..) => {
+            (FieldCardinality::Map(entry), ..) => self.map(&self.plan.messages[entry], values, depth),
+            (FieldCardinality::List | FieldCardinality::PackedList, ..) => {
                 self.out.push(b'[');
                 for (index, (_, item)) in values.iter().enumerate() {
                     self.single(field.kind, *item, depth).map_err(|error| error.within(&index.to_string()))?;
@@ -168,7 +181,7 @@ impl Decoder<'_> {
                 Ok(())
             }
             // The parts of a message that comes more than once are merged.
-            (_, Kind::Message(id), [_, _, ..]) => {
+            (_, FieldKind::Message(id), [_, _, ..]) => {
                 let merged: Vec<u8> = values.iter().flat_map(|(_, part)| part.bytes).copied().collect();
                 self.tally.text(merged.len())?;
                 self.message(id, &merged, depth)
@@ -177,7 +190,7 @@ impl Decoder<'_> {
         }
     }
 
-    fn map(&mut self, entry: &Message, entries: &[Found<'_>], depth: usize) -> Result<()> {
+    fn map(&mut self, entry: &Message, entries: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
         let (key_kind, value_field, mut members) = (entry.fields[0].kind, &entry.fields[1], Vec::new());
         self.out.push(b'{');
         for (_, written) in entries {
@@ -187,11 +200,12 @@ impl Decoder<'_> {
                 self.unknown_fields += 1;
                 continue;
             }
-            let number = if let Kind::Integer(of) = key_kind { integer(of, key.bits)? } else { (key.bits != 0).into() };
+            let number =
+                if let FieldKind::Integer(of) = key_kind { integer(of, key.bits)? } else { (key.bits != 0).into() };
             let start = self.out.len();
             match key_kind {
-                Kind::String => print::string(self.out, utf8(key.bytes)?),
-                Kind::Bool => print::string(self.out, if number == 0 { "false" } else { "true" }),
+                FieldKind::String => print::string(self.out, utf8(key.bytes)?),
+                FieldKind::Bool => print::string(self.out, if number == 0 { "false" } else { "true" }),
                 _ => print::string(self.out, &number.to_string()),
             }
             self.out.push(b':');
@@ -204,22 +218,22 @@ impl Decoder<'_> {
         Ok(())
     }
 
-    fn single(&mut self, kind: Kind, Written { bits, bytes, .. }: Written<'_>, depth: usize) -> Result<()> {
+    fn single(&mut self, kind: FieldKind, WireField { bits, bytes, .. }: WireField<'_>, depth: usize) -> Result<()> {
         match kind {
-            Kind::Message(id) => return self.message(id, bytes, depth),
-            Kind::Double => print::floating(self.out, f64::from_bits(bits))?,
-            Kind::Float => print::floating(self.out, f32::from_bits(bits.try_into().map_err(CodecError::new)?))?,
-            Kind::Bool => print::boolean(self.out, bits != 0),
-            Kind::String => print::string(self.out, utf8(bytes)?),
-            Kind::Bytes => print::string(self.out, &STANDARD.encode(bytes)),
-            Kind::Integer(of) => {
+            FieldKind::Message(id) => return self.message(id, bytes, depth),
+            FieldKind::Double => print::floating(self.out, f64::from_bits(bits))?,
+            FieldKind::Float => print::floating(self.out, f32::from_bits(bits.try_into().map_err(CodecError::new)?))?,
+            FieldKind::Bool => print::boolean(self.out, bits != 0),
+            FieldKind::String => print::string(self.out, utf8(bytes)?),
+            FieldKind::Bytes => print::string(self.out, &STANDARD.encode(bytes)),
+            FieldKind::Integer(of) => {
                 // Readers of JSON round numbers of 64 bits, so the mapping has them as strings.
                 let (number, quote) = (integer(of, bits)?, of.has_64_bits.then_some(b'"'));
                 self.out.extend(quote.into_iter().chain((number < 0).then_some(b'-')));
                 print::unsigned(self.out, number.unsigned_abs().try_into().map_err(CodecError::new)?);
                 self.out.extend(quote);
             }
-            Kind::Enum(id) => {
+            FieldKind::Enum(id) => {
                 let (known, number) = (&self.plan.enums[id], int32(bits).ok_or_else(|| too_large(bits, "an enum"))?);
                 match known.names.get(&number) {
                     Some(_) if known.is_null() => self.out.extend_from_slice(b"null"),
@@ -247,12 +261,21 @@ impl Decoder<'_> {
             return self.members(message, &found, depth);
         }
         self.out.extend_from_slice(br#""value":"#);
-        self.single(packed.map_or(Kind::Bytes, Kind::Message), Written { bytes, ..Written::default() }, depth)?;
+        self.single(
+            packed.map_or(FieldKind::Bytes, FieldKind::Message),
+            WireField { bytes, ..WireField::default() },
+            depth,
+        )?;
         self.out.push(b'}');
         Ok(())
     }
 
-    fn seconds(&mut self, of: &Message, found: &[Found<'_>], text: fn(i128, i128) -> Option<String>) -> Result<()> {
+    fn seconds(
+        &mut self,
+        of: &Message,
+        found: &[FieldOccurrence<'_>],
+        text: fn(i128, i128) -> Option<String>,
+    ) -> Result<()> {
         let seconds = last(found, 0).bits.cast_signed().into();
         let nanos = integer(Integer::named("int32"), last(found, 1).bits)?;
         let invalid =
@@ -261,8 +284,8 @@ impl Decoder<'_> {
         Ok(())
     }
 
-    fn mask(&mut self, found: &[Found<'_>]) -> Result<()> {
-        let path = |(_, written): &Found<'_>| {
+    fn mask(&mut self, found: &[FieldOccurrence<'_>]) -> Result<()> {
+        let path = |(_, written): &FieldOccurrence<'_>| {
             let path = utf8(written.bytes)?;
             well_known::print_path(path)
                 .ok_or_else(|| CodecError::new(format_args!("the path {path:?} has no JSON form")))
@@ -273,12 +296,12 @@ impl Decoder<'_> {
 }
 
 /// Returns the last value of the field at a position, or zero.
-fn last<'b>(found: &[Found<'b>], position: usize) -> Written<'b> {
+fn last<'b>(found: &[FieldOccurrence<'b>], position: usize) -> WireField<'b> {
     found.iter().rfind(|(at, _)| *at == position).map(|(_, written)| *written).unwrap_or_default()
 }
 
 /// Drops each value of a oneof that another field of it follows.
-fn drop_replaced(message: &Message, found: &mut Vec<Found<'_>>) {
+fn drop_replaced(message: &Message, found: &mut Vec<FieldOccurrence<'_>>) {
     let mut kept = HashMap::new();
     found.reverse();
     found.retain(|(at, _)| {

@@ -1,6 +1,8 @@
 //! From the descriptors of files to a plan. The numbers are those of `descriptor.proto`.
 
-use super::plan::{Count, Enum, Field, Integer, Kind, Message, MessageId, Plan, Special};
+use super::plan::{
+    CompiledSchema, Enum, Field, FieldCardinality, FieldKind, Integer, Message, MessageId, WellKnownType,
+};
 use super::wire::{Fields, MAX_NUMBER, SIZED};
 use crate::error::{CodecError, Result};
 use crate::text::print;
@@ -35,7 +37,7 @@ impl Inherited {
 }
 
 /// Fields that wait until all types are known. Without an `owner` they are extensions.
-struct Waiting<'a> {
+struct UnresolvedFields<'a> {
     owner: Option<MessageId>,
     scope: String,
     fields: Vec<Fields<'a>>,
@@ -44,12 +46,12 @@ struct Waiting<'a> {
 
 #[derive(Default)]
 struct Reader<'a> {
-    plan: Plan,
-    waiting: Vec<Waiting<'a>>,
+    plan: CompiledSchema,
+    waiting: Vec<UnresolvedFields<'a>>,
     name_work: usize,
 }
 
-pub(super) fn read(descriptors: &[Vec<u8>]) -> Result<(Plan, Vec<File>)> {
+pub(super) fn read(descriptors: &[Vec<u8>]) -> Result<(CompiledSchema, Vec<File>)> {
     let mut reader = Reader::default();
     let files = descriptors.iter().map(|bytes| reader.file(&Fields::read(bytes)?)).collect::<Result<_>>()?;
     for waiting in std::mem::take(&mut reader.waiting) {
@@ -98,7 +100,7 @@ impl<'a> Reader<'a> {
     ) -> Result<Vec<MessageId>> {
         let [messages, enums, extensions] = numbers.map(|number| owner.messages(number));
         enums?.iter().try_for_each(|one| self.enumeration(one, scope, inherited))?;
-        self.waiting.push(Waiting {
+        self.waiting.push(UnresolvedFields {
             owner: None,
             scope: scope.to_owned(),
             fields: extensions?,
@@ -111,10 +113,10 @@ impl<'a> Reader<'a> {
         let (id, options) = (self.plan.messages.len(), message.message(7)?);
         let name = self.full_name(scope, message.text(1).unwrap_or_default())?;
         let is_map_entry = options.number(7) == Some(1);
-        self.plan.types.entry(name.clone()).or_insert(Kind::Message(id));
+        self.plan.types.entry(name.clone()).or_insert(FieldKind::Message(id));
         self.plan.messages.push(Message { name: name.clone(), is_map_entry, ..Message::default() });
         self.plan.messages[id].nested = self.types(message, [3, 4, 6], &name, inherited.with(&options, 12)?)?;
-        self.waiting.push(Waiting {
+        self.waiting.push(UnresolvedFields {
             owner: Some(id),
             scope: name,
             fields: message.messages(2)?,
@@ -133,13 +135,13 @@ impl<'a> Reader<'a> {
             constants.first().ok_or_else(|| CodecError::of_schema(format_args!("{name} has no value")))?.0.clone();
         let names = constants.iter().rev().map(|(name, number)| (*number, name.clone())).collect();
         let is_closed = inherited.with(&one.message(3)?, 7)?.has_closed_enums;
-        self.plan.types.entry(name.clone()).or_insert(Kind::Enum(self.plan.enums.len()));
+        self.plan.types.entry(name.clone()).or_insert(FieldKind::Enum(self.plan.enums.len()));
         self.plan.enums.push(Enum { name, first, names, numbers: constants.into_iter().collect(), is_closed });
         Ok(())
     }
 
     /// Finds a type from the innermost scope outwards.
-    fn resolve(&mut self, scope: &str, name: &str) -> Result<Kind> {
+    fn resolve(&mut self, scope: &str, name: &str) -> Result<FieldKind> {
         let (mut scope, relative) = name.strip_prefix('.').map_or((scope, name), |full| ("", full));
         loop {
             let candidate = self.full_name(scope, relative)?;
@@ -153,7 +155,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn add_field(&mut self, place: &Waiting<'_>, field: &Fields<'_>) -> Result<()> {
+    fn add_field(&mut self, place: &UnresolvedFields<'_>, field: &Fields<'_>) -> Result<()> {
         let kind = match field.number(5).and_then(scalar) {
             Some(scalar) => scalar,
             None => self.resolve(&place.scope, field.text(6).unwrap_or_default())?,
@@ -163,7 +165,7 @@ impl<'a> Reader<'a> {
             (owner, written.to_owned(), field.text(10).map_or_else(|| camel_case(written), str::to_owned))
         } else {
             // Options extend messages that a file need not import here, and no record can hold those.
-            let Ok(Kind::Message(owner)) = self.resolve(&place.scope, field.text(2).unwrap_or_default()) else {
+            let Ok(FieldKind::Message(owner)) = self.resolve(&place.scope, field.text(2).unwrap_or_default()) else {
                 return Ok(());
             };
             let name = format!("[{}]", self.full_name(&place.scope, written)?);
@@ -173,12 +175,14 @@ impl<'a> Reader<'a> {
             (field.number(9), field.message(8)?.number(2).map_or(place.is_proto3, |flag| flag == 1));
         let is_plain = place.is_proto3 && place.owner.is_some() && oneof.is_none();
         let count = match (field.number(4), kind) {
-            (Some(3), Kind::Message(entry)) if self.plan.messages[entry].is_map_entry => Count::Map(entry),
-            (Some(3), _) if is_packed && kind.wire_type() != SIZED => Count::PackedList,
-            (Some(3), _) => Count::List,
-            (Some(2), _) => Count::Required,
-            _ if is_plain && !matches!(kind, Kind::Message(_)) => Count::Implicit,
-            _ => Count::Optional,
+            (Some(3), FieldKind::Message(entry)) if self.plan.messages[entry].is_map_entry => {
+                FieldCardinality::Map(entry)
+            }
+            (Some(3), _) if is_packed && kind.wire_type() != SIZED => FieldCardinality::PackedList,
+            (Some(3), _) => FieldCardinality::List,
+            (Some(2), _) => FieldCardinality::Required,
+            _ if is_plain && !matches!(kind, FieldKind::Message(_)) => FieldCardinality::Implicit,
+            _ => FieldCardinality::Optional,
         };
         // The oneof of an optional field has no other field.
         let oneof = oneof.filter(|_| field.number(17) != Some(1));
@@ -199,19 +203,19 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn scalar(number: u64) -> Option<Kind> {
-    let integer = |name| Kind::Integer(Integer::named(name));
+fn scalar(number: u64) -> Option<FieldKind> {
+    let integer = |name| FieldKind::Integer(Integer::named(name));
     Some(match number {
-        1 => Kind::Double,
-        2 => Kind::Float,
+        1 => FieldKind::Double,
+        2 => FieldKind::Float,
         3 => integer("int64"),
         4 => integer("uint64"),
         5 => integer("int32"),
         6 => integer("fixed64"),
         7 => integer("fixed32"),
-        8 => Kind::Bool,
-        9 => Kind::String,
-        12 => Kind::Bytes,
+        8 => FieldKind::Bool,
+        9 => FieldKind::String,
+        12 => FieldKind::Bytes,
         13 => integer("uint32"),
         15 => integer("sfixed32"),
         16 => integer("sfixed64"),
@@ -248,7 +252,7 @@ fn index(message: &mut Message) -> Result<()> {
             return refuse(format!("has two fields named {}", field.name));
         }
     }
-    let is_key = |key: &Field| matches!(key.kind, Kind::Integer(_) | Kind::Bool | Kind::String);
+    let is_key = |key: &Field| matches!(key.kind, FieldKind::Integer(_) | FieldKind::Bool | FieldKind::String);
     let is_entry =
         matches!(&message.fields[..], [key, value] if is_key(key) && value.number == 2 && !value.is_repeated());
     if message.is_map_entry && !is_entry {
@@ -256,16 +260,16 @@ fn index(message: &mut Message) -> Result<()> {
     }
     for (at, field) in message.fields.iter().enumerate() {
         positions.entry(field.json_name.clone()).or_insert(at);
-        message.required.extend((field.count == Count::Required).then_some(at));
+        message.required.extend((field.count == FieldCardinality::Required).then_some(at));
     }
     message.positions = positions;
     Ok(())
 }
 
 /// A schema may define other fields under a well-known name. Such a message has the usual form.
-fn special(plan: &Plan, message: &Message) -> Option<Special> {
+fn special(plan: &CompiledSchema, message: &Message) -> Option<WellKnownType> {
     let name = message.name.strip_prefix("google.protobuf.")?;
-    let is = |kind: Kind, name: &str| plan.types.get(&format!("google.protobuf.{name}")) == Some(&kind);
+    let is = |kind: FieldKind, name: &str| plan.types.get(&format!("google.protobuf.{name}")) == Some(&kind);
     let kinds: Vec<_> = message
         .fields
         .iter()
@@ -274,18 +278,20 @@ fn special(plan: &Plan, message: &Message) -> Option<Special> {
         .collect::<Option<_>>()?;
     let is_repeated = message.fields.iter().any(Field::is_repeated);
     Some(match (name, &kinds[..], is_repeated) {
-        ("Any", [Kind::String, Kind::Bytes], false) => Special::Any,
-        ("Timestamp", [Kind::Integer(_), Kind::Integer(_)], false) => Special::Timestamp,
-        ("Duration", [Kind::Integer(_), Kind::Integer(_)], false) => Special::Duration,
-        ("FieldMask", [Kind::String], true) => Special::FieldMask,
-        ("Value", [Kind::Enum(_), Kind::Double, Kind::String, Kind::Bool, object, list], false)
+        ("Any", [FieldKind::String, FieldKind::Bytes], false) => WellKnownType::Any,
+        ("Timestamp", [FieldKind::Integer(_), FieldKind::Integer(_)], false) => WellKnownType::Timestamp,
+        ("Duration", [FieldKind::Integer(_), FieldKind::Integer(_)], false) => WellKnownType::Duration,
+        ("FieldMask", [FieldKind::String], true) => WellKnownType::FieldMask,
+        ("Value", [FieldKind::Enum(_), FieldKind::Double, FieldKind::String, FieldKind::Bool, object, list], false)
             if is(*object, "Struct") && is(*list, "ListValue") =>
         {
-            Special::Value
+            WellKnownType::Value
         }
-        ("Struct" | "ListValue", [Kind::Message(_)], true) => Special::Transparent,
-        (_, [kind], false) if name.ends_with("Value") && !matches!(kind, Kind::Message(_) | Kind::Enum(_)) => {
-            Special::Transparent
+        ("Struct" | "ListValue", [FieldKind::Message(_)], true) => WellKnownType::Transparent,
+        (_, [kind], false)
+            if name.ends_with("Value") && !matches!(kind, FieldKind::Message(_) | FieldKind::Enum(_)) =>
+        {
+            WellKnownType::Transparent
         }
         _ => return None,
     })

@@ -1,11 +1,11 @@
 //! From Protobuf's JSON mapping straight to its bytes, with fields and map keys in order.
 
-use super::plan::{Count, Field, Integer, Kind, Message, MessageId, Plan, Special};
+use super::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Integer, Message, MessageId, WellKnownType};
 use super::well_known;
 use super::wire::{END_GROUP, FIXED32, FIXED64, SIZED, START_GROUP, VARINT, insert_length, put_key, put_sized};
 use crate::binary::{put_varint, zigzag};
 use crate::error::{CodecError, Result};
-use crate::limits::Tally;
+use crate::limits::ValueCounter;
 use crate::text::{Digits, Json, Member, finite, nearest};
 use base64::Engine;
 use base64::engine::general_purpose::{GeneralPurpose, NO_PAD};
@@ -16,9 +16,9 @@ const BASE64: GeneralPurpose =
 
 /// The depth of its value has been checked.
 pub(super) struct Encoder<'a> {
-    pub(super) plan: &'a Plan,
+    pub(super) plan: &'a CompiledSchema,
     pub(super) out: Vec<u8>,
-    pub(super) tally: Tally,
+    pub(super) tally: ValueCounter,
 }
 
 impl Encoder<'_> {
@@ -27,21 +27,21 @@ impl Encoder<'_> {
         let unfit = || value.is_not(&message.name);
         match (message.special, value) {
             (None, Json::Object(members)) => self.members(message, members.iter()),
-            (Some(Special::Any), Json::Object(members)) => self.any(members),
-            (Some(Special::Timestamp), Json::String(text)) => {
+            (Some(WellKnownType::Any), Json::Object(members)) => self.any(members),
+            (Some(WellKnownType::Timestamp), Json::String(text)) => {
                 well_known::parse_timestamp(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
             }
-            (Some(Special::Duration), Json::String(text)) => {
+            (Some(WellKnownType::Duration), Json::String(text)) => {
                 well_known::parse_duration(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
             }
-            (Some(Special::FieldMask), Json::String(text)) => {
+            (Some(WellKnownType::FieldMask), Json::String(text)) => {
                 text.split(',').filter(|_| !text.is_empty()).try_for_each(|path| {
                     put_key(&mut self.out, 1, SIZED);
                     well_known::parse_path(path).map(|path| put_sized(&mut self.out, path.as_bytes())).ok_or_else(unfit)
                 })
             }
-            (Some(Special::Transparent), _) => self.field(&message.fields[0], value),
-            (Some(Special::Value), _) => {
+            (Some(WellKnownType::Transparent), _) => self.field(&message.fields[0], value),
+            (Some(WellKnownType::Value), _) => {
                 let at = match value {
                     Json::Null => 0,
                     Json::Number(_) => 1,
@@ -90,8 +90,8 @@ impl Encoder<'_> {
     fn takes_null(&self, field: &Field) -> bool {
         match field.kind {
             _ if field.is_repeated() => false,
-            Kind::Message(id) => self.plan.messages[id].special == Some(Special::Value),
-            Kind::Enum(id) => self.plan.enums[id].is_null(),
+            FieldKind::Message(id) => self.plan.messages[id].special == Some(WellKnownType::Value),
+            FieldKind::Enum(id) => self.plan.enums[id].is_null(),
             _ => false,
         }
     }
@@ -99,15 +99,15 @@ impl Encoder<'_> {
     fn field(&mut self, field: &Field, value: &Json<'_>) -> Result<()> {
         let start = self.out.len();
         match (field.count, value) {
-            (Count::Map(entry), Json::Object(members)) => {
+            (FieldCardinality::Map(entry), Json::Object(members)) => {
                 self.map(field.number, &self.plan.messages[entry], members)?;
             }
-            (Count::Map(_), _) => return Err(value.is_not("an object")),
-            (Count::List | Count::PackedList, Json::Array(items)) => self.list(field, items)?,
-            (Count::List | Count::PackedList, _) => return Err(value.is_not("an array")),
+            (FieldCardinality::Map(_), _) => return Err(value.is_not("an object")),
+            (FieldCardinality::List | FieldCardinality::PackedList, Json::Array(items)) => self.list(field, items)?,
+            (FieldCardinality::List | FieldCardinality::PackedList, _) => return Err(value.is_not("an array")),
             _ => {
                 let content = self.keyed(field, value)?;
-                if field.count == Count::Implicit && self.out[content..].iter().all(|byte| *byte == 0) {
+                if field.count == FieldCardinality::Implicit && self.out[content..].iter().all(|byte| *byte == 0) {
                     self.out.truncate(start);
                 }
             }
@@ -116,7 +116,7 @@ impl Encoder<'_> {
     }
 
     fn list(&mut self, field: &Field, items: &[Json<'_>]) -> Result<()> {
-        let is_packed = field.count == Count::PackedList && !items.is_empty();
+        let is_packed = field.count == FieldCardinality::PackedList && !items.is_empty();
         if is_packed {
             put_key(&mut self.out, field.number, SIZED);
         }
@@ -135,11 +135,11 @@ impl Encoder<'_> {
         let mut entries = Vec::with_capacity(members.len());
         for (name, value) in members {
             let key = match (entry.fields[0].kind, &**name) {
-                (Kind::Bool, "true" | "false") => Json::Bool(name == "true"),
+                (FieldKind::Bool, "true" | "false") => Json::Bool(name == "true"),
                 _ => Json::String((&**name).into()),
             };
             let order = match entry.fields[0].kind {
-                Kind::Integer(of) => (whole(of, &key).ok_or_else(|| key.is_not(of.name))?, ""),
+                FieldKind::Integer(of) => (whole(of, &key).ok_or_else(|| key.is_not(of.name))?, ""),
                 _ => (0, &**name),
             };
             entries.push((order, name, key, value));
@@ -162,7 +162,7 @@ impl Encoder<'_> {
     fn keyed(&mut self, field: &Field, value: &Json<'_>) -> Result<usize> {
         put_key(&mut self.out, field.number, if field.is_group { START_GROUP } else { field.kind.wire_type() });
         let content = self.out.len();
-        if let (Kind::Message(id), true) = (field.kind, field.is_group) {
+        if let (FieldKind::Message(id), true) = (field.kind, field.is_group) {
             self.message(id, value)?;
             put_key(&mut self.out, field.number, END_GROUP);
         } else {
@@ -171,8 +171,8 @@ impl Encoder<'_> {
         Ok(content)
     }
 
-    fn single(&mut self, kind: Kind, value: &Json<'_>) -> Result<()> {
-        if let Kind::Message(id) = kind {
+    fn single(&mut self, kind: FieldKind, value: &Json<'_>) -> Result<()> {
+        if let FieldKind::Message(id) = kind {
             let start = self.out.len();
             self.message(id, value)?;
             insert_length(&mut self.out, start);
@@ -180,29 +180,33 @@ impl Encoder<'_> {
         }
         self.scalar(kind, value).ok_or_else(|| {
             value.is_not(match kind {
-                Kind::Double => "double",
-                Kind::Float => "float",
-                Kind::Bool => "bool",
-                Kind::Bytes => "bytes in base64",
-                Kind::Integer(of) => of.name,
-                Kind::Enum(id) => &self.plan.enums[id].name,
+                FieldKind::Double => "double",
+                FieldKind::Float => "float",
+                FieldKind::Bool => "bool",
+                FieldKind::Bytes => "bytes in base64",
+                FieldKind::Integer(of) => of.name,
+                FieldKind::Enum(id) => &self.plan.enums[id].name,
                 _ => "string",
             })
         })
     }
 
-    fn scalar(&mut self, kind: Kind, value: &Json<'_>) -> Option<()> {
+    fn scalar(&mut self, kind: FieldKind, value: &Json<'_>) -> Option<()> {
         let out = &mut self.out;
         match (kind, value) {
-            (Kind::Double, _) => out.extend(nearest::<f64>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes()),
-            (Kind::Float, _) => out.extend(nearest::<f32>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes()),
-            (Kind::Bool, Json::Bool(flag)) => out.push(u8::from(*flag)),
-            (Kind::String, Json::String(text)) => put_sized(out, text.as_bytes()),
-            (Kind::Bytes, Json::String(text)) => {
+            (FieldKind::Double, _) => {
+                out.extend(nearest::<f64>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes())
+            }
+            (FieldKind::Float, _) => {
+                out.extend(nearest::<f32>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes())
+            }
+            (FieldKind::Bool, Json::Bool(flag)) => out.push(u8::from(*flag)),
+            (FieldKind::String, Json::String(text)) => put_sized(out, text.as_bytes()),
+            (FieldKind::Bytes, Json::String(text)) => {
                 let standard = text.trim_end_matches('=').replace('-', "+").replace('_', "/");
                 put_sized(out, &BASE64.decode(standard).ok()?);
             }
-            (Kind::Integer(of), _) => {
+            (FieldKind::Integer(of), _) => {
                 let number = whole(of, value)?;
                 match of.wire_type {
                     FIXED32 => out.extend(&number.to_le_bytes()[..4]),
@@ -211,7 +215,7 @@ impl Encoder<'_> {
                     _ => put_varint(out, low_bits(number)),
                 }
             }
-            (Kind::Enum(id), _) => {
+            (FieldKind::Enum(id), _) => {
                 let known = &self.plan.enums[id];
                 let named = value.as_str().and_then(|name| known.numbers.get(name).copied());
                 let named = named.or((value.is_null() && known.is_null()).then_some(0));
@@ -253,12 +257,12 @@ impl Encoder<'_> {
         match (packed.map(|id| &self.plan.messages[id]).filter(is_usual), packed, value) {
             (Some(message), ..) => self.members(message, others()).map(|()| insert_length(&mut self.out, content))?,
             (_, Some(id), Some(value)) => {
-                self.single(Kind::Message(id), value).map_err(|error| error.within("value"))?;
+                self.single(FieldKind::Message(id), value).map_err(|error| error.within("value"))?;
             }
             (_, Some(_), None) => {
                 return Err(CodecError::new(format_args!("an Any of {url} has only \"@type\" and \"value\"")));
             }
-            (_, None, value) => value.and_then(|value| self.scalar(Kind::Bytes, value)).ok_or_else(|| {
+            (_, None, value) => value.and_then(|value| self.scalar(FieldKind::Bytes, value)).ok_or_else(|| {
                 CodecError::new(format_args!(
                     "the schema does not have the type of an Any: {url:?}; give its bytes in base64 as \"value\""
                 ))

@@ -1,6 +1,6 @@
 //! An example of a Protobuf message, in the JSON mapping.
 
-use super::plan::{Count, Field, Kind, Message, MessageId, Plan};
+use super::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Message, MessageId};
 use crate::error::{CodecError, Result};
 use crate::example::{Budget, endless, words};
 use serde_json::{Map, Value, json};
@@ -9,16 +9,17 @@ use std::collections::HashSet;
 /// The word "example" in base64.
 const BYTES: &str = "ZXhhbXBsZQ==";
 
-pub(super) fn of(plan: &Plan, message: MessageId, budget: &mut Budget) -> Result<Value> {
-    Walk { plan, budget, open: Vec::new() }.message(message, "", 0)
+pub(super) fn of(plan: &CompiledSchema, message: MessageId, budget: &mut Budget) -> Result<Value> {
+    ExampleBuilder { plan, budget, open: Vec::new() }.message(message, "", 0)
 }
 
 /// Returns a value of one field. A message has its first field besides the required ones, so that it shows how it is read.
-pub(super) fn of_field(plan: &Plan, field: &Field, budget: &mut Budget) -> Result<Value> {
-    let mut walk = Walk { plan, budget, open: Vec::new() };
+pub(super) fn of_field(plan: &CompiledSchema, field: &Field, budget: &mut Budget) -> Result<Value> {
+    let mut walk = ExampleBuilder { plan, budget, open: Vec::new() };
     let mut value = walk.field(field, 1)?;
     let inner = if value.is_array() { &mut value[0] } else { &mut value };
-    if let (Kind::Message(id), Some(members)) = (field.kind, inner.as_object_mut().filter(|members| members.is_empty()))
+    if let (FieldKind::Message(id), Some(members)) =
+        (field.kind, inner.as_object_mut().filter(|members| members.is_empty()))
         && let Some(first) = plan.messages[id].fields.first()
         && let Ok(made) = walk.field(first, 2)
     {
@@ -27,14 +28,14 @@ pub(super) fn of_field(plan: &Plan, field: &Field, budget: &mut Budget) -> Resul
     Ok(value)
 }
 
-struct Walk<'a> {
-    plan: &'a Plan,
+struct ExampleBuilder<'a> {
+    plan: &'a CompiledSchema,
     budget: &'a mut Budget,
     /// The messages around the current value.
     open: Vec<MessageId>,
 }
 
-impl Walk<'_> {
+impl ExampleBuilder<'_> {
     fn message(&mut self, id: MessageId, name: &str, depth: usize) -> Result<Value> {
         let message = &self.plan.messages[id];
         if let Some(known) = well_known(self.plan, message, name) {
@@ -54,7 +55,7 @@ impl Walk<'_> {
         for field in message.fields.iter().filter(|field| !field.name.starts_with('[')) {
             self.budget.steps(1)?;
             let oneof = field.oneof;
-            let is_required = field.count == Count::Required;
+            let is_required = field.count == FieldCardinality::Required;
             if !is_required && (!self.budget.fills(depth) || oneof.is_some_and(|oneof| chosen.contains(&oneof))) {
                 continue;
             }
@@ -69,17 +70,17 @@ impl Walk<'_> {
 
     fn field(&mut self, field: &Field, depth: usize) -> Result<Value> {
         match field.count {
-            Count::Map(entry) => {
+            FieldCardinality::Map(entry) => {
                 let entry = &self.plan.messages[entry];
                 let key = match entry.fields[0].kind {
-                    Kind::String => words::KEY,
-                    Kind::Bool => "true",
+                    FieldKind::String => words::KEY,
+                    FieldKind::Bool => "true",
                     _ => "1",
                 };
                 self.budget.value(0, depth)?;
                 Ok(json!({ key: self.single(&entry.fields[1], &field.name, depth + 1)? }))
             }
-            Count::List | Count::PackedList => {
+            FieldCardinality::List | FieldCardinality::PackedList => {
                 self.budget.value(0, depth)?;
                 Ok(json!([self.single(field, &field.name, depth + 1)?]))
             }
@@ -90,7 +91,7 @@ impl Walk<'_> {
     fn single(&mut self, field: &Field, name: &str, depth: usize) -> Result<Value> {
         self.budget.value(name.len(), depth)?;
         let value = match field.kind {
-            Kind::Message(message) => self.message(message, name, depth)?,
+            FieldKind::Message(message) => self.message(message, name, depth)?,
             kind => default(field).unwrap_or_else(|| scalar(self.plan, kind, name)),
         };
         self.budget.text(value.as_str().map_or(0, str::len))?;
@@ -102,10 +103,10 @@ impl Walk<'_> {
 fn default(field: &Field) -> Option<Value> {
     let text = field.default.as_deref().filter(|text| !text.is_empty())?;
     match field.kind {
-        Kind::Bytes => None,
-        Kind::String | Kind::Enum(_) => Some(text.into()),
-        Kind::Integer(of) if of.has_64_bits => integer(text).map(|whole| whole.to_string().into()),
-        Kind::Integer(_) => i64::try_from(integer(text)?).ok().map(Value::from),
+        FieldKind::Bytes => None,
+        FieldKind::String | FieldKind::Enum(_) => Some(text.into()),
+        FieldKind::Integer(of) if of.has_64_bits => integer(text).map(|whole| whole.to_string().into()),
+        FieldKind::Integer(_) => i64::try_from(integer(text)?).ok().map(Value::from),
         _ => text.parse().ok(),
     }
 }
@@ -119,21 +120,21 @@ fn integer(text: &str) -> Option<i128> {
     u64::from_str_radix(digits, radix).ok().map(|whole| sign * i128::from(whole))
 }
 
-fn scalar(plan: &Plan, kind: Kind, name: &str) -> Value {
+fn scalar(plan: &CompiledSchema, kind: FieldKind, name: &str) -> Value {
     match kind {
-        Kind::Bool => true.into(),
-        Kind::Float | Kind::Double => words::FRACTION.into(),
-        Kind::String => words::text(name).into(),
-        Kind::Bytes => BYTES.into(),
+        FieldKind::Bool => true.into(),
+        FieldKind::Float | FieldKind::Double => words::FRACTION.into(),
+        FieldKind::String => words::text(name).into(),
+        FieldKind::Bytes => BYTES.into(),
         // The first value usually means "not specified".
-        Kind::Enum(known) => plan.enums[known].names.get(&1).unwrap_or(&plan.enums[known].first).as_str().into(),
-        Kind::Integer(of) if of.has_64_bits => words::integer(name).to_string().into(),
+        FieldKind::Enum(known) => plan.enums[known].names.get(&1).unwrap_or(&plan.enums[known].first).as_str().into(),
+        FieldKind::Integer(of) if of.has_64_bits => words::integer(name).to_string().into(),
         _ => words::integer(name).into(),
     }
 }
 
 /// Returns the example of a type that has a JSON form or a meaning of its own; `None` for any other type.
-fn well_known(plan: &Plan, message: &Message, name: &str) -> Option<Result<Value>> {
+fn well_known(plan: &CompiledSchema, message: &Message, name: &str) -> Option<Result<Value>> {
     if message.name == "confluent.type.Decimal" {
         // 1250, so the number is 12.50.
         return Some(Ok(json!({"value": "BOI=", "precision": 4, "scale": 2})));

@@ -1,17 +1,17 @@
 //! Message indexes: the way from a file to one of its messages, as a count and that many positions, all zigzag varints.
 //! The count 0 stands for the first message.
 
-use super::plan::{MessageId, Plan};
+use super::plan::{CompiledSchema, MessageId};
 use crate::MapEntries;
 use crate::binary::{put_varint, varint};
 use crate::error::{Cause, CodecError, Result};
 use std::collections::HashMap;
 
 /// The message that indexes mean, and the other one that they may mean.
-pub(super) type Meanings = (MessageId, Option<MessageId>);
+pub(super) type IndexCandidates = (MessageId, Option<MessageId>);
 
 /// Returns the indexes of `messages` and of all within them.
-pub(super) fn of_all(plan: &Plan, messages: &[MessageId]) -> HashMap<MessageId, Vec<u8>> {
+pub(super) fn of_all(plan: &CompiledSchema, messages: &[MessageId]) -> HashMap<MessageId, Vec<u8>> {
     let (mut all, mut open) = (HashMap::new(), vec![(messages, Vec::new())]);
     while let Some((siblings, outer)) = open.pop() {
         for (position, &id) in (0..).zip(siblings) {
@@ -36,11 +36,11 @@ fn written(positions: &[u64]) -> Vec<u8> {
 
 /// Takes the indexes off `bytes`. Returns their message, and the other one that they may mean if `entries` is not chosen.
 pub(super) fn read(
-    plan: &Plan,
+    plan: &CompiledSchema,
     messages: &[MessageId],
     bytes: &mut &[u8],
     entries: Option<MapEntries>,
-) -> Result<Meanings> {
+) -> Result<IndexCandidates> {
     let start = *bytes;
     let id = follow(plan, messages, bytes, entries)?;
     if entries.is_some() || start.len() - bytes.len() <= 2 {
@@ -50,7 +50,12 @@ pub(super) fn read(
     Ok((id, [MapEntries::Counted, MapEntries::Skipped].into_iter().filter_map(meant).find(|other| *other != id)))
 }
 
-fn follow(plan: &Plan, messages: &[MessageId], bytes: &mut &[u8], entries: Option<MapEntries>) -> Result<MessageId> {
+fn follow(
+    plan: &CompiledSchema,
+    messages: &[MessageId],
+    bytes: &mut &[u8],
+    entries: Option<MapEntries>,
+) -> Result<MessageId> {
     let count = number(bytes)?;
     let mut id = nth(plan, messages, if count == 0 { 0 } else { number(bytes)? }, "the schema")?;
     for _ in 1..count {
@@ -66,7 +71,7 @@ fn follow(plan: &Plan, messages: &[MessageId], bytes: &mut &[u8], entries: Optio
     Ok(id)
 }
 
-fn nth_by(plan: &Plan, nested: &[MessageId], index: usize, entries: MapEntries) -> Option<MessageId> {
+fn nth_by(plan: &CompiledSchema, nested: &[MessageId], index: usize, entries: MapEntries) -> Option<MessageId> {
     let is_entry = |id: &&MessageId| plan.messages[**id].is_map_entry;
     let is_unplaced = |id: &&MessageId| plan.messages[**id].is_unplaced;
     match entries {
@@ -83,7 +88,7 @@ fn nth_by(plan: &Plan, nested: &[MessageId], index: usize, entries: MapEntries) 
 
 /// Java's clients count only the messages of the text, and others also the entries of its maps. No record is such an entry, so
 /// an index that leads to one was counted the other way. It is followed if only one message can be meant.
-fn nth(plan: &Plan, messages: &[MessageId], index: usize, parent: &str) -> Result<MessageId> {
+fn nth(plan: &CompiledSchema, messages: &[MessageId], index: usize, parent: &str) -> Result<MessageId> {
     let missing = |why| CodecError::new(format_args!("{parent} has no message with the index {index}{why}"));
     let id = *messages.get(index).ok_or_else(|| missing(""))?;
     if !plan.messages[id].is_map_entry {

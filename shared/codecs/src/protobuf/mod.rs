@@ -16,13 +16,13 @@ use crate::codec::Printed;
 use crate::error::{CodecError, Result};
 use crate::example::fullest;
 use crate::frame::{Encoded, Extent, Frame, MessageType};
-use crate::limits::{Tally, check_length};
+use crate::limits::{ValueCounter, check_length};
 use crate::options::JsonOptions;
 use crate::text::Json;
 use decode::Decoder;
 use descriptors::File;
 use encode::Encoder;
-use plan::{MessageId, Plan};
+use plan::{CompiledSchema, MessageId};
 use registrar_formats::protobuf::ProtobufSchema;
 use registrar_formats::{Schema, SchemaType, Strictness};
 use serde_json::Value;
@@ -32,7 +32,7 @@ use std::collections::{BTreeMap, HashMap};
 const WELL_KNOWN: [&str; 6] = ["duration", "empty", "field_mask", "struct", "timestamp", "wrappers"];
 
 pub(crate) struct ProtobufCodec {
-    plan: Plan,
+    plan: CompiledSchema,
     /// The file whose messages a record can be.
     file: File,
     /// The message indexes of each message of that file.
@@ -76,13 +76,13 @@ impl ProtobufCodec {
         Err(CodecError::new(problem).caused(crate::error::Cause::MapEntries))
     }
 
-    pub(crate) fn plan(&self) -> &Plan {
+    pub(crate) fn plan(&self) -> &CompiledSchema {
         &self.plan
     }
 
     pub(crate) fn encode(&self, value: &Json<'_>, message_type: Option<&str>) -> Result<Encoded> {
         let id = self.named(message_type)?;
-        let mut encoder = Encoder { plan: &self.plan, out: Vec::with_capacity(128), tally: Tally::default() };
+        let mut encoder = Encoder { plan: &self.plan, out: Vec::with_capacity(128), tally: ValueCounter::default() };
         encoder.message(id, value)?;
         Ok(self.with_indexes(id, encoder.out))
     }
@@ -96,7 +96,7 @@ impl ProtobufCodec {
         &self,
         Frame { mut body, message_type }: Frame<'a>,
         entries: Option<MapEntries>,
-    ) -> Result<(indexes::Meanings, &'a [u8])> {
+    ) -> Result<(indexes::IndexCandidates, &'a [u8])> {
         let read = |bytes: &mut &[u8]| indexes::read(&self.plan, &self.file.messages, bytes, entries);
         let id = match message_type {
             MessageType::IndexesInBody => return Ok((read(&mut body)?, body)),
@@ -150,7 +150,7 @@ impl ProtobufCodec {
             prints_zeros,
             out,
             json_names: options.json_names,
-            tally: Tally::default(),
+            tally: ValueCounter::default(),
             is_lossy: false,
             unknown_fields: 0,
         };
@@ -184,7 +184,7 @@ impl ProtobufCodec {
 }
 
 /// A text without messages stands for an imported file. There, only a name that `protoc` would not give tells.
-fn mark_unplaced(plan: &mut Plan, text: &str) {
+fn mark_unplaced(plan: &mut CompiledSchema, text: &str) {
     let names = text.lines().filter_map(|line| line.trim_start().strip_prefix("message ")?.split(' ').next());
     let declared: std::collections::HashSet<_> = names.collect();
     for entry in plan.messages.iter_mut().filter(|message| message.is_map_entry) {
@@ -195,7 +195,7 @@ fn mark_unplaced(plan: &mut Plan, text: &str) {
 }
 
 /// A group is a nested message with a field of its name in small letters. A text from a descriptor names each type with a leading dot.
-fn possible_groups(plan: &Plan, messages: &[MessageId], text: &str) -> BTreeMap<String, (MessageId, usize)> {
+fn possible_groups(plan: &CompiledSchema, messages: &[MessageId], text: &str) -> BTreeMap<String, (MessageId, usize)> {
     let mut groups = BTreeMap::new();
     if text.starts_with("syntax = \"proto3\"") || text.starts_with("edition") {
         return groups;
@@ -205,7 +205,7 @@ fn possible_groups(plan: &Plan, messages: &[MessageId], text: &str) -> BTreeMap<
     for &id in messages {
         let message = &plan.messages[id];
         for (at, field) in message.fields.iter().enumerate() {
-            let plan::Kind::Message(inner) = field.kind else { continue };
+            let plan::FieldKind::Message(inner) = field.kind else { continue };
             let name = format!("{}.{}", message.name, field.name);
             if !field.is_group
                 && name.eq_ignore_ascii_case(&plan.messages[inner].name)

@@ -7,11 +7,11 @@ use std::collections::HashMap;
 pub(crate) type MessageId = usize;
 
 #[derive(Default)]
-pub(crate) struct Plan {
+pub(crate) struct CompiledSchema {
     pub(crate) messages: Vec<Message>,
     pub(crate) enums: Vec<Enum>,
     /// Messages and enums by their full names.
-    pub(crate) types: HashMap<String, Kind>,
+    pub(crate) types: HashMap<String, FieldKind>,
 }
 
 #[derive(Default)]
@@ -26,12 +26,12 @@ pub(crate) struct Message {
     /// Whether it is the entry of a map that the text writes as `map<…>`, so that it has no place among the nested messages.
     pub(crate) is_unplaced: bool,
     pub(crate) required: Vec<usize>,
-    pub(crate) special: Option<Special>,
+    pub(crate) special: Option<WellKnownType>,
 }
 
 /// The well-known types that have a JSON form of their own.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Special {
+pub(crate) enum WellKnownType {
     Any,
     Timestamp,
     Duration,
@@ -48,15 +48,15 @@ pub(crate) struct Field {
     /// The name as that of a JSON member.
     pub(crate) label: Box<[u8]>,
     pub(crate) number: u64,
-    pub(crate) kind: Kind,
-    pub(crate) count: Count,
+    pub(crate) kind: FieldKind,
+    pub(crate) count: FieldCardinality,
     pub(crate) is_group: bool,
     pub(crate) oneof: Option<u64>,
     pub(crate) default: Option<String>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Count {
+pub(crate) enum FieldCardinality {
     /// Zero and absent are the same.
     Implicit,
     Optional,
@@ -68,7 +68,7 @@ pub(crate) enum Count {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum FieldKind {
     Double,
     Float,
     Bool,
@@ -124,7 +124,7 @@ impl Integer {
     }
 }
 
-impl Kind {
+impl FieldKind {
     pub(crate) fn wire_type(self) -> u64 {
         match self {
             Self::Double => FIXED64,
@@ -138,7 +138,7 @@ impl Kind {
 
 impl Field {
     pub(crate) fn is_repeated(&self) -> bool {
-        matches!(self.count, Count::List | Count::PackedList | Count::Map(_))
+        matches!(self.count, FieldCardinality::List | FieldCardinality::PackedList | FieldCardinality::Map(_))
     }
 }
 
@@ -148,9 +148,9 @@ impl Message {
     }
 }
 
-impl Plan {
+impl CompiledSchema {
     pub(crate) fn message(&self, full_name: &str) -> Option<MessageId> {
-        if let Kind::Message(id) = self.types.get(full_name)? { Some(*id) } else { None }
+        if let FieldKind::Message(id) = self.types.get(full_name)? { Some(*id) } else { None }
     }
 
     /// Returns the message that the URL of an `Any` names.

@@ -14,7 +14,7 @@ pub(super) const MAX_NUMBER: u64 = (1 << 29) - 1;
 
 /// One field as it is written.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Written<'a> {
+pub(super) struct WireField<'a> {
     pub(super) number: u64,
     pub(super) wire_type: u64,
     /// Zero for a field that has bytes.
@@ -24,7 +24,7 @@ pub(super) struct Written<'a> {
 }
 
 /// Takes a field off `bytes`, below `depth` messages.
-pub(super) fn next<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<Written<'a>> {
+pub(super) fn next<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<WireField<'a>> {
     let written = next_or_end(bytes, depth)?;
     if written.wire_type == END_GROUP {
         return Err(CodecError::new(format_args!("the group with the number {} ends but never began", written.number)));
@@ -32,7 +32,7 @@ pub(super) fn next<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<Written<'a>
     Ok(written)
 }
 
-fn next_or_end<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<Written<'a>> {
+fn next_or_end<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<WireField<'a>> {
     let key = varint(bytes)?;
     let number = key >> 3;
     if !(1..=MAX_NUMBER).contains(&number) {
@@ -47,8 +47,8 @@ fn next_or_end<'a>(bytes: &mut &'a [u8], depth: usize) -> Result<Written<'a>> {
 }
 
 /// Takes what follows the key of a field, or one item of a packed list.
-pub(super) fn content<'a>(bytes: &mut &'a [u8], number: u64, wire_type: u64, depth: usize) -> Result<Written<'a>> {
-    let mut written = Written { number, wire_type, bits: 0, bytes: &[] };
+pub(super) fn content<'a>(bytes: &mut &'a [u8], number: u64, wire_type: u64, depth: usize) -> Result<WireField<'a>> {
+    let mut written = WireField { number, wire_type, bits: 0, bytes: &[] };
     match wire_type {
         VARINT => written.bits = varint(bytes)?,
         FIXED64 => written.bits = u64::from_le_bytes(array(bytes)?),
@@ -70,8 +70,8 @@ fn group<'a>(bytes: &mut &'a [u8], number: u64, depth: usize) -> Result<&'a [u8]
     loop {
         let length = all.len() - bytes.len();
         match next_or_end(bytes, depth)? {
-            Written { wire_type: END_GROUP, number: ended, .. } if ended == number => return Ok(&all[..length]),
-            Written { wire_type: END_GROUP, .. } => {
+            WireField { wire_type: END_GROUP, number: ended, .. } if ended == number => return Ok(&all[..length]),
+            WireField { wire_type: END_GROUP, .. } => {
                 return Err(CodecError::new(format_args!("the group with the number {number} ends as another")));
             }
             _ => {}
@@ -97,14 +97,14 @@ pub(super) fn insert_length(out: &mut Vec<u8>, start: usize) {
 }
 
 /// The fields of a message by their numbers, for reading descriptors.
-pub(super) struct Fields<'a>(Vec<Written<'a>>);
+pub(super) struct Fields<'a>(Vec<WireField<'a>>);
 
 impl<'a> Fields<'a> {
     pub(super) fn read(mut bytes: &'a [u8]) -> Result<Self> {
         std::iter::from_fn(|| (!bytes.is_empty()).then(|| next(&mut bytes, 0))).collect::<Result<_>>().map(Self)
     }
 
-    pub(super) fn all(&self, number: u64) -> impl Iterator<Item = Written<'a>> {
+    pub(super) fn all(&self, number: u64) -> impl Iterator<Item = WireField<'a>> {
         self.0.iter().copied().filter(move |field| field.number == number)
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Json, Member, Number};
 use crate::error::{Cause, CodecError, Result};
-use crate::limits::Tally;
+use crate::limits::ValueCounter;
 use std::borrow::Cow;
 use std::collections::HashSet;
 
@@ -15,7 +15,7 @@ pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
         CodecError::new(format_args!("not JSON: not valid UTF-8 after {} bytes", error.valid_up_to()))
             .caused(Cause::Syntax)
     })?;
-    let mut parser = Parser { text, at: 0, tally: Tally::default() };
+    let mut parser = Parser { text, at: 0, tally: ValueCounter::default() };
     let value = parser.value(0)?;
     if parser.peek().is_some() { Err(parser.expected("the end")) } else { Ok(value) }
 }
@@ -60,7 +60,7 @@ pub fn json_length(text: &[u8]) -> Option<usize> {
 struct Parser<'a> {
     text: &'a str,
     at: usize,
-    tally: Tally,
+    tally: ValueCounter,
 }
 
 impl<'a> Parser<'a> {

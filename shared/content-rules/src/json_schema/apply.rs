@@ -16,24 +16,24 @@ const BYTES_PER_STEP: usize = 16;
 type Members = Map<String, Value>;
 
 /// Why a check ends early.
-enum Halt<'a> {
+enum ValidationStop<'a> {
     /// The keyword with its argument, and the way to the value from the inside out.
-    Misfit(&'a str, &'a Value, Vec<Way<'a>>),
+    Misfit(&'a str, &'a Value, Vec<PathSegment<'a>>),
     Undecided(Undecided),
 }
 
-enum Way<'a> {
+enum PathSegment<'a> {
     Item(usize),
     Member(&'a str),
 }
 
-impl From<Undecided> for Halt<'_> {
+impl From<Undecided> for ValidationStop<'_> {
     fn from(undecided: Undecided) -> Self {
         Self::Undecided(undecided)
     }
 }
 
-impl From<Exceeded> for Halt<'_> {
+impl From<Exceeded> for ValidationStop<'_> {
     fn from(exceeded: Exceeded) -> Self {
         Self::Undecided(exceeded.into())
     }
@@ -47,11 +47,11 @@ pub(super) fn first_misfit(
 ) -> Result<Option<Finding>, Undecided> {
     match (Checker { root, patterns, budget, depth: 0 }).check(root, value) {
         Ok(()) => Ok(None),
-        Err(Halt::Undecided(undecided)) => Err(undecided),
-        Err(Halt::Misfit(keyword, argument, way)) => {
+        Err(ValidationStop::Undecided(undecided)) => Err(undecided),
+        Err(ValidationStop::Misfit(keyword, argument, way)) => {
             let path = way.iter().rev().fold("#".to_owned(), |path, step| match step {
-                Way::Item(index) => format!("{path}/{index}"),
-                Way::Member(name) => format!("{path}/{}", escaped(name)),
+                PathSegment::Item(index) => format!("{path}/{index}"),
+                PathSegment::Member(name) => format!("{path}/{}", escaped(name)),
             });
             let message = match keyword {
                 "" => "no value is allowed here".to_owned(),
@@ -70,13 +70,13 @@ struct Checker<'a, 'b> {
 }
 
 impl<'a> Checker<'a, '_> {
-    fn check<'v>(&mut self, schema: &'a Value, value: &'v Value) -> Result<(), Halt<'v>>
+    fn check<'v>(&mut self, schema: &'a Value, value: &'v Value) -> Result<(), ValidationStop<'v>>
     where
         'a: 'v,
     {
         self.budget.spend(STEPS)?;
         let Value::Object(keywords) = schema else {
-            return if *schema == true { Ok(()) } else { Err(Halt::Misfit("", schema, Vec::new())) };
+            return if *schema == true { Ok(()) } else { Err(ValidationStop::Misfit("", schema, Vec::new())) };
         };
         if self.depth == MAX_DEPTH {
             return Err(Undecided::from(format!("subschemas are applied more than {MAX_DEPTH} levels deep")).into());
@@ -91,18 +91,23 @@ impl<'a> Checker<'a, '_> {
                     Value::String(text) => self.holds_for_text(keyword, argument, text)?,
                     _ => value.as_f64().zip(argument.as_f64()).is_none_or(|pair| holds_for_number(keyword, pair)),
                 };
-            if holds { Ok(()) } else { Err(Halt::Misfit(keyword, argument, Vec::new())) }
+            if holds { Ok(()) } else { Err(ValidationStop::Misfit(keyword, argument, Vec::new())) }
         });
         self.depth -= 1;
         outcome
     }
 
-    fn check_at<'v>(&mut self, step: Way<'v>, schema: &'a Value, value: &'v Value) -> Result<(), Halt<'v>>
+    fn check_at<'v>(
+        &mut self,
+        step: PathSegment<'v>,
+        schema: &'a Value,
+        value: &'v Value,
+    ) -> Result<(), ValidationStop<'v>>
     where
         'a: 'v,
     {
         self.check(schema, value).map_err(|mut halt| {
-            if let Halt::Misfit(_, _, way) = &mut halt {
+            if let ValidationStop::Misfit(_, _, way) = &mut halt {
                 way.push(step);
             }
             halt
@@ -111,7 +116,7 @@ impl<'a> Checker<'a, '_> {
 
     fn fits(&mut self, schema: &'a Value, value: &Value) -> Result<bool, Undecided> {
         match self.check(schema, value) {
-            Err(Halt::Undecided(undecided)) => Err(undecided),
+            Err(ValidationStop::Undecided(undecided)) => Err(undecided),
             outcome => Ok(outcome.is_ok()),
         }
     }
@@ -122,7 +127,7 @@ impl<'a> Checker<'a, '_> {
         argument: &'a Value,
         all: &'a Members,
         value: &'v Value,
-    ) -> Result<bool, Halt<'v>>
+    ) -> Result<bool, ValidationStop<'v>>
     where
         'a: 'v,
     {
@@ -160,7 +165,7 @@ impl<'a> Checker<'a, '_> {
         all: &'a Members,
         object: &'v Value,
         members: &'v Members,
-    ) -> Result<bool, Halt<'v>>
+    ) -> Result<bool, ValidationStop<'v>>
     where
         'a: 'v,
     {
@@ -189,7 +194,9 @@ impl<'a> Checker<'a, '_> {
                         "additionalProperties" if !is_named() && self.matching(all, name)?.is_empty() => vec![argument],
                         _ => Vec::new(),
                     };
-                    schemas.into_iter().try_for_each(|schema| self.check_at(Way::Member(name), schema, member))?;
+                    schemas
+                        .into_iter()
+                        .try_for_each(|schema| self.check_at(PathSegment::Member(name), schema, member))?;
                 }
             }
             _ => {}
@@ -203,7 +210,7 @@ impl<'a> Checker<'a, '_> {
         argument: &'a Value,
         all: &'a Members,
         items: &'v [Value],
-    ) -> Result<bool, Halt<'v>>
+    ) -> Result<bool, ValidationStop<'v>>
     where
         'a: 'v,
     {
@@ -225,7 +232,7 @@ impl<'a> Checker<'a, '_> {
             }
             ("prefixItems" | "items", Value::Array(schemas)) => {
                 let mut pairs = schemas.iter().zip(items).enumerate();
-                pairs.try_for_each(|(index, (schema, item))| self.check_at(Way::Item(index), schema, item))?;
+                pairs.try_for_each(|(index, (schema, item))| self.check_at(PathSegment::Item(index), schema, item))?;
                 None
             }
             ("items", _) => Some(tuple("prefixItems").unwrap_or(0)),
@@ -233,7 +240,7 @@ impl<'a> Checker<'a, '_> {
             _ => None,
         };
         let mut rest = items.iter().enumerate().skip(rest_from.unwrap_or(items.len()));
-        rest.try_for_each(|(index, item)| self.check_at(Way::Item(index), argument, item))?;
+        rest.try_for_each(|(index, item)| self.check_at(PathSegment::Item(index), argument, item))?;
         Ok(true)
     }
 

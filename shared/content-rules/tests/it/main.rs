@@ -6,7 +6,7 @@ mod hostile;
 mod json_schema;
 mod view;
 
-use registrar_content_rules::{History, Trial, judge, verify};
+use registrar_content_rules::{History, RuleInput, evaluate, verify};
 use registrar_formats::{DEFAULT_STEPS, Strictness, parse};
 use registrar_model::{ContentRule, ContentRuleName, ContentRuleType, SchemaContent, SchemaType, Subject};
 use serde_json::{Value, json};
@@ -27,9 +27,13 @@ fn found_within(steps: u64, rules: &[ContentRule], schema_type: SchemaType, text
     let schema = parse(schema_type, text, &[], Strictness::Existing).unwrap();
     let text = schema.text().to_owned();
     let content = SchemaContent { schema_type, text, references: Vec::new(), metadata: None, rule_set: None };
-    let trial =
-        Trial { subject: &Subject::parse(":.c:s"), content: &content, schema: &schema, history: &History::default() };
-    judge(rules, trial, steps).violations.iter().map(ToString::to_string).collect()
+    let trial = RuleInput {
+        subject: &Subject::parse(":.c:s"),
+        content: &content,
+        schema: &schema,
+        history: &History::default(),
+    };
+    evaluate(rules, trial, steps).violations.iter().map(ToString::to_string).collect()
 }
 
 fn found(rule: ContentRule, schema_type: SchemaType, text: &str) -> Vec<String> {

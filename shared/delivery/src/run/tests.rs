@@ -16,9 +16,9 @@ impl Consumer for Busy {
         "busy".to_owned()
     }
 
-    fn step<'a>(&'a self, _: &'a Store) -> BoxFuture<'a, Result<Next, DeliveryError>> {
+    fn step<'a>(&'a self, _: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>> {
         assert!(self.finished.get().is_none());
-        Box::pin(async { Ok(Next::After(Duration::from_secs(1))) })
+        Box::pin(async { Ok(NextPoll::After(Duration::from_secs(1))) })
     }
 
     fn finish(&self, deadline: Instant) -> BoxFuture<'_, ()> {
@@ -35,7 +35,7 @@ async fn an_invocation_waits_for_the_work_that_is_running_at_its_end() {
     let busy = Arc::new(Busy::default());
     let end = Instant::now() + Duration::from_secs(70);
     let consumers: [Arc<dyn Consumer>; 1] = [busy.clone()];
-    let errors = run_until_idle(table.registry.store(), Numbering { days: 1 }, &consumers, end).await;
+    let errors = run_until_idle(table.registry.store(), Sequencer { days: 1 }, &consumers, end).await;
     assert_eq!(errors, BTreeMap::new());
     assert_eq!(busy.finished.get(), Some(&(end + Duration::from_secs(7), end + LAST_STEP)));
 }

@@ -7,7 +7,7 @@ pub use receiver::Receiver;
 pub use unconfigured::note_unconfigured;
 
 use crate::change::{WebhookNotes, show_change, test_change};
-use crate::{Consumer, DeliveryError, Lease, Next, Unread, unread};
+use crate::{Backlog, Consumer, DeliveryError, Lease, NextPoll, unread};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::CONTENT_TYPE;
@@ -22,7 +22,7 @@ const PAGE: usize = 100;
 /// A step begins no request after this time. It then saves its cursor, so a crash repeats no more than this much.
 const STEP: Duration = Duration::from_secs(1);
 /// When to look again if another process works for the webhook, or the feed is off.
-const LATER: Next = Next::After(Duration::from_secs(30));
+const LATER: NextPoll = NextPoll::After(Duration::from_secs(30));
 /// A longer `Retry-After` counts as this, so that a wrong header cannot let changes expire.
 const MAX_RETRY_AFTER: Duration = Duration::from_hours(1);
 const GAP: &str = "changes are missing: they expired before they were sent, or the feed was off";
@@ -37,7 +37,7 @@ pub struct Webhook {
 }
 
 /// Why a receiver has not taken a change.
-struct Refused {
+struct DeliveryFailure {
     reason: String,
     /// It has answered 410, and so wants nothing more.
     is_gone: bool,
@@ -88,7 +88,7 @@ impl Webhook {
         Ok(self.lease.release(store, progress).await?)
     }
 
-    async fn work(&self, store: &Store) -> Result<Next, DeliveryError> {
+    async fn work(&self, store: &Store) -> Result<NextPoll, DeliveryError> {
         let (mut progress, mut notes) = self.notes(store).await?;
         if progress.asked != notes.answered {
             (notes.answered, notes.resent) = (progress.asked, Some(0));
@@ -102,23 +102,23 @@ impl Webhook {
             None => Some(unread(store, &notes.cursor, PAGE).await?),
         };
         let sends = match &unread {
-            Some(Unread::Off) => return Ok(LATER),
-            Some(Unread::Changes(changes)) if changes.is_empty() => return Ok(Next::Idle),
-            Some(Unread::Changes(changes)) => changes.iter().any(|entry| self.receiver.wants(&entry.event.effect)),
-            Some(Unread::Gap(_)) => false,
+            Some(Backlog::Off) => return Ok(LATER),
+            Some(Backlog::Changes(changes)) if changes.is_empty() => return Ok(NextPoll::Idle),
+            Some(Backlog::Changes(changes)) => changes.iter().any(|entry| self.receiver.wants(&entry.event.effect)),
+            Some(Backlog::Gap(_)) => false,
             None => true,
         };
         if !self.lease.is_free(store, &progress) {
             return Ok(LATER);
         }
         if sends && !self.lease.take(store, &mut progress).await? {
-            return Ok(Next::Again);
+            return Ok(NextPoll::Again);
         }
         // The connection of the last step may have died since, which would count as a failure of the receiver.
         self.client.reconnect();
         match unread {
-            Some(Unread::Changes(changes)) => self.send_changes(store, &changes, &mut notes).await?,
-            Some(Unread::Gap(cursor)) => {
+            Some(Backlog::Changes(changes)) => self.send_changes(store, &changes, &mut notes).await?,
+            Some(Backlog::Gap(cursor)) => {
                 tracing::error!(webhook = self.receiver.name, "{GAP}");
                 note_failure(&mut notes, store, GAP);
                 (notes.cursor, notes.attempts, notes.next_attempt) = (cursor.to_string(), 0, None);
@@ -127,18 +127,18 @@ impl Webhook {
         }
         // If another process has saved meanwhile, the next step goes on from its cursor.
         self.save(store, &mut progress, &notes).await?;
-        Ok(Next::Again)
+        Ok(NextPoll::Again)
     }
 
     /// How long the receiver gets nothing; `None` if an attempt is due.
-    fn rest(&self, notes: &WebhookNotes, now: u64) -> Option<Next> {
+    fn rest(&self, notes: &WebhookNotes, now: u64) -> Option<NextPoll> {
         if notes.is_stopped {
-            return Some(Next::Idle);
+            return Some(NextPoll::Idle);
         }
         let left = Duration::from_millis(notes.next_attempt?.checked_sub(now).filter(|&left| left > 0)?);
         // A longer time comes of a clock that was ahead, or of other settings.
         let pause = self.receiver.pauses.get(notes.attempts.checked_sub(1)?)?;
-        (left <= Duration::from_secs(notes.retry_after).max(*pause)).then_some(Next::After(left))
+        (left <= Duration::from_secs(notes.retry_after).max(*pause)).then_some(NextPoll::After(left))
     }
 
     async fn send_changes(
@@ -192,7 +192,7 @@ impl Webhook {
             notes.resent = Some(letter.entry.cursor.position);
             match self.attempt(store, &letter.entry, notes).await {
                 Ok(()) => store.remove_dead_letters(name, &[letter]).await?,
-                Err(Refused { reason, .. }) => {
+                Err(DeliveryFailure { reason, .. }) => {
                     let letter = DeadLetter { error: reason, failed: store.runtime().now_millis(), ..letter };
                     store.put_dead_letter(name, &letter).await?;
                 }
@@ -205,12 +205,12 @@ impl Webhook {
     }
 
     /// Sends a change once, and notes the result.
-    async fn attempt(&self, store: &Store, entry: &FeedEntry, notes: &mut WebhookNotes) -> Result<(), Refused> {
+    async fn attempt(&self, store: &Store, entry: &FeedEntry, notes: &mut WebhookNotes) -> Result<(), DeliveryFailure> {
         let sent =
             store.untimed(self.send(&show_change(entry, &self.source), store.runtime().now_millis() / 1_000)).await;
         match &sent {
             Ok(()) => (notes.last_success, notes.has_given_up) = (Some(store.runtime().now_millis()), false),
-            Err(Refused { reason, is_gone, .. }) => {
+            Err(DeliveryFailure { reason, is_gone, .. }) => {
                 tracing::warn!(webhook = self.receiver.name, event_id = %entry.event.id, reason, "a change was not delivered");
                 note_failure(notes, store, reason);
                 notes.is_stopped = *is_gone;
@@ -225,8 +225,8 @@ impl Webhook {
         self.send(&change, runtime.now_millis() / 1_000).await.map_err(|refused| refused.reason)
     }
 
-    async fn send(&self, change: &Change, seconds: u64) -> Result<(), Refused> {
-        let failed = |reason: String| Refused { reason, is_gone: false, retry_after: Duration::ZERO };
+    async fn send(&self, change: &Change, seconds: u64) -> Result<(), DeliveryFailure> {
+        let failed = |reason: String| DeliveryFailure { reason, is_gone: false, retry_after: Duration::ZERO };
         let body = serde_json::to_string(change).map_err(|error| failed(error.to_string()))?;
         let request = Request::post(&self.receiver.url)
             .header(CONTENT_TYPE, "application/cloudevents+json")
@@ -245,7 +245,7 @@ impl Webhook {
             return Ok(());
         }
         let hint = if status.is_redirection() { "; redirects are not followed" } else { "" };
-        Err(Refused {
+        Err(DeliveryFailure {
             reason: format!("the receiver returned {status}{hint}"),
             is_gone: status == StatusCode::GONE,
             retry_after: asked.unwrap_or_default().min(MAX_RETRY_AFTER),
@@ -262,7 +262,7 @@ impl Consumer for Webhook {
         Box::pin(async move { self.notes(store).await.map(drop) })
     }
 
-    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<Next, DeliveryError>> {
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>> {
         Box::pin(self.work(store))
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
 use futures_util::FutureExt;
-use registrar_embedded::Folder;
+use registrar_embedded::FolderTable;
 use registrar_store::table::Table;
 use rlimit::Resource;
 use tracing::field::Field;
@@ -48,14 +48,14 @@ impl<S: Subscriber> Layer<S> for Blow {
 
 pub(crate) async fn run(work: &str, blow: &str, at_step: usize, dir: &Path) {
     tracing_subscriber::registry().with(Blow { kills: blow == "kill", at_step, steps: 0.into() }).init();
-    match Folder::open(dir) {
+    match FolderTable::open(dir) {
         Ok(folder) if work == "group" => group(&folder).await,
         Ok(_) => {}
         Err(error) => println!("{error}"),
     }
 }
 
-async fn group(folder: &Folder) {
+async fn group(folder: &FolderTable) {
     let plans = GROUP.map(|pk| count_up(pk, 0));
     let mut calls = plans.each_ref().map(|plan| folder.commit(plan));
     {

@@ -13,11 +13,11 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use registrar_embedded::Folder;
+use registrar_embedded::FolderTable;
 use registrar_store::table::Table;
 use support::{count_up, counts, old_folder, scratch};
 
-const VERDICTS: [&str; 4] = ["Ok(Committed)", "Ok(Committed)", "Ok(Overtaken)", "Ok(Committed)"];
+const VERDICTS: [&str; 4] = ["Ok(Committed)", "Ok(Committed)", "Ok(Conflict)", "Ok(Committed)"];
 const DISK_ERROR: &str = r#"Err(Permanent(Disk("the disk of the data folder cannot be read or written")))"#;
 
 #[tokio::main(flavor = "current_thread")]
@@ -60,7 +60,7 @@ async fn in_a_group(blow: &str) -> usize {
     let mut steps = Vec::new();
     loop {
         let dir = scratch("group");
-        Folder::open(&dir).unwrap().commit(&count_up("before", 0)).await.unwrap();
+        FolderTable::open(&dir).unwrap().commit(&count_up("before", 0)).await.unwrap();
         let Some((step, answers)) = strike("group", blow, steps.len(), &dir) else { break };
         steps.push(step);
         let is_committed = steps.iter().any(|step| step == "group committed");
@@ -72,7 +72,7 @@ async fn in_a_group(blow: &str) -> usize {
             _ if is_committed => assert_eq!(answers, VERDICTS, "{steps:?}"),
             _ => assert_eq!(answers, [DISK_ERROR; 4], "{steps:?}"),
         }
-        let folder = Folder::open(&dir).unwrap();
+        let folder = FolderTable::open(&dir).unwrap();
         assert_eq!(counts(&folder, "before").await, [1; 2]);
         for pk in child::GROUP {
             assert_eq!(counts(&folder, pk).await, [u64::from(is_committed); 2], "{blow} after {steps:?}");
@@ -87,7 +87,7 @@ async fn in_a_group(blow: &str) -> usize {
 fn in_a_takeover(blow: &str) -> usize {
     let old_files = |dir: &Path| ["registrar.db", "registrar.db-wal"].map(|name| fs::read(dir.join(name)).unwrap());
     let untouched = old_files(&old_folder("takeover"));
-    let expected = Folder::open(&old_folder("takeover")).unwrap().items().unwrap();
+    let expected = FolderTable::open(&old_folder("takeover")).unwrap().items().unwrap();
     let mut steps = 0;
     loop {
         let dir = old_folder("takeover");
@@ -96,7 +96,7 @@ fn in_a_takeover(blow: &str) -> usize {
         let is_done = step == "format renamed" || (step == "format written" && blow != "kill");
         let format = if is_done { "registrar-data 2\n" } else { "registrar-data 1\n" };
         assert_eq!(fs::read_to_string(dir.join("format")).unwrap(), format, "{blow} at {step}");
-        assert!(Folder::open(&dir).unwrap().items().unwrap() == expected, "{blow} at {step}");
+        assert!(FolderTable::open(&dir).unwrap().items().unwrap() == expected, "{blow} at {step}");
         assert!(old_files(&dir) == untouched, "{blow} at {step}");
     }
     assert!(!expected.is_empty() && steps > expected.len());

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
 use futures_util::FutureExt;
-use registrar_embedded::{Cached, Folder, ItemCache, Memory};
-use registrar_store::table::{Call, Consistency, Observed, Observer, Operation, Range, Table};
+use registrar_embedded::{CachedTable, FolderTable, ItemCache, MemoryTable};
+use registrar_store::table::{Consistency, ObservedTable, Observer, Operation, Range, Table, TableCall};
 use tokio::sync::Semaphore;
 
 use crate::support::{count_up, counts, scratch};
@@ -18,18 +18,18 @@ struct Below {
 }
 
 impl Observer for Below {
-    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         self.reads.fetch_add(operation.is_read().into(), SeqCst);
         if operation.is_read() { call } else { Box::pin(self.writes.acquire().then(|_| call)) }
     }
 }
 
-fn cached(table: impl Table + 'static) -> Cached {
-    Cached { table: Arc::new(table), cache: Arc::new(ItemCache::new(1 << 20)) }
+fn cached(table: impl Table + 'static) -> CachedTable {
+    CachedTable { table: Arc::new(table), cache: Arc::new(ItemCache::new(1 << 20)) }
 }
 
 /// Reads two items and the last of a range three times. Returns how many calls the table got.
-async fn calls(table: &Cached, below: &Below, expected: u64) -> u64 {
+async fn calls(table: &CachedTable, below: &Below, expected: u64) -> u64 {
     for _ in 0..3 {
         assert_eq!(counts(table, "a").await, [expected; 2]);
         let last = table.range(&Range::last("a".into(), "V#"), Consistency::Strong).await.unwrap();
@@ -41,7 +41,7 @@ async fn calls(table: &Cached, below: &Below, expected: u64) -> u64 {
 #[tokio::test]
 async fn reads_go_to_the_table_only_while_a_write_is_under_way_also_if_its_request_is_gone() {
     let below = Below { reads: Arc::default(), writes: Arc::new(Semaphore::new(0)) };
-    let table = cached(Observed { table: Arc::new(Memory::new().unwrap()), observer: below.clone() });
+    let table = cached(ObservedTable { table: Arc::new(MemoryTable::new().unwrap()), observer: below.clone() });
     assert_eq!(calls(&table, &below, 0).await, 2, "absences are kept");
     assert!(table.commit(&count_up("a", 0)).now_or_never().is_none());
     assert_eq!(calls(&table, &below, 0).await, 6, "barred");
@@ -55,7 +55,7 @@ async fn reads_go_to_the_table_only_while_a_write_is_under_way_also_if_its_reque
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn no_thread_reads_less_than_was_acknowledged_or_read_before() {
     const WRITES: u64 = 300;
-    let (table, known) = (cached(Folder::open(&scratch("threads")).unwrap()), Arc::new(AtomicU64::new(0)));
+    let (table, known) = (cached(FolderTable::open(&scratch("threads")).unwrap()), Arc::new(AtomicU64::new(0)));
     let readers = [(); 3].map(|()| {
         let (table, known) = (table.clone(), Arc::clone(&known));
         tokio::spawn(async move {
@@ -78,8 +78,8 @@ async fn no_thread_reads_less_than_was_acknowledged_or_read_before() {
 
 #[tokio::test]
 async fn a_request_of_many_reads_lets_others_run() {
-    let folder = Folder::open(&scratch("fair")).unwrap();
-    for table in [&cached(Memory::new().unwrap()) as &dyn Table, &Memory::new().unwrap(), &folder] {
+    let folder = FolderTable::open(&scratch("fair")).unwrap();
+    for table in [&cached(MemoryTable::new().unwrap()) as &dyn Table, &MemoryTable::new().unwrap(), &folder] {
         let other = tokio::spawn(async {});
         for _ in 0..300 {
             counts(table, "a").await;

@@ -1,7 +1,7 @@
 //! A folder whose files were copied at different moments is whole or refused, and a corrupt database takes no write.
 
 use crate::support::{count_up, counts, scratch};
-use registrar_embedded::{Folder, RestoreCopy, backup};
+use registrar_embedded::{FolderTable, RestoreCopy, backup};
 use registrar_store::table::Table;
 use rusqlite::Connection;
 use std::fs;
@@ -27,7 +27,7 @@ async fn no_pair_of_a_database_and_a_log_loses_a_write_of_either() {
     let mut moments = Vec::new();
     let mut count = 0;
     for run in 0..3 {
-        let folder = Folder::open(&source).unwrap();
+        let folder = FolderTable::open(&source).unwrap();
         for step in 0..3 {
             folder.commit(&count_up("a", count)).await.unwrap();
             count += 1;
@@ -39,7 +39,7 @@ async fn no_pair_of_a_database_and_a_log_loses_a_write_of_either() {
             let mixed = snapshot(log, "pairs-mixed");
             fs::copy(database.join("items.db"), mixed.join("items.db")).unwrap();
             let is_whole = database_run == log_run || (*database_run == log_run + 1 && *step == 2);
-            match Folder::open(&mixed) {
+            match FolderTable::open(&mixed) {
                 Ok(folder) => assert!(is_whole && counts(&folder, "a").await == [3 * log_run + step + 1; 2]),
                 Err(error) => assert!(!is_whole && error.to_string().contains(MIXED), "{error}"),
             }
@@ -50,17 +50,17 @@ async fn no_pair_of_a_database_and_a_log_loses_a_write_of_either() {
 #[tokio::test]
 async fn the_log_of_a_copy_that_was_served_does_not_fit_the_original() {
     let source = scratch("forked");
-    Folder::open(&source).unwrap().commit(&count_up("a", 0)).await.unwrap();
+    FolderTable::open(&source).unwrap().commit(&count_up("a", 0)).await.unwrap();
     let drill = snapshot(&source, "forked-drill");
-    let served = Folder::open(&drill).unwrap();
+    let served = FolderTable::open(&drill).unwrap();
     served.commit(&count_up("b", 0)).await.unwrap();
     let mixed = snapshot(&drill, "forked-mixed");
-    Folder::open(&source).unwrap().commit(&count_up("a", 1)).await.unwrap();
+    FolderTable::open(&source).unwrap().commit(&count_up("a", 1)).await.unwrap();
     copy_over(&source, &mixed);
     let target = scratch("forked-target");
     for error in [
-        Folder::open(&mixed).unwrap_err(),
-        Folder::open_to_read(&mixed).unwrap_err(),
+        FolderTable::open(&mixed).unwrap_err(),
+        FolderTable::open_to_read(&mixed).unwrap_err(),
         backup(&mixed, &target).unwrap_err(),
         RestoreCopy::make(&mixed, &target, true).unwrap_err(),
     ] {
@@ -71,22 +71,22 @@ async fn the_log_of_a_copy_that_was_served_does_not_fit_the_original() {
 #[tokio::test]
 async fn the_log_of_an_earlier_release_is_refused_only_beside_a_larger_database() {
     let source = scratch("unstamped");
-    Folder::open(&source).unwrap().commit(&count_up("a", 0)).await.unwrap();
+    FolderTable::open(&source).unwrap().commit(&count_up("a", 0)).await.unwrap();
     let earlier = Connection::open(source.join("items.db")).unwrap();
     earlier.execute_batch("INSERT INTO items VALUES ('b', '', zeroblob(9000))").unwrap();
-    Folder::open(&snapshot(&source, "unstamped-crashed")).unwrap();
+    FolderTable::open(&snapshot(&source, "unstamped-crashed")).unwrap();
     let mixed = snapshot(&source, "unstamped-mixed");
     earlier.execute_batch("INSERT INTO items VALUES ('c', '', zeroblob(9000))").unwrap();
     drop(earlier);
     copy_over(&source, &mixed);
-    assert!(Folder::open(&mixed).unwrap_err().to_string().contains(MIXED));
+    assert!(FolderTable::open(&mixed).unwrap_err().to_string().contains(MIXED));
 }
 
 #[tokio::test]
 async fn a_damaged_database_takes_no_write_until_it_is_replaced() {
     let dir = scratch("damaged-page");
     let file = dir.join("items.db");
-    Folder::open(&dir).unwrap().commit(&count_up("a", 0)).await.unwrap();
+    FolderTable::open(&dir).unwrap().commit(&count_up("a", 0)).await.unwrap();
     Connection::open(&file).unwrap().execute_batch("INSERT INTO items VALUES ('b', '', zeroblob(20000))").unwrap();
     let sound = fs::read(&file).unwrap();
     // This breaks the chain of the large item's pages, which no write below touches.
@@ -94,16 +94,16 @@ async fn a_damaged_database_takes_no_write_until_it_is_replaced() {
     damaged[sound.len() - 2 * 4_096..].fill(0xff);
     fs::write(&file, damaged).unwrap();
 
-    let folder = Folder::open(&dir).unwrap();
+    let folder = FolderTable::open(&dir).unwrap();
     folder.commit(&count_up("a", 1)).await.unwrap();
     folder.scan(None, 10).await.unwrap_err();
     folder.commit(&count_up("a", 2)).await.unwrap_err();
     drop(folder);
-    let folder = Folder::open(&dir).unwrap();
+    let folder = FolderTable::open(&dir).unwrap();
     assert!(folder.is_read_only() && counts(&folder, "a").await == [2; 2]);
     drop(folder);
     assert!(backup(&dir, &scratch("damaged-backup")).unwrap_err().to_string().contains("is damaged"));
 
     fs::write(&file, sound).unwrap();
-    Folder::open(&dir).unwrap().commit(&count_up("a", 1)).await.unwrap();
+    FolderTable::open(&dir).unwrap().commit(&count_up("a", 1)).await.unwrap();
 }

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use registrar_embedded::{Folder, backup};
+use registrar_embedded::{FolderTable, backup};
 use registrar_store::table::Table;
 use rusqlite::Connection;
 
@@ -12,7 +12,7 @@ use crate::support::{count_up, counts, old_folder, scratch};
 /// The message of a refusal, which is one line and names the folder.
 #[track_caller]
 fn refusal(dir: &Path) -> String {
-    let error = Folder::open(dir).unwrap_err().to_string();
+    let error = FolderTable::open(dir).unwrap_err().to_string();
     assert!(!error.contains('\n') && error.contains(dir.to_str().unwrap()), "{error}");
     error
 }
@@ -21,7 +21,7 @@ fn refusal(dir: &Path) -> String {
 async fn data_is_there_again_and_the_folder_is_let_go() {
     let dir = scratch("again").join("not/yet/there");
     for round in 0..3 {
-        let embedded = Folder::open(&dir).unwrap();
+        let embedded = FolderTable::open(&dir).unwrap();
         assert_eq!(counts(&embedded, "a").await, [round; 2]);
         embedded.commit(&count_up("a", round)).await.unwrap();
     }
@@ -35,13 +35,13 @@ async fn data_is_there_again_and_the_folder_is_let_go() {
 #[tokio::test]
 async fn one_process_at_a_time() {
     let dir = scratch("lock");
-    let first = Folder::open(&dir).unwrap();
-    let error = Folder::open(&dir).unwrap_err();
+    let first = FolderTable::open(&dir).unwrap();
+    let error = FolderTable::open(&dir).unwrap_err();
     assert!(error.is_in_use());
     assert!(error.to_string().contains("is in use by another registrar process"), "{error}");
 
     drop(first);
-    Folder::open(&dir).unwrap();
+    FolderTable::open(&dir).unwrap();
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn what_is_not_a_folder_is_refused() {
 #[test]
 fn a_newer_or_unknown_format_is_refused_and_left_alone() {
     let dir = scratch("format");
-    drop(Folder::open(&dir).unwrap());
+    drop(FolderTable::open(&dir).unwrap());
     let before = fs::read(dir.join("items.db")).unwrap();
     for (text, expected) in [
         ("registrar-data 3\n", "newer registrar (format 3, this one reads 2)"),
@@ -75,17 +75,17 @@ fn a_newer_or_unknown_format_is_refused_and_left_alone() {
     assert!(refusal(&dir).contains("no format file"));
     assert_eq!(fs::read(dir.join("items.db")).unwrap(), before);
     fs::write(dir.join("format"), "registrar-data 2\n").unwrap();
-    Folder::open(&dir).unwrap();
+    FolderTable::open(&dir).unwrap();
 }
 
 #[test]
 fn a_file_that_is_no_database_is_refused() {
     let dir = scratch("corrupt");
-    drop(Folder::open(&dir).unwrap());
+    drop(FolderTable::open(&dir).unwrap());
     fs::write(dir.join("items.db"), "this is not a database, but it is long enough to look at".repeat(100)).unwrap();
     assert!(refusal(&dir).contains("the file is not a database"));
     fs::write(dir.join("items.db"), "").unwrap();
-    Folder::open(&dir).unwrap();
+    FolderTable::open(&dir).unwrap();
 }
 
 #[tokio::test]
@@ -93,14 +93,14 @@ async fn a_crash_while_the_format_was_written_does_no_harm() {
     let dir = scratch("half-format");
     fs::write(dir.join("format.new"), "regis").unwrap();
     fs::write(dir.join("lock"), "").unwrap();
-    drop(Folder::open(&dir).unwrap());
+    drop(FolderTable::open(&dir).unwrap());
     assert_eq!(fs::read_to_string(dir.join("format")).unwrap(), "registrar-data 2\n");
 }
 
 #[tokio::test]
 async fn a_reader_does_not_wait_for_a_writer() {
     let dir = scratch("beside");
-    let folder = Folder::open(&dir).unwrap();
+    let folder = FolderTable::open(&dir).unwrap();
     folder.commit(&count_up("a", 0)).await.unwrap();
     let writer = Connection::open(dir.join("items.db")).unwrap();
     writer.execute_batch("BEGIN EXCLUSIVE; DELETE FROM items").unwrap();
@@ -119,7 +119,7 @@ fn an_old_folder_with_a_damaged_item_is_not_taken_over() {
 #[test]
 fn a_folder_that_was_taken_over_never_begins_empty() {
     let dir = old_folder("missing");
-    drop(Folder::open(&dir).unwrap());
+    drop(FolderTable::open(&dir).unwrap());
     fs::remove_file(dir.join("items.db")).unwrap();
     assert!(refusal(&dir).contains("items.db is missing"));
 }
@@ -130,7 +130,7 @@ fn a_backup_needs_data_and_overwrites_nothing() {
     let refusal = |from: &Path, to: &Path| backup(from, to).unwrap_err().to_string();
     assert!(refusal(&dir, &to).contains("holds no data"));
     assert!(refusal(&old_folder("old-source"), &to).contains("format of registrar 0.1.0"));
-    drop(Folder::open(&dir).unwrap());
+    drop(FolderTable::open(&dir).unwrap());
     assert_eq!(backup(&dir, &to).unwrap(), 0);
     assert!(refusal(&dir, &to).contains("is not empty") && refusal(&dir, &dir).contains("is not empty"));
 }
@@ -138,9 +138,9 @@ fn a_backup_needs_data_and_overwrites_nothing() {
 #[tokio::test]
 async fn a_second_takeover_does_not_overwrite_newer_data() {
     let dir = old_folder("twice");
-    Folder::open(&dir).unwrap().commit(&count_up("new", 0)).await.unwrap();
+    FolderTable::open(&dir).unwrap().commit(&count_up("new", 0)).await.unwrap();
     fs::write(dir.join("format"), "registrar-data 1\n").unwrap();
     assert!(refusal(&dir).contains("items.db was used since"));
     fs::write(dir.join("format"), "registrar-data 2\n").unwrap();
-    assert_eq!(counts(&Folder::open(&dir).unwrap(), "new").await, [1; 2]);
+    assert_eq!(counts(&FolderTable::open(&dir).unwrap(), "new").await, [1; 2]);
 }

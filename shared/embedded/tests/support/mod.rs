@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use registrar_store::table::{Address, Change, Consistency, Table, Test, Transaction, Value, Write};
+use registrar_store::table::{Change, Condition, Consistency, PrimaryKey, Table, Transaction, Value, Write};
 
 /// A folder of this name for one test, empty.
 pub(crate) fn scratch(name: &str) -> PathBuf {
@@ -23,15 +23,15 @@ pub(crate) fn old_folder(name: &str) -> PathBuf {
     dir
 }
 
-fn pair(pk: &str) -> [Address; 2] {
-    ["V#1", "V#2"].map(|sk| Address { pk: pk.to_owned(), sk: sk.to_owned() })
+fn pair(pk: &str) -> [PrimaryKey; 2] {
+    ["V#1", "V#2"].map(|sk| PrimaryKey { pk: pk.to_owned(), sk: sk.to_owned() })
 }
 
 /// A plan that moves both items of a partition from `count` to the next number.
 pub(crate) fn count_up(pk: &str, count: u64) -> Arc<Transaction> {
     let change = Change::Put(vec![("n", Value::Number((count + 1).into()))]);
     let writes =
-        pair(pk).map(|address| Write { address, change: change.clone(), tests: vec![Test::Counts("n", count)] });
+        pair(pk).map(|address| Write { address, change: change.clone(), tests: vec![Condition::Counts("n", count)] });
     Arc::new(Transaction { writes: writes.into(), token: 0 })
 }
 

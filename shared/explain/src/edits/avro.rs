@@ -55,7 +55,7 @@ impl File<'_> {
         self.parts.tokens[name].text.rsplit('.').next()
     }
 
-    pub(super) fn widened_avro(&self, site: &Site, old: &File<'_>) -> Option<Vec<Splice>> {
+    pub(super) fn widen_avro(&self, site: &Site, old: &File<'_>) -> Option<Vec<Splice>> {
         let own = self.type_at(site)?;
         let names: Vec<_> = self.branches(own).into_iter().map(|at| self.branch_name(at)).collect();
         let lacking = old.branches(old.type_at(site)?).into_iter().filter(|&at| !names.contains(&old.branch_name(at)));

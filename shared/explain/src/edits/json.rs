@@ -31,7 +31,7 @@ impl File<'_> {
         if self.parts.items(list).nth(1).is_none() { self.without_member(list) } else { Some(self.without(name, name)) }
     }
 
-    pub(super) fn widened_json(&self, pointer: &str, old: &File<'_>) -> Option<Vec<Splice>> {
+    pub(super) fn widen_json(&self, pointer: &str, old: &File<'_>) -> Option<Vec<Splice>> {
         pointer.strip_suffix("/type")?;
         let own = self.at(pointer)?;
         let names: Vec<_> = self.branches(own).into_iter().map(|at| self.value(at)).collect();

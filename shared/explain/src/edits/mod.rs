@@ -8,8 +8,8 @@ mod renumbering;
 
 pub(crate) use renumbering::plan_old_numbers;
 
-use crate::cure::{Cure, Treatment};
 use crate::explanation::Version;
+use crate::planned_edit::{EditKind, PlannedEdit};
 use file::{File, Splice};
 use registrar_formats::{Budget, Exceeded, SchemaType};
 use std::collections::{HashMap, HashSet};
@@ -18,10 +18,10 @@ use std::collections::{HashMap, HashSet};
 pub(crate) fn applied(
     schema_type: SchemaType,
     text: &str,
-    mut waiting: Vec<Cure>,
+    mut waiting: Vec<PlannedEdit>,
     earlier: &[Version],
     budget: &mut Budget,
-) -> Result<(String, Vec<Cure>), Exceeded> {
+) -> Result<(String, Vec<PlannedEdit>), Exceeded> {
     let mut text = text.to_owned();
     let mut done = Vec::new();
     let mut old_files = HashMap::new();
@@ -32,19 +32,25 @@ pub(crate) fn applied(
         let file = File::new(schema_type, &text);
         let mut splices = Vec::new();
         let mut sites = HashSet::new();
-        for cure in std::mem::take(&mut waiting) {
-            let old =
-                old_files.entry(cure.age).or_insert_with(|| File::new(schema_type, earlier[cure.age].schema.text()));
-            let Some(own) =
-                splices_of(schema_type, (&file, old), &cure, renumbered.entry(cure.site.owner.clone()).or_default())
-            else {
+        for planned_edit in std::mem::take(&mut waiting) {
+            let old = old_files
+                .entry(planned_edit.age)
+                .or_insert_with(|| File::new(schema_type, earlier[planned_edit.age].schema.text()));
+            let Some(own) = splices_of(
+                schema_type,
+                (&file, old),
+                &planned_edit,
+                renumbered.entry(planned_edit.site.owner.clone()).or_default(),
+            ) else {
                 continue;
             };
-            if own.iter().any(|one| splices.iter().any(|other| touch(one, other))) || !sites.insert(cure.site.clone()) {
-                waiting.push(cure);
+            if own.iter().any(|one| splices.iter().any(|other| touch(one, other)))
+                || !sites.insert(planned_edit.site.clone())
+            {
+                waiting.push(planned_edit);
             } else {
                 splices.extend(own);
-                done.push(cure);
+                done.push(planned_edit);
             }
         }
         text = spliced(&text, splices);
@@ -55,18 +61,18 @@ pub(crate) fn applied(
 fn splices_of(
     schema_type: SchemaType,
     (file, old): (&File<'_>, &File<'_>),
-    cure: &Cure,
+    planned_edit: &PlannedEdit,
     renumbered: &mut i32,
 ) -> Option<Vec<Splice>> {
-    let site = &cure.site;
-    match (schema_type, &cure.treatment) {
-        (SchemaType::Avro, Treatment::Edit(edit)) => file.avro(site, edit),
-        (SchemaType::Avro, Treatment::Widen) => file.widened_avro(site, old),
-        (SchemaType::Json, Treatment::Edit(_)) => file.not_required(&site.owner),
-        (SchemaType::Json, Treatment::Widen) => file.widened_json(&site.owner, old),
-        (SchemaType::Protobuf, Treatment::Edit(edit)) => file.protobuf(site, edit, renumbered),
-        (SchemaType::Protobuf, Treatment::Widen) => None,
-        (_, Treatment::SetNumber { number, is_moved_last }) => file.set_number(site, *number, *is_moved_last),
+    let site = &planned_edit.site;
+    match (schema_type, &planned_edit.edit_kind) {
+        (SchemaType::Avro, EditKind::Edit(edit)) => file.avro(site, edit),
+        (SchemaType::Avro, EditKind::Widen) => file.widen_avro(site, old),
+        (SchemaType::Json, EditKind::Edit(_)) => file.not_required(&site.owner),
+        (SchemaType::Json, EditKind::Widen) => file.widen_json(&site.owner, old),
+        (SchemaType::Protobuf, EditKind::Edit(edit)) => file.protobuf(site, edit, renumbered),
+        (SchemaType::Protobuf, EditKind::Widen) => None,
+        (_, EditKind::SetNumber { number, is_moved_last }) => file.set_number(site, *number, *is_moved_last),
     }
 }
 

@@ -3,7 +3,7 @@
 //! An author who inserts `currency = 2` and moves `cents` from 2 to 3 makes readers misread old messages. The fix gives
 //! `cents` the number 2 again, and `currency` a number that no version has used. It loses no value.
 
-use crate::cure::{Cure, Treatment};
+use crate::planned_edit::{EditKind, PlannedEdit};
 use registrar_formats::review::{Declaration, Outline, Site, TypeOutline};
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
@@ -11,7 +11,7 @@ use std::ops::RangeInclusive;
 const RESERVED_BY_PROTOBUF: RangeInclusive<i32> = 19_000..=19_999;
 
 /// Plans the edits that restore the numbers of the latest version. `earlier` has the newest version first.
-pub(crate) fn plan_old_numbers(new: &Outline, earlier: &[Outline]) -> Vec<Cure> {
+pub(crate) fn plan_old_numbers(new: &Outline, earlier: &[Outline]) -> Vec<PlannedEdit> {
     let mut histories = HashMap::<&str, Vec<&TypeOutline>>::new();
     for old_type in earlier.iter().flat_map(|outline| &outline.types) {
         histories.entry(&old_type.head.name).or_default().push(old_type);
@@ -21,7 +21,7 @@ pub(crate) fn plan_old_numbers(new: &Outline, earlier: &[Outline]) -> Vec<Cure> 
 }
 
 /// Returns `None` if no field of the type has moved, or no number is left.
-fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<Cure>> {
+fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<PlannedEdit>> {
     let old = *history.first()?;
     let moved = find_moved_fields(new, old);
     if moved.is_empty() {
@@ -34,7 +34,7 @@ fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<Cure>> {
     // The first constant of an enum is its default, so new constants must not stay in front of it.
     let first_name = &old.fields.first()?.name;
     let first_position = new.fields.iter().position(|field| field.name == *first_name).unwrap_or(0);
-    let mut cures = Vec::new();
+    let mut planned_edits = Vec::new();
     for (position, field) in new.fields.iter().enumerate() {
         let is_moved_last = new.head.kind == "enum" && position < first_position;
         let (number, effect) = if let Some(&number) = moved.get(field.name.as_str()) {
@@ -45,15 +45,15 @@ fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<Cure>> {
         } else {
             continue;
         };
-        cures.push(Cure {
+        planned_edits.push(PlannedEdit {
             site: Site { reference: None, owner: new.head.name.clone(), member: Some(field.name.clone()) },
             name: new.path_of(field),
-            treatment: Treatment::SetNumber { number, is_moved_last },
+            edit_kind: EditKind::SetNumber { number, is_moved_last },
             age: 0,
             effect,
         });
     }
-    Some(cures)
+    Some(planned_edits)
 }
 
 /// Returns the old number of each field that has another one now.

@@ -1,6 +1,6 @@
 //! The other subject that has a schema.
 
-use super::{Lookup, MAX_PLACES, references};
+use super::{FailedLookup, MAX_PLACES, references};
 use crate::registry::{Registry, is_hidden, users_of, visible};
 use registrar_client::{calls, next_query};
 use registrar_formats::review::{SubschemaRole, outline};
@@ -11,7 +11,7 @@ use std::collections::HashSet;
 const MAX_TERMS: usize = 12;
 const MAX_TERM_BYTES: usize = 60;
 
-impl Lookup {
+impl FailedLookup {
     /// Says which subject has the schema, and how the producer gets there.
     pub(super) async fn elsewhere<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Option<String>, R::Error> {
         let record = record_name(sent);

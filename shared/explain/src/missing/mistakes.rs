@@ -1,6 +1,6 @@
 //! The usual mistakes of a producer's setup, after which both its lookups and its registrations are refused.
 
-use super::{Lookup, references};
+use super::{FailedLookup, references};
 use crate::advice::Advice;
 use crate::registry::{Registry, visible};
 use registrar_api::SchemaString;
@@ -28,7 +28,7 @@ fn is_json_schema(json: &Value) -> bool {
     json.get("fields").is_none() && (has_keyword || has_type || json.get("items").is_some_and(is_json_schema))
 }
 
-impl Lookup {
+impl FailedLookup {
     /// Names the mistake and its cure, if the request has one of them.
     pub async fn usual_mistake<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         let Some(schema_type) = SchemaType::parse(&self.schema.schema_type) else { return Ok(None) };

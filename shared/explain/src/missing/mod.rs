@@ -22,7 +22,7 @@ const MAX_VERSIONS: usize = 30;
 const MAX_PLACES: usize = 30;
 
 /// A lookup that has failed.
-pub struct Lookup {
+pub struct FailedLookup {
     /// The subject.
     pub subject: Subject,
     /// The schema, without metadata and rules.
@@ -66,7 +66,7 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
     Ok(sentences)
 }
 
-impl Lookup {
+impl FailedLookup {
     /// Returns `None` if the text of the request was not kept.
     pub fn of(subject: &Subject, refused: &RefusedRequest) -> Option<Self> {
         Some(Self {

@@ -31,7 +31,7 @@ struct Visit<'a> {
     holder: Option<(TypePair, &'a Field, &'a Field)>,
 }
 
-struct Walk<'a> {
+struct CauseFinder<'a> {
     reader: &'a Graph,
     writer: &'a Graph,
     direction: Direction,
@@ -59,7 +59,7 @@ pub(super) fn of(
     let mut waiting =
         vec![Visit { pair: (reader.root, writer.root), parent: None, path: String::new(), step: None, holder: None }];
     let (reader, writer, mut seen) = (reader.graph, writer.graph, HashSet::new());
-    let mut walk = Walk {
+    let mut walk = CauseFinder {
         reader,
         writer,
         direction,
@@ -101,7 +101,7 @@ fn name_of(graph: &Graph, id: NodeId) -> &str {
     graph.named(id).map_or("", |named| named.name.full())
 }
 
-impl<'a> Walk<'a> {
+impl<'a> CauseFinder<'a> {
     fn is_full(&self) -> bool {
         self.found.len() >= MAX_DIFFERENCES || self.bytes >= 4 * MAX_DIFFERENCE_BYTES
     }

@@ -40,8 +40,8 @@ pub(super) fn compare(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -
     let mut checker = Checker::new(reader.graph, writer.graph, budget);
     match checker.run((reader.root, writer.root)) {
         Ok(list) => Ok(checker.findings.report(list, reader.graph, writer.graph)),
-        Err(Stop::Exception(info)) => Ok(vec![Difference::unexpected_exception("/", info)]),
-        Err(Stop::Exceeded(what)) => Err(what),
+        Err(EarlyExit::Exception(info)) => Ok(vec![Difference::unexpected_exception("/", info)]),
+        Err(EarlyExit::Exceeded(what)) => Err(what),
     }
 }
 
@@ -53,22 +53,22 @@ pub(super) fn trace(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> 
     let mut checker = Checker::new(reader.graph, writer.graph, budget);
     match checker.run((reader.root, writer.root)) {
         Ok(_) => {}
-        Err(Stop::Exception(_)) => return Ok(None),
-        Err(Stop::Exceeded(what)) => return Err(what),
+        Err(EarlyExit::Exception(_)) => return Ok(None),
+        Err(EarlyExit::Exceeded(what)) => return Err(what),
     }
     let fits = |(pair, state)| (pair, matches!(state, PairState::Done(list) if list == List::EMPTY));
     Ok(Some((checker.findings, checker.memo.into_iter().map(fits).collect())))
 }
 
 /// Why a comparison ends early.
-enum Stop {
+enum EarlyExit {
     /// Java throws an exception with this message.
     Exception(String),
     /// The check would exceed a limit.
     Exceeded(Exceeded),
 }
 
-impl From<Exceeded> for Stop {
+impl From<Exceeded> for EarlyExit {
     fn from(what: Exceeded) -> Self {
         Self::Exceeded(what)
     }
@@ -103,7 +103,7 @@ enum Shape {
 }
 
 /// How the comparison of a pair begins.
-enum Begun {
+enum ComparisonStart {
     Decided(Vec<FindingEntry>),
     Opened(OpenPair),
 }
@@ -128,7 +128,7 @@ impl<'a> Checker<'a> {
             budget,
         }
     }
-    fn run(&mut self, root: TypePair) -> Result<List, Stop> {
+    fn run(&mut self, root: TypePair) -> Result<List, EarlyExit> {
         let mut stack: Vec<OpenPair> = Vec::new();
         let mut next = (root, PathId::ROOT);
         loop {
@@ -136,8 +136,8 @@ impl<'a> Checker<'a> {
                 Some(PairState::InProgress) => Some(List::EMPTY),
                 Some(PairState::Done(list)) => Some(*list),
                 None => match self.begin(next.0, next.1)? {
-                    Begun::Decided(entries) => Some(self.remember(next.0, entries)),
-                    Begun::Opened(open) => {
+                    ComparisonStart::Decided(entries) => Some(self.remember(next.0, entries)),
+                    ComparisonStart::Opened(open) => {
                         self.memo.insert(open.pair, PairState::InProgress);
                         stack.push(open);
                         None
@@ -166,7 +166,7 @@ impl<'a> Checker<'a> {
         list
     }
 
-    fn begin(&mut self, pair: TypePair, place: PathId) -> Result<Begun, Stop> {
+    fn begin(&mut self, pair: TypePair, place: PathId) -> Result<ComparisonStart, EarlyExit> {
         if self.memo.len() >= MAX_PAIRS {
             return Err(Exceeded::Pairs(MAX_PAIRS).into());
         }
@@ -181,15 +181,21 @@ impl<'a> Checker<'a> {
             (SchemaKind::Record(_), SchemaKind::Record(_)) => {
                 let fields = self.findings.locate(place, PathStep::Word("fields"));
                 let entries = self.check_names(pair, place);
-                return Ok(Begun::Opened(OpenPair { pair, place, entries, next: 0, shape: Shape::Records { fields } }));
+                return Ok(ComparisonStart::Opened(OpenPair {
+                    pair,
+                    place,
+                    entries,
+                    next: 0,
+                    shape: Shape::Records { fields },
+                }));
             }
-            _ => return Ok(Begun::Decided(self.compare_leaves(pair, place)?)),
+            _ => return Ok(ComparisonStart::Decided(self.compare_leaves(pair, place)?)),
         };
-        Ok(Begun::Opened(OpenPair { pair, place, entries: Vec::new(), next: 0, shape }))
+        Ok(ComparisonStart::Opened(OpenPair { pair, place, entries: Vec::new(), next: 0, shape }))
     }
 
     /// Compares two types of which at least one has no children.
-    fn compare_leaves(&mut self, pair: TypePair, place: PathId) -> Result<Vec<FindingEntry>, Stop> {
+    fn compare_leaves(&mut self, pair: TypePair, place: PathId) -> Result<Vec<FindingEntry>, EarlyExit> {
         Ok(match (self.reader.kind(pair.0), self.writer.kind(pair.1)) {
             (SchemaKind::Primitive(reader), SchemaKind::Primitive(writer)) if promotes(*writer, *reader) => Vec::new(),
             (SchemaKind::Fixed(reader), SchemaKind::Fixed(writer)) => {
@@ -214,7 +220,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The next pair below `open` with its path; `None` after the last one. An error is an exception in Java.
-    fn next_child(&mut self, open: &mut OpenPair) -> Result<Option<(TypePair, PathId)>, Stop> {
+    fn next_child(&mut self, open: &mut OpenPair) -> Result<Option<(TypePair, PathId)>, EarlyExit> {
         self.budget.spend(1)?;
         if let Shape::Records { fields } = open.shape {
             return self.next_field(open, fields);
@@ -247,7 +253,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The next field that both records have. Fields of the reader alone are compared on the way.
-    fn next_field(&mut self, open: &mut OpenPair, fields: PathId) -> Result<Option<(TypePair, PathId)>, Stop> {
+    fn next_field(&mut self, open: &mut OpenPair, fields: PathId) -> Result<Option<(TypePair, PathId)>, EarlyExit> {
         let (reader_graph, writer_graph) = (self.reader, self.writer);
         let (SchemaKind::Record(reader), SchemaKind::Record(writer)) =
             (reader_graph.kind(open.pair.0), writer_graph.kind(open.pair.1))
@@ -284,12 +290,12 @@ impl<'a> Checker<'a> {
         index: usize,
         writer: &'w Record,
         writer_id: NodeId,
-    ) -> Result<Option<&'w Field>, Stop> {
+    ) -> Result<Option<&'w Field>, EarlyExit> {
         let names = std::iter::once(&field.name).chain(&field.aliases);
         let mut partners = names.filter_map(|name| writer.places.get(name)).filter_map(|at| writer.fields.get(*at));
         let partner = partners.next();
         if partners.next().is_some() {
-            return Err(Stop::Exception(format!(
+            return Err(EarlyExit::Exception(format!(
                 "Reader record field {} type:{} pos:{index} matches multiple fields in writer record schema {}",
                 field.name,
                 self.reader.kind(field.schema).upper_type_name(),

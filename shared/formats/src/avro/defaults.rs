@@ -78,7 +78,7 @@ struct Checker<'s> {
 }
 
 /// The condition for a value to fit a type.
-enum Need<'a> {
+enum FitCondition<'a> {
     Nothing,
     Impossible,
     All(Vec<(NodeId, Value<'a>)>),
@@ -86,7 +86,7 @@ enum Need<'a> {
 }
 
 /// A comparison that waits for comparisons below it.
-struct Waiting<'a> {
+struct PendingCheck<'a> {
     key: (NodeId, u32),
     any: bool,
     parts: Vec<(NodeId, Value<'a>)>,
@@ -97,21 +97,21 @@ impl Checker<'_> {
     /// Each pair of type and value is compared once, however many unions offer it.
     fn fits<'a>(&mut self, schema: NodeId, default: &'a Json) -> Result<bool, SchemaError> {
         let mut known: HashMap<(NodeId, u32), bool> = HashMap::new();
-        let mut stack: Vec<Waiting<'a>> = Vec::new();
+        let mut stack: Vec<PendingCheck<'a>> = Vec::new();
         let mut next = (schema, default.root());
         loop {
             let key = (next.0, next.1.id());
             let mut answer = match known.get(&key) {
                 Some(answer) => Some(*answer),
                 None => match self.need(next.0, next.1)? {
-                    Need::Nothing => Some(true),
-                    Need::Impossible => Some(false),
-                    Need::All(parts) => {
-                        stack.push(Waiting { key, any: false, parts, next: 0 });
+                    FitCondition::Nothing => Some(true),
+                    FitCondition::Impossible => Some(false),
+                    FitCondition::All(parts) => {
+                        stack.push(PendingCheck { key, any: false, parts, next: 0 });
                         None
                     }
-                    Need::Any(parts) => {
-                        stack.push(Waiting { key, any: true, parts, next: 0 });
+                    FitCondition::Any(parts) => {
+                        stack.push(PendingCheck { key, any: true, parts, next: 0 });
                         None
                     }
                 },
@@ -134,30 +134,30 @@ impl Checker<'_> {
         }
     }
 
-    fn need<'a>(&mut self, schema: NodeId, value: Value<'a>) -> Result<Need<'a>, SchemaError> {
+    fn need<'a>(&mut self, schema: NodeId, value: Value<'a>) -> Result<FitCondition<'a>, SchemaError> {
         self.count()?;
         let fits = match self.graph.kind(schema) {
             SchemaKind::Primitive(primitive) => fits_primitive(*primitive, value),
             SchemaKind::Enum(_) | SchemaKind::Fixed(_) => value.kind() == JsonKind::String,
             SchemaKind::Unresolved(_) => value.kind() == JsonKind::Object,
             SchemaKind::Array(items) if value.kind() == JsonKind::Array => {
-                return Ok(Need::All(value.items().map(|item| (*items, item)).collect()));
+                return Ok(FitCondition::All(value.items().map(|item| (*items, item)).collect()));
             }
             SchemaKind::Map(values) if value.kind() == JsonKind::Object => {
-                return Ok(Need::All(value.members().map(|(_, member)| (*values, member)).collect()));
+                return Ok(FitCondition::All(value.members().map(|(_, member)| (*values, member)).collect()));
             }
             SchemaKind::Union(branches) => return self.branches(branches, value),
             SchemaKind::Record(record) if value.kind() == JsonKind::Object => {
                 self.check_complete(schema, record)?;
-                return Ok(members(record, value).map_or(Need::Impossible, Need::All));
+                return Ok(members(record, value).map_or(FitCondition::Impossible, FitCondition::All));
             }
             SchemaKind::Array(_) | SchemaKind::Map(_) | SchemaKind::Record(_) => false,
         };
-        Ok(if fits { Need::Nothing } else { Need::Impossible })
+        Ok(if fits { FitCondition::Nothing } else { FitCondition::Impossible })
     }
 
     /// The condition of a union: nothing if a branch without children fits, otherwise that a branch with children fits.
-    fn branches<'a>(&mut self, branches: &[NodeId], value: Value<'a>) -> Result<Need<'a>, SchemaError> {
+    fn branches<'a>(&mut self, branches: &[NodeId], value: Value<'a>) -> Result<FitCondition<'a>, SchemaError> {
         let container = matches!(value.kind(), JsonKind::Array | JsonKind::Object);
         let mut parts = Vec::new();
         for branch in branches {
@@ -168,13 +168,13 @@ impl Checker<'_> {
                 }
                 SchemaKind::Array(_) | SchemaKind::Map(_) | SchemaKind::Record(_) => {}
                 _ => {
-                    if let Need::Nothing = self.need(*branch, value)? {
-                        return Ok(Need::Nothing);
+                    if let FitCondition::Nothing = self.need(*branch, value)? {
+                        return Ok(FitCondition::Nothing);
                     }
                 }
             }
         }
-        Ok(if parts.is_empty() { Need::Impossible } else { Need::Any(parts) })
+        Ok(if parts.is_empty() { FitCondition::Impossible } else { FitCondition::Any(parts) })
     }
 
     fn count(&mut self) -> Result<(), SchemaError> {

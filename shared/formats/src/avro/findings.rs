@@ -7,7 +7,7 @@ use super::model::{Graph, NodeId, SchemaKind};
 use crate::difference::Difference;
 use crate::difference_lists::{DifferenceEntry, DifferenceLists, List, Visit};
 use crate::json_text::utf16_order;
-use crate::reported::Reported;
+use crate::reported::DifferenceCollector;
 
 /// A type of the reader with one of the writer.
 pub(super) type TypePair = (NodeId, NodeId);
@@ -83,7 +83,7 @@ impl Findings {
 
     /// All differences of a list in order, up to the limits.
     pub(super) fn report(&self, list: List, reader: &Graph, writer: &Graph) -> Vec<Difference> {
-        let mut reported = Reported::default();
+        let mut reported = DifferenceCollector::default();
         self.lists.walk(list, |visit| {
             if let Visit::Difference(id, ()) = visit {
                 let difference = self.difference(&self.all[id.0], reader, writer);

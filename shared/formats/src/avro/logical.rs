@@ -8,18 +8,18 @@ use super::primitive::Primitive;
 use crate::number::integer;
 
 /// A valid logical type.
-pub(super) struct Logical<'a> {
+pub(super) struct LogicalType<'a> {
     pub(super) name: &'a str,
     /// Precision and scale of a decimal.
     pub(super) decimal: Option<(i32, i32)>,
 }
 
 /// The logical type of a node, if it has one that is known and valid.
-pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<Logical<'_>> {
+pub(super) fn valid(graph: &Graph, id: NodeId) -> Option<LogicalType<'_>> {
     let node = graph.node(id);
     let name = prop(&node.props, "logicalType")?.root().as_str()?;
     let decimal = if name == "decimal" { decimal(&node.kind, &node.props) } else { None };
-    fits(graph, id, name)?.then_some(Logical { name, decimal })
+    fits(graph, id, name)?.then_some(LogicalType { name, decimal })
 }
 
 /// Whether a node can have the logical type of this name. `None` if Avro does not know the name.

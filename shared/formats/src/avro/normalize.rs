@@ -5,7 +5,7 @@
 
 use std::collections::HashSet;
 
-use super::logical::{self, Logical};
+use super::logical::{self, LogicalType};
 use super::model::{Field, Graph, Named, NodeId, Props, SchemaKind};
 use super::typed_default;
 use super::walk::{Visitor, walk};
@@ -131,7 +131,7 @@ impl Printer<'_> {
     }
 
     /// The logical type goes first; it occurs once more among the properties, which does not move it.
-    fn logical(&mut self, logical: Option<Logical<'_>>) {
+    fn logical(&mut self, logical: Option<LogicalType<'_>>) {
         let Some(logical) = logical else {
             return;
         };

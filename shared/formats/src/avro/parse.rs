@@ -38,7 +38,7 @@ pub(super) fn read(graph: &mut Graph, text: &str, strictness: Strictness) -> Res
     let (json, length) = Json::parse_prefix(text, syntax)
         .map_err(|error| SchemaError::new(error.to_string()).with_line(error.line()))?;
     let first = graph.len();
-    let root = Reading { graph, json: &json, strictness, stack: Vec::new() }.run()?;
+    let root = ParseState { graph, json: &json, strictness, stack: Vec::new() }.run()?;
     let root = resolve::finish(graph, &json, first, root, strictness)?;
     let dangling = text[length..].trim_matches(|c: char| c <= ' ');
     if !dangling.is_empty() {
@@ -48,7 +48,7 @@ pub(super) fn read(graph: &mut Graph, text: &str, strictness: Strictness) -> Res
 }
 
 /// A text that is being read.
-struct Reading<'g, 'j> {
+struct ParseState<'g, 'j> {
     graph: &'g mut Graph,
     json: &'j Json,
     strictness: Strictness,
@@ -71,7 +71,7 @@ enum OpenPart<'j> {
     Record { named: Named, is_error: bool, fields: Value<'j> },
 }
 
-impl<'j> Reading<'_, 'j> {
+impl<'j> ParseState<'_, 'j> {
     fn run(mut self) -> Result<NodeId, SchemaError> {
         let mut next = self.json.root();
         loop {

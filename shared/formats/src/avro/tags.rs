@@ -6,7 +6,7 @@ use super::model::{Graph, NodeId, Props, SchemaKind};
 use super::name::Name;
 use crate::json_tags::{self, TAGS, texts};
 use crate::json_text::{Json, JsonSyntax, Value};
-use crate::tags::Collected;
+use crate::tags::EntityCollector;
 use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 
 /// Reads a stored text as JSON.
@@ -17,7 +17,7 @@ pub(super) fn read(text: &str) -> Result<Json, SchemaError> {
 
 /// Every record and field that has tags, each record once.
 pub(super) fn entities(graph: &Graph, root: NodeId) -> Result<Vec<TaggedEntity>, SchemaError> {
-    let mut found = Collected::default();
+    let mut found = EntityCollector::default();
     let mut seen = HashSet::new();
     let mut stack = vec![root];
     while let Some(id) = stack.pop() {
@@ -52,7 +52,7 @@ pub(super) fn edit(json: &Json, edits: &[TagEdit]) -> Result<Json, SchemaError> 
     let places = TaggablePlaces::of(json);
     let places: Vec<u32> =
         edits.iter().map(|edit| places.find(edit).ok_or_else(|| edit.no_match())).collect::<Result<_, _>>()?;
-    json_tags::edited(json, edits.iter().zip(places))
+    json_tags::apply_edits(json, edits.iter().zip(places))
 }
 
 /// The entities of a text by full names and, for paths without a namespace, by simple ones. Of several with one name it

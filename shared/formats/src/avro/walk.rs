@@ -19,7 +19,7 @@ pub(super) trait Visitor {
     fn leave(&mut self, id: NodeId) -> Result<(), SchemaError>;
 }
 
-struct Entered<'g> {
+struct StackFrame<'g> {
     id: NodeId,
     next: usize,
     /// The namespace inside.
@@ -28,7 +28,7 @@ struct Entered<'g> {
 
 /// Leads `visitor` through the type `root`.
 pub(super) fn walk(graph: &Graph, root: NodeId, visitor: &mut impl Visitor) -> Result<(), SchemaError> {
-    let mut stack: Vec<Entered<'_>> = Vec::new();
+    let mut stack: Vec<StackFrame<'_>> = Vec::new();
     let mut space = None;
     let mut next = root;
     loop {
@@ -37,7 +37,7 @@ pub(super) fn walk(graph: &Graph, root: NodeId, visitor: &mut impl Visitor) -> R
                 SchemaKind::Record(record) => record.named.name.space(),
                 _ => space,
             };
-            stack.push(Entered { id: next, next: 0, space: inside });
+            stack.push(StackFrame { id: next, next: 0, space: inside });
         } else if let Some(parent) = stack.last() {
             visitor.after_child(parent.id, parent.next - 1)?;
         }

@@ -1,6 +1,6 @@
 //! What to do about an incompatible change, in one sentence. The reference has nothing like it.
 
-use super::difference_kind::{JsonDifferenceKind, Sentence};
+use super::difference_kind::{JsonDifferenceKind, MessageKind};
 use crate::difference::{AnyDifferenceKind, Difference};
 
 /// A sentence about a schema that would be accepted instead of a new one that does not read old data because of
@@ -42,7 +42,7 @@ pub(crate) fn to_reader(difference: &Difference, lenient: bool) -> String {
             format!("anyOf at '{path}' with the old type as one of its branches")
         }
         Some(Kind::SchemaAdded) => format!("no schema at '{path}'"),
-        Some(kind) if kind.sentence() == Sentence::MissingKeyword => format!("the keyword at '{path}' as it was"),
+        Some(kind) if kind.sentence() == MessageKind::MissingKeyword => format!("the keyword at '{path}' as it was"),
         _ => format!("the value at '{path}' as it was, or one that allows more"),
     };
     accepts(&accepted)
@@ -77,7 +77,7 @@ pub(crate) fn to_writer(difference: &Difference, lenient: bool) -> String {
         Some(Kind::EnumArrayNarrowed | Kind::EnumArrayChanged) => format!("no value added at '{path}'"),
         Some(Kind::TypeChanged | Kind::TypeNarrowed) => format!("a type at '{path}' that the old one covers"),
         Some(Kind::SchemaAdded) => format!("the schema at '{path}' kept"),
-        Some(kind) if kind.sentence() == Sentence::MissingKeyword => format!("the keyword at '{path}' as it was"),
+        Some(kind) if kind.sentence() == MessageKind::MissingKeyword => format!("the keyword at '{path}' as it was"),
         _ => format!("the value at '{path}' as it was, or one that allows less"),
     };
     accepts(&accepted)
@@ -100,7 +100,7 @@ fn accepts_leniently(more: &str) -> String {
 }
 
 fn with_lenient_policy(kind: Option<JsonDifferenceKind>, path: &str) -> String {
-    if kind.map(JsonDifferenceKind::sentence) != Some(Sentence::AddedToOpenModel) {
+    if kind.map(JsonDifferenceKind::sentence) != Some(MessageKind::AddedToOpenModel) {
         return accepts_leniently("");
     }
     accepts_leniently(&format!(

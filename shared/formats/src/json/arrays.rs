@@ -1,10 +1,10 @@
 //! Arrays: lists, tuples, and rules for items beyond a tuple (json-diff-rules.md §6).
 
-use super::checker::{Checker, Outcome, Report};
+use super::checker::{Checker, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;
 use super::findings::PathStep;
-use super::model::{ArrayRules, Graph, NodeId, Rest, SchemaKind};
-use super::objects::{Content, Unevaluated, is_anything};
+use super::model::{AdditionalRule, ArrayRules, Graph, NodeId, SchemaKind};
+use super::objects::{ContentModel, Unevaluated, is_anything};
 use super::scalars::Limit;
 
 const MAX_ITEMS: Limit = Limit {
@@ -52,7 +52,7 @@ pub(super) fn compare<'a>(
     old: &'a ArrayRules,
     new: &'a ArrayRules,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     checker.ask_about(old.items, new.items, swapped, PathStep::Word("items"), report);
     compare_tuples(checker, old, new, swapped, report);
@@ -74,7 +74,7 @@ fn compare_tuples<'a>(
     old: &'a ArrayRules,
     new: &'a ArrayRules,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     let (left, right) = checker.graphs.sides(swapped);
     let common = old.tuple.len().min(new.tuple.len());
@@ -90,13 +90,13 @@ fn compare_tuples<'a>(
 }
 
 /// The content model for items beyond the tuple.
-fn content(graph: &Graph, rules: &ArrayRules) -> Content {
+fn content(graph: &Graph, rules: &ArrayRules) -> ContentModel {
     let unevaluated = rules.unevaluated.filter(|id| !is_anything(graph, *id));
     match (rules.additional, unevaluated) {
-        (Rest::Forbidden, _) => Content::Closed,
-        (Rest::Allowed, None) => Content::Open,
-        (Rest::Allowed, Some(id)) if matches!(graph.kind(id), SchemaKind::False) => Content::Closed,
-        (Rest::Schema(id), _) | (Rest::Allowed, Some(id)) => Content::Covered(id),
+        (AdditionalRule::Forbidden, _) => ContentModel::Closed,
+        (AdditionalRule::Allowed, None) => ContentModel::Open,
+        (AdditionalRule::Allowed, Some(id)) if matches!(graph.kind(id), SchemaKind::False) => ContentModel::Closed,
+        (AdditionalRule::Schema(id), _) | (AdditionalRule::Allowed, Some(id)) => ContentModel::Covered(id),
     }
 }
 
@@ -104,23 +104,25 @@ fn removed<'a>(
     checker: &mut Checker<'a>,
     original: NodeId,
     index: usize,
-    content: Content,
+    content: ContentModel,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     let step = PathStep::Index("items", index);
     let (left, _) = checker.graphs.sides(swapped);
     let kind = match content {
-        Content::Open => JsonDifferenceKind::ItemRemovedFromOpenContentModel,
-        Content::Closed if matches!(left.kind(original), SchemaKind::False) => {
+        ContentModel::Open => JsonDifferenceKind::ItemRemovedFromOpenContentModel,
+        ContentModel::Closed if matches!(left.kind(original), SchemaKind::False) => {
             JsonDifferenceKind::ItemWithFalseRemovedFromClosedContentModel
         }
-        Content::Closed => JsonDifferenceKind::ItemRemovedFromClosedContentModel,
-        Content::Covered(by) => {
+        ContentModel::Closed => JsonDifferenceKind::ItemRemovedFromClosedContentModel,
+        ContentModel::Covered(by) => {
             let Some(outcome) = checker.ask(original, by, swapped) else { return };
             report.include(outcome, step);
             match outcome {
-                Outcome { compatible: true, .. } => JsonDifferenceKind::ItemRemovedIsCoveredByPartiallyOpenContentModel,
+                PairOutcome { compatible: true, .. } => {
+                    JsonDifferenceKind::ItemRemovedIsCoveredByPartiallyOpenContentModel
+                }
                 _ => JsonDifferenceKind::ItemRemovedNotCoveredByPartiallyOpenContentModel,
             }
         }
@@ -132,21 +134,25 @@ fn added<'a>(
     checker: &mut Checker<'a>,
     update: NodeId,
     index: usize,
-    content: Content,
+    content: ContentModel,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     let step = PathStep::Index("items", index);
     let (_, right) = checker.graphs.sides(swapped);
     let kind = match content {
-        Content::Open if is_anything(right, update) => JsonDifferenceKind::ItemWithEmptySchemaAddedToOpenContentModel,
-        Content::Open => JsonDifferenceKind::ItemAddedToOpenContentModel,
-        Content::Closed => JsonDifferenceKind::ItemAddedToClosedContentModel,
-        Content::Covered(by) => {
+        ContentModel::Open if is_anything(right, update) => {
+            JsonDifferenceKind::ItemWithEmptySchemaAddedToOpenContentModel
+        }
+        ContentModel::Open => JsonDifferenceKind::ItemAddedToOpenContentModel,
+        ContentModel::Closed => JsonDifferenceKind::ItemAddedToClosedContentModel,
+        ContentModel::Covered(by) => {
             let Some(outcome) = checker.ask(by, update, swapped) else { return };
             report.include(outcome, step);
             match outcome {
-                Outcome { compatible: true, .. } => JsonDifferenceKind::ItemAddedIsCoveredByPartiallyOpenContentModel,
+                PairOutcome { compatible: true, .. } => {
+                    JsonDifferenceKind::ItemAddedIsCoveredByPartiallyOpenContentModel
+                }
                 _ => JsonDifferenceKind::ItemAddedNotCoveredByPartiallyOpenContentModel,
             }
         }
@@ -154,14 +160,27 @@ fn added<'a>(
     report.add(kind, step);
 }
 
-fn compare_additional<'a>(checker: &mut Checker<'a>, old: Rest, new: Rest, swapped: bool, report: &mut Report<'a>) {
+fn compare_additional<'a>(
+    checker: &mut Checker<'a>,
+    old: AdditionalRule,
+    new: AdditionalRule,
+    swapped: bool,
+    report: &mut PairReport<'a>,
+) {
     let step = PathStep::Word("additionalItems");
     match (old, new) {
-        (Rest::Allowed, Rest::Allowed) | (Rest::Forbidden, Rest::Forbidden) => {}
-        (Rest::Forbidden, _) => report.add(JsonDifferenceKind::AdditionalItemsAdded, step),
-        (_, Rest::Forbidden) => report.add(JsonDifferenceKind::AdditionalItemsRemoved, step),
-        (Rest::Allowed, Rest::Schema(_)) => report.add(JsonDifferenceKind::AdditionalItemsNarrowed, step),
-        (Rest::Schema(_), Rest::Allowed) => report.add(JsonDifferenceKind::AdditionalItemsExtended, step),
-        (Rest::Schema(original), Rest::Schema(update)) => checker.include(original, update, swapped, step, report),
+        (AdditionalRule::Allowed, AdditionalRule::Allowed) | (AdditionalRule::Forbidden, AdditionalRule::Forbidden) => {
+        }
+        (AdditionalRule::Forbidden, _) => report.add(JsonDifferenceKind::AdditionalItemsAdded, step),
+        (_, AdditionalRule::Forbidden) => report.add(JsonDifferenceKind::AdditionalItemsRemoved, step),
+        (AdditionalRule::Allowed, AdditionalRule::Schema(_)) => {
+            report.add(JsonDifferenceKind::AdditionalItemsNarrowed, step)
+        }
+        (AdditionalRule::Schema(_), AdditionalRule::Allowed) => {
+            report.add(JsonDifferenceKind::AdditionalItemsExtended, step)
+        }
+        (AdditionalRule::Schema(original), AdditionalRule::Schema(update)) => {
+            checker.include(original, update, swapped, step, report)
+        }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::fmt::Write as _;
 
-use super::model::{ArrayRules, Graph, Node, NodeId, ObjectRules, Rest, SchemaKind, StringRules};
+use super::model::{AdditionalRule, ArrayRules, Graph, Node, NodeId, ObjectRules, SchemaKind, StringRules};
 use crate::json_text::{KeyOrder, write_string};
 
 /// The keywords of both models. Other keywords are printed as they are written.
@@ -131,8 +131,8 @@ impl Forms {
         ids.into_iter().map(|id| self.number(id)).collect()
     }
 
-    fn rest(&self, rest: Rest) -> (bool, Option<usize>) {
-        (rest == Rest::Forbidden, rest.schema().map(|id| self.number(id)))
+    fn rest(&self, rest: AdditionalRule) -> (bool, Option<usize>) {
+        (rest == AdditionalRule::Forbidden, rest.schema().map(|id| self.number(id)))
     }
 
     fn number(&self, id: NodeId) -> usize {

@@ -1,7 +1,7 @@
 //! The causes of JSON Schema's differences. A path leads through `$ref` and ends at a combination, so it is followed in the
 //! documents of both versions, and then on to the keyword that has changed.
 
-use super::suspicion::Suspicion;
+use super::break_likelihood::BreakLikelihood;
 use super::written::{Node, documents};
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
 use crate::json_text::{JsonKind, KeyOrder, Value};
@@ -44,7 +44,7 @@ struct Change<'a> {
     edit: Option<Edit>,
     /// A property that is removed beside a new one.
     removed: Option<&'a str>,
-    suspicion: Suspicion,
+    suspicion: BreakLikelihood,
 }
 
 impl<'a> Place<'a> {
@@ -163,10 +163,10 @@ impl<'a> Place<'a> {
         let (reader, writer) = self.direction.arrange(&self.new, &self.old);
         let is_closed = |node: &Node<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
         let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
-            _ if requires(reader) && !requires(writer) => Suspicion::Likely,
-            (None, Some(_)) => Suspicion::likely_if(is_closed(reader)),
-            (Some(_), None) if !is_closed(writer) => Suspicion::Possible,
-            _ => Suspicion::Harmless,
+            _ if requires(reader) && !requires(writer) => BreakLikelihood::Likely,
+            (None, Some(_)) => BreakLikelihood::likely_if(is_closed(reader)),
+            (Some(_), None) if !is_closed(writer) => BreakLikelihood::Possible,
+            _ => BreakLikelihood::Harmless,
         };
         Some(Change { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
     }
@@ -183,7 +183,7 @@ impl<'a> Place<'a> {
             (Some(old), None) => format!("loses \"{keyword}\": {}", brief(&old)),
             (None, new) => format!("gains \"{keyword}\": {}", brief(&new?)),
         };
-        let suspicion = Suspicion::of_keyword(keyword, self.direction.arrange(self.new.value, self.old.value));
+        let suspicion = BreakLikelihood::of_keyword(keyword, self.direction.arrange(self.new.value, self.old.value));
         Some(Change { place: self, keyword, clause, edit: None, removed: None, suspicion })
     }
 
@@ -277,7 +277,7 @@ impl<'a> Place<'a> {
         changes.sort_by_key(|one| one.keyword != "type");
         let mut seen = HashSet::new();
         changes.retain(|one| Some(one.suspicion) == highest && seen.insert(dotted(&one.place.route)));
-        if highest == Some(Suspicion::Harmless) {
+        if highest == Some(BreakLikelihood::Harmless) {
             changes.truncate(1);
         }
         changes

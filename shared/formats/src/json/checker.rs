@@ -26,7 +26,7 @@ const PATTERN_COST: (usize, usize) = (4, 2);
 
 /// Which differences are wanted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wanted {
+pub(super) enum DifferenceFilter {
     /// Those that keep the reader from reading.
     Incompatible,
     All,
@@ -34,7 +34,7 @@ pub(super) enum Wanted {
 
 /// The outcome of comparing a pair.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Outcome {
+pub(super) struct PairOutcome {
     pub(super) list: List,
     pub(super) compatible: bool,
 }
@@ -42,17 +42,17 @@ pub(super) struct Outcome {
 /// How far the comparison of a pair is.
 enum PairState {
     Open,
-    Done(Outcome),
+    Done(PairOutcome),
 }
 
 /// Compares the pairs of nodes of two schemas.
 pub(super) struct Checker<'a> {
     pub(super) graphs: Graphs<'a>,
     policy: Policy,
-    wanted: Wanted,
+    wanted: DifferenceFilter,
     memo: HashMap<NodePair, PairState>,
     /// Pairs that were incompatible in the last round, with their outcomes.
-    failing: HashMap<NodePair, Outcome>,
+    failing: HashMap<NodePair, PairOutcome>,
     /// Pairs that were assumed to be compatible while they were being compared.
     assumed: HashSet<NodePair>,
     /// Unknown pairs that the pair being looked at needs.
@@ -67,24 +67,24 @@ pub(super) struct Checker<'a> {
 }
 
 /// The findings about one pair.
-pub(super) struct Report<'a> {
+pub(super) struct PairReport<'a> {
     entries: Vec<FindingEntry<'a>>,
     compatible: bool,
     policy: Policy,
-    wanted: Wanted,
+    wanted: DifferenceFilter,
 }
 
-impl<'a> Report<'a> {
+impl<'a> PairReport<'a> {
     pub(super) fn add(&mut self, kind: JsonDifferenceKind, step: PathStep<'a>) {
         let incompatible = kind.is_incompatible(self.policy);
         self.compatible &= !incompatible;
-        if incompatible || self.wanted == Wanted::All {
+        if incompatible || self.wanted == DifferenceFilter::All {
             self.entries.push(DifferenceEntry::Own(kind, step));
         }
     }
 
     /// Adds the outcome of another pair.
-    pub(super) fn include(&mut self, outcome: Outcome, step: PathStep<'a>) {
+    pub(super) fn include(&mut self, outcome: PairOutcome, step: PathStep<'a>) {
         self.compatible &= outcome.compatible;
         if outcome.list != List::EMPTY {
             self.entries.push(DifferenceEntry::Below(outcome.list, step));
@@ -93,7 +93,7 @@ impl<'a> Report<'a> {
 }
 
 impl<'a> Checker<'a> {
-    pub(super) fn new(graphs: Graphs<'a>, policy: Policy, wanted: Wanted, budget: &'a mut Budget) -> Self {
+    pub(super) fn new(graphs: Graphs<'a>, policy: Policy, wanted: DifferenceFilter, budget: &'a mut Budget) -> Self {
         Self {
             graphs,
             policy,
@@ -124,13 +124,13 @@ impl<'a> Checker<'a> {
     }
 
     /// Remembers the outcome of a pair.
-    pub(super) fn finish(&mut self, pair: NodePair, report: Report<'a>) {
-        let outcome = Outcome { compatible: report.compatible, list: self.findings.keep(report.entries) };
+    pub(super) fn finish(&mut self, pair: NodePair, report: PairReport<'a>) {
+        let outcome = PairOutcome { compatible: report.compatible, list: self.findings.keep(report.entries) };
         self.memo.insert(pair, PairState::Done(outcome));
     }
 
     /// The outcome of a pair that has been compared.
-    pub(super) fn outcome_of(&self, pair: NodePair) -> Option<Outcome> {
+    pub(super) fn outcome_of(&self, pair: NodePair) -> Option<PairOutcome> {
         match self.memo.get(&pair) {
             Some(PairState::Done(outcome)) => Some(*outcome),
             _ => None,
@@ -138,13 +138,13 @@ impl<'a> Checker<'a> {
     }
 
     /// The differences of an outcome, up to the limits.
-    pub(super) fn differences(&self, outcome: Outcome) -> Vec<Difference> {
+    pub(super) fn differences(&self, outcome: PairOutcome) -> Vec<Difference> {
         self.findings.report(outcome.list)
     }
 
     /// An empty report.
-    pub(super) fn new_report(&self) -> Report<'a> {
-        Report { entries: Vec::new(), compatible: true, policy: self.policy, wanted: self.wanted }
+    pub(super) fn new_report(&self) -> PairReport<'a> {
+        PairReport { entries: Vec::new(), compatible: true, policy: self.policy, wanted: self.wanted }
     }
 
     /// The pairs that the pair being looked at needs.
@@ -176,7 +176,7 @@ impl<'a> Checker<'a> {
     }
 
     /// The outcome of comparing two nodes; `None` if it is not known yet, and the pair is noted as needed.
-    pub(super) fn ask(&mut self, original: NodeId, update: NodeId, swapped: bool) -> Option<Outcome> {
+    pub(super) fn ask(&mut self, original: NodeId, update: NodeId, swapped: bool) -> Option<PairOutcome> {
         self.spend(1);
         let (left, right) = self.graphs.sides(swapped);
         let pair = NodePair { original: left.follow(original), update: right.follow(update), swapped };
@@ -184,7 +184,7 @@ impl<'a> Checker<'a> {
             Some(PairState::Done(outcome)) => Some(*outcome),
             Some(PairState::Open) => Some(self.failing.get(&pair).copied().unwrap_or_else(|| {
                 self.assumed.insert(pair);
-                Outcome { list: List::EMPTY, compatible: true }
+                PairOutcome { list: List::EMPTY, compatible: true }
             })),
             None => {
                 self.needs.push(pair);
@@ -200,7 +200,7 @@ impl<'a> Checker<'a> {
         update: Option<NodeId>,
         swapped: bool,
         step: PathStep<'a>,
-        report: &mut Report<'a>,
+        report: &mut PairReport<'a>,
     ) {
         match (original, update) {
             (None, None) => {}
@@ -217,7 +217,7 @@ impl<'a> Checker<'a> {
         update: NodeId,
         swapped: bool,
         step: PathStep<'a>,
-        report: &mut Report<'a>,
+        report: &mut PairReport<'a>,
     ) {
         if let Some(outcome) = self.ask(original, update, swapped) {
             report.include(outcome, step);

@@ -1,17 +1,17 @@
 //! Lists of branches against lists of branches (json-diff-rules.md §7).
 
-use super::checker::{Checker, Outcome, Report};
+use super::checker::{Checker, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;
 use super::findings::{PathStep, branch_step};
 use super::matching;
-use super::model::{Combined, Criterion};
+use super::model::{Combinator, Combined};
 
 pub(super) fn compare<'a>(
     checker: &mut Checker<'a>,
     old: &'a Combined,
     new: &'a Combined,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     if old.criterion != new.criterion {
         if !can_become(old, new) {
@@ -44,7 +44,7 @@ fn match_in_order(
     old: &Combined,
     new: &Combined,
     swapped: bool,
-) -> Option<Vec<(usize, Outcome)>> {
+) -> Option<Vec<(usize, PairOutcome)>> {
     let mut matched = Vec::new();
     for (index, (original, update)) in old.distinct.iter().zip(&new.distinct).enumerate() {
         let outcome = checker.ask(*original, *update, swapped);
@@ -59,8 +59,8 @@ fn match_at_best(
     old: &Combined,
     new: &Combined,
     swapped: bool,
-) -> Option<Vec<(usize, Outcome)>> {
-    let mut edges: Vec<Vec<(usize, Outcome)>> = Vec::with_capacity(old.distinct.len());
+) -> Option<Vec<(usize, PairOutcome)>> {
+    let mut edges: Vec<Vec<(usize, PairOutcome)>> = Vec::with_capacity(old.distinct.len());
     for original in &old.distinct {
         let asked = new.distinct.iter().map(|update| checker.ask(*original, *update, swapped)).enumerate();
         edges.push(asked.filter_map(|(index, outcome)| Some((index, outcome.filter(|one| one.compatible)?))).collect());
@@ -84,23 +84,23 @@ fn match_at_best(
 /// Whether one kind of list can become the other.
 fn can_become(old: &Combined, new: &Combined) -> bool {
     let (old_single, new_single) = (old.branches.len() == 1, new.branches.len() == 1);
-    new.criterion == Criterion::Any
+    new.criterion == Combinator::Any
         || (old_single && new_single)
-        || (old_single && new.criterion == Criterion::One)
-        || (new_single && old.criterion == Criterion::All)
+        || (old_single && new.criterion == Combinator::One)
+        || (new_single && old.criterion == Combinator::All)
 }
 
-fn compare_counts(old: &Combined, new: &Combined, report: &mut Report<'_>) {
+fn compare_counts(old: &Combined, new: &Combined, report: &mut PairReport<'_>) {
     let (before, after) = (old.distinct.len(), new.distinct.len());
     if before < after {
-        let kind = if new.criterion == Criterion::All {
+        let kind = if new.criterion == Combinator::All {
             JsonDifferenceKind::ProductTypeExtended
         } else {
             JsonDifferenceKind::SumTypeExtended
         };
         report.add(kind, PathStep::Here);
     } else if before > after {
-        let kind = if old.criterion == Criterion::All {
+        let kind = if old.criterion == Combinator::All {
             JsonDifferenceKind::ProductTypeNarrowed
         } else {
             JsonDifferenceKind::SumTypeNarrowed

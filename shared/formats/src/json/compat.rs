@@ -6,10 +6,10 @@
 
 use registrar_model::Policy;
 
-use super::checker::{Checker, MAX_PAIRS, Outcome, Report, Wanted};
+use super::checker::{Checker, DifferenceFilter, MAX_PAIRS, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;
 use super::findings::{Graphs, NodePair, PathStep};
-use super::model::{Criterion, Graph, Node, NodeId, SchemaKind};
+use super::model::{Combinator, Graph, Node, NodeId, SchemaKind};
 use super::{arrays, combined, objects, scalars};
 use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
@@ -37,7 +37,7 @@ pub(super) fn compare(
     original: &Graph,
     update: &Graph,
     policy: Policy,
-    wanted: Wanted,
+    wanted: DifferenceFilter,
     budget: &mut Budget,
 ) -> Result<Vec<Difference>, Exceeded> {
     let root =
@@ -55,7 +55,7 @@ pub(super) fn compare(
 }
 
 /// Compares a pair and all that it needs; `None` if the check is to be given up.
-fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<Outcome> {
+fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
     checker.begin(root)?;
     let mut stack = vec![OpenPair::new(root)];
     while let Some(open) = stack.last_mut() {
@@ -84,7 +84,7 @@ fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<Outcome> {
 }
 
 /// Compares a pair, as far as the pairs that it needs are known. `tried` is how many branches have been tried.
-fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> Report<'a> {
+fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> PairReport<'a> {
     let mut report = checker.new_report();
     if try_branches(checker, pair, tried, &mut report) || checker.needs_more() {
         return report;
@@ -137,15 +137,15 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
 }
 
 /// Compares a schema with one that has branches; true if a branch decides.
-fn try_branches<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize, report: &mut Report<'a>) -> bool {
+fn try_branches<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize, report: &mut PairReport<'a>) -> bool {
     let (left, right) = checker.graphs.sides(pair.swapped);
     let (branches, decides, kind, of_update) = match (left.kind(pair.original), right.kind(pair.update)) {
         (SchemaKind::Combined(_), SchemaKind::Combined(_)) => return false,
         (_, SchemaKind::Combined(new)) => {
-            (&new.branches, new.criterion != Criterion::All, JsonDifferenceKind::SumTypeExtended, true)
+            (&new.branches, new.criterion != Combinator::All, JsonDifferenceKind::SumTypeExtended, true)
         }
         (SchemaKind::Combined(old), _) => {
-            (&old.branches, old.criterion == Criterion::All, JsonDifferenceKind::ProductTypeNarrowed, false)
+            (&old.branches, old.criterion == Combinator::All, JsonDifferenceKind::ProductTypeNarrowed, false)
         }
         _ => return false,
     };
@@ -174,7 +174,7 @@ fn is_bytes(graph: &Graph, id: NodeId) -> bool {
     graph.raw(id, "connect.type").and_then(crate::json_text::Value::as_str) == Some("bytes")
 }
 
-fn compare_notes(original: &Node, update: &Node, report: &mut Report<'_>) {
+fn compare_notes(original: &Node, update: &Node, report: &mut PairReport<'_>) {
     let (old, new) = (original.notes(), update.notes());
     if old.id != new.id {
         report.add(JsonDifferenceKind::IdChanged, PathStep::Here);

@@ -150,7 +150,7 @@ pub(crate) enum JsonDifferenceKind {
 
 /// Whether a reader with the difference reads what the writer wrote.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Verdict {
+enum Compatibility {
     Compatible,
     /// Only by the LENIENT policy.
     CompatibleIfLenient,
@@ -159,7 +159,7 @@ enum Verdict {
 
 /// What the message of a difference says.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Sentence {
+pub(super) enum MessageKind {
     Empty,
     DifferentType,
     MissingKeyword,
@@ -184,9 +184,9 @@ impl JsonDifferenceKind {
     /// Whether the difference keeps a reader from reading.
     pub(crate) fn is_incompatible(self, policy: Policy) -> bool {
         match self.rule().0 {
-            Verdict::Compatible => false,
-            Verdict::CompatibleIfLenient => policy != Policy::Lenient,
-            Verdict::Incompatible => true,
+            Compatibility::Compatible => false,
+            Compatibility::CompatibleIfLenient => policy != Policy::Lenient,
+            Compatibility::Incompatible => true,
         }
     }
 
@@ -203,15 +203,15 @@ impl JsonDifferenceKind {
         message_template::fill(self.sentence().template(), path, new, old)
     }
 
-    pub(super) fn sentence(self) -> Sentence {
+    pub(super) fn sentence(self) -> MessageKind {
         self.rule().1
     }
 
     /// The verdict and the message of every kind.
     #[expect(clippy::too_many_lines, reason = "a table of all kinds")]
-    fn rule(self) -> (Verdict, Sentence) {
+    fn rule(self) -> (Compatibility, MessageKind) {
         match self {
-            Self::SumTypeExtended => (Verdict::Compatible, Sentence::MoreElements),
+            Self::SumTypeExtended => (Compatibility::Compatible, MessageKind::MoreElements),
             Self::IdChanged
             | Self::DescriptionChanged
             | Self::TitleChanged
@@ -275,31 +275,31 @@ impl JsonDifferenceKind {
             | Self::EnumArrayExtended
             | Self::CombinedTypeExtended
             | Self::ProductTypeNarrowed
-            | Self::NotTypeNarrowed => (Verdict::Compatible, Sentence::Empty),
+            | Self::NotTypeNarrowed => (Compatibility::Compatible, MessageKind::Empty),
             Self::AdditionalPropertiesRemoved | Self::UnevaluatedPropertiesRemoved => {
-                (Verdict::CompatibleIfLenient, Sentence::MissingKeyword)
+                (Compatibility::CompatibleIfLenient, MessageKind::MissingKeyword)
             }
             Self::AdditionalPropertiesNarrowed | Self::UnevaluatedPropertiesNarrowed => {
-                (Verdict::CompatibleIfLenient, Sentence::FewerElements)
+                (Compatibility::CompatibleIfLenient, MessageKind::FewerElements)
             }
             Self::RequiredPropertyWithDefaultAddedToOpenContentModel
             | Self::OptionalPropertyAddedToOpenContentModel => {
-                (Verdict::CompatibleIfLenient, Sentence::AddedToOpenModel)
+                (Compatibility::CompatibleIfLenient, MessageKind::AddedToOpenModel)
             }
             Self::PropertyRemovedFromClosedContentModel => {
-                (Verdict::CompatibleIfLenient, Sentence::RemovedFromClosedModel)
+                (Compatibility::CompatibleIfLenient, MessageKind::RemovedFromClosedModel)
             }
             Self::PropertyRemovedNotCoveredByPartiallyOpenContentModel => {
-                (Verdict::CompatibleIfLenient, Sentence::RemovedNotCovered)
+                (Compatibility::CompatibleIfLenient, MessageKind::RemovedNotCovered)
             }
             Self::PropertyAddedNotCoveredByPartiallyOpenContentModel => {
-                (Verdict::CompatibleIfLenient, Sentence::AddedNotCovered)
+                (Compatibility::CompatibleIfLenient, MessageKind::AddedNotCovered)
             }
             Self::TypeNarrowed
             | Self::TypeChanged
             | Self::EnumArrayChanged
             | Self::CombinedTypeChanged
-            | Self::CombinedTypeSubschemasChanged => (Verdict::Incompatible, Sentence::DifferentType),
+            | Self::CombinedTypeSubschemasChanged => (Compatibility::Incompatible, MessageKind::DifferentType),
             Self::MaxLengthAdded
             | Self::MinLengthAdded
             | Self::PatternAdded
@@ -319,47 +319,51 @@ impl JsonDifferenceKind {
             | Self::MinContainsAdded
             | Self::UniqueItemsAdded
             | Self::AdditionalItemsRemoved
-            | Self::UnevaluatedItemsRemoved => (Verdict::Incompatible, Sentence::MissingKeyword),
+            | Self::UnevaluatedItemsRemoved => (Compatibility::Incompatible, MessageKind::MissingKeyword),
             Self::MaxLengthDecreased
             | Self::MaximumDecreased
             | Self::ExclusiveMaximumDecreased
             | Self::MaxPropertiesDecreased
             | Self::MaxItemsDecreased
-            | Self::MaxContainsDecreased => (Verdict::Incompatible, Sentence::SmallerValue),
+            | Self::MaxContainsDecreased => (Compatibility::Incompatible, MessageKind::SmallerValue),
             Self::MinLengthIncreased
             | Self::MinimumIncreased
             | Self::ExclusiveMinimumIncreased
             | Self::MultipleOfExpanded
             | Self::MinPropertiesIncreased
             | Self::MinItemsIncreased
-            | Self::MinContainsIncreased => (Verdict::Incompatible, Sentence::GreaterValue),
+            | Self::MinContainsIncreased => (Compatibility::Incompatible, MessageKind::GreaterValue),
             Self::PatternChanged | Self::MultipleOfChanged | Self::DependencyArrayChanged => {
-                (Verdict::Incompatible, Sentence::DifferentValue)
+                (Compatibility::Incompatible, MessageKind::DifferentValue)
             }
             Self::AdditionalItemsNarrowed
             | Self::UnevaluatedItemsNarrowed
             | Self::EnumArrayNarrowed
-            | Self::SumTypeNarrowed => (Verdict::Incompatible, Sentence::FewerElements),
+            | Self::SumTypeNarrowed => (Compatibility::Incompatible, MessageKind::FewerElements),
             Self::DependencyArrayExtended | Self::ProductTypeExtended | Self::NotTypeExtended => {
-                (Verdict::Incompatible, Sentence::MoreElements)
+                (Compatibility::Incompatible, MessageKind::MoreElements)
             }
             Self::RequiredPropertyAddedToOpenContentModel | Self::ItemAddedToOpenContentModel => {
-                (Verdict::Incompatible, Sentence::AddedToOpenModel)
+                (Compatibility::Incompatible, MessageKind::AddedToOpenModel)
             }
             Self::RequiredPropertyAddedToUnopenContentModel => {
-                (Verdict::Incompatible, Sentence::RequiredAddedToUnopenModel)
+                (Compatibility::Incompatible, MessageKind::RequiredAddedToUnopenModel)
             }
-            Self::ItemRemovedFromClosedContentModel => (Verdict::Incompatible, Sentence::RemovedFromClosedModel),
+            Self::ItemRemovedFromClosedContentModel => {
+                (Compatibility::Incompatible, MessageKind::RemovedFromClosedModel)
+            }
             Self::ItemRemovedNotCoveredByPartiallyOpenContentModel => {
-                (Verdict::Incompatible, Sentence::RemovedNotCovered)
+                (Compatibility::Incompatible, MessageKind::RemovedNotCovered)
             }
-            Self::ItemAddedNotCoveredByPartiallyOpenContentModel => (Verdict::Incompatible, Sentence::AddedNotCovered),
-            Self::SchemaAdded => (Verdict::Incompatible, Sentence::Empty),
+            Self::ItemAddedNotCoveredByPartiallyOpenContentModel => {
+                (Compatibility::Incompatible, MessageKind::AddedNotCovered)
+            }
+            Self::SchemaAdded => (Compatibility::Incompatible, MessageKind::Empty),
         }
     }
 }
 
-impl Sentence {
+impl MessageKind {
     /// The reference's words, as a [`message_template`].
     fn template(self) -> &'static str {
         match self {

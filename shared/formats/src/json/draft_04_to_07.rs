@@ -6,7 +6,8 @@ use std::collections::HashSet;
 use super::draft::Draft;
 use super::loader::{Loader, NodePlace, check_pattern};
 use super::model::{
-    ArrayRules, Conditional, Criterion, DefaultValue, Node, Notes, NumberRules, ObjectRules, SchemaKind, StringRules,
+    Annotations, ArrayRules, Combinator, Conditional, DefaultValue, Node, NumberRules, ObjectRules, SchemaKind,
+    StringRules,
 };
 use super::number;
 use super::read::{Fields, sorted};
@@ -39,7 +40,7 @@ pub(super) fn build(loader: &mut Loader<'_>, place: &NodePlace) -> Result<Node, 
     let mut notes = read_notes(fields, place.draft)?;
     if let Some(reference) = fields.get("$ref") {
         // Keywords beside a reference are ignored, also a default.
-        notes = Notes::default();
+        notes = Annotations::default();
         let kind = loader.reference(place, reference, false)?;
         return Ok(Node::noted(kind, notes));
     }
@@ -50,18 +51,18 @@ pub(super) fn build(loader: &mut Loader<'_>, place: &NodePlace) -> Result<Node, 
         1 => alone(parts.remove(0), fields),
         _ => {
             let branches = parts.into_iter().map(|part| builder.loader.push(part)).collect();
-            SchemaKind::combined(Criterion::All, true, branches)
+            SchemaKind::combined(Combinator::All, true, branches)
         }
     };
     Ok(Node::noted(kind, notes))
 }
 
-fn read_notes(fields: Fields<'_>, draft: Draft) -> Result<Notes, SchemaError> {
+fn read_notes(fields: Fields<'_>, draft: Draft) -> Result<Annotations, SchemaError> {
     if draft == Draft::Draft7 {
         fields.boolean("readOnly")?;
         fields.boolean("writeOnly")?;
     }
-    Ok(Notes {
+    Ok(Annotations {
         id: fields.text(draft.id_keyword())?,
         title: fields.text("title")?,
         description: fields.text("description")?,
@@ -103,7 +104,7 @@ impl Builder<'_, '_> {
             values.iter().try_for_each(|value| self.place.check_id(*value))?;
             parts.push(SchemaKind::Enum(values.into_iter().map(sorted).collect()));
         }
-        for criterion in [Criterion::All, Criterion::Any, Criterion::One] {
+        for criterion in [Combinator::All, Combinator::Any, Combinator::One] {
             if let Some(branches) = self.loader.schemas(self.place, criterion.word())? {
                 parts.push(SchemaKind::combined(criterion, false, branches));
             }
@@ -152,7 +153,7 @@ impl Builder<'_, '_> {
             }
             branches.push(nodes[name]);
         }
-        Ok(Some(SchemaKind::combined(Criterion::Any, false, branches)))
+        Ok(Some(SchemaKind::combined(Combinator::Any, false, branches)))
     }
 
     fn of_type(&mut self, value: Value<'_>, name: &str) -> Result<SchemaKind, SchemaError> {

@@ -6,8 +6,8 @@ use std::collections::HashSet;
 use super::keyword_merge::{KeywordPart, MergedKeywords};
 use super::loader::{Loader, NodePlace, check_pattern};
 use super::model::{
-    ArrayRules, Conditional, Criterion, DefaultValue, Node, NodeId, Notes, NumberRules, ObjectRules, Rest, SchemaKind,
-    StringRules,
+    AdditionalRule, Annotations, ArrayRules, Combinator, Conditional, DefaultValue, Node, NodeId, NumberRules,
+    ObjectRules, SchemaKind, StringRules,
 };
 use super::number;
 use super::read::{Fields, sorted};
@@ -35,16 +35,16 @@ pub(super) fn build(loader: &mut Loader<'_>, id: NodeId, place: &NodePlace) -> R
     }
     let kind = merged.into_kind(|kind| builder.loader.push(kind));
     // A node that is only a reference loses its notes.
-    let notes = if matches!(kind, SchemaKind::Reference(_)) { Notes::default() } else { notes };
+    let notes = if matches!(kind, SchemaKind::Reference(_)) { Annotations::default() } else { notes };
     Ok(Node::noted(kind, notes))
 }
 
-fn read_notes(fields: Fields<'_>) -> Result<Notes, SchemaError> {
+fn read_notes(fields: Fields<'_>) -> Result<Annotations, SchemaError> {
     for key in ["readOnly", "writeOnly", "deprecated"] {
         fields.boolean(key)?;
     }
     let default = fields.get("default").filter(|value| value.kind() != JsonKind::Null).map(DefaultValue::read);
-    Ok(Notes { id: None, title: fields.text("title")?, description: fields.text("description")?, default })
+    Ok(Annotations { id: None, title: fields.text("title")?, description: fields.text("description")?, default })
 }
 
 /// Definitions are read even if they are not used; at the top, `definitions` count as well.
@@ -90,9 +90,9 @@ impl Builder<'_, '_> {
             "$dynamicRef" => self.loader.reference(self.place, value, true)?,
             "enum" => SchemaKind::Enum(self.fields.array(key)?.unwrap_or_default().into_iter().map(sorted).collect()),
             "const" => SchemaKind::Const(sorted(value)),
-            "allOf" => self.combined(Criterion::All)?,
-            "anyOf" => self.combined(Criterion::Any)?,
-            "oneOf" => self.combined(Criterion::One)?,
+            "allOf" => self.combined(Combinator::All)?,
+            "anyOf" => self.combined(Combinator::Any)?,
+            "oneOf" => self.combined(Combinator::One)?,
             "not" => SchemaKind::Not(self.loader.child(self.place, value)?),
             "if" => SchemaKind::Conditional(Conditional {
                 condition: self.loader.schema(self.place, "if")?,
@@ -147,7 +147,7 @@ impl Builder<'_, '_> {
         }
     }
 
-    fn combined(&mut self, criterion: Criterion) -> Result<SchemaKind, SchemaError> {
+    fn combined(&mut self, criterion: Combinator) -> Result<SchemaKind, SchemaError> {
         let branches = self.loader.schemas(self.place, criterion.word())?.unwrap_or_default();
         Ok(SchemaKind::combined(criterion, false, branches))
     }
@@ -200,7 +200,7 @@ impl Builder<'_, '_> {
             _ => {
                 let follows_tuple = self.fields.array("prefixItems")?.is_some_and(|tuple| !tuple.is_empty());
                 match self.loader.rest(self.place, key)? {
-                    Rest::Schema(items) if !follows_tuple => rules.items = Some(items),
+                    AdditionalRule::Schema(items) if !follows_tuple => rules.items = Some(items),
                     rest => rules.additional = rest,
                 }
             }

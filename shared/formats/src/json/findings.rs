@@ -4,7 +4,7 @@ use super::difference_kind::JsonDifferenceKind;
 use super::model::{Combined, Graph, NodeId};
 use crate::difference::Difference;
 use crate::difference_lists::{DifferenceEntry, DifferenceLists, List, Visit};
-use crate::reported::Reported;
+use crate::reported::DifferenceCollector;
 
 /// Two nodes that are compared; neither is a reference, except for a reference to a reference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -50,7 +50,7 @@ impl<'a> Findings<'a> {
 
     /// All differences of a list in order, up to the limits.
     pub(super) fn report(&self, list: List) -> Vec<Difference> {
-        let mut reported = Reported::default();
+        let mut reported = DifferenceCollector::default();
         let mut path = Path::default();
         let mut starts = Vec::new();
         self.lists.walk(list, |visit| {

@@ -1,6 +1,6 @@
 //! Merges the parts of a 2020-12 object (json-diff-rules.md §0, new model).
 
-use super::model::{ArrayRules, Criterion, NodeId, NumberRules, ObjectRules, Rest, SchemaKind, StringRules};
+use super::model::{AdditionalRule, ArrayRules, Combinator, NodeId, NumberRules, ObjectRules, SchemaKind, StringRules};
 
 /// The part for one keyword.
 pub(super) enum KeywordPart {
@@ -56,7 +56,7 @@ impl MergedKeywords {
             },
             Self::All(parts) => {
                 let kinds: Vec<SchemaKind> = parts.into_iter().map(|part| part.into_kind(&mut add)).collect();
-                SchemaKind::combined(Criterion::All, true, kinds.into_iter().map(add).collect())
+                SchemaKind::combined(Combinator::All, true, kinds.into_iter().map(add).collect())
             }
         }
     }
@@ -68,7 +68,7 @@ impl KeywordPart {
             Self::Nothing => SchemaKind::Empty,
             Self::Kind(kind) => kind,
             // It is not written as `anyOf`, but it is not split within another list either.
-            Self::Any(types) => SchemaKind::combined(Criterion::Any, false, types.into_iter().map(add).collect()),
+            Self::Any(types) => SchemaKind::combined(Combinator::Any, false, types.into_iter().map(add).collect()),
         }
     }
 }
@@ -185,6 +185,6 @@ fn merge_arrays(before: ArrayRules, rules: ArrayRules) -> ArrayRules {
     }
 }
 
-fn merge_rest(before: Rest, rest: Rest) -> Rest {
-    if rest == Rest::Allowed { before } else { rest }
+fn merge_rest(before: AdditionalRule, rest: AdditionalRule) -> AdditionalRule {
+    if rest == AdditionalRule::Allowed { before } else { rest }
 }

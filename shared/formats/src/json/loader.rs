@@ -7,7 +7,7 @@ use super::documents::Documents;
 use super::draft::Draft;
 use super::ids;
 use super::location::{SchemaLocation, base_within};
-use super::model::{Graph, Node, NodeId, Reference, Rest, SchemaKind, SchemaSource};
+use super::model::{AdditionalRule, Graph, Node, NodeId, Reference, SchemaKind, SchemaSource};
 use super::read::{Fields, Reader};
 use super::references::{self, ReferenceTarget};
 use super::tolerance::Tolerance;
@@ -194,13 +194,13 @@ impl<'a> Loader<'a> {
     }
 
     /// The rule of a keyword for members or items without a schema of their own.
-    pub(super) fn rest(&mut self, place: &NodePlace, key: &str) -> Result<Rest, SchemaError> {
+    pub(super) fn rest(&mut self, place: &NodePlace, key: &str) -> Result<AdditionalRule, SchemaError> {
         match place.fields().get(key) {
-            None => Ok(Rest::Allowed),
+            None => Ok(AdditionalRule::Allowed),
             Some(value) => match value.as_bool() {
-                Some(true) => Ok(Rest::Allowed),
-                Some(false) => Ok(Rest::Forbidden),
-                None => self.child(place, value).map(Rest::Schema),
+                Some(true) => Ok(AdditionalRule::Allowed),
+                Some(false) => Ok(AdditionalRule::Forbidden),
+                None => self.child(place, value).map(AdditionalRule::Schema),
             },
         }
     }

@@ -6,6 +6,7 @@
 pub(crate) mod advice;
 mod anchors;
 mod arrays;
+mod break_likelihood;
 mod canonical_form;
 pub(crate) mod causes;
 mod checker;
@@ -39,7 +40,6 @@ mod references;
 mod scalars;
 mod schema;
 mod subschemas;
-mod suspicion;
 mod tags;
 mod text;
 mod tolerance;

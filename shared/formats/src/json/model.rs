@@ -35,7 +35,7 @@ pub(super) struct DocumentHeader {
 pub(super) struct Node {
     pub(super) kind: SchemaKind,
     /// `None` without notes, to save memory: there may be hundreds of thousands of nodes.
-    notes: Option<Box<Notes>>,
+    notes: Option<Box<Annotations>>,
     /// The object it was read from; `None` for a part of an object.
     pub(super) source: Option<SchemaSource>,
 }
@@ -49,14 +49,14 @@ pub(super) struct SchemaSource {
 
 /// Keywords that describe a schema and demand nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Notes {
+pub(super) struct Annotations {
     pub(super) id: Option<String>,
     pub(super) title: Option<String>,
     pub(super) description: Option<String>,
     pub(super) default: Option<DefaultValue>,
 }
 
-static NO_NOTES: Notes = Notes { id: None, title: None, description: None, default: None };
+static NO_NOTES: Annotations = Annotations { id: None, title: None, description: None, default: None };
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct DefaultValue {
@@ -114,7 +114,7 @@ pub(super) struct NumberRules {
 
 /// The rule for members or items without a schema of their own.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Rest {
+pub(super) enum AdditionalRule {
     #[default]
     Allowed,
     Forbidden,
@@ -126,7 +126,7 @@ pub(super) struct ObjectRules {
     pub(super) typed: bool,
     pub(super) properties: NamedSchemas,
     pub(super) required: HashSet<String>,
-    pub(super) additional: Rest,
+    pub(super) additional: AdditionalRule,
     /// In the order of the text.
     pub(super) patterns: Vec<(String, NodeId)>,
     pub(super) property_names: Option<NodeId>,
@@ -149,7 +149,7 @@ pub(super) struct ArrayRules {
     pub(super) typed: bool,
     pub(super) items: Option<NodeId>,
     pub(super) tuple: Vec<NodeId>,
-    pub(super) additional: Rest,
+    pub(super) additional: AdditionalRule,
     pub(super) contains: Option<NodeId>,
     pub(super) min_items: Option<i64>,
     pub(super) max_items: Option<i64>,
@@ -160,7 +160,7 @@ pub(super) struct ArrayRules {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Criterion {
+pub(super) enum Combinator {
     All,
     Any,
     One,
@@ -168,7 +168,7 @@ pub(super) enum Criterion {
 
 #[derive(Clone, Debug)]
 pub(super) struct Combined {
-    pub(super) criterion: Criterion,
+    pub(super) criterion: Combinator,
     /// Made from the keywords of one object, not written as `allOf`.
     pub(super) generated: bool,
     pub(super) branches: Vec<NodeId>,
@@ -221,7 +221,7 @@ impl Node {
     pub(super) fn bytes(&self) -> usize {
         /// A name in a list or a set of the rules.
         const ENTRY_BYTES: usize = 48;
-        let Notes { id, title, description, default } = self.notes.as_deref().unwrap_or(&NO_NOTES);
+        let Annotations { id, title, description, default } = self.notes.as_deref().unwrap_or(&NO_NOTES);
         let notes: usize = [id, title, description].into_iter().flatten().map(String::len).sum();
         let values = match &self.kind {
             SchemaKind::Enum(values) => values.iter().map(String::len).sum(),
@@ -243,12 +243,12 @@ impl Node {
     }
 
     /// A node with its notes.
-    pub(super) fn noted(kind: SchemaKind, notes: Notes) -> Self {
+    pub(super) fn noted(kind: SchemaKind, notes: Annotations) -> Self {
         Self { kind, notes: (notes != NO_NOTES).then(|| Box::new(notes)), source: None }
     }
 
     /// The notes, empty ones if there are none.
-    pub(super) fn notes(&self) -> &Notes {
+    pub(super) fn notes(&self) -> &Annotations {
         self.notes.as_deref().unwrap_or(&NO_NOTES)
     }
 }
@@ -261,7 +261,7 @@ impl DefaultValue {
 }
 
 impl SchemaKind {
-    pub(super) fn combined(criterion: Criterion, generated: bool, branches: Vec<NodeId>) -> Self {
+    pub(super) fn combined(criterion: Combinator, generated: bool, branches: Vec<NodeId>) -> Self {
         Self::Combined(Combined { criterion, generated, distinct: branches.clone(), branches })
     }
 
@@ -307,7 +307,7 @@ impl SchemaKind {
     }
 }
 
-impl Rest {
+impl AdditionalRule {
     pub(super) fn schema(self) -> Option<NodeId> {
         match self {
             Self::Schema(id) => Some(id),
@@ -341,7 +341,7 @@ impl NamedSchemas {
     }
 }
 
-impl Criterion {
+impl Combinator {
     /// The keyword.
     pub(super) fn word(self) -> &'static str {
         match self {

@@ -6,7 +6,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
-use super::subschemas::{Child, Place, Reach, children};
+use super::subschemas::{Child, Place, SubschemaGraph, children};
 use super::text;
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::Value;
@@ -32,7 +32,7 @@ enum Relation<'j> {
 
 pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
     let json = Arc::new(text::read(text)?);
-    let outlying = Reach::of(&json)?.outlying()?;
+    let outlying = SubschemaGraph::of(&json)?.outlying()?;
     let mut tree = NameTree::default();
     let root = add_record(&mut tree, None, member(json.root(), "title").unwrap_or_default(), "$".to_owned());
     let others = outlying

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::checker::{Checker, Outcome, Report};
+use super::checker::{Checker, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;
 use super::findings::PathStep;
-use super::model::{Graph, NodeId, ObjectRules, Rest, SchemaKind};
+use super::model::{AdditionalRule, Graph, NodeId, ObjectRules, SchemaKind};
 use super::scalars::Limit;
 
 const MAX_PROPERTIES: Limit = Limit {
@@ -43,7 +43,7 @@ const UNEVALUATED: Unevaluated = Unevaluated {
 
 /// The content model of an object, or of an array: what a member without a schema of its own may be.
 #[derive(Clone, Copy)]
-pub(super) enum Content {
+pub(super) enum ContentModel {
     Open,
     /// There is a schema for such members.
     Covered(NodeId),
@@ -55,7 +55,7 @@ pub(super) fn compare<'a>(
     old: &'a ObjectRules,
     new: &'a ObjectRules,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     let (left, right) = checker.graphs.sides(swapped);
     compare_required(old, new, right, report);
@@ -86,7 +86,7 @@ pub(super) fn compare<'a>(
     MIN_PROPERTIES.compare(old.min_properties, new.min_properties, report);
 }
 
-fn compare_required<'a>(old: &'a ObjectRules, new: &'a ObjectRules, right: &Graph, report: &mut Report<'a>) {
+fn compare_required<'a>(old: &'a ObjectRules, new: &'a ObjectRules, right: &Graph, report: &mut PairReport<'a>) {
     for (name, _) in old.properties.iter() {
         let Some(update) = new.properties.get(name) else { continue };
         let kind = match (old.required.contains(name), new.required.contains(name)) {
@@ -105,18 +105,18 @@ fn has_default(graph: &Graph, id: NodeId) -> bool {
 }
 
 /// The content model for the member `name`.
-fn content<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a ObjectRules, name: &str) -> Content {
+fn content<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a ObjectRules, name: &str) -> ContentModel {
     let unevaluated = rules.unevaluated.filter(|id| !is_anything(graph, *id));
-    if rules.additional == Rest::Allowed && rules.patterns.is_empty() && unevaluated.is_none() {
-        return Content::Open;
+    if rules.additional == AdditionalRule::Allowed && rules.patterns.is_empty() && unevaluated.is_none() {
+        return ContentModel::Open;
     }
     let by_pattern = rules.patterns.iter().find(|(text, _)| checker.finds(text, name)).map(|(_, id)| *id);
     let by_rest = match rules.additional {
-        Rest::Allowed => unevaluated.filter(|id| !matches!(graph.kind(*id), SchemaKind::False)),
-        Rest::Forbidden => None,
-        Rest::Schema(id) => Some(id),
+        AdditionalRule::Allowed => unevaluated.filter(|id| !matches!(graph.kind(*id), SchemaKind::False)),
+        AdditionalRule::Forbidden => None,
+        AdditionalRule::Schema(id) => Some(id),
     };
-    by_pattern.or(by_rest).map_or(Content::Closed, Content::Covered)
+    by_pattern.or(by_rest).map_or(ContentModel::Closed, ContentModel::Covered)
 }
 
 /// Whether a schema accepts every value.
@@ -128,23 +128,23 @@ fn removed<'a>(
     checker: &mut Checker<'a>,
     original: NodeId,
     name: &'a str,
-    content: Content,
+    content: ContentModel,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     let step = PathStep::Name("properties", name);
     let (left, _) = checker.graphs.sides(swapped);
     let kind = match content {
-        Content::Open => JsonDifferenceKind::PropertyRemovedFromOpenContentModel,
-        Content::Closed if matches!(left.kind(original), SchemaKind::False) => {
+        ContentModel::Open => JsonDifferenceKind::PropertyRemovedFromOpenContentModel,
+        ContentModel::Closed if matches!(left.kind(original), SchemaKind::False) => {
             JsonDifferenceKind::PropertyWithFalseRemovedFromClosedContentModel
         }
-        Content::Closed => JsonDifferenceKind::PropertyRemovedFromClosedContentModel,
-        Content::Covered(by) => {
+        ContentModel::Closed => JsonDifferenceKind::PropertyRemovedFromClosedContentModel,
+        ContentModel::Covered(by) => {
             let Some(outcome) = checker.ask(original, by, swapped) else { return };
             report.include(outcome, step);
             match outcome {
-                Outcome { compatible: true, .. } => {
+                PairOutcome { compatible: true, .. } => {
                     JsonDifferenceKind::PropertyRemovedIsCoveredByPartiallyOpenContentModel
                 }
                 _ => JsonDifferenceKind::PropertyRemovedNotCoveredByPartiallyOpenContentModel,
@@ -158,15 +158,15 @@ fn added<'a>(
     checker: &mut Checker<'a>,
     update: NodeId,
     name: &'a str,
-    content: Content,
+    content: ContentModel,
     new: &ObjectRules,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     let step = PathStep::Name("properties", name);
     let (_, right) = checker.graphs.sides(swapped);
     let (required, with_default) = (new.required.contains(name), has_default(right, update));
-    if let Content::Open = content {
+    if let ContentModel::Open = content {
         let kind = match (required, with_default) {
             _ if is_anything(right, update) => JsonDifferenceKind::PropertyWithEmptySchemaAddedToOpenContentModel,
             (true, true) => JsonDifferenceKind::RequiredPropertyWithDefaultAddedToOpenContentModel,
@@ -175,11 +175,13 @@ fn added<'a>(
         };
         return report.add(kind, step);
     }
-    if let Content::Covered(by) = content {
+    if let ContentModel::Covered(by) = content {
         let Some(outcome) = checker.ask(by, update, swapped) else { return };
         report.include(outcome, step);
         let kind = match outcome {
-            Outcome { compatible: true, .. } => JsonDifferenceKind::PropertyAddedIsCoveredByPartiallyOpenContentModel,
+            PairOutcome { compatible: true, .. } => {
+                JsonDifferenceKind::PropertyAddedIsCoveredByPartiallyOpenContentModel
+            }
             _ => JsonDifferenceKind::PropertyAddedNotCoveredByPartiallyOpenContentModel,
         };
         report.add(kind, step);
@@ -192,7 +194,7 @@ fn added<'a>(
     report.add(kind, step);
 }
 
-fn compare_needs<'a>(old: &'a ObjectRules, new: &'a ObjectRules, report: &mut Report<'a>) {
+fn compare_needs<'a>(old: &'a ObjectRules, new: &'a ObjectRules, report: &mut PairReport<'a>) {
     let names: BTreeSet<&String> = old.needs.keys().chain(new.needs.keys()).collect();
     for name in names {
         let kind = match (old.needs.get(name), new.needs.get(name)) {
@@ -212,7 +214,7 @@ fn compare_needed_schemas<'a>(
     old: &'a ObjectRules,
     new: &'a ObjectRules,
     swapped: bool,
-    report: &mut Report<'a>,
+    report: &mut PairReport<'a>,
 ) {
     for (name, original) in old.needs_schema.iter() {
         let step = PathStep::Name("dependencies", name);
@@ -226,15 +228,28 @@ fn compare_needed_schemas<'a>(
     }
 }
 
-fn compare_additional<'a>(checker: &mut Checker<'a>, old: Rest, new: Rest, swapped: bool, report: &mut Report<'a>) {
+fn compare_additional<'a>(
+    checker: &mut Checker<'a>,
+    old: AdditionalRule,
+    new: AdditionalRule,
+    swapped: bool,
+    report: &mut PairReport<'a>,
+) {
     let step = PathStep::Word("additionalProperties");
     match (old, new) {
-        (Rest::Allowed, Rest::Allowed) | (Rest::Forbidden, Rest::Forbidden) => {}
-        (Rest::Forbidden, _) => report.add(JsonDifferenceKind::AdditionalPropertiesAdded, step),
-        (_, Rest::Forbidden) => report.add(JsonDifferenceKind::AdditionalPropertiesRemoved, step),
-        (Rest::Allowed, Rest::Schema(_)) => report.add(JsonDifferenceKind::AdditionalPropertiesNarrowed, step),
-        (Rest::Schema(_), Rest::Allowed) => report.add(JsonDifferenceKind::AdditionalPropertiesExtended, step),
-        (Rest::Schema(original), Rest::Schema(update)) => checker.include(original, update, swapped, step, report),
+        (AdditionalRule::Allowed, AdditionalRule::Allowed) | (AdditionalRule::Forbidden, AdditionalRule::Forbidden) => {
+        }
+        (AdditionalRule::Forbidden, _) => report.add(JsonDifferenceKind::AdditionalPropertiesAdded, step),
+        (_, AdditionalRule::Forbidden) => report.add(JsonDifferenceKind::AdditionalPropertiesRemoved, step),
+        (AdditionalRule::Allowed, AdditionalRule::Schema(_)) => {
+            report.add(JsonDifferenceKind::AdditionalPropertiesNarrowed, step)
+        }
+        (AdditionalRule::Schema(_), AdditionalRule::Allowed) => {
+            report.add(JsonDifferenceKind::AdditionalPropertiesExtended, step)
+        }
+        (AdditionalRule::Schema(original), AdditionalRule::Schema(update)) => {
+            checker.include(original, update, swapped, step, report)
+        }
     }
 }
 
@@ -245,7 +260,7 @@ impl Unevaluated {
         old: Option<NodeId>,
         new: Option<NodeId>,
         swapped: bool,
-        report: &mut Report<'a>,
+        report: &mut PairReport<'a>,
     ) {
         let (left, right) = checker.graphs.sides(swapped);
         let is_false = |graph: &Graph, id| matches!(graph.kind(id), SchemaKind::False);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use registrar_model::SchemaType;
 
-use super::subschemas::{Child, Place, PointerBytes, Reach, children, holds_schemas, lists_names};
+use super::subschemas::{Child, Place, PointerBytes, SubschemaGraph, children, holds_schemas, lists_names};
 use super::{text, uri};
 use crate::SchemaError;
 use crate::json_tags::{TAGS, texts};
@@ -21,7 +21,7 @@ struct Subschema<'a> {
 }
 
 pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
-    let (root, reach) = (json.root(), Reach::of(json)?);
+    let (root, reach) = (json.root(), SubschemaGraph::of(json)?);
     let conditions = reach.conditions();
     let start = |pointer, value, role| Subschema { pointer, value, role, is_required: false, is_condition: false };
     let top = start(String::new(), root, SubschemaRole::Part);

@@ -42,32 +42,39 @@ pub(super) fn find(
 }
 
 /// What a reference leads to: its full URI, and the place if it is in one of the documents.
-struct Found {
+struct ResolvedReference {
     uri: String,
     place: Option<SchemaLocation>,
 }
 
 /// The older drafts: an id that is the full URI comes first.
-fn find_classic(documents: &mut Documents<'_>, from: &SchemaLocation, reference: &str) -> Result<Found, SchemaError> {
+fn find_classic(
+    documents: &mut Documents<'_>,
+    from: &SchemaLocation,
+    reference: &str,
+) -> Result<ResolvedReference, SchemaError> {
     let (draft, tolerance) = (documents.draft(from.document), documents.tolerance);
     if tolerance == Tolerance::Tolerant && reference.starts_with('#') {
         // A pointer with characters that a URI cannot have is followed, too.
-        return Ok(Found { uri: reference.to_owned(), place: Some(in_document(documents, from.document, reference)?) });
+        return Ok(ResolvedReference {
+            uri: reference.to_owned(),
+            place: Some(in_document(documents, from.document, reference)?),
+        });
     }
     let full = uri::resolve_checked(&from.base, reference).map_err(SchemaError::new)?;
     if let Some(place) = documents.by_id(from.document, &full)? {
-        return Ok(Found { uri: full, place: Some(place) });
+        return Ok(ResolvedReference { uri: full, place: Some(place) });
     }
     if reference.starts_with('#') {
         let place = in_document(documents, from.document, reference)?;
-        return Ok(Found { uri: full, place: Some(place) });
+        return Ok(ResolvedReference { uri: full, place: Some(place) });
     }
     let (name, fragment) = uri::split_fragment(&full);
     let fragment = fragment.map(|fragment| format!("#{fragment}")).unwrap_or_default();
     let Some(document) = documents.by_uri(name, draft)? else {
         let own = if reference.is_empty() { None } else { by_own_id(documents, from.document, name)? };
         let place = own.map(|document| in_document(documents, document, &fragment)).transpose()?;
-        return Ok(Found { uri: full, place });
+        return Ok(ResolvedReference { uri: full, place });
     };
     let mut place = in_document(documents, document, &fragment)?;
     if tolerance == Tolerance::Strict {
@@ -76,7 +83,7 @@ fn find_classic(documents: &mut Documents<'_>, from: &SchemaLocation, reference:
         let base = base_within(documents.draft(document), tolerance, &name.into(), json.value(place.value));
         place.base = base.map_err(SchemaError::new)?;
     }
-    Ok(Found { place: Some(place), uri: full })
+    Ok(ResolvedReference { place: Some(place), uri: full })
 }
 
 /// Older drafts: the document `from`, or the schema itself, if its own id is `name`. The reference implementation would fetch it.
@@ -105,14 +112,18 @@ fn in_document(documents: &mut Documents<'_>, document: usize, fragment: &str) -
 }
 
 /// The newer drafts: a reference by the name as it is written comes before one by the full URI.
-fn find_modern(documents: &mut Documents<'_>, from: &SchemaLocation, reference: &str) -> Result<Found, SchemaError> {
+fn find_modern(
+    documents: &mut Documents<'_>,
+    from: &SchemaLocation,
+    reference: &str,
+) -> Result<ResolvedReference, SchemaError> {
     let written = uri::split_fragment(reference).0;
     let is_full = uri::scheme(reference).is_some() || documents.has(written);
     let base = if is_full { "" } else { &*from.base };
     let full = uri::extend(base, reference).map_err(SchemaError::new)?;
     // A schema without an id has an empty URI, but that is not a way to refer to it.
     let place = if full.is_empty() { None } else { find_uri(documents, &full)? };
-    Ok(Found { uri: full, place })
+    Ok(ResolvedReference { uri: full, place })
 }
 
 /// Newer drafts: the place with the URI `full`. Its document is read if that was not done yet.
@@ -137,7 +148,7 @@ fn find_modern_tolerantly(
     documents: &mut Documents<'_>,
     from: &SchemaLocation,
     reference: &str,
-) -> Result<Found, SchemaError> {
+) -> Result<ResolvedReference, SchemaError> {
     let (written, fragment) = uri::split_fragment(reference);
     let name = match written {
         "" => uri::split_fragment(&from.base).0.to_owned(),
@@ -149,13 +160,13 @@ fn find_modern_tolerantly(
         _ => find_document(documents, written, &name)?,
     };
     let Some(fragment) = fragment.filter(|fragment| !fragment.is_empty()) else {
-        return Ok(Found { uri: name, place: top });
+        return Ok(ResolvedReference { uri: name, place: top });
     };
     let place = top.map(|top| {
         let anchor = documents.by_anchor(&format!("{}#{fragment}", uri::split_fragment(&top.base).0));
         anchor.map_or_else(|| follow_pointer(documents, top, fragment), Ok)
     });
-    Ok(Found { uri: format!("{name}#{fragment}"), place: place.transpose()? })
+    Ok(ResolvedReference { uri: format!("{name}#{fragment}"), place: place.transpose()? })
 }
 
 /// A reference by the name as it is `written`, else the schema or the reference with the URI `full`.

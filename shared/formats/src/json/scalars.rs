@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::collections::HashSet;
 
-use super::checker::Report;
+use super::checker::PairReport;
 use super::difference_kind::JsonDifferenceKind;
 use super::findings::PathStep;
 use super::model::{NumberRules, StringRules};
@@ -69,7 +69,7 @@ const EXCLUSIVE_MINIMUM: Limit = Limit {
 
 impl Limit {
     /// Compares two values of a limit.
-    pub(super) fn compare<T: PartialOrd>(&self, old: Option<T>, new: Option<T>, report: &mut Report<'_>) {
+    pub(super) fn compare<T: PartialOrd>(&self, old: Option<T>, new: Option<T>, report: &mut PairReport<'_>) {
         let kind = match (old, new) {
             (None, None) => return,
             (None, Some(_)) => self.added,
@@ -84,13 +84,13 @@ impl Limit {
     }
 
     /// Compares two limits as doubles.
-    pub(super) fn compare_numbers(&self, old: Option<&String>, new: Option<&String>, report: &mut Report<'_>) {
+    pub(super) fn compare_numbers(&self, old: Option<&String>, new: Option<&String>, report: &mut PairReport<'_>) {
         let double = |text: &String| number::as_double(text);
         self.compare(old.map(double), new.map(double), report);
     }
 }
 
-pub(super) fn compare_strings(old: &StringRules, new: &StringRules, report: &mut Report<'_>) {
+pub(super) fn compare_strings(old: &StringRules, new: &StringRules, report: &mut PairReport<'_>) {
     MAX_LENGTH.compare(old.max_length, new.max_length, report);
     MIN_LENGTH.compare(old.min_length, new.min_length, report);
     let kind = match (&old.pattern, &new.pattern) {
@@ -102,7 +102,7 @@ pub(super) fn compare_strings(old: &StringRules, new: &StringRules, report: &mut
     report.add(kind, PathStep::Word("pattern"));
 }
 
-pub(super) fn compare_numbers(old: &NumberRules, new: &NumberRules, report: &mut Report<'_>) {
+pub(super) fn compare_numbers(old: &NumberRules, new: &NumberRules, report: &mut PairReport<'_>) {
     MAXIMUM.compare_numbers(old.maximum.as_ref(), new.maximum.as_ref(), report);
     MINIMUM.compare_numbers(old.minimum.as_ref(), new.minimum.as_ref(), report);
     EXCLUSIVE_MAXIMUM.compare_numbers(old.exclusive_maximum.as_ref(), new.exclusive_maximum.as_ref(), report);
@@ -128,7 +128,7 @@ pub(super) fn compare_numbers(old: &NumberRules, new: &NumberRules, report: &mut
     }
 }
 
-pub(super) fn compare_enums(old: &[String], new: &[String], report: &mut Report<'_>) {
+pub(super) fn compare_enums(old: &[String], new: &[String], report: &mut PairReport<'_>) {
     let (old, new): (HashSet<&String>, HashSet<&String>) = (old.iter().collect(), new.iter().collect());
     let kind = match (old.is_subset(&new), new.is_subset(&old)) {
         (true, true) => return,

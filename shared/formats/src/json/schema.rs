@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use registrar_model::Policy;
 
-use super::checker::Wanted;
+use super::checker::DifferenceFilter;
 use super::model::{Graph, SchemaKind};
 use super::tolerance::Tolerance;
 use super::{advice, compat, losses, normalize, parse, tags, text};
@@ -185,7 +185,7 @@ impl JsonSchema {
         policy: Policy,
         budget: &mut Budget,
     ) -> Result<Vec<Difference>, Exceeded> {
-        self.compare(writer, policy, Wanted::Incompatible, budget)
+        self.compare(writer, policy, DifferenceFilter::Incompatible, budget)
     }
 
     /// Adds the changes since `old` after which a validator refuses records.
@@ -208,7 +208,7 @@ impl JsonSchema {
 
     /// All differences from `writer`, also compatible ones. The list can depend on the policy.
     pub fn all_differences_from(&self, writer: &Self, policy: Policy) -> Vec<Difference> {
-        let found = self.compare(writer, policy, Wanted::All, &mut Budget::default());
+        let found = self.compare(writer, policy, DifferenceFilter::All, &mut Budget::default());
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])
     }
 
@@ -225,7 +225,7 @@ impl JsonSchema {
 
     /// Whether the policy is another than LENIENT, by which this schema would read what `writer` wrote.
     fn would_do_leniently(&self, writer: &Self, policy: Policy) -> bool {
-        let lenient = || self.compare(writer, Policy::Lenient, Wanted::Incompatible, &mut Budget::default());
+        let lenient = || self.compare(writer, Policy::Lenient, DifferenceFilter::Incompatible, &mut Budget::default());
         policy != Policy::Lenient && lenient().is_ok_and(|differences| differences.is_empty())
     }
 
@@ -233,7 +233,7 @@ impl JsonSchema {
         &self,
         writer: &Self,
         policy: Policy,
-        wanted: Wanted,
+        wanted: DifferenceFilter,
         budget: &mut Budget,
     ) -> Result<Vec<Difference>, Exceeded> {
         Ok(match (writer.graph(), self.graph()) {

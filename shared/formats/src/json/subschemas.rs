@@ -103,7 +103,7 @@ impl PointerBytes {
 }
 
 /// The target of a reference that no keyword leads to, such as `#/components/A`.
-pub(super) struct Outlying<'j> {
+pub(super) struct DetachedTarget<'j> {
     pub(super) pointer: String,
     /// `None` for an item of a list.
     pub(super) name: Option<&'j str>,
@@ -120,12 +120,12 @@ enum Edge {
 }
 
 /// Which subschema leads to which, by the ids of their values.
-pub(super) struct Reach<'j> {
+pub(super) struct SubschemaGraph<'j> {
     json: &'j Json,
     edges: HashMap<u32, Vec<(Edge, u32)>>,
 }
 
-impl<'j> Reach<'j> {
+impl<'j> SubschemaGraph<'j> {
     /// Visits each subschema once. References are resolved as for the model, but not into other documents. A stored text need not
     /// be valid, and then has only the references that can be resolved.
     pub(super) fn of(json: &'j Arc<Json>) -> Result<Self, SchemaError> {
@@ -194,7 +194,7 @@ impl<'j> Reach<'j> {
     }
 
     /// Returns the outlying subschemas, sorted by their pointers.
-    pub(super) fn outlying(&self) -> Result<Vec<Outlying<'j>>, SchemaError> {
+    pub(super) fn outlying(&self) -> Result<Vec<DetachedTarget<'j>>, SchemaError> {
         let root = self.json.root();
         let held: HashSet<u32> = self.ends(|edge| edge != Edge::Refers).chain([root.id()]).collect();
         let ids: Vec<u32> = self.edges.keys().copied().filter(|id| !held.contains(id)).collect();
@@ -208,7 +208,7 @@ impl<'j> Reach<'j> {
             let pointer: String = steps.into_iter().rev().collect();
             bytes.add(pointer.len())?;
             let name = if let Some(&(_, Place::Member(name))) = parents.get(&id) { Some(name) } else { None };
-            found.push(Outlying { pointer, name, value: self.json.value(id) });
+            found.push(DetachedTarget { pointer, name, value: self.json.value(id) });
         }
         found.sort_by(|left, right| left.pointer.cmp(&right.pointer));
         Ok(found)

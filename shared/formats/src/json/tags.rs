@@ -7,14 +7,14 @@ use super::model::{Graph, NodeId, SchemaKind};
 use super::{order, parse};
 use crate::json_tags::{self, TAGS, texts};
 use crate::json_text::{Json, JsonKind, Value};
-use crate::tags::Collected;
+use crate::tags::EntityCollector;
 use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 
 /// Every tagged entity with its path, in no particular order.
 pub(super) fn entities(json: &Arc<Json>, graph: &Graph) -> Result<Vec<TaggedEntity>, SchemaError> {
-    let mut found = Collected::default();
+    let mut found = EntityCollector::default();
     let mut seen = HashSet::new();
-    let mut walk = Walk::new(json, graph);
+    let mut walk = TagWalker::new(json, graph);
     while let Some(entity) = walk.next() {
         let tags = json.value(entity.value).get(TAGS).map(texts).unwrap_or_default();
         if tags.is_empty() {
@@ -30,14 +30,14 @@ pub(super) fn entities(json: &Arc<Json>, graph: &Graph) -> Result<Vec<TaggedEnti
 
 /// The text with changed tags.
 pub(super) fn edit(json: &Arc<Json>, graph: &Graph, edits: &[TagEdit]) -> Result<Json, SchemaError> {
-    json_tags::edited(json, edits.iter().zip(find(json, graph, edits)?))
+    json_tags::apply_edits(json, edits.iter().zip(find(json, graph, edits)?))
 }
 
 /// The objects at the paths of `edits`.
 fn find(json: &Arc<Json>, graph: &Graph, edits: &[TagEdit]) -> Result<Vec<u32>, SchemaError> {
     let wanted: HashSet<(usize, EntityKind)> = edits.iter().map(|edit| (edit.path.len(), edit.kind)).collect();
     let mut known: HashMap<(String, EntityKind), u32> = HashMap::new();
-    let mut walk = Walk::new(json, graph);
+    let mut walk = TagWalker::new(json, graph);
     while let Some(entity) = walk.next() {
         if wanted.contains(&(walk.length(entity.place), entity.kind)) {
             known.entry((walk.path(entity.place), entity.kind)).or_insert(entity.value);
@@ -107,7 +107,7 @@ struct Visit {
 }
 
 /// A walk over the model, and over definitions as schemas of their own.
-struct Walk<'a> {
+struct TagWalker<'a> {
     json: &'a Arc<Json>,
     graph: &'a Graph,
     /// The models of definitions in the older drafts.
@@ -118,7 +118,7 @@ struct Walk<'a> {
     found: Vec<Entity>,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> TagWalker<'a> {
     fn new(json: &'a Arc<Json>, graph: &'a Graph) -> Self {
         let start = Visit { graph: 0, id: graph.root, place: 0, in_field: false };
         Self { json, graph, parts: Vec::new(), places: vec![(0, String::new())], stack: vec![start], found: Vec::new() }

@@ -8,7 +8,7 @@ const MAX_LENGTH: usize = 2_000;
 
 /// A URI reference cut into its parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Parts<'a> {
+struct UriParts<'a> {
     scheme: Option<&'a str>,
     authority: Option<&'a str>,
     path: &'a str,
@@ -61,17 +61,17 @@ pub(super) fn scheme(text: &str) -> Option<&str> {
 pub(super) fn resolve(base: &str, given: &str) -> String {
     let (from, to) = (cut(base), cut(given));
     let opaque =
-        |parts: &Parts<'_>| parts.scheme.is_some() && parts.authority.is_none() && !parts.path.starts_with('/');
+        |parts: &UriParts<'_>| parts.scheme.is_some() && parts.authority.is_none() && !parts.path.starts_with('/');
     if base.is_empty() || to.scheme.is_some() || opaque(&from) {
         return given.to_owned();
     }
     if to.authority.is_some() {
-        return join(&Parts { scheme: from.scheme, ..to }, to.path);
+        return join(&UriParts { scheme: from.scheme, ..to }, to.path);
     }
     if to.path.is_empty() && to.query.is_none() && to.fragment.is_some() {
-        return join(&Parts { fragment: to.fragment, ..from }, from.path);
+        return join(&UriParts { fragment: to.fragment, ..from }, from.path);
     }
-    let parts = Parts { query: to.query, fragment: to.fragment, ..from };
+    let parts = UriParts { query: to.query, fragment: to.fragment, ..from };
     if to.path.starts_with('/') {
         return join(&parts, to.path);
     }
@@ -101,7 +101,7 @@ fn check_length(text: &str) -> Result<(), String> {
     if is_short { Ok(()) } else { Err(format!("a URI of more than {MAX_LENGTH} bytes")) }
 }
 
-fn cut(text: &str) -> Parts<'_> {
+fn cut(text: &str) -> UriParts<'_> {
     let (rest, fragment) = split_fragment(text);
     let (rest, query) = rest.split_once('?').map_or((rest, None), |(rest, query)| (rest, Some(query)));
     let (scheme, rest) = match rest.split_once(':') {
@@ -109,10 +109,10 @@ fn cut(text: &str) -> Parts<'_> {
         _ => (None, rest),
     };
     let Some(rest) = rest.strip_prefix("//") else {
-        return Parts { scheme, authority: None, path: rest, query, fragment };
+        return UriParts { scheme, authority: None, path: rest, query, fragment };
     };
     let slash = rest.find('/').unwrap_or(rest.len());
-    Parts { scheme, authority: Some(&rest[..slash]), path: &rest[slash..], query, fragment }
+    UriParts { scheme, authority: Some(&rest[..slash]), path: &rest[slash..], query, fragment }
 }
 
 fn is_scheme(text: &str) -> bool {
@@ -135,7 +135,7 @@ fn has_bad_escape(text: &str) -> bool {
     (0..bytes.len()).any(|index| bytes[index] == b'%' && !(hex(index + 1) && hex(index + 2)))
 }
 
-fn join(parts: &Parts<'_>, path: &str) -> String {
+fn join(parts: &UriParts<'_>, path: &str) -> String {
     let mut out = String::new();
     // Writing to a string cannot fail.
     if let Some(scheme) = parts.scheme {

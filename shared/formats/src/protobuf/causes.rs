@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 const OF_LIBRARY: std::ops::RangeInclusive<i32> = 19_000..=19_999;
 
 /// A message or enum of one version.
-struct Defined<'a> {
+struct TypeDefinition<'a> {
     reference: Option<&'a str>,
     full_name: String,
     outline: &'a TypeOutline,
@@ -25,7 +25,7 @@ struct Defined<'a> {
 /// A file, and then the imports that have changed, by their paths.
 pub(super) type Files<'a> = Vec<(Option<&'a str>, &'a SharedFile)>;
 /// By the name without the package.
-type Types<'a> = BTreeMap<&'a str, Vec<Defined<'a>>>;
+type Types<'a> = BTreeMap<&'a str, Vec<TypeDefinition<'a>>>;
 
 /// The outlines of files, by their addresses.
 #[derive(Debug, Default)]
@@ -65,7 +65,7 @@ fn types<'a>(
             let name = &outline.head.name;
             let full_name = file.namespace.as_ref().map_or_else(|| name.clone(), |package| format!("{package}.{name}"));
             let numbered = outline.fields.iter().rev().filter_map(|field| Some((field.number?, field))).collect();
-            all.entry(name).or_default().push(Defined { reference, full_name, outline, numbered });
+            all.entry(name).or_default().push(TypeDefinition { reference, full_name, outline, numbered });
         }
     }
     all
@@ -142,8 +142,9 @@ impl Versions<'_> {
 
     fn missing_message(&self, name: &str) -> Option<Cause> {
         let (reader, writer) = self.direction.arrange(&self.new, &self.old);
-        let is_missing =
-            |one: &&Defined<'_>| reader.get(name).into_iter().flatten().all(|other| other.reference != one.reference);
+        let is_missing = |one: &&TypeDefinition<'_>| {
+            reader.get(name).into_iter().flatten().all(|other| other.reference != one.reference)
+        };
         let written = writer.get(name)?.iter().find(is_missing)?;
         let mut cause = written.cause(None);
         let change = self.direction.arrange("is removed from its file or renamed", "is new, and old readers lack it").0;
@@ -163,7 +164,7 @@ impl Versions<'_> {
     }
 }
 
-impl Defined<'_> {
+impl TypeDefinition<'_> {
     fn cause(&self, member: Option<&str>) -> Cause {
         let name = member.map_or_else(|| self.full_name.clone(), |member| format!("{}.{member}", self.full_name));
         let site = Site {
@@ -177,8 +178,8 @@ impl Defined<'_> {
 
 #[derive(Clone, Copy)]
 struct Pair<'a> {
-    new: &'a Defined<'a>,
-    old: &'a Defined<'a>,
+    new: &'a TypeDefinition<'a>,
+    old: &'a TypeDefinition<'a>,
     direction: Direction,
 }
 
@@ -265,7 +266,7 @@ impl Pair<'_> {
     }
 
     fn free_number(self) -> Option<i32> {
-        let highest = |one: &Defined<'_>| {
+        let highest = |one: &TypeDefinition<'_>| {
             one.numbered
                 .keys()
                 .next_back()

@@ -15,7 +15,7 @@ use super::message_place::MessagePlace;
 use super::model::{Enum, Field, File, Label, Message, Type};
 use super::names::{Origin, TypeInfo};
 use super::oneofs::{self, FieldComparison, Rules};
-use super::type_kind::{Group, TypeKind};
+use super::type_kind::{ScalarGroup, TypeKind};
 use crate::Difference;
 use crate::budget::{Budget, Exceeded};
 
@@ -342,7 +342,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
         self.open_maps.pop();
     }
 
-    fn scalars(&mut self, steps: &[&str], labels: (Option<Label>, Option<Label>), old: Group, new: Group) {
+    fn scalars(&mut self, steps: &[&str], labels: (Option<Label>, Option<Label>), old: ScalarGroup, new: ScalarGroup) {
         if old != new {
             self.add_at(steps, ProtobufDifferenceKind::FieldScalarKindChanged);
             return;
@@ -350,7 +350,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
         // A change counts only where both are written.
         let (Some(old_label), Some(new_label)) = labels else { return };
         if old_label != new_label {
-            let text = old == Group::Text;
+            let text = old == ScalarGroup::Text;
             let kind = if text {
                 ProtobufDifferenceKind::FieldStringOrBytesLabelChanged
             } else {

@@ -7,7 +7,7 @@ use super::model::{Extend, Field, File, Label, Message, Syntax, Type};
 use super::names::is_map_entry;
 use super::option::{Opt, OptionValue, features_of};
 use super::scope::Scope;
-use super::type_name::{Written, read};
+use super::type_name::{TypeExpression, read};
 
 /// What a file with applied features is for.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -20,7 +20,7 @@ pub(super) enum Purpose {
 
 /// The features that decide how a field is written. The default is that of the editions 2023 and 2024.
 #[derive(Clone, Copy, Default)]
-struct Resolved {
+struct ResolvedFeatures {
     presence: Presence,
     is_expanded: bool,
     is_delimited: bool,
@@ -34,7 +34,7 @@ enum Presence {
     Required,
 }
 
-impl Resolved {
+impl ResolvedFeatures {
     /// The features of an element with these options, within the element that has `self`.
     fn with(mut self, options: &[Opt]) -> Self {
         for (name, value) in features_of(options) {
@@ -67,7 +67,7 @@ pub(super) fn applied(file: &File, linker: &Linker<'_>, purpose: Purpose) -> Fil
     }
     let scope = Scope::of_package(file.package.as_deref().unwrap_or_default());
     let mut applier = Applier { linker, scope, drops_labels: purpose == Purpose::Wire, has_dropped: false };
-    let features = Resolved::default().with(&file.options);
+    let features = ResolvedFeatures::default().with(&file.options);
     applier.types(&mut file.types, features);
     applier.extends(&mut file.extends.items, features);
     // On the wire the file has no syntax line, since `proto2` would say that its enums are closed.
@@ -85,7 +85,7 @@ struct Applier<'l, 'a> {
 }
 
 impl Applier<'_, '_> {
-    fn types(&mut self, types: &mut [Type], around: Resolved) {
+    fn types(&mut self, types: &mut [Type], around: ResolvedFeatures) {
         for one in types {
             match one {
                 // Keys and values of maps are written in one way, whatever the features.
@@ -98,7 +98,7 @@ impl Applier<'_, '_> {
         }
     }
 
-    fn message(&mut self, message: &mut Message, around: Resolved) {
+    fn message(&mut self, message: &mut Message, around: ResolvedFeatures) {
         let features = around.with(&message.options);
         self.scope.enter(&message.name);
         for field in &mut message.fields {
@@ -107,7 +107,7 @@ impl Applier<'_, '_> {
         for oneof in &mut message.oneofs.items {
             let features = features.with(&oneof.options);
             for field in &mut oneof.fields {
-                self.field(field, Resolved { presence: Presence::Explicit, ..features });
+                self.field(field, ResolvedFeatures { presence: Presence::Explicit, ..features });
                 field.label = None;
             }
         }
@@ -116,21 +116,21 @@ impl Applier<'_, '_> {
         self.scope.leave();
     }
 
-    fn extends(&mut self, extends: &mut [Extend], around: Resolved) {
+    fn extends(&mut self, extends: &mut [Extend], around: ResolvedFeatures) {
         for field in extends.iter_mut().flat_map(|extend| &mut extend.fields) {
-            self.field(field, Resolved { presence: Presence::Explicit, ..around });
+            self.field(field, ResolvedFeatures { presence: Presence::Explicit, ..around });
         }
     }
 
-    fn field(&mut self, field: &mut Field, around: Resolved) {
+    fn field(&mut self, field: &mut Field, around: ResolvedFeatures) {
         let features = around.with(&field.options);
         let is_message = match read(&field.type_name) {
-            Ok(Written::Scalar(_)) => false,
-            Ok(Written::Name(name)) => match self.linker.resolve_type(&self.scope, name) {
+            Ok(TypeExpression::Scalar(_)) => false,
+            Ok(TypeExpression::Name(name)) => match self.linker.resolve_type(&self.scope, name) {
                 Some((_, info)) if !info.is_map => !info.is_enum(),
                 _ => return,
             },
-            Ok(Written::Map { .. }) | Err(_) => return,
+            Ok(TypeExpression::Map { .. }) | Err(_) => return,
         };
         field.is_delimited = is_message && features.is_delimited;
         match (field.label, features.presence) {

@@ -3,7 +3,7 @@
 use super::model::{Field, File, Label, Message, Type};
 use super::scope::Scope;
 use super::symbols::join;
-use super::type_name::{self, Written};
+use super::type_name::{self, TypeExpression};
 use super::{shared_file, tags};
 use crate::cause::Site;
 use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
@@ -63,7 +63,7 @@ fn read_field(
     messages: &MessageIndex<'_>,
 ) -> Result<FieldNode, SchemaError> {
     let written = type_name::read(&field.type_name)?;
-    let (Written::Scalar(value) | Written::Name(value) | Written::Map { value, .. }) = written;
+    let (TypeExpression::Scalar(value) | TypeExpression::Name(value) | TypeExpression::Map { value, .. }) = written;
     let resolved = Scope::of_package(message).find(value, |name| messages.get(name));
     Ok(FieldNode {
         name: field.name.clone(),
@@ -72,7 +72,7 @@ fn read_field(
         number: Some(field.tag),
         tags: tags::tags(&field.options, "confluent.field_meta"),
         types: vec![resolved.map_or_else(|| value.to_owned(), |(name, _)| name)],
-        is_collection: matches!(field.label, Some(Label::Repeated)) || matches!(written, Written::Map { .. }),
+        is_collection: matches!(field.label, Some(Label::Repeated)) || matches!(written, TypeExpression::Map { .. }),
         site: Site { member: Some(field.name.clone()), ..site.clone() },
     })
 }

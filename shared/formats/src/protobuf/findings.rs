@@ -2,7 +2,7 @@
 
 use super::difference_kind::ProtobufDifferenceKind;
 use crate::difference::Difference;
-use crate::reported::Reported;
+use crate::reported::DifferenceCollector;
 
 /// Which differences are reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,14 +15,14 @@ pub enum Report {
 
 pub(super) struct Findings {
     report: Report,
-    reported: Reported,
+    reported: DifferenceCollector,
     /// How many incompatible differences were found, reported or not.
     incompatible: usize,
 }
 
 impl Findings {
     pub(super) fn new(report: Report) -> Self {
-        Self { report, reported: Reported::default(), incompatible: 0 }
+        Self { report, reported: DifferenceCollector::default(), incompatible: 0 }
     }
 
     pub(super) fn incompatible(&self) -> usize {

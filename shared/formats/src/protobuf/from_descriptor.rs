@@ -12,8 +12,8 @@ use super::from_options::{
 };
 use super::limits::MAX_DEPTH;
 use super::model::{
-    Constant, Enum, Extend, Extensions, Field, File, Flow, Label, Message, Oneof, Reserved, Rpc, Section, Service,
-    Syntax, Tags, Type, Visibility,
+    Constant, Enum, Extend, Extensions, Field, File, Label, Message, Oneof, Reserved, Rpc, RpcMessage, Section,
+    Service, Syntax, Tags, Type, Visibility,
 };
 use super::wire::Record;
 use crate::SchemaError;
@@ -204,7 +204,7 @@ fn scalar(number: Option<i32>) -> &'static str {
 fn service(record: &Record) -> Result<Service, SchemaError> {
     let mut rpcs = Vec::new();
     for method in record.records(2)? {
-        let flow = |type_number, streaming_number| Flow {
+        let flow = |type_number, streaming_number| RpcMessage {
             type_name: method.text(type_number).unwrap_or_default(),
             streaming: method.flag(streaming_number).unwrap_or(false),
         };

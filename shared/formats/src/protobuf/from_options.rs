@@ -15,16 +15,16 @@ pub(super) enum OptionType {
     /// An enum: the names of its values with their numbers.
     Enum(&'static [(&'static str, i32)]),
     /// A message with these members.
-    Literal(&'static [Known]),
+    Literal(&'static [KnownOption]),
     /// Any number of values, each written as an option of its own.
     Repeated(&'static Self),
 }
 
 /// An option with its name and number.
-pub(super) type Known = (&'static str, u32, OptionType);
+pub(super) type KnownOption = (&'static str, u32, OptionType);
 
 /// The features that Confluent keeps; it drops those of the edition 2024 and of programming languages.
-pub(super) const FEATURE_SET: &[Known] = &[
+pub(super) const FEATURE_SET: &[KnownOption] = &[
     ("field_presence", 1, OptionType::Enum(&[("EXPLICIT", 1), ("IMPLICIT", 2), ("LEGACY_REQUIRED", 3)])),
     ("enum_type", 2, OptionType::Enum(&[("OPEN", 1), ("CLOSED", 2)])),
     ("repeated_field_encoding", 3, OptionType::Enum(&[("PACKED", 1), ("EXPANDED", 2)])),
@@ -66,11 +66,11 @@ const FEATURE_SUPPORT: OptionType = OptionType::Literal(&[
 ]);
 
 /// The option `features`, which has another number in each kind of element.
-const fn features(number: u32) -> Known {
+const fn features(number: u32) -> KnownOption {
     ("features", number, OptionType::Literal(FEATURE_SET))
 }
 
-pub(super) const FILE: &[Known] = &[
+pub(super) const FILE: &[KnownOption] = &[
     ("java_package", 1, OptionType::Text),
     ("java_outer_classname", 8, OptionType::Text),
     ("java_multiple_files", 10, OptionType::Flag),
@@ -93,14 +93,14 @@ pub(super) const FILE: &[Known] = &[
     features(50),
 ];
 
-pub(super) const MESSAGE: &[Known] = &[
+pub(super) const MESSAGE: &[KnownOption] = &[
     ("no_standard_descriptor_accessor", 2, OptionType::Flag),
     ("deprecated", 3, OptionType::Flag),
     ("map_entry", 7, OptionType::Flag),
     features(12),
 ];
 
-pub(super) const FIELD: &[Known] = &[
+pub(super) const FIELD: &[KnownOption] = &[
     ("ctype", 1, OptionType::Enum(&[("STRING", 0), ("CORD", 1), ("STRING_PIECE", 2)])),
     ("packed", 2, OptionType::Flag),
     ("jstype", 6, OptionType::Enum(&[("JS_NORMAL", 0), ("JS_STRING", 1), ("JS_NUMBER", 2)])),
@@ -113,21 +113,21 @@ pub(super) const FIELD: &[Known] = &[
     ("feature_support", 22, FEATURE_SUPPORT),
 ];
 
-pub(super) const ONEOF: &[Known] = &[features(1)];
+pub(super) const ONEOF: &[KnownOption] = &[features(1)];
 
-pub(super) const ENUM: &[Known] =
+pub(super) const ENUM: &[KnownOption] =
     &[("allow_alias", 2, OptionType::Flag), ("deprecated", 3, OptionType::Flag), features(7)];
 
-pub(super) const CONSTANT: &[Known] = &[
+pub(super) const CONSTANT: &[KnownOption] = &[
     ("deprecated", 1, OptionType::Flag),
     features(2),
     ("debug_redact", 3, OptionType::Flag),
     ("feature_support", 4, FEATURE_SUPPORT),
 ];
 
-pub(super) const SERVICE: &[Known] = &[("deprecated", 33, OptionType::Flag), features(34)];
+pub(super) const SERVICE: &[KnownOption] = &[("deprecated", 33, OptionType::Flag), features(34)];
 
-pub(super) const METHOD: &[Known] = &[
+pub(super) const METHOD: &[KnownOption] = &[
     ("deprecated", 33, OptionType::Flag),
     (
         "idempotency_level",
@@ -138,10 +138,10 @@ pub(super) const METHOD: &[Known] = &[
 ];
 
 /// Without the declarations, which come first.
-pub(super) const EXTENSION_RANGE: &[Known] =
+pub(super) const EXTENSION_RANGE: &[KnownOption] =
     &[("verification", 3, OptionType::Enum(&[("DECLARATION", 0), ("UNVERIFIED", 1)])), features(50)];
 
-fn known_options(options: &Record, known: &[Known]) -> Result<Vec<Opt>, SchemaError> {
+fn known_options(options: &Record, known: &[KnownOption]) -> Result<Vec<Opt>, SchemaError> {
     let mut read = Vec::new();
     for &(name, number, kind) in known {
         read.extend(values(options, number, kind)?.into_iter().map(|value| Opt::known(name, value)));
@@ -175,7 +175,7 @@ fn values(options: &Record, number: u32, kind: OptionType) -> Result<Vec<OptionV
 }
 
 /// Known options and Confluent's metadata under its name.
-fn with_meta(options: &Record, known: &[Known], name: &str) -> Result<Vec<Opt>, SchemaError> {
+fn with_meta(options: &Record, known: &[KnownOption], name: &str) -> Result<Vec<Opt>, SchemaError> {
     let mut read = known_options(options, known)?;
     if let Some(meta) = options.record(META)? {
         read.extend(meta_option(name, &meta)?);

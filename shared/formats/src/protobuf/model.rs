@@ -335,14 +335,14 @@ pub(super) struct Service {
 #[derive(Clone, Debug)]
 pub(super) struct Rpc {
     pub(super) name: String,
-    pub(super) request: Flow,
-    pub(super) response: Flow,
+    pub(super) request: RpcMessage,
+    pub(super) response: RpcMessage,
     pub(super) options: Vec<Opt>,
 }
 
 /// One direction of an rpc.
 #[derive(Clone, Debug)]
-pub(super) struct Flow {
+pub(super) struct RpcMessage {
     pub(super) type_name: String,
     pub(super) streaming: bool,
 }

@@ -5,7 +5,7 @@ use super::model::{Field, Label};
 use super::option::{Keys, NoKeys, Opt, OptionValue, Token, merge};
 use super::option_number;
 use super::scope::Scope;
-use super::type_name::{DefaultKind, Written, default_kind, read};
+use super::type_name::{DefaultKind, TypeExpression, default_kind, read};
 use crate::json_text::utf16_order;
 
 /// The names that normalizing options needs.
@@ -133,7 +133,7 @@ struct MessageKeys<'l, 'a> {
 impl<'l, 'a> MessageKeys<'l, 'a> {
     /// The keys of a literal for a field of type `written` that is defined within `around`.
     fn of_type(linker: &'l Linker<'a>, around: &str, written: &str) -> Option<Self> {
-        let Ok(Written::Name(name)) = read(written) else { return None };
+        let Ok(TypeExpression::Name(name)) = read(written) else { return None };
         let (full_name, info) = linker.resolve_type(&Scope::of_package(around), name)?;
         (!info.is_map && info.message().is_some()).then_some(Self { linker, full_name })
     }

@@ -7,13 +7,13 @@ use std::collections::HashMap;
 
 use super::link::Linker;
 use super::model::{
-    Enum, Extend, Extensions, Field, File, Flow, Group, Message, Oneof, Reserved, Rpc, Section, Service, Syntax, Tags,
-    Type,
+    Enum, Extend, Extensions, Field, File, Group, Message, Oneof, Reserved, Rpc, RpcMessage, Section, Service, Syntax,
+    Tags, Type,
 };
 use super::names::{Origin, TypeInfo, is_map_entry};
 use super::normal_options::{Options, field_options};
 use super::scope::Scope;
-use super::type_name::{self, Written};
+use super::type_name::{self, TypeExpression};
 use crate::SchemaError;
 use crate::json_text::utf16_order;
 
@@ -162,9 +162,9 @@ impl<'a> Normalizer<'_, 'a> {
 
     fn field_type(&self, written: &str) -> Result<String, SchemaError> {
         let type_name = match type_name::read(written)? {
-            Written::Scalar(_) => return Ok(written.to_owned()),
-            Written::Map { .. } => written.to_owned(),
-            Written::Name(name) => match self.linker.resolve_type(&self.scope, name) {
+            TypeExpression::Scalar(_) => return Ok(written.to_owned()),
+            TypeExpression::Map { .. } => written.to_owned(),
+            TypeExpression::Name(name) => match self.linker.resolve_type(&self.scope, name) {
                 Some((_, info)) if info.is_map => info.map_type()?,
                 Some((full_name, _)) => return Ok(format!(".{full_name}")),
                 None => return self.resolve(name),
@@ -172,7 +172,7 @@ impl<'a> Normalizer<'_, 'a> {
         };
         // The type of the values is not checked.
         Ok(match type_name::read(&type_name)? {
-            Written::Map { key, value } => match self.linker.resolve_type(&self.scope, value) {
+            TypeExpression::Map { key, value } => match self.linker.resolve_type(&self.scope, value) {
                 Some((full_name, info)) => {
                     self.note(&info);
                     format!("map<{key}, .{full_name}>")
@@ -255,8 +255,8 @@ impl<'a> Normalizer<'_, 'a> {
         })
     }
 
-    fn flow(&self, flow: &Flow) -> Result<Flow, SchemaError> {
-        Ok(Flow { type_name: self.resolve(&flow.type_name)?, streaming: flow.streaming })
+    fn flow(&self, flow: &RpcMessage) -> Result<RpcMessage, SchemaError> {
+        Ok(RpcMessage { type_name: self.resolve(&flow.type_name)?, streaming: flow.streaming })
     }
 }
 

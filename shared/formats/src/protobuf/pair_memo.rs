@@ -3,7 +3,7 @@
 use super::names::Origin;
 use super::oneofs::Rules;
 use crate::Difference;
-use crate::reported::Reported;
+use crate::reported::DifferenceCollector;
 use std::collections::HashMap;
 
 /// All that the comparison of two messages depends on.
@@ -18,7 +18,7 @@ pub(super) struct PairKey {
 
 /// What two files or messages have themselves.
 #[derive(Debug, Default)]
-pub(super) struct Compared {
+pub(super) struct PairResult {
     pub(super) differences: Vec<Difference>,
     /// The pairs that their fields refer to.
     pub(super) uses: Vec<usize>,
@@ -27,7 +27,7 @@ pub(super) struct Compared {
 #[derive(Debug, Default)]
 pub(super) struct PairMemo {
     places: HashMap<PairKey, usize>,
-    pub(super) pairs: Vec<Compared>,
+    pub(super) pairs: Vec<PairResult>,
 }
 
 impl PairMemo {
@@ -36,17 +36,17 @@ impl PairMemo {
         let next = self.pairs.len();
         let place = *self.places.entry(key).or_insert(next);
         if place == next {
-            self.pairs.push(Compared::default());
+            self.pairs.push(PairResult::default());
         }
         (place, place == next)
     }
 
     /// Returns the differences of two files, with those of all pairs that they reach.
-    pub(super) fn differences_from(&self, top: &Compared) -> Vec<Difference> {
-        let mut reported = Reported::default();
+    pub(super) fn differences_from(&self, top: &PairResult) -> Vec<Difference> {
+        let mut reported = DifferenceCollector::default();
         let mut is_seen = vec![false; self.pairs.len()];
         let mut waiting = vec![top];
-        while let Some(Compared { differences, uses }) = waiting.pop() {
+        while let Some(PairResult { differences, uses }) = waiting.pop() {
             for one in differences {
                 if !reported.is_full() {
                     reported.add(one.clone(), one.path.len());

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use super::lex::{Reader, TextPlace};
 use super::limits::MAX_DEPTH;
 use super::model::{
-    Constant, Enum, Extend, Extensions, Field, File, Flow, Group, Label, Message, Oneof, Reserved, Rpc, Service,
+    Constant, Enum, Extend, Extensions, Field, File, Group, Label, Message, Oneof, Reserved, Rpc, RpcMessage, Service,
     Syntax, Tags, Type, Visibility,
 };
 use super::option::Opt;
@@ -438,13 +438,13 @@ impl<'a> Parser<'a> {
         Ok(rpc)
     }
 
-    fn flow(&mut self) -> Result<Flow, SchemaError> {
+    fn flow(&mut self) -> Result<RpcMessage, SchemaError> {
         self.reader.require('(')?;
         let word = self.reader.word()?;
         let streaming = word == "stream";
         let type_name = if streaming { self.reader.data_type()? } else { self.reader.data_type_from(word)? };
         self.reader.require(')')?;
-        Ok(Flow { type_name, streaming })
+        Ok(RpcMessage { type_name, streaming })
     }
 }
 

@@ -3,8 +3,8 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, OnceLock};
 
+use super::memoized::MemoizedComparison;
 use super::pool::FilePool;
-use super::remembered::Remembered;
 use super::shared_file::{Import, ProtobufFile, SharedFile, read};
 use super::{causes, spelling, stand_alone};
 use crate::cause::{Cause, Direction};
@@ -421,7 +421,7 @@ impl ProtobufSchema {
             && let Some(pool) = self.pool_with(writer)
             && let Some(identities) = writer.identities().zip(self.identities())
         {
-            return Remembered { sides, identities: identities.into(), rules, has_edition }
+            return MemoizedComparison { sides, identities: identities.into(), rules, has_edition }
                 .compare(&mut pool.lock().pairs, budget);
         }
         compat::compare(sides.0, sides.1, rules, report, budget)

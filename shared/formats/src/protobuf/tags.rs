@@ -7,7 +7,7 @@ use std::collections::{HashMap, HashSet};
 
 use super::model::{File, Message, Type};
 use super::option::{NoKeys, Opt, OptionValue, merge};
-use crate::tags::{Collected, TagList};
+use crate::tags::{EntityCollector, TagList};
 use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 
 /// The key of tags in an option.
@@ -50,7 +50,7 @@ pub(super) fn inline(file: &File) -> Vec<String> {
 
 /// Every tagged message and field. Paths begin with a dot.
 pub(super) fn entities(file: &File) -> Result<Vec<TaggedEntity>, SchemaError> {
-    let mut found = Collected::default();
+    let mut found = EntityCollector::default();
     let mut outcome = Ok(());
     let mut below = of_types(&file.types, "");
     while let Some((path, message)) = below.pop() {

@@ -2,8 +2,8 @@
 //! text).
 
 use super::model::{
-    Constant, Enum, Extend, Extensions, Field, File, Flow, Group, MAX_TAG, Message, Oneof, Reserved, Rpc, Service,
-    Syntax, Tags, Type,
+    Constant, Enum, Extend, Extensions, Field, File, Group, MAX_TAG, Message, Oneof, Reserved, Rpc, RpcMessage,
+    Service, Syntax, Tags, Type,
 };
 use super::option::{Opt, OptionValue};
 use super::type_name::{DefaultKind, default_kind};
@@ -249,7 +249,7 @@ fn is_identifier(name: &str) -> bool {
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
-pub(super) fn flow_text(flow: &Flow) -> String {
+pub(super) fn flow_text(flow: &RpcMessage) -> String {
     format!("{}{}", if flow.streaming { "stream " } else { "" }, flow.type_name)
 }
 

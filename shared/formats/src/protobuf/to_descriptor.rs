@@ -10,8 +10,8 @@ use super::from_options::{CONSTANT, ENUM, FIELD, FILE, MESSAGE, METHOD, ONEOF, S
 use super::link::Linker;
 use super::model::{Enum, Extend, Field, File, Label, Message, Reserved, Service, Syntax, Type};
 use super::scope::Scope;
-use super::to_options::{Named, encode_extension_range};
-use super::type_name::{Written, read};
+use super::to_options::{OptionsByName, encode_extension_range};
+use super::type_name::{TypeExpression, read};
 
 /// The number of `TYPE_GROUP`.
 const TYPE_GROUP: i32 = 10;
@@ -35,7 +35,7 @@ pub(super) fn build(name: &str, file: &File, linker: &Linker<'_>, is_there: impl
         enums: file.types.iter().filter_map(Type::as_enum).map(enumeration).collect(),
         services: file.services.iter().map(service).collect(),
         extensions: builder.extensions(&file.extends.items),
-        options: Named::new(&file.options).encode(FILE, Some("confluent.file_meta")),
+        options: OptionsByName::new(&file.options).encode(FILE, Some("confluent.file_meta")),
         ..FileDescriptor::default()
     };
     let mut seen = std::collections::HashMap::new();
@@ -63,7 +63,7 @@ impl Builder<'_, '_> {
     fn message(&mut self, message: &Message) -> MessageDescriptor {
         self.scope.enter(&message.name);
         let nested = message.types.iter().filter_map(Type::message).map(|nested| self.message(nested)).collect();
-        let options = Named::new(&message.options).encode(MESSAGE, Some("confluent.message_meta"));
+        let options = OptionsByName::new(&message.options).encode(MESSAGE, Some("confluent.message_meta"));
         let mut descriptor = MessageDescriptor {
             name: message.name.clone(),
             nested,
@@ -79,7 +79,7 @@ impl Builder<'_, '_> {
                 let field = self.in_oneof(field, descriptor.oneofs.len());
                 descriptor.fields.push(field);
             }
-            descriptor.oneofs.push((oneof.name.clone(), Named::new(&oneof.options).encode(ONEOF, None)));
+            descriptor.oneofs.push((oneof.name.clone(), OptionsByName::new(&oneof.options).encode(ONEOF, None)));
         }
         for field in message.fields.iter().filter(|field| !in_oneofs.contains(field.name.as_str())) {
             self.add_field(&mut descriptor, field);
@@ -107,7 +107,7 @@ impl Builder<'_, '_> {
 
     /// Adds a field; a map brings a message for its entries, and an optional field of proto3 a oneof of its own.
     fn add_field(&self, message: &mut MessageDescriptor, field: &Field) {
-        if let Ok(Written::Map { key, value }) = read(&field.type_name) {
+        if let Ok(TypeExpression::Map { key, value }) = read(&field.type_name) {
             let entry = map_entry_name(&field.name);
             let part = |name: &str, number, type_name: &str| {
                 let (kind, type_name) = self.kind(type_name);
@@ -136,7 +136,7 @@ impl Builder<'_, '_> {
 
     fn field(&self, field: &Field, type_name: &str) -> FieldDescriptor {
         let (kind, type_name) = self.kind(type_name);
-        let options = Named::new(&field.options);
+        let options = OptionsByName::new(&field.options);
         FieldDescriptor {
             name: field.name.clone(),
             number: field.tag,
@@ -195,13 +195,13 @@ fn map_entry_name(field: &str) -> String {
 
 fn enumeration(one: &Enum) -> EnumDescriptor {
     let values = one.constants.iter().map(|constant| {
-        let options = Named::new(&constant.options).encode(CONSTANT, Some("confluent.enum_value_meta"));
+        let options = OptionsByName::new(&constant.options).encode(CONSTANT, Some("confluent.enum_value_meta"));
         (constant.name.clone(), constant.number, options)
     });
     let mut descriptor = EnumDescriptor {
         name: one.name.clone(),
         values: values.collect(),
-        options: Named::new(&one.options.items).encode(ENUM, Some("confluent.enum_meta")),
+        options: OptionsByName::new(&one.options.items).encode(ENUM, Some("confluent.enum_meta")),
         ..EnumDescriptor::default()
     };
     for reserved in one.reserved.iter().flatten() {
@@ -220,11 +220,11 @@ fn service(service: &Service) -> ServiceDescriptor {
         output: rpc.response.type_name.clone(),
         client_streaming: rpc.request.streaming,
         server_streaming: rpc.response.streaming,
-        options: Named::new(&rpc.options).encode(METHOD, None),
+        options: OptionsByName::new(&rpc.options).encode(METHOD, None),
     });
     ServiceDescriptor {
         name: service.name.clone(),
         methods: methods.collect(),
-        options: Named::new(&service.options).encode(SERVICE, None),
+        options: OptionsByName::new(&service.options).encode(SERVICE, None),
     }
 }

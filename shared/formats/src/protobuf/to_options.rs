@@ -3,17 +3,17 @@
 use std::collections::HashMap;
 
 use super::descriptor::Options;
-use super::from_options::{EXTENSION_RANGE, Known, META, OptionType};
+use super::from_options::{EXTENSION_RANGE, KnownOption, META, OptionType};
 use super::option::{Entries, Opt, OptionValue, features_of, is_true, merged};
 use super::wire::Writer;
 
 /// The options of one statement by name, merged.
-pub(super) struct Named<'a> {
+pub(super) struct OptionsByName<'a> {
     values: HashMap<&'a str, OptionValue>,
     written: &'a [Opt],
 }
 
-impl<'a> Named<'a> {
+impl<'a> OptionsByName<'a> {
     pub(super) fn new(options: &'a [Opt]) -> Self {
         Self { values: merged(options), written: options }
     }
@@ -23,7 +23,7 @@ impl<'a> Named<'a> {
     }
 
     /// The known options, and the metadata under this name.
-    pub(super) fn encode(&self, known: &[Known], meta: Option<&str>) -> Options {
+    pub(super) fn encode(&self, known: &[KnownOption], meta: Option<&str>) -> Options {
         if self.values.is_empty() {
             return None;
         }
@@ -37,7 +37,7 @@ impl<'a> Named<'a> {
         Some(writer.into_bytes()).filter(|bytes| !bytes.is_empty())
     }
 
-    fn encode_known(&self, writer: &mut Writer, (name, number, kind): Known) {
+    fn encode_known(&self, writer: &mut Writer, (name, number, kind): KnownOption) {
         if name == "features" && self.written.iter().any(Opt::is_features) {
             let entries = features_of(self.written).into_iter().rev().map(|(name, value)| (name, value.clone()));
             encode_value(writer, number, kind, &OptionValue::Map(entries.collect()));
@@ -51,7 +51,7 @@ impl<'a> Named<'a> {
     }
 }
 
-fn by_number(known: &[Known]) -> Vec<Known> {
+fn by_number(known: &[KnownOption]) -> Vec<KnownOption> {
     let mut sorted = known.to_vec();
     sorted.sort_by_key(|(_, number, _)| *number);
     sorted
@@ -100,7 +100,7 @@ pub(super) fn encode_extension_range(options: &[Opt]) -> Vec<u8> {
             }
         }
     }
-    let named = Named::new(options);
+    let named = OptionsByName::new(options);
     for &known in EXTENSION_RANGE {
         named.encode_known(&mut writer, known);
     }

@@ -1,18 +1,18 @@
 //! Which types of fields can be read as each other (protobuf-diff-rules.md).
 
 use super::names::TypeInfo;
-use super::type_name::{Written, read};
+use super::type_name::{TypeExpression, read};
 
 /// The kind of a field's type.
 pub(super) enum TypeKind<'t> {
-    Scalar(Group),
+    Scalar(ScalarGroup),
     Map((&'t str, &'t str)),
     Message,
 }
 
 /// Scalars that can be read as each other.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Group {
+pub(super) enum ScalarGroup {
     Number,
     Signed,
     Text,
@@ -27,15 +27,15 @@ impl<'t> TypeKind<'t> {
     pub(super) fn of(written: &'t str, info: Option<&(String, TypeInfo<'_>)>) -> Self {
         let is_enum = info.is_some_and(|(_, info)| info.is_enum());
         match read(written) {
-            Ok(Written::Scalar(_) | Written::Name(_)) if is_enum => Self::Scalar(Group::Number),
-            Ok(Written::Scalar(scalar)) => Self::Scalar(Group::of(scalar)),
-            Ok(Written::Map { key, value }) => Self::Map((key, value)),
-            Ok(Written::Name(_)) | Err(_) => Self::Message,
+            Ok(TypeExpression::Scalar(_) | TypeExpression::Name(_)) if is_enum => Self::Scalar(ScalarGroup::Number),
+            Ok(TypeExpression::Scalar(scalar)) => Self::Scalar(ScalarGroup::of(scalar)),
+            Ok(TypeExpression::Map { key, value }) => Self::Map((key, value)),
+            Ok(TypeExpression::Name(_)) | Err(_) => Self::Message,
         }
     }
 }
 
-impl Group {
+impl ScalarGroup {
     pub(super) fn of(scalar: &str) -> Self {
         match scalar {
             "sint32" | "sint64" => Self::Signed,

@@ -10,7 +10,7 @@ const SCALARS: [&str; 15] = [
 
 /// A written type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Written<'a> {
+pub(super) enum TypeExpression<'a> {
     Scalar(&'a str),
     Map { key: &'a str, value: &'a str },
     Name(&'a str),
@@ -24,28 +24,28 @@ pub(super) fn is_scalar(name: &str) -> bool {
 ///
 /// # Errors
 /// For a map whose key is not a scalar, or is bytes or a floating point number, and for an invalid name.
-pub(super) fn read(text: &str) -> Result<Written<'_>, SchemaError> {
+pub(super) fn read(text: &str) -> Result<TypeExpression<'_>, SchemaError> {
     let written = split(text)?;
     // The value of a map may be a map again.
     let mut inner = written;
     for _ in 0..MAX_DEPTH {
         match inner {
-            Written::Map { value, .. } => inner = split(value)?,
+            TypeExpression::Map { value, .. } => inner = split(value)?,
             _ => return Ok(written),
         }
     }
     Err(SchemaError::new(format!("maps nested more than {MAX_DEPTH} levels deep")))
 }
 
-fn split(text: &str) -> Result<Written<'_>, SchemaError> {
+fn split(text: &str) -> Result<TypeExpression<'_>, SchemaError> {
     if is_scalar(text) {
-        return Ok(Written::Scalar(text));
+        return Ok(TypeExpression::Scalar(text));
     }
     let Some(inner) = text.strip_prefix("map<").and_then(|rest| rest.strip_suffix('>')) else {
         if text.is_empty() || text.contains('#') {
             return Err(SchemaError::new(format!("unexpected name: {text}")));
         }
-        return Ok(Written::Name(text));
+        return Ok(TypeExpression::Name(text));
     };
     let Some((key, value)) = inner.split_once(',') else {
         return Err(SchemaError::new(format!("expected ',' in map type: {text}")));
@@ -54,7 +54,7 @@ fn split(text: &str) -> Result<Written<'_>, SchemaError> {
     if !is_scalar(key) || matches!(key, "bytes" | "double" | "float") {
         return Err(SchemaError::new(format!("map key must be non-byte, non-floating point scalar: {key}")));
     }
-    Ok(Written::Map { key, value })
+    Ok(TypeExpression::Map { key, value })
 }
 
 /// How the default of a field of this type is printed.

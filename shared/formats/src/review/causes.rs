@@ -140,7 +140,8 @@ impl PairAnalysis<'_> {
 fn old_names(old: &AvroSchema, new: &AvroSchema) -> OldNames {
     let (Ok(old), Ok(new)) = (old.outline(), new.outline()) else { return OldNames::new() };
     let entry = |one: pairing::Rename<'_>| {
-        let old = OldName { name: one.old_name.to_owned(), is_doubtful: one.likeness == pairing::Likeness::Position };
+        let old =
+            OldName { name: one.old_name.to_owned(), is_doubtful: one.likeness == pairing::RenameScore::Position };
         ((one.owner.head.name.clone(), one.field.map(|field| field.name.clone())), old)
     };
     pairing::renames(&old, &new, |field| match &*field.facts.plain_type {

@@ -37,7 +37,7 @@ pub fn changes(old: &Outline, new: &Outline) -> Vec<Change> {
 /// As [`changes`], until they take `bytes` of memory. The others are only counted.
 pub fn first_changes(old: &Outline, new: &Outline, bytes: usize) -> FirstChanges {
     let types = pairing::types(old, new);
-    let mut found = Found { first: FirstChanges { changes: Vec::new(), count: 0 }, left: bytes };
+    let mut found = ChangeCollector { first: FirstChanges { changes: Vec::new(), count: 0 }, left: bytes };
     for (before, after) in types.kept {
         let name = || after.head.name.clone();
         found.aspects(&name, &before.head, &after.head);
@@ -68,12 +68,12 @@ pub fn first_changes(old: &Outline, new: &Outline, bytes: usize) -> FirstChanges
     found.first
 }
 
-struct Found {
+struct ChangeCollector {
     first: FirstChanges,
     left: usize,
 }
 
-impl Found {
+impl ChangeCollector {
     fn add(&mut self, change: impl FnOnce() -> Change) {
         self.first.count += 1;
         if self.left > 0 {

@@ -156,7 +156,7 @@ fn renames(old: &Outline, new: &Outline) -> Vec<Lint> {
         LintRule::RenameWithoutAlias.at(path, format!("it seems to replace {name}; add \"aliases\": [\"{name}\"]"))
     };
     let all = pairing::renames(old, new, |field| &field.kind);
-    all.into_iter().filter(|one| one.likeness != pairing::Likeness::PartOfName).map(lint).collect()
+    all.into_iter().filter(|one| one.likeness != pairing::RenameScore::PartOfName).map(lint).collect()
 }
 
 fn missing_defaults(record: &TypeOutline) -> impl Iterator<Item = Lint> {

@@ -39,12 +39,12 @@ pub(super) struct Rename<'a> {
     /// `None` if the type itself is renamed.
     pub(super) field: Option<&'a Declaration>,
     pub(super) old_name: &'a str,
-    pub(super) likeness: Likeness,
+    pub(super) likeness: RenameScore,
 }
 
 /// What speaks for a rename.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Likeness {
+pub(super) enum RenameScore {
     /// The name, or that nothing else has the type.
     Clear,
     /// Only the position, since others have the same type.
@@ -97,7 +97,7 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
     {
         if lacks_alias(&before.head, &owner.head) {
             let is_clear = at < named_types || !shared_shapes.contains(&shape(owner));
-            let likeness = if is_clear { Likeness::Clear } else { Likeness::Position };
+            let likeness = if is_clear { RenameScore::Clear } else { RenameScore::Position };
             found.push(Rename { owner, field: None, old_name: &before.head.name, likeness });
         }
         if owner.category() != TypeCategory::Record {
@@ -115,11 +115,11 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
         let typed = fields.kept.len();
         for (at, (old, new)) in fields.by_only_match(are_alike).kept.into_iter().enumerate() {
             let likeness = if at >= typed {
-                Likeness::PartOfName
+                RenameScore::PartOfName
             } else if at >= named && shared_kinds.contains(&own_kind(new)) {
-                Likeness::Position
+                RenameScore::Position
             } else {
-                Likeness::Clear
+                RenameScore::Clear
             };
             if lacks_alias(old, new) {
                 found.push(Rename { owner, field: Some(new), old_name: &old.name, likeness });

@@ -6,8 +6,8 @@ use super::drafts::errors as drafts;
 use super::exporters::errors as exporters;
 use super::key_registry::errors as key_registry;
 use super::states::errors as states;
-use crate::protocol::failure::Failure;
-use crate::protocol::refusal::Refusal;
+use crate::protocol::error_response::ErrorResponse;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::not_written;
 use crate::service::route::Route;
 use registrar_api::{ErrorCode, ErrorDetail};
@@ -15,103 +15,112 @@ use registrar_registry::{KeyRegistryError, Limit, RegistryError};
 use registrar_store::{FeedError, RefusalCause, StoreError};
 
 /// The error answer for a failure. `route` is the route of the request, if it was found.
-pub(crate) fn refusal(failure: Failure, route: Option<&Route>, legacy_conflict_code: bool) -> Refusal {
+pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_conflict_code: bool) -> ErrorResponse {
     use ErrorCode as Code;
     match failure {
-        Failure::Registry(error @ (RegistryError::Incompatible(..) | RegistryError::IncompatibleAssociation(_)))
-            if legacy_conflict_code =>
-        {
-            Refusal::new(Code::LegacyIncompatible, error.to_string())
+        RequestError::Registry(
+            error @ (RegistryError::Incompatible(..) | RegistryError::IncompatibleAssociation(_)),
+        ) if legacy_conflict_code => ErrorResponse::new(Code::LegacyIncompatible, error.to_string()),
+        RequestError::Registry(RegistryError::Advised(error, advice)) => {
+            let plain = refusal(RequestError::Registry(*error), route, legacy_conflict_code);
+            ErrorResponse { message: format!("{}. {advice}", plain.message), ..plain }
         }
-        Failure::Registry(RegistryError::Advised(error, advice)) => {
-            let plain = refusal(Failure::Registry(*error), route, legacy_conflict_code);
-            Refusal { message: format!("{}. {advice}", plain.message), ..plain }
-        }
-        Failure::Registry(error) => of_registry(&error, route),
-        Failure::OtherOrigin(origin) => {
+        RequestError::Registry(error) => of_registry(&error, route),
+        RequestError::OtherOrigin(origin) => {
             let message = format!(
                 "A web page of another origin ({origin}) may only read; to allow more, add its origin to \
                  REGISTRAR_ALLOWED_ORIGINS"
             );
-            Refusal::new(Code::OtherOrigin, message)
+            ErrorResponse::new(Code::OtherOrigin, message)
         }
-        Failure::NoCredentials | Failure::Unauthenticated(_) => Refusal::new(Code::Unauthorized, "Unauthorized"),
-        Failure::Open => Refusal::new(Code::Forbidden, ErrorDetail::AccessOff.message()),
-        Failure::OverRate(limit) => Refusal::new(
+        RequestError::NoCredentials | RequestError::Unauthenticated(_) => {
+            ErrorResponse::new(Code::Unauthorized, "Unauthorized")
+        }
+        RequestError::Open => ErrorResponse::new(Code::Forbidden, ErrorDetail::AccessOff.message()),
+        RequestError::OverRate(limit) => ErrorResponse::new(
             Code::TooManyRequests,
             format!("A principal may send {limit} requests a second; try again (REGISTRAR_REQUESTS_PER_SECOND)"),
         ),
-        Failure::TooManyPasswords => Refusal::new(Code::TooManyRequests, "Too many passwords were sent; try again"),
-        Failure::Unavailable(_) => Refusal::new(Code::Unavailable, "HTTP 503 Service Unavailable"),
-        Failure::NotFound => Refusal::new(Code::NotFound, "HTTP 404 Not Found"),
-        Failure::MethodNotAllowed => Refusal::new(Code::MethodNotAllowed, "HTTP 405 Method Not Allowed"),
-        Failure::NotAcceptable => Refusal::new(Code::NotAcceptable, "HTTP 406 Not Acceptable"),
-        Failure::UnsupportedMediaType => Refusal::new(Code::UnsupportedMediaType, "HTTP 415 Unsupported Media Type"),
-        Failure::BadRequest(message) => Refusal::new(Code::BadRequest, message),
-        Failure::InvalidState => Refusal::new(Code::InvalidState, states::INVALID_STATE),
-        Failure::NoCodecs => Refusal::new(Code::NotFound, ErrorDetail::CodecsOff.message()),
-        Failure::NoSearch => Refusal::new(Code::NotFound, ErrorDetail::SearchOff.message()),
-        Failure::WaitEnded(query) => Refusal::internal(&format!("a held request did not start again with {query}")),
-        Failure::NoFeedOfReplica => Refusal::new(Code::FeedOff, changes::OF_REPLICA),
-        Failure::NoUsage => Refusal::new(Code::NotFound, ErrorDetail::UsageOff.message()),
-        Failure::Replica => {
-            Refusal::new(Code::Denied, "This registry is a read-only replica; send changes to the region that writes")
+        RequestError::TooManyPasswords => {
+            ErrorResponse::new(Code::TooManyRequests, "Too many passwords were sent; try again")
         }
-        Failure::MissingBody(argument) => {
-            Refusal::new(Code::MissingBody, format!("{argument} must not be null (was null)"))
+        RequestError::Unavailable(_) => ErrorResponse::new(Code::Unavailable, "HTTP 503 Service Unavailable"),
+        RequestError::NotFound => ErrorResponse::new(Code::NotFound, "HTTP 404 Not Found"),
+        RequestError::MethodNotAllowed => ErrorResponse::new(Code::MethodNotAllowed, "HTTP 405 Method Not Allowed"),
+        RequestError::NotAcceptable => ErrorResponse::new(Code::NotAcceptable, "HTTP 406 Not Acceptable"),
+        RequestError::UnsupportedMediaType => {
+            ErrorResponse::new(Code::UnsupportedMediaType, "HTTP 415 Unsupported Media Type")
         }
-        Failure::BodyTooLarge(limit) => {
+        RequestError::BadRequest(message) => ErrorResponse::new(Code::BadRequest, message),
+        RequestError::InvalidState => ErrorResponse::new(Code::InvalidState, states::INVALID_STATE),
+        RequestError::NoCodecs => ErrorResponse::new(Code::NotFound, ErrorDetail::CodecsOff.message()),
+        RequestError::NoSearch => ErrorResponse::new(Code::NotFound, ErrorDetail::SearchOff.message()),
+        RequestError::WaitEnded(query) => {
+            ErrorResponse::internal(&format!("a held request did not start again with {query}"))
+        }
+        RequestError::NoFeedOfReplica => ErrorResponse::new(Code::FeedOff, changes::OF_REPLICA),
+        RequestError::NoUsage => ErrorResponse::new(Code::NotFound, ErrorDetail::UsageOff.message()),
+        RequestError::Replica => ErrorResponse::new(
+            Code::Denied,
+            "This registry is a read-only replica; send changes to the region that writes",
+        ),
+        RequestError::MissingBody(argument) => {
+            ErrorResponse::new(Code::MissingBody, format!("{argument} must not be null (was null)"))
+        }
+        RequestError::BodyTooLarge(limit) => {
             let message =
                 format!("The request body is longer than the limit of {limit} bytes (REGISTRAR_MAX_BODY_BYTES)");
-            Refusal::new(Code::BodyTooLarge, message)
+            ErrorResponse::new(Code::BodyTooLarge, message)
         }
-        Failure::BodyTooFull(limit) => {
+        RequestError::BodyTooFull(limit) => {
             let message = format!("The request body has more than {limit} values (REGISTRAR_MAX_VALUES)");
-            Refusal::new(Code::BodyTooLarge, message)
+            ErrorResponse::new(Code::BodyTooLarge, message)
         }
-        Failure::BodyTooDeep(limit) => {
+        RequestError::BodyTooDeep(limit) => {
             let message = format!("The request body is nested more than {limit} levels deep (REGISTRAR_MAX_NESTING)");
-            Refusal::new(Code::BadRequest, message)
+            ErrorResponse::new(Code::BadRequest, message)
         }
-        Failure::TooManyRequests(limit) => {
+        RequestError::TooManyRequests(limit) => {
             let message = format!(
                 "Other requests hold nearly all of the {limit} bytes for bodies and responses; try again \
                  (REGISTRAR_MAX_BYTES_IN_FLIGHT)"
             );
-            Refusal::new(Code::TooManyRequests, message)
+            ErrorResponse::new(Code::TooManyRequests, message)
         }
-        Failure::BodyTimeout(seconds) => {
+        RequestError::BodyTimeout(seconds) => {
             let message = format!(
                 "HTTP 408 Request Timeout: the request body took more than {seconds} s (REGISTRAR_BODY_SECONDS)"
             );
-            Refusal::new(Code::BodyTimeout, message)
+            ErrorResponse::new(Code::BodyTimeout, message)
         }
-        Failure::Overdue(seconds) => Refusal::new(
+        RequestError::Overdue(seconds) => ErrorResponse::new(
             Code::Unavailable,
             format!(
                 "The request was given up after {seconds} s (REGISTRAR_WORK_SECONDS); a change may have taken effect"
             ),
         ),
-        Failure::Internal(detail) => Refusal::internal(&detail),
+        RequestError::Internal(detail) => ErrorResponse::internal(&detail),
     }
 }
 
-fn of_registry(error: &RegistryError, route: Option<&Route>) -> Refusal {
+fn of_registry(error: &RegistryError, route: Option<&Route>) -> ErrorResponse {
     use ErrorCode as Code;
     use RegistryError as Error;
     let code = match error {
         Error::Advised(error, _) => return of_registry(error, route),
         Error::Store(error) | Error::Feed(FeedError::Store(error)) => return of_store(error, route),
-        Error::Aliased(_) => return Refusal::internal(&error.to_string()),
+        Error::Aliased(_) => return ErrorResponse::internal(&error.to_string()),
         // Clients tell these two from an unknown route by their messages.
         Error::ContextNotFound(context) => {
-            return Refusal::new(Code::NotFound, ErrorDetail::ContextNotFound(&context.qualified()).message());
+            return ErrorResponse::new(Code::NotFound, ErrorDetail::ContextNotFound(&context.qualified()).message());
         }
-        Error::KeyNotFound => return Refusal::new(Code::NotFound, ErrorDetail::KeyNotFound.message()),
-        Error::OverLimit(Limit::PendingBytes(bytes)) => return Refusal::new(Code::SchemaTooLarge, not_written(*bytes)),
+        Error::KeyNotFound => return ErrorResponse::new(Code::NotFound, ErrorDetail::KeyNotFound.message()),
+        Error::OverLimit(Limit::PendingBytes(bytes)) => {
+            return ErrorResponse::new(Code::SchemaTooLarge, not_written(*bytes));
+        }
         // The words of a KMS go to the log only: they name roles and accounts.
         Error::KeyRegistry(error @ (KeyRegistryError::KmsDenied(_, why) | KeyRegistryError::KmsFailed(_, why))) => {
-            return Refusal::logged(key_registry::code(error), error.to_string(), why);
+            return ErrorResponse::logged(key_registry::code(error), error.to_string(), why);
         }
         Error::KeyRegistry(error) => key_registry::code(error),
         Error::ContentRule(error) => content_rules::code(error),
@@ -153,11 +162,11 @@ fn of_registry(error: &RegistryError, route: Option<&Route>) -> Refusal {
         Error::PolicyChanged(..) => Code::PolicyChanged,
         Error::SubjectChanged(..) | Error::PreconditionFailed => Code::PreconditionFailed,
     };
-    Refusal::new(code, error.to_string())
+    ErrorResponse::new(code, error.to_string())
 }
 
 /// The message of the table goes to the log only.
-fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
+fn of_store(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
     let detail = error.to_string();
     let doing = || format!("Error while {}", route.map_or("answering the request", |route| route.about.activity));
     match error {
@@ -168,7 +177,7 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
             };
             let is_unknown = matches!(error, StoreError::OutcomeUnknown(_));
             let message = if is_unknown { format!("{message}; it may have taken effect") } else { message };
-            Refusal::logged(code, message, &detail)
+            ErrorResponse::logged(code, message, &detail)
         }
         StoreError::Unavailable { table, is_outcome_unknown, cause } => {
             // The cause is for the log only.
@@ -182,17 +191,17 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> Refusal {
                 }
                 _ => format!("{failed}; it may have taken effect, and is safe to repeat"),
             };
-            Refusal { detail: cause.clone(), ..Refusal::new(ErrorCode::Unavailable, message) }
+            ErrorResponse { detail: cause.clone(), ..ErrorResponse::new(ErrorCode::Unavailable, message) }
         }
-        StoreError::Broken(_) => Refusal::internal(&detail),
+        StoreError::Broken(_) => ErrorResponse::internal(&detail),
         // The client gets the reason as well: the operator has to act, and the reason names the fault.
         StoreError::Locked(why)
         | StoreError::Disk(why)
         | StoreError::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged, why) => {
-            Refusal::logged(ErrorCode::Store, format!("{}: {why}", doing()), &detail)
+            ErrorResponse::logged(ErrorCode::Store, format!("{}: {why}", doing()), &detail)
         }
-        StoreError::Refused(..) => Refusal::logged(ErrorCode::Store, doing(), &detail),
-        StoreError::TooLarge(_) => Refusal::logged(
+        StoreError::Refused(..) => ErrorResponse::logged(ErrorCode::Store, doing(), &detail),
+        StoreError::TooLarge(_) => ErrorResponse::logged(
             ErrorCode::SchemaTooLarge,
             "Register operation failed because schema is too large: it has more than 3600000 bytes after \
              compression, or does not fit into one transaction",

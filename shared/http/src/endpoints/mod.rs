@@ -1,7 +1,7 @@
 //! The features of the API, each in one folder.
 //!
 //! A folder has the routes with their handlers and, where the feature needs them, `parameters.rs` for its query parameters,
-//! `bodies.rs` for the readers of its requests and the making of its answers, and `errors.rs` for its own kinds of errors.
+//! `bodies.rs` for the readers of its requests and the making of its responses, and `errors.rs` for its own kinds of errors.
 //! `table` lists all routes, and `errors` maps every failure to a code. No feature uses those two.
 
 pub(crate) mod access;

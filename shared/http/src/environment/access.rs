@@ -1,10 +1,10 @@
 //! The settings of authentication and authorization (`docs/security/authorization.md`, `docs/security/authentication.md`).
 
 use crate::GateOptions;
-use crate::gate::policy::parse_grants;
+use crate::auth::policy::parse_grants;
 use ipnet::IpNet;
 use registrar_identity::{CertificateRules, Htpasswd, Issuers};
-use registrar_settings::{SettingError, Values, Why, declared};
+use registrar_settings::{InvalidReason, SettingError, Values, declared};
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -35,13 +35,13 @@ fn issuers(values: &Values) -> Result<Option<Issuers>, SettingError> {
     Ok(inline.or(of_file))
 }
 
-fn file(path: &str) -> Result<String, Why> {
+fn file(path: &str) -> Result<String, InvalidReason> {
     // Of these files only a policy has comments.
     registrar_text::read(path.as_ref(), registrar_text::Comments::Slashes, registrar_text::MAX_BYTES)
         .map_err(|error| Some(error.to_string()))
 }
 
-fn ranges(text: &str) -> Result<Vec<IpNet>, Why> {
+fn ranges(text: &str) -> Result<Vec<IpNet>, InvalidReason> {
     let range = |text: &str| text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from)).ok_or(None);
     text.split(',').map(str::trim).map(range).collect()
 }

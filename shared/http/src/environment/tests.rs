@@ -3,7 +3,7 @@
 use super::*;
 use registrar_formats::{DEFAULT_STEPS, MAX_NESTING, ProtobufRules};
 use registrar_model::{IdRange, Level};
-use registrar_settings::Declared;
+use registrar_settings::AnySetting;
 use registrar_store::MAX_PINS_PER_COMMIT;
 
 fn with(name: &str, value: &str) -> Result<ServerSettings, SettingError> {

@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 ///
 /// The error names a route with an example that is no JSON, or with an unknown name in its path.
 pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
-    let mut parts = Parts { schemas: Schemas(answers), responses: Map::new() };
+    let mut parts = Components { schemas: Schemas(answers), responses: Map::new() };
     let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
     for route in ROUTES {
         let method = route.method.as_str().to_ascii_lowercase();
@@ -75,12 +75,12 @@ fn tags() -> Value {
 }
 
 /// The parts of the document that operations share.
-struct Parts {
+struct Components {
     schemas: Schemas,
     responses: Map<String, Value>,
 }
 
-impl Parts {
+impl Components {
     fn operation(&mut self, route: &Route) -> Result<Value, String> {
         let mut object = Map::new();
         object.insert("operationId".to_owned(), route.about.id.into());
@@ -107,23 +107,23 @@ impl Parts {
     fn responses(&mut self, route: &Route) -> Value {
         let success = &route.about.success;
         let mut responses = Map::new();
-        let mut answer = self.success(success);
+        let mut response = self.success(success);
         if route.method == http::Method::GET && !route.is_secret {
-            answer["headers"]["ETag"] = header("ETag");
+            response["headers"]["ETag"] = header("ETag");
             self.responses.insert(
                 "NotModified".to_owned(),
-                json!({ "description": prose::NOT_MODIFIED, "headers": answer["headers"] }),
+                json!({ "description": prose::NOT_MODIFIED, "headers": response["headers"] }),
             );
             responses.insert("304".to_owned(), json!({ "$ref": "#/components/responses/NotModified" }));
         }
         if route.takes(CURSOR.name) {
-            answer["headers"]["Link"] = header("Link");
+            response["headers"]["Link"] = header("Link");
         }
         if route.tells_state {
-            answer["headers"]["Deprecation"] = header("Deprecation");
-            answer["headers"]["Warning"] = header("Warning");
+            response["headers"]["Deprecation"] = header("Deprecation");
+            response["headers"]["Warning"] = header("Warning");
         }
-        responses.insert(success.status.as_str().to_owned(), answer);
+        responses.insert(success.status.as_str().to_owned(), response);
         for (status, codes) in errors(route) {
             responses.insert(status.to_string(), self.refusal(status, &codes));
         }
@@ -147,7 +147,7 @@ impl Parts {
         }
     }
 
-    /// A reference to the answer with these codes. The document has each set of codes once.
+    /// A reference to the response with these codes. The document has each set of codes once.
     fn refusal(&mut self, status: u16, codes: &BTreeSet<ErrorCode>) -> Value {
         let lines: Vec<String> = codes.iter().map(|code| format!("{}: {}.", code.number(), code.meaning())).collect();
         let codes: Vec<u16> = codes.iter().map(|code| code.number()).collect();
@@ -243,7 +243,7 @@ fn query_parameter(parameter: &Parameter) -> Value {
     })
 }
 
-/// The same value for each media type of answers.
+/// The same value for each media type of responses.
 fn content(media: &Value) -> Value {
     media_type::OFFERED.iter().map(|name| ((*name).to_owned(), media.clone())).collect::<Map<_, _>>().into()
 }

@@ -1,4 +1,4 @@
-//! HTTP caching of answers to GET and HEAD, and conditional writes of settings (RFC 9110, 8.8.3 and 13.1).
+//! HTTP caching of responses to GET and HEAD, and conditional writes of settings (RFC 9110, 8.8.3 and 13.1).
 //!
 //! The tag is a hash of the finished answer. So a 304 rests on the same reads as a 200, and is as current. The tag of a setting
 //! ends with the stamp of what is stored. A write compares only that part, so the tag of any read of the setting will do, whatever
@@ -57,7 +57,7 @@ pub(crate) fn add_stamp(headers: &mut HeaderMap, stamp: SettingStamp) {
     }
 }
 
-/// Whether the client has this answer already. A weak tag counts, too: proxies weaken the tags of what they compress.
+/// Whether the client has this response already. A weak tag counts, too: proxies weaken the tags of what they compress.
 pub(crate) fn is_known(request: &HeaderMap, headers: &HeaderMap) -> bool {
     listed(request, IF_NONE_MATCH)
         .any(|known| headers.get(ETAG).is_some_and(|tag| known == b"*" || strong(known) == tag.as_bytes()))

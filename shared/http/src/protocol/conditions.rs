@@ -1,8 +1,8 @@
 //! The conditions that a copier puts on its writes. They are query parameters, which other registries ignore.
 
-use super::failure::Failure;
 use super::parameters::{Parameter, text};
 use super::query::Query;
+use super::request_error::RequestError;
 use http::header::{IF_MATCH, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue};
 use registrar_model::{Mode, SchemaId};
@@ -19,7 +19,7 @@ pub(crate) static IF_ID: Parameter = text(
 pub(crate) static IF_TAG: Parameter = text("ifMatch", "As the header `If-Match`. With `none`, nothing may be set yet.");
 
 /// Returns the registry whose writes keep to the conditions in a query.
-pub(crate) fn applied(mut registry: Registry, query: &Query) -> Result<Registry, Failure> {
+pub(crate) fn applied(mut registry: Registry, query: &Query) -> Result<Registry, RequestError> {
     let id = |text: &str| {
         if text == NONE { Some(ExpectedId::Absent) } else { SchemaId::new(text.parse().ok()?).map(ExpectedId::Is) }
     };
@@ -40,7 +40,7 @@ fn read<T>(
     query: &Query,
     parameter: &'static Parameter,
     parse: impl Fn(&str) -> Option<T>,
-) -> Result<Option<T>, Failure> {
-    let invalid = || Failure::BadRequest(format!("Query parameter '{}' has no valid value", parameter.name));
+) -> Result<Option<T>, RequestError> {
+    let invalid = || RequestError::BadRequest(format!("Query parameter '{}' has no valid value", parameter.name));
     query.first(parameter).map(|text| parse(text).ok_or_else(invalid)).transpose()
 }

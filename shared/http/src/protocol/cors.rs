@@ -1,9 +1,9 @@
-//! Requests that a browser sends for a web page: which pages may write, and which may read the answers (CORS).
+//! Requests that a browser sends for a web page: which pages may write, and which may read the responses (CORS).
 //!
 //! A browser names the page's origin in `Origin`, and how the page is related to the server in `Sec-Fetch-Site`. A page cannot
 //! change either. Other clients send neither, so nothing here concerns them.
 
-use super::failure::Failure;
+use super::request_error::RequestError;
 use super::response_headers::add;
 use super::state_headers::DEPRECATION;
 use http::header::{
@@ -16,7 +16,7 @@ use http::{HeaderMap, HeaderName, HeaderValue, Method};
 
 const SEC_FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 const METHODS: HeaderValue = HeaderValue::from_static("DELETE, GET, HEAD, OPTIONS, POST, PUT");
-/// How many seconds a browser may remember the answer to a preflight request, as with Confluent's server.
+/// How many seconds a browser may remember the response to a preflight request, as with Confluent's server.
 const MAX_AGE: HeaderValue = HeaderValue::from_static("1800");
 
 /// The other origins whose pages may call the registry.
@@ -42,13 +42,13 @@ impl AllowedOrigins {
     }
 
     /// Refuses a request that may write, if a page of another origin sends it.
-    pub(crate) fn check(&self, parts: &Parts) -> Result<(), Failure> {
+    pub(crate) fn check(&self, parts: &Parts) -> Result<(), RequestError> {
         let only_reads = matches!(parts.method, Method::GET | Method::HEAD | Method::OPTIONS);
         if only_reads || self.allow(&parts.headers) || is_own(&parts.headers) {
             return Ok(());
         }
         // A page that hides its origin has the origin `null`.
-        Err(Failure::OtherOrigin(origin(&parts.headers).unwrap_or("null").to_owned()))
+        Err(RequestError::OtherOrigin(origin(&parts.headers).unwrap_or("null").to_owned()))
     }
 
     /// Whether this is the question of a browser whether a page of an allowed origin may send a request.
@@ -57,7 +57,7 @@ impl AllowedOrigins {
         parts.method == Method::OPTIONS && asks && self.allow(&parts.headers)
     }
 
-    /// Writes the headers that let a page of an allowed origin read the answer.
+    /// Writes the headers that let a page of an allowed origin read the response.
     pub(crate) fn write(&self, parts: &Parts, headers: &mut HeaderMap) {
         if let Self::Only(_) = self {
             add(headers, VARY, HeaderValue::from_static("origin"));
@@ -89,7 +89,7 @@ impl AllowedOrigins {
     }
 }
 
-/// Lets a page that may read an answer read its `ETag`, which it needs for `If-Match`.
+/// Lets a page that may read a response read its `ETag`, which it needs for `If-Match`.
 pub(crate) fn expose_tag(headers: &mut HeaderMap) {
     if headers.contains_key(ACCESS_CONTROL_ALLOW_ORIGIN) {
         add(headers, ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("etag"));

@@ -1,9 +1,9 @@
 //! Cursors of lists on the wire: the parameter `cursor`, and the header `Link` (RFC 8288) that has the next one.
 
-use super::failure::Failure;
 use super::parameters::{CURSOR, OFFSET};
 use super::query::Query;
 use super::random::random;
+use super::request_error::RequestError;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use registrar_model::Subject;
@@ -15,10 +15,14 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 const BLOCK_BYTES: usize = 256;
 
 /// The position in a request. A blank cursor counts as absent.
-pub(crate) fn read<T>(query: &Query, sealing: Sealing<'_>, parse: fn(&str) -> Option<T>) -> Result<Option<T>, Failure> {
+pub(crate) fn read<T>(
+    query: &Query,
+    sealing: CursorKey<'_>,
+    parse: fn(&str) -> Option<T>,
+) -> Result<Option<T>, RequestError> {
     let Some(text) = query.first(&CURSOR).filter(|text| !text.is_empty()) else { return Ok(None) };
     let refusal =
-        || Failure::BadRequest("Query parameter 'cursor' is not one from the Link header of a list".to_owned());
+        || RequestError::BadRequest("Query parameter 'cursor' is not one from the Link header of a list".to_owned());
     let mut bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| refusal())?;
     let plain = match sealing {
         Some((seal, principal)) => seal.open(&mut bytes, principal),
@@ -42,7 +46,7 @@ pub(crate) fn position(Cursor { subject, number, skips }: &Cursor) -> String {
 
 /// The value of `Link` for the page after a position. The address is a query alone, so it is right behind any stage, base path or
 /// proxy. `query` is that of the request as it was sent.
-pub(crate) fn link(query: Query, sealing: Sealing<'_>, position: String) -> Result<String, Failure> {
+pub(crate) fn link(query: Query, sealing: CursorKey<'_>, position: String) -> Result<String, RequestError> {
     let bytes = match sealing {
         Some((seal, principal)) => seal.close(position.into_bytes(), principal)?,
         None => position.into_bytes(),
@@ -53,19 +57,19 @@ pub(crate) fn link(query: Query, sealing: Sealing<'_>, position: String) -> Resu
 }
 
 /// The key of a caller's cursors, and the name of its principal; `None` if cursors are not encrypted.
-pub(crate) type Sealing<'a> = Option<(&'a Seal, &'a str)>;
+pub(crate) type CursorKey<'a> = Option<(&'a CursorCipher, &'a str)>;
 
 /// The key of cursors. Each is valid for one principal, until the policy changes.
-pub(crate) struct Seal(LessSafeKey);
+pub(crate) struct CursorCipher(LessSafeKey);
 
-impl Seal {
+impl CursorCipher {
     /// Before the first epoch is written, each process has a key of its own.
-    pub(crate) fn new(epoch: &Epoch) -> Result<Self, Failure> {
+    pub(crate) fn new(epoch: &Epoch) -> Result<Self, RequestError> {
         let secret = if epoch.number == 0 { random()? } else { epoch.secret };
         Ok(Self(LessSafeKey::new(UnboundKey::new(&AES_256_GCM, &secret).map_err(unsealed)?)))
     }
 
-    fn close(&self, mut bytes: Vec<u8>, principal: &str) -> Result<Vec<u8>, Failure> {
+    fn close(&self, mut bytes: Vec<u8>, principal: &str) -> Result<Vec<u8>, RequestError> {
         let nonce = random()?;
         bytes.resize(bytes.len().next_multiple_of(BLOCK_BYTES), 0);
         self.0
@@ -82,6 +86,6 @@ impl Seal {
     }
 }
 
-fn unsealed(_: ring::error::Unspecified) -> Failure {
-    Failure::Internal("a cursor cannot be encrypted".to_owned())
+fn unsealed(_: ring::error::Unspecified) -> RequestError {
+    RequestError::Internal("a cursor cannot be encrypted".to_owned())
 }

@@ -1,4 +1,4 @@
-//! gzip of answers (rest-api.md §1.1): only if the client asks for it, and only if the answer is long enough.
+//! gzip of responses (rest-api.md §1.1): only if the client asks for it, and only if the response is long enough.
 
 use super::media_type::quality;
 use bytes::Bytes;

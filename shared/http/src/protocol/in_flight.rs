@@ -13,7 +13,7 @@ pub(crate) struct InFlight {
 
 /// The bytes of one body or answer. Dropping the value releases them.
 #[derive(Debug)]
-pub(crate) struct Hold {
+pub(crate) struct BytePermit {
     of: InFlight,
     bytes: usize,
 }
@@ -24,30 +24,30 @@ impl InFlight {
     }
 
     /// A hold of no bytes.
-    pub(crate) fn hold(&self) -> Hold {
-        Hold { of: self.clone(), bytes: 0 }
+    pub(crate) fn hold(&self) -> BytePermit {
+        BytePermit { of: self.clone(), bytes: 0 }
     }
 
-    /// Holds an answer until its last byte is sent; `None` if there is no room.
+    /// Holds a response until its last byte is sent; `None` if there is no room.
     pub(crate) fn keep(&self, answer: Bytes) -> Option<Bytes> {
         let mut hold = self.hold();
-        hold.grow(answer.len()).then(|| Bytes::from_owner(Kept { answer, _hold: hold }))
+        hold.grow(answer.len()).then(|| Bytes::from_owner(CountedBody { answer, _hold: hold }))
     }
 }
 
-/// An answer together with its hold.
-struct Kept {
+/// A response together with its hold.
+struct CountedBody {
     answer: Bytes,
-    _hold: Hold,
+    _hold: BytePermit,
 }
 
-impl AsRef<[u8]> for Kept {
+impl AsRef<[u8]> for CountedBody {
     fn as_ref(&self) -> &[u8] {
         &self.answer
     }
 }
 
-impl Hold {
+impl BytePermit {
     /// Holds more bytes; false if there is no room. A hold may grow only while the free bytes are at least its size, so
     /// that a few large bodies leave room for small ones. A hold that is alone is never refused.
     #[must_use]
@@ -71,7 +71,7 @@ impl Hold {
     }
 }
 
-impl Drop for Hold {
+impl Drop for BytePermit {
     fn drop(&mut self) {
         self.release();
     }

@@ -1,19 +1,19 @@
-//! The media types of request bodies and of answers (rest-api.md §1.1).
+//! The media types of request bodies and of responses (rest-api.md §1.1).
 
 use http::HeaderMap;
 use http::header::{ACCEPT, CONTENT_TYPE};
 
-/// The type of an answer if the client does not choose.
+/// The type of a response if the client does not choose.
 pub(crate) const PREFERRED: &str = "application/vnd.schemaregistry.v1+json";
 
-/// The types of answers, the preferred one first.
+/// The types of responses, the preferred one first.
 pub(crate) const OFFERED: [&str; 3] = [PREFERRED, "application/vnd.schemaregistry+json", "application/json"];
 
 /// The types of request bodies. All are read as JSON.
 const READ: [&str; 4] =
     [PREFERRED, "application/vnd.schemaregistry+json", "application/json", "application/octet-stream"];
 
-/// The type of the answer; `None` if the client accepts no type of answers (406).
+/// The type of the response; `None` if the client accepts no type of responses (406).
 pub(crate) fn negotiate(headers: &HeaderMap) -> Option<&'static str> {
     let accept = accept_values(headers);
     if accept.iter().all(|value| value.trim().is_empty()) {
@@ -31,7 +31,7 @@ pub(crate) fn negotiate(headers: &HeaderMap) -> Option<&'static str> {
     best.map(|(_, offered)| offered)
 }
 
-/// The type of a 415, without negotiation: the first entry of `Accept` that is exactly a type of answers.
+/// The type of a 415, without negotiation: the first entry of `Accept` that is exactly a type of responses.
 pub(crate) fn of_unsupported(headers: &HeaderMap) -> &'static str {
     let accept = accept_values(headers);
     let exact = |value: &String| OFFERED.into_iter().find(|offered| *offered == value.trim());

@@ -1,8 +1,8 @@
 //! Pagination (rest-api.md §1.7), applied after all filtering.
 
-use super::failure::Failure;
 use super::parameters::{LIMIT, OFFSET};
 use super::query::Query;
+use super::request_error::RequestError;
 
 /// How many items a list answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(crate) struct Page {
 impl Page {
     /// Reads `offset` and `limit`. A limit outside 1 to the maximum means the default, not the nearest valid limit. A
     /// negative offset, which Confluent answers with 500, means 0.
-    pub(crate) fn read(query: &Query, limits: Limits) -> Result<Self, Failure> {
+    pub(crate) fn read(query: &Query, limits: Limits) -> Result<Self, RequestError> {
         let offset = query.integer(&OFFSET, 0)?;
         let limit = u32::try_from(query.integer(&LIMIT, -1)?).ok();
         let limit = limit.filter(|limit| (1..=limits.max).contains(limit)).unwrap_or(limits.default);

@@ -1,9 +1,9 @@
 //! Query parameters (rest-api.md §1.6): the first of several values counts, unknown parameters are ignored, booleans never
 //! fail.
 
-use super::failure::Failure;
 use super::parameters::Parameter;
 use super::path::decode;
+use super::request_error::RequestError;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
@@ -63,11 +63,11 @@ impl Query {
     }
 
     /// A whole number of 32 bits. An absent or blank value means `default`; other text is a plain 404.
-    pub(crate) fn integer(&self, parameter: &Parameter, default: i32) -> Result<i32, Failure> {
+    pub(crate) fn integer(&self, parameter: &Parameter, default: i32) -> Result<i32, RequestError> {
         match self.first(parameter) {
             None => Ok(default),
             Some(text) if text.trim().is_empty() => Ok(default),
-            Some(text) => text.parse().map_err(|_| Failure::NotFound),
+            Some(text) => text.parse().map_err(|_| RequestError::NotFound),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Reading request bodies as a Java mapper does (rest-api.md §1.4).
 
-use super::failure::Failure;
+use super::request_error::RequestError;
 use super::shape::Type;
 use registrar_api::{Declared, declared};
 use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
@@ -10,15 +10,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Why a body of well-formed JSON has the wrong shape: the message for the client.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Mismatch(pub(crate) String);
+pub(crate) struct BodyError(pub(crate) String);
 
-impl From<Mismatch> for Failure {
-    fn from(Mismatch(message): Mismatch) -> Self {
+impl From<BodyError> for RequestError {
+    fn from(BodyError(message): BodyError) -> Self {
         Self::BadRequest(message)
     }
 }
 
-type Read<T> = Result<T, Mismatch>;
+type Read<T> = Result<T, BodyError>;
 
 /// A parsed body.
 #[derive(Debug)]
@@ -31,13 +31,13 @@ pub(crate) enum Body {
 
 /// Parses a body. The error is the parser's message without the position.
 pub(crate) fn parse(bytes: &[u8]) -> Read<Body> {
-    let text = std::str::from_utf8(bytes).map_err(|_| Mismatch("Invalid UTF-8 in the request body".to_owned()))?;
+    let text = std::str::from_utf8(bytes).map_err(|_| BodyError("Invalid UTF-8 in the request body".to_owned()))?;
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if text.trim().is_empty() {
         return Ok(Body::Missing);
     }
     let syntax = JsonSyntax { non_finite: true, ..JsonSyntax::default() };
-    let json = Json::parse(text, syntax).map_err(|error| Mismatch(error.what().to_owned()))?;
+    let json = Json::parse(text, syntax).map_err(|error| BodyError(error.what().to_owned()))?;
     Ok(if json.root().kind() == JsonKind::Null { Body::Missing } else { Body::Present(json) })
 }
 
@@ -101,7 +101,7 @@ impl<'a> Members<'a> {
     /// A member; absent and null are the same.
     pub(crate) fn get<T>(self, name: &str, read: impl FnOnce(Value<'a>) -> Read<Option<T>>) -> Read<Option<T>> {
         let Some(value) = self.sent(name).filter(|value| value.kind() != JsonKind::Null) else { return Ok(None) };
-        read(value).map_err(|Mismatch(message)| Mismatch(format!("{message} in member \"{name}\"")))
+        read(value).map_err(|BodyError(message)| BodyError(format!("{message} in member \"{name}\"")))
     }
 
     /// A member whose absence and whose null mean different things.
@@ -142,7 +142,8 @@ fn truncated(text: &str) -> Read<i32> {
     if let Ok(number) = text.parse() {
         return Ok(number);
     }
-    let out_of_range = || Mismatch(format!("Numeric value ({text}) out of range of int ({} - {})", i32::MIN, i32::MAX));
+    let out_of_range =
+        || BodyError(format!("Numeric value ({text}) out of range of int ({} - {})", i32::MIN, i32::MAX));
     let number = text.parse::<f64>().map_err(|_| out_of_range())?.trunc();
     if !(f64::from(i32::MIN)..=f64::from(i32::MAX)).contains(&number) {
         return Err(out_of_range());
@@ -191,7 +192,7 @@ pub(crate) fn constant<T: Copy>(
             let text = value.as_number().unwrap_or_default();
             let found = text.parse::<usize>().ok().and_then(|place| constants.get(place)).copied();
             let why = || {
-                Mismatch(format!(
+                BodyError(format!(
                     "Cannot deserialize value of type `{what}` from number {text}: index value outside legal index \
                      range [0..{}]",
                     constants.len().saturating_sub(1)
@@ -234,11 +235,11 @@ pub(crate) fn map<'a, T>(
     Ok(Some(entries))
 }
 
-fn not_valid(what: &str, text: &str, why: &str) -> Mismatch {
-    Mismatch(format!("Cannot deserialize value of type `{what}` from String \"{text}\": {why}"))
+fn not_valid(what: &str, text: &str, why: &str) -> BodyError {
+    BodyError(format!("Cannot deserialize value of type `{what}` from String \"{text}\": {why}"))
 }
 
-fn mismatch(what: &str, value: Value<'_>) -> Mismatch {
+fn mismatch(what: &str, value: Value<'_>) -> BodyError {
     let (shape, token) = match value.kind() {
         JsonKind::Null => ("Null", "VALUE_NULL"),
         JsonKind::Bool if value.as_bool() == Some(true) => ("Boolean", "VALUE_TRUE"),
@@ -251,7 +252,7 @@ fn mismatch(what: &str, value: Value<'_>) -> Mismatch {
         JsonKind::Array => ("Array", "START_ARRAY"),
         JsonKind::Object => ("Object", "START_OBJECT"),
     };
-    Mismatch(format!("Cannot deserialize value of type `{what}` from {shape} value (token `JsonToken.{token}`)"))
+    BodyError(format!("Cannot deserialize value of type `{what}` from {shape} value (token `JsonToken.{token}`)"))
 }
 
 #[cfg(test)]
@@ -281,7 +282,7 @@ mod tests {
             let members = Members::of(json.root(), &TEST).unwrap();
             match (members.get("v", &read), expected) {
                 (Ok(value), Ok(expected)) => assert_eq!(&value, expected, "{text}"),
-                (Err(Mismatch(message)), Err(part)) => assert!(message.contains(part), "{text}: {message}"),
+                (Err(BodyError(message)), Err(part)) => assert!(message.contains(part), "{text}: {message}"),
                 (outcome, expected) => panic!("{text}: {outcome:?} instead of {expected:?}"),
             }
         }
@@ -428,7 +429,7 @@ mod tests {
                 Body::Present(json) => Members::of(json.root(), &TEST).err(),
                 Body::Missing => None,
             }),
-            Ok(Some(Mismatch(
+            Ok(Some(BodyError(
                 "Cannot deserialize value of type `Test` from Array value (token `JsonToken.START_ARRAY`)".into()
             )))
         );

@@ -1,8 +1,8 @@
-//! An answer: status and body, then the headers that every answer has.
+//! A response: status and body, then the headers that every response has.
 
 use super::cors::AllowedOrigins;
+use super::error_response::ErrorResponse;
 use super::old_clients::{self, OldForm};
-use super::refusal::Refusal;
 use super::response_headers::{ResponseHeaders, add};
 use super::state_headers::StateHeaders;
 use super::{caching, cors as web_pages, encoding, media_type, path, request_id};
@@ -95,23 +95,23 @@ impl Reply {
         }
     }
 
-    /// The answer to OPTIONS.
+    /// The response to OPTIONS.
     pub(crate) fn options(parts: &Parts, allow: String) -> Self {
         Self::ok(negotiated(&parts.headers), Bytes::new()).allow(allow)
     }
 
-    /// The answer to the question of a browser whether it may send a request. Its headers have the answer.
+    /// The response to the question of a browser whether it may send a request. Its headers have the response.
     pub(crate) fn preflight(parts: &Parts) -> Self {
         Self::ok(negotiated(&parts.headers), Bytes::new())
     }
 
     /// An error. The detail that the client must not see goes to the log.
-    pub(crate) fn error(parts: &Parts, refusal: Refusal) -> Self {
+    pub(crate) fn error(parts: &Parts, refusal: ErrorResponse) -> Self {
         if let Some(detail) = &refusal.detail {
             let request_id = request_id::of(&parts.headers);
             let request_id = String::from_utf8_lossy(request_id.as_bytes());
             let path = path::for_log(parts);
-            tracing::error!(%request_id, method = %parts.method, path, answer = refusal.message, detail, "failed");
+            tracing::error!(%request_id, method = %parts.method, path, response = refusal.message, detail, "failed");
         }
         let (status, body) = refusal.into_parts();
         Self::of_body(parts, status, &body)
@@ -212,7 +212,7 @@ impl Reply {
         Self { media_type, ..self }
     }
 
-    /// Returns the answer that is sent, within the [`ResponseLimit`] of the request if it has one.
+    /// Returns the response that is sent, within the [`ResponseLimit`] of the request if it has one.
     pub(crate) fn finish(self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
         let response = match parts.extensions.get::<ResponseLimit>() {
             Some(limit) => limit.response(&self, parts, options),
@@ -222,7 +222,7 @@ impl Reply {
         response
     }
 
-    /// Adds the headers, compresses the body if the client asks for it, and leaves an answer to HEAD without a body. The
+    /// Adds the headers, compresses the body if the client asks for it, and leaves a response to HEAD without a body. The
     /// operator's headers come first, so that they replace none of the server's own.
     pub(crate) fn response(mut self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
         let rare = self.rare.take().map_or_else(RareParts::default, |rare| *rare);
@@ -311,7 +311,7 @@ impl Reply {
     }
 }
 
-/// The type of an error, which is sent even if the client accepts no type of answers.
+/// The type of an error, which is sent even if the client accepts no type of responses.
 fn negotiated(headers: &HeaderMap) -> &'static str {
     media_type::negotiate(headers).unwrap_or(media_type::PREFERRED)
 }

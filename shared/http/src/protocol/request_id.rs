@@ -1,4 +1,4 @@
-//! The id of a request (rest-api.md §1.2), returned with every answer.
+//! The id of a request (rest-api.md §1.2), returned with every response.
 
 use http::{HeaderMap, HeaderName, HeaderValue};
 use uuid::{Builder, Uuid};

@@ -1,18 +1,18 @@
-//! Headers that the operator gives to every answer (`REGISTRAR_RESPONSE_HEADERS`), in the form of Confluent's
+//! Headers that the operator gives to every response (`REGISTRAR_RESPONSE_HEADERS`), in the form of Confluent's
 //! `response.http.headers.config`.
 
 use http::header::{CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, TRAILER, TRANSFER_ENCODING, UPGRADE};
 use http::{HeaderMap, HeaderName, HeaderValue};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-/// Headers that describe how an answer is sent. Another value would make the answer unreadable.
+/// Headers that describe how a response is sent. Another value would make the response unreadable.
 const OF_TRANSPORT: [HeaderName; 6] =
     [CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, TRAILER, TRANSFER_ENCODING, UPGRADE];
 
 /// 9999-12-31T23:59:59Z, the last date that a header can have, in milliseconds since 1970.
 const LAST_DATE: u64 = 253_402_300_799_000;
 
-/// The headers of every answer, in the order of the setting.
+/// The headers of every response, in the order of the setting.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ResponseHeaders(Vec<ConfiguredHeader>);
 
@@ -27,7 +27,7 @@ struct ConfiguredHeader {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum ConfiguredValue {
     Text(HeaderValue),
-    /// The time of the answer, and so many milliseconds.
+    /// The time of the response, and so many milliseconds.
     Date(i64),
 }
 
@@ -41,7 +41,7 @@ impl ResponseHeaders {
         items.iter().enumerate().map(header).collect::<Result<_, _>>().map(Self)
     }
 
-    /// Writes the headers of an answer at the time `now`.
+    /// Writes the headers of a response at the time `now`.
     pub(crate) fn write(&self, headers: &mut HeaderMap, now: SystemTime) {
         for header in &self.0 {
             let value = match &header.value {

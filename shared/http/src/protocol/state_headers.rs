@@ -1,4 +1,4 @@
-//! The headers of an answer about a version that is deprecated or disabled (`docs/guides/version-states.md`).
+//! The headers of a response about a version that is deprecated or disabled (`docs/guides/version-states.md`).
 
 use super::response_headers::add;
 use http::header::WARNING;

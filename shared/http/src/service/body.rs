@@ -1,8 +1,8 @@
 //! A body that arrives in pieces, up to its limits.
 
 use crate::HttpOptions;
-use crate::protocol::failure::Failure;
-use crate::protocol::in_flight::Hold;
+use crate::protocol::in_flight::BytePermit;
+use crate::protocol::request_error::RequestError;
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use futures_util::future::{Either, select};
 use http::Request;
@@ -16,16 +16,16 @@ pub(crate) const AT_ONCE: usize = 16 << 10;
 /// Reads the whole body and counts its bytes in `hold`. A body is refused if its announced or its real length is over the
 /// limit, or if it is not complete when `deadline` ends, or if there is a `refusal` already.
 ///
-/// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the answer while it
+/// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the response while it
 /// sends.
 pub(crate) async fn read<B>(
     request: Request<B>,
-    refusal: Option<Failure>,
+    refusal: Option<RequestError>,
     options: &HttpOptions,
-    hold: &mut Hold,
+    hold: &mut BytePermit,
     deadline: impl Future<Output = ()>,
     linger: impl AsyncFnOnce(),
-) -> Result<Bytes, Failure>
+) -> Result<Bytes, RequestError>
 where
     B: BodyExt,
     B::Data: Buf,
@@ -37,7 +37,7 @@ where
         let failure = if let Some(refusal) = refusal {
             refusal
         } else if announced > options.max_body_bytes {
-            Failure::BodyTooLarge(options.max_body_bytes)
+            RequestError::BodyTooLarge(options.max_body_bytes)
         } else {
             match collect(body.as_mut(), announced, options, hold).await {
                 Err(failure) => failure,
@@ -51,7 +51,7 @@ where
     };
     match select(pin!(whole), pin!(deadline)).await {
         Either::Left((read, _)) => read,
-        Either::Right(_) => Err(Failure::BodyTimeout(options.body_seconds)),
+        Either::Right(_) => Err(RequestError::BodyTimeout(options.body_seconds)),
     }
 }
 
@@ -59,8 +59,8 @@ async fn collect<B>(
     mut body: Pin<&mut B>,
     announced: usize,
     options: &HttpOptions,
-    hold: &mut Hold,
-) -> Result<Bytes, Failure>
+    hold: &mut BytePermit,
+) -> Result<Bytes, RequestError>
 where
     B: BodyExt,
     B::Data: Buf,
@@ -68,16 +68,16 @@ where
     let mut whole = BytesMut::with_capacity(announced.min(AT_ONCE));
     while let Some(frame) = body.frame().await {
         let Ok(frame) = frame else {
-            return Err(Failure::BadRequest("The request body could not be read".to_owned()));
+            return Err(RequestError::BadRequest("The request body could not be read".to_owned()));
         };
         let Ok(data) = frame.into_data() else { continue };
         let length = data.remaining();
         if whole.len() + length > options.max_body_bytes {
-            return Err(Failure::BodyTooLarge(options.max_body_bytes));
+            return Err(RequestError::BodyTooLarge(options.max_body_bytes));
         }
         if !hold.grow(length) {
             hold.release();
-            return Err(Failure::TooManyRequests(options.max_bytes_in_flight));
+            return Err(RequestError::TooManyRequests(options.max_bytes_in_flight));
         }
         if whole.capacity() - whole.len() < length {
             // The client sends more than the first piece, so the rest of the announced length is reserved at once.

@@ -1,22 +1,22 @@
-//! The input of a handler and its answer.
+//! The input of a handler and its response.
 
 use super::response_cache::ResponseCache;
 use super::route::Route;
 use super::router::Router;
 use super::usage::FetchNotes;
 use crate::HttpOptions;
-use crate::gate::{Caller, Gate, sealing};
+use crate::auth::{Authorizer, Caller, sealing};
 use crate::protocol::context_prefix::ContextPrefix;
 use crate::protocol::cursor;
-use crate::protocol::failure::Failure;
+use crate::protocol::error_response::ErrorResponse;
 use crate::protocol::in_flight::InFlight;
 use crate::protocol::pagination::{Limits, Page};
 use crate::protocol::parameters::SUBJECT;
 use crate::protocol::path::Params;
 use crate::protocol::query::Query;
-use crate::protocol::read::{Body, Mismatch, parse};
-use crate::protocol::refusal::Refusal;
+use crate::protocol::read::{Body, BodyError, parse};
 use crate::protocol::reply::Fetch;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::ResponseRoom;
 use crate::protocol::state_headers::StateHeaders;
 use bytes::Bytes;
@@ -25,7 +25,7 @@ use registrar_api::to_json;
 use registrar_formats::json_extent;
 use registrar_formats::json_text::Value;
 use registrar_model::{ContextName, DatedState, SchemaId, Subject, Version, VersionSpec};
-use registrar_registry::{Paged, Registry, RegistryError, SettingStamp, Window};
+use registrar_registry::{PageRequest, Paged, Registry, RegistryError, SettingStamp};
 use registrar_store::{FetchKind, FetchedSchema};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -38,21 +38,21 @@ pub(crate) type Readiness = Mutex<Option<(u64, bool)>>;
 pub(crate) struct Endpoints {
     pub(crate) router: Router,
     /// The error answer for a failure, given the route if it was found, and [`HttpOptions::legacy_conflict_code`].
-    pub(crate) refusal: fn(Failure, Option<&Route>, bool) -> Refusal,
+    pub(crate) refusal: fn(RequestError, Option<&Route>, bool) -> ErrorResponse,
     /// Returns a registry whose writes keep to a room.
     pub(crate) keep_to: fn(ResponseRoom, Registry) -> Registry,
 }
 
 /// The parts that all requests of a service share.
-pub(crate) struct Shared {
+pub(crate) struct ServiceState {
     pub(crate) registry: Registry,
     pub(crate) options: HttpOptions,
     pub(crate) endpoints: &'static Endpoints,
     /// The bytes of the bodies and answers of all requests.
     pub(crate) in_flight: InFlight,
     /// `None` if the registry is open.
-    pub(crate) gate: Option<Gate>,
-    /// `None` if no answers are kept.
+    pub(crate) gate: Option<Authorizer>,
+    /// `None` if no responses are kept.
     pub(crate) response_cache: Option<ResponseCache>,
     pub(crate) readiness: Readiness,
     pub(crate) failure_log: super::failure_log::FailureLog,
@@ -63,7 +63,7 @@ pub(crate) struct Shared {
 
 /// One request for one route.
 pub(crate) struct Call {
-    pub(crate) shared: Arc<Shared>,
+    pub(crate) shared: Arc<ServiceState>,
     /// The registry for this request.
     pub(crate) registry: Registry,
     /// `None` unless the route writes and the transport limits answers. `registry` keeps to it.
@@ -96,7 +96,7 @@ impl Call {
     }
 
     /// The error answer for a failure that is part of a success, as in a batch or a dry run.
-    pub(crate) fn refusal(&self, failure: Failure) -> Refusal {
+    pub(crate) fn refusal(&self, failure: RequestError) -> ErrorResponse {
         (self.shared.endpoints.refusal)(failure, None, self.options().legacy_conflict_code)
     }
 
@@ -115,50 +115,56 @@ impl Call {
     }
 
     /// Puts the subjects of a body that name no context into that of the request. An empty one stays, and is refused later.
-    pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), Failure> {
-        if let Some(context) = ContextPrefix::of_query(&self.query).map_err(|bad| Failure::BadRequest(bad.message()))? {
+    pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), RequestError> {
+        if let Some(context) =
+            ContextPrefix::of_query(&self.query).map_err(|bad| RequestError::BadRequest(bad.message()))?
+        {
             subjects.into_iter().filter(|subject| !subject.is_empty()).for_each(|subject| context.qualify(subject));
         }
         Ok(())
     }
 
-    pub(crate) fn version(&self) -> Result<VersionSpec, Failure> {
+    pub(crate) fn version(&self) -> Result<VersionSpec, RequestError> {
         let text = self.param("version");
         VersionSpec::parse(text).ok_or_else(|| RegistryError::InvalidVersion(text.to_owned()).into())
     }
 
     /// The id as a number of 32 bits. A negative number is read as well: no schema has such an id.
-    pub(crate) fn id(&self) -> Result<i32, Failure> {
-        self.param("id").parse().map_err(|_| Failure::NotFound)
+    pub(crate) fn id(&self) -> Result<i32, RequestError> {
+        self.param("id").parse().map_err(|_| RequestError::NotFound)
     }
 
-    pub(crate) fn page(&self, limits: Limits) -> Result<Page, Failure> {
+    pub(crate) fn page(&self, limits: Limits) -> Result<Page, RequestError> {
         Page::read(&self.query, limits)
     }
 
     /// As [`Call::page`], for a list that also takes a cursor.
-    pub(crate) fn window(&self, limits: Limits) -> Result<Window, Failure> {
+    pub(crate) fn window(&self, limits: Limits) -> Result<PageRequest, RequestError> {
         let Page { offset, limit } = self.page(limits)?;
-        Ok(Window { after: cursor::read(&self.query, sealing(self.caller.as_ref()), cursor::parse)?, offset, limit })
+        Ok(PageRequest {
+            after: cursor::read(&self.query, sealing(self.caller.as_ref()), cursor::parse)?,
+            offset,
+            limit,
+        })
     }
 
     /// Reads the body. The message about a missing body calls it `argument`.
-    pub(crate) fn read<T, E: Into<Failure>>(
+    pub(crate) fn read<T, E: Into<RequestError>>(
         &self,
         argument: &'static str,
         read: impl FnOnce(Value<'_>) -> Result<T, E>,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, RequestError> {
         self.check_extent()?;
-        match parse(&self.body).map_err(|Mismatch(message)| Failure::BadRequest(message))? {
-            Body::Missing => Err(Failure::MissingBody(argument)),
+        match parse(&self.body).map_err(|BodyError(message)| RequestError::BadRequest(message))? {
+            Body::Missing => Err(RequestError::MissingBody(argument)),
             Body::Present(json) => read(json.root()).map_err(Into::into),
         }
     }
 
     /// Reads the body of a call of our own, by the plain rules of JSON.
-    pub(crate) fn read_own<T: DeserializeOwned>(&self, argument: &'static str) -> Result<T, Failure> {
+    pub(crate) fn read_own<T: DeserializeOwned>(&self, argument: &'static str) -> Result<T, RequestError> {
         self.read(argument, |_| {
-            serde_json::from_slice(&self.body).map_err(|error| Failure::BadRequest(error.to_string()))
+            serde_json::from_slice(&self.body).map_err(|error| RequestError::BadRequest(error.to_string()))
         })
     }
 
@@ -168,72 +174,72 @@ impl Call {
     }
 
     /// Checks nesting and number of values before the body is parsed: its tree takes many times the memory of its text.
-    fn check_extent(&self) -> Result<(), Failure> {
+    fn check_extent(&self) -> Result<(), RequestError> {
         let (nesting, values) = (self.options().max_nesting, self.options().max_values);
         if self.body.len() <= nesting.min(values) {
             return Ok(());
         }
         let extent = json_extent(&self.body);
         if extent.nesting > nesting {
-            return Err(Failure::BodyTooDeep(nesting));
+            return Err(RequestError::BodyTooDeep(nesting));
         }
-        if extent.values > values { Err(Failure::BodyTooFull(values)) } else { Ok(()) }
+        if extent.values > values { Err(RequestError::BodyTooFull(values)) } else { Ok(()) }
     }
 }
 
 /// A success, or the reason of a failure.
-pub(crate) type Answer = Result<Answered, Failure>;
+pub(crate) type HandlerResult = Result<HandlerOutput, RequestError>;
 
 /// A success.
-pub(crate) struct Answered {
+pub(crate) struct HandlerOutput {
     pub(crate) body: Bytes,
     /// Where a list goes on.
     pub(crate) next: Option<String>,
-    /// The version that the answer is about, unless it is enabled.
+    /// The version that the response is about, unless it is enabled.
     pub(crate) state: Option<StateHeaders>,
-    /// The setting that the answer is about, as it is stored.
+    /// The setting that the response is about, as it is stored.
     pub(crate) stamp: Option<SettingStamp>,
     /// The value of a `Warning` header.
     pub(crate) warning: Option<Box<str>>,
-    /// The schema that the answer gives to its client.
+    /// The schema that the response gives to its client.
     pub(crate) fetch: Option<Fetch>,
 }
 
-impl Answered {
+impl HandlerOutput {
     pub(crate) fn with(body: impl Into<Bytes>) -> Self {
         Self { body: body.into(), next: None, state: None, stamp: None, warning: None, fetch: None }
     }
 
-    /// The same answer as a use of a schema.
+    /// The same response as a use of a schema.
     pub(crate) fn using(self, schema: FetchedSchema, kind: FetchKind) -> Self {
         Self { fetch: Some(Fetch { schema, kind }), ..self }
     }
 
-    /// The same answer as the use of an id by a client that has asked for it by subject.
+    /// The same response as the use of an id by a client that has asked for it by subject.
     pub(crate) fn using_id(self, context: &ContextName, id: SchemaId) -> Self {
         self.using(FetchedSchema::Id(context.clone(), id), FetchKind::Write)
     }
 
-    /// The same answer with an `ETag` that a conditional write can name.
+    /// The same response with an `ETag` that a conditional write can name.
     pub(crate) fn stamped(self, stamp: SettingStamp) -> Self {
         Self { stamp: Some(stamp), ..self }
     }
 
-    /// The same answer with the headers that tell the state of its version.
+    /// The same response with the headers that tell the state of its version.
     pub(crate) fn about(self, version: Version, state: DatedState) -> Self {
         Self { state: StateHeaders::of(version, state), ..self }
     }
 }
 
 /// A page of a list, each entry as `shown` makes it.
-pub(crate) fn json_page<'a, T, S: Serialize>(page: &'a Paged<T>, shown: impl Fn(&'a T) -> S) -> Answer {
-    Ok(Answered {
+pub(crate) fn json_page<'a, T, S: Serialize>(page: &'a Paged<T>, shown: impl Fn(&'a T) -> S) -> HandlerResult {
+    Ok(HandlerOutput {
         next: page.next.as_ref().map(cursor::position),
         ..json(&page.items.iter().map(shown).collect::<Vec<_>>())?
     })
 }
 
 /// A JSON answer.
-pub(crate) fn json(body: &impl Serialize) -> Answer {
-    to_json(body).map(Answered::with).map_err(|error| Failure::Internal(error.to_string()))
+pub(crate) fn json(body: &impl Serialize) -> HandlerResult {
+    to_json(body).map(HandlerOutput::with).map_err(|error| RequestError::Internal(error.to_string()))
 }

@@ -1,7 +1,7 @@
 //! Puts the cause of every server error into the log, at a limited rate for each cause.
 
-use crate::gate::Rate;
-use crate::protocol::refusal::Refusal;
+use crate::auth::RateLimiter;
+use crate::protocol::error_response::ErrorResponse;
 use registrar_api::ErrorCode;
 
 const LINES_PER_SECOND: u32 = 1;
@@ -9,15 +9,15 @@ const BURST_LINES: u32 = 5;
 /// Causes count as the same if they begin with the same letters. Their numbers are times and counts of attempts.
 const COMPARED_LETTERS: usize = 160;
 
-pub(crate) struct FailureLog(Rate);
+pub(crate) struct FailureLog(RateLimiter);
 
 impl FailureLog {
     pub(super) fn new() -> Self {
-        Self(Rate::new(LINES_PER_SECOND, BURST_LINES))
+        Self(RateLimiter::new(LINES_PER_SECOND, BURST_LINES))
     }
 
     /// Decides the `detail` of an error, which is logged when the response is made. `now` is in milliseconds.
-    pub(super) fn limit(&self, mut refusal: Refusal, now: u64) -> Refusal {
+    pub(super) fn limit(&self, mut refusal: ErrorResponse, now: u64) -> ErrorResponse {
         // An outage, an unreachable issuer and the time limit each write a line of their own.
         if refusal.code.status().is_server_error() && refusal.code != ErrorCode::Unavailable {
             refusal.detail.get_or_insert_with(|| refusal.message.clone());

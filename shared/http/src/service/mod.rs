@@ -4,33 +4,33 @@ mod body;
 pub(crate) mod call;
 mod failure_log;
 mod for_web_ui;
-mod last_good;
 pub(crate) mod options;
 mod refusals;
 pub(crate) mod response_cache;
 pub(crate) mod route;
 pub(crate) mod router;
 pub(crate) mod rule;
+mod stale_if_error;
 mod start;
 mod time_limit;
 mod usage;
 pub(crate) mod web_ui;
 
-use crate::gate::{Caller, Gate, scan_sealing, sealing};
+use crate::auth::{Authorizer, Caller, scan_cursor_key, sealing};
 use crate::protocol::context_prefix::ContextPrefix;
-use crate::protocol::failure::Failure;
-use crate::protocol::in_flight::{Hold, InFlight};
+use crate::protocol::error_response::ErrorResponse;
+use crate::protocol::in_flight::{BytePermit, InFlight};
 use crate::protocol::path::Params;
 use crate::protocol::query::Query;
-use crate::protocol::refusal::Refusal;
 use crate::protocol::reply::Reply;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::ResponseRoom;
 use crate::protocol::warnings;
 use crate::protocol::{caching, context_prefix, cursor, media_type, path, request_id};
-use crate::telemetry::Watch;
-use crate::{Access, HttpOptions, ResponseCacheOptions, Visitor};
+use crate::telemetry::RequestSpan;
+use crate::{HttpOptions, ResponseCacheOptions, RouteSet, UiUser};
 use bytes::{Buf, Bytes};
-use call::{Answered, Call, Endpoints, Readiness, Shared};
+use call::{Call, Endpoints, HandlerOutput, Readiness, ServiceState};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use http::request::Parts;
@@ -41,7 +41,7 @@ use registrar_registry::{LIGHT_BYTES, Registry, RegistryError};
 use registrar_store::{Deadline, TimeLimit};
 use response_cache::ResponseCache;
 use route::Route;
-use rule::Rule;
+use rule::AccessRule;
 use std::any::Any;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
@@ -53,7 +53,7 @@ use std::time::Duration;
 /// The registry as an HTTP service. Cheap to clone; answers every request, and every error as JSON.
 #[derive(Clone)]
 pub struct HttpService {
-    pub(crate) shared: Arc<Shared>,
+    pub(crate) shared: Arc<ServiceState>,
 }
 
 impl tower::Service<Request<Bytes>> for HttpService {
@@ -67,7 +67,7 @@ impl tower::Service<Request<Bytes>> for HttpService {
 
     fn call(&mut self, request: Request<Bytes>) -> Self::Future {
         let service = self.clone();
-        Box::pin(async move { Ok(service.answer(request).await) })
+        Box::pin(async move { Ok(service.respond(request).await) })
     }
 }
 
@@ -75,7 +75,7 @@ impl HttpService {
     pub(crate) fn new(registry: Registry, options: HttpOptions, endpoints: &'static Endpoints) -> Self {
         let in_flight = InFlight::new(options.max_bytes_in_flight);
         let gate = (!options.gate.is_open())
-            .then(|| Gate::new(&options.gate, options.access == Access::All && !options.replica));
+            .then(|| Authorizer::new(&options.gate, options.access == RouteSet::All && !options.replica));
         let response_cache = ResponseCache::new(&options, registry.store());
         let ResponseCacheOptions { staleness, dropped, .. } = options.response_cache;
         let registry = registry.with_store(|store| {
@@ -87,7 +87,7 @@ impl HttpService {
         });
         let fetches = options.records_usage.then(usage::FetchNotes::new);
         Self {
-            shared: Arc::new(Shared {
+            shared: Arc::new(ServiceState {
                 registry,
                 options,
                 endpoints,
@@ -103,13 +103,13 @@ impl HttpService {
     }
 
     /// Answers one request, within the time that the options give it. A panic below is a 500 and a line in the log.
-    pub async fn answer(&self, request: Request<Bytes>) -> Response<Bytes> {
-        self.answer_watched(request, &self.deadline()).await
+    pub async fn respond(&self, request: Request<Bytes>) -> Response<Bytes> {
+        self.respond_with_span(request, &self.deadline()).await
     }
 
-    /// As [`HttpService::answer`], with another limit of time for calls of the table. Computing has limits of its own.
-    pub async fn answer_in_time(&self, request: Request<Bytes>, limit: TimeLimit) -> Response<Bytes> {
-        self.answer_watched(request, &Deadline::new(limit)).await
+    /// As [`HttpService::respond`], with another limit of time for calls of the table. Computing has limits of its own.
+    pub async fn respond_within(&self, request: Request<Bytes>, limit: TimeLimit) -> Response<Bytes> {
+        self.respond_with_span(request, &Deadline::new(limit)).await
     }
 
     /// The registry behind the routes, for work beside requests.
@@ -121,33 +121,34 @@ impl HttpService {
         Deadline::new(TimeLimit::Within(Duration::from_secs(self.shared.options.request_seconds)))
     }
 
-    pub(crate) fn watch(&self, method: &Method, headers: &HeaderMap) -> Watch<'_> {
-        self.shared.options.telemetry.watch(self.shared.registry.store().runtime(), method, headers)
+    pub(crate) fn start_span(&self, method: &Method, headers: &HeaderMap) -> RequestSpan<'_> {
+        self.shared.options.telemetry.start_span(self.shared.registry.store().runtime(), method, headers)
     }
 
-    async fn answer_watched(&self, request: Request<Bytes>, deadline: &Deadline) -> Response<Bytes> {
-        let watch = self.watch(request.method(), request.headers());
-        watch.end(self.answer_by(request, deadline, &watch).await)
+    async fn respond_with_span(&self, request: Request<Bytes>, deadline: &Deadline) -> Response<Bytes> {
+        let span = self.start_span(request.method(), request.headers());
+        span.end(self.dispatch(request, deadline, &span).await)
     }
 
-    fn answer_by<'a>(
+    fn dispatch<'a>(
         &'a self,
         request: Request<Bytes>,
         deadline: &'a Deadline,
-        watch: &'a Watch<'_>,
+        span: &'a RequestSpan<'_>,
     ) -> BoxFuture<'a, Response<Bytes>> {
         Box::pin(async move {
             let (mut parts, body) = request.into_parts();
             let request_id = request_id::of(&parts.headers);
             parts.headers.insert(request_id::NAME, request_id);
             self.shared.registry.admit(body.len()).await;
-            if let Some(visit) = self.visit(&parts, deadline) {
-                watch.mark_page();
-                return Box::pin(visit.answer(body)).await;
+            if let Some(ui_request) = self.ui_request(&parts, deadline) {
+                span.mark_page();
+                return Box::pin(ui_request.respond(body)).await;
             }
             let registry = self.shared.registry.for_request(deadline);
-            let outcome = AssertUnwindSafe(self.reply(&parts, body, registry, watch)).catch_unwind().await;
-            let reply = outcome.unwrap_or_else(|panic| Reply::error(&parts, Refusal::internal(&panic_text(&*panic))));
+            let outcome = AssertUnwindSafe(self.reply(&parts, body, registry, span)).catch_unwind().await;
+            let reply =
+                outcome.unwrap_or_else(|panic| Reply::error(&parts, ErrorResponse::internal(&panic_text(&*panic))));
             // Compression takes longer than most handlers.
             self.shared.registry.admit(reply.len()).await;
             reply.finish(&parts, &self.shared.options)
@@ -155,19 +156,19 @@ impl HttpService {
     }
 
     /// Reads a body that arrives in pieces. A body is refused at once if its announced or its real length is over the
-    /// limit, and when `deadline` ends if it is not complete. The error is the answer; the client may go on sending until
-    /// `linger` ends, and then gets the answer.
+    /// limit, and when `deadline` ends if it is not complete. The error is the response; the client may go on sending until
+    /// `linger` ends, and then gets the response.
     pub async fn receive<B>(
         &self,
         request: Request<B>,
         deadline: impl Future<Output = ()>,
         linger: impl AsyncFnOnce(),
-    ) -> Result<Received, Response<Bytes>>
+    ) -> Result<BufferedRequest, Response<Bytes>>
     where
         B: BodyExt,
         B::Data: Buf,
     {
-        let Shared { options, in_flight, gate, .. } = &*self.shared;
+        let ServiceState { options, in_flight, gate, .. } = &*self.shared;
         let (parts, body) = request.into_parts();
         let refusal =
             match gate.as_ref().filter(|_| body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64)) {
@@ -177,17 +178,21 @@ impl HttpService {
         let mut hold = in_flight.hold();
         let request = Request::from_parts(parts.clone(), body);
         match body::read(request, refusal, options, &mut hold, deadline, linger).await {
-            Ok(body) => Ok(Received { parts: Arc::new(parts), body, hold, deadline: self.deadline() }),
-            Err(failure) => Err(self.watch(&parts.method, &parts.headers).end(self.turn_away(&parts, failure))),
+            Ok(body) => Ok(BufferedRequest { parts: Arc::new(parts), body, hold, deadline: self.deadline() }),
+            Err(failure) => Err(self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))),
         }
     }
 
-    fn check_credentials<'a>(&'a self, gate: &'a Gate, parts: &'a Parts) -> BoxFuture<'a, Result<(), Failure>> {
+    fn check_credentials<'a>(
+        &'a self,
+        gate: &'a Authorizer,
+        parts: &'a Parts,
+    ) -> BoxFuture<'a, Result<(), RequestError>> {
         Box::pin(async move {
             let deadline = self.deadline();
             let check = async {
-                match self.visit(parts, &deadline) {
-                    Some(visit) => visit.check_credentials(gate).await,
+                match self.ui_request(parts, &deadline) {
+                    Some(ui_request) => ui_request.check_credentials(gate).await,
                     None => gate.check_credentials(parts, &self.shared.registry.store().for_request(&deadline)).await,
                 }
             };
@@ -195,47 +200,47 @@ impl HttpService {
         })
     }
 
-    /// The answer to a request that is not read, or whose answer is not sent.
-    fn turn_away(&self, parts: &Parts, failure: Failure) -> Response<Bytes> {
-        match self.visit(parts, &self.deadline()) {
-            Some(visit) => visit.refuse(failure),
+    /// The response to a request that is not read, or whose response is not sent.
+    fn reject(&self, parts: &Parts, failure: RequestError) -> Response<Bytes> {
+        match self.ui_request(parts, &self.deadline()) {
+            Some(ui_request) => ui_request.refuse(failure),
             None => self.refuse(parts, failure, None).finish(parts, &self.shared.options),
         }
     }
 
     /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a request
     /// that writes.
-    pub fn again(&self, received: &Received) -> Option<Received> {
+    pub fn copy_if_read_only(&self, received: &BufferedRequest) -> Option<BufferedRequest> {
         let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
         let (hold, deadline) = (self.shared.in_flight.hold(), received.deadline.clone());
-        reads.then(|| Received { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
+        reads.then(|| BufferedRequest { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
     }
 
-    /// Answers a received request. A long answer counts as held until its last byte is sent.
-    pub async fn answer_received(&self, received: Received) -> Response<Bytes> {
-        let Received { parts, body, hold, deadline } = received;
-        let watch = self.watch(&parts.method, &parts.headers);
-        let answer = self.answer_by(Request::from_parts(Parts::clone(&parts), body), &deadline, &watch).await;
+    /// Answers a received request. A long response counts as held until its last byte is sent.
+    pub async fn respond_to_received(&self, received: BufferedRequest) -> Response<Bytes> {
+        let BufferedRequest { parts, body, hold, deadline } = received;
+        let span = self.start_span(&parts.method, &parts.headers);
+        let response = self.dispatch(Request::from_parts(Parts::clone(&parts), body), &deadline, &span).await;
         drop(hold);
-        if answer.body().len() <= LIGHT_BYTES {
-            return watch.end(answer);
+        if response.body().len() <= LIGHT_BYTES {
+            return span.end(response);
         }
-        let Shared { options, in_flight, .. } = &*self.shared;
-        if let Some(body) = in_flight.keep(answer.body().clone()) {
-            return watch.end(answer.map(|_| body));
+        let ServiceState { options, in_flight, .. } = &*self.shared;
+        if let Some(body) = in_flight.keep(response.body().clone()) {
+            return span.end(response.map(|_| body));
         }
-        let failure = Failure::TooManyRequests(options.max_bytes_in_flight);
-        watch.end(self.turn_away(&parts, failure))
+        let failure = RequestError::TooManyRequests(options.max_bytes_in_flight);
+        span.end(self.reject(&parts, failure))
     }
 
     /// Answers a request for a route, of a client or of a page.
-    pub(crate) async fn reply(&self, parts: &Parts, body: Bytes, registry: Registry, watch: &Watch<'_>) -> Reply {
+    pub(crate) async fn reply(&self, parts: &Parts, body: Bytes, registry: Registry, span: &RequestSpan<'_>) -> Reply {
         let options = &self.shared.options;
-        if options.has_only_pages() && parts.extensions.get::<Visitor>().is_none() {
-            return self.refuse(parts, Failure::NotFound, None);
+        if options.has_only_pages() && parts.extensions.get::<UiUser>().is_none() {
+            return self.refuse(parts, RequestError::NotFound, None);
         }
         if body.len() > options.max_body_bytes {
-            return self.refuse(parts, Failure::BodyTooLarge(options.max_body_bytes), None);
+            return self.refuse(parts, RequestError::BodyTooLarge(options.max_body_bytes), None);
         }
         if let Err(failure) = options.allowed_origins.check(parts) {
             return self.refuse(parts, failure, None);
@@ -246,40 +251,44 @@ impl HttpService {
         let routed = self.routed(parts);
         let route = routed.as_ref().ok().map(|routed| routed.route);
         if let Ok(routed) = &routed {
-            watch.routed(routed.route.about.id, routed.route.pattern, &routed.params);
+            span.routed(routed.route.about.id, routed.route.pattern, &routed.params);
         }
         let sender = OnceLock::new();
         let answer = |registry, caller: Option<Caller>| {
-            watch.called_by(caller.as_ref());
+            span.called_by(caller.as_ref());
             if !body.is_empty() {
                 sender.get_or_init(|| caller.as_ref().map(|caller| Arc::clone(&caller.permissions)));
             }
             let (routed, body) = (&routed, &body);
             async move {
                 match routed {
-                    Ok(routed) => self.cached_or_run(routed, parts, body, registry, caller).await,
+                    Ok(routed) => self.run_with_cache(routed, parts, body, registry, caller).await,
                     Err(reply) => Ok(Reply::clone(reply)),
                 }
             }
         };
         // A stranger does not learn which paths exist.
-        let outcome =
-            match self.shared.gate.as_ref().filter(|_| route.is_none_or(|route| route.about.rule != Rule::Public)) {
-                Some(gate) => {
-                    Box::pin(gate.pass(parts, &registry, |registry, caller| answer(registry, Some(caller)))).await
-                }
-                None => answer(registry, None).await,
-            };
-        if let Err(Failure::WaitEnded(query)) = &outcome
+        let outcome = match self
+            .shared
+            .gate
+            .as_ref()
+            .filter(|_| route.is_none_or(|route| route.about.rule != AccessRule::Public))
+        {
+            Some(gate) => {
+                Box::pin(gate.authorize(parts, &registry, |registry, caller| answer(registry, Some(caller)))).await
+            }
+            None => answer(registry, None).await,
+        };
+        if let Err(RequestError::WaitEnded(query)) = &outcome
             && let Ok(uri) = format!("{}?{query}", parts.uri.path()).parse()
         {
             let mut parts = Box::new(parts.clone());
             parts.uri = uri;
-            return self.reply_anew(&parts, watch).await;
+            return self.authorize_and_run_again(&parts, span).await;
         }
         let refused = match (outcome, &routed, sender.get()) {
             (Ok(reply), ..) => return reply,
-            (Err(failure @ Failure::Registry(_)), Ok(routed), Some(sender)) => {
+            (Err(failure @ RequestError::Registry(_)), Ok(routed), Some(sender)) => {
                 let refusal = self.refusal(failure, route);
                 self.note_refusal(routed, (parts, &body), sender.as_ref().map(|sender| &sender.principal), &refusal);
                 Reply::error(parts, refusal)
@@ -292,49 +301,55 @@ impl HttpService {
     }
 
     /// Responds to a held request as to one that has just arrived, since its caller may have lost key or permissions meanwhile.
-    fn reply_anew<'a>(&'a self, parts: &'a Parts, watch: &'a Watch<'_>) -> futures_util::future::BoxFuture<'a, Reply> {
-        Box::pin(self.reply(parts, Bytes::new(), self.shared.registry.for_request(&self.deadline()), watch))
+    fn authorize_and_run_again<'a>(
+        &'a self,
+        parts: &'a Parts,
+        span: &'a RequestSpan<'_>,
+    ) -> futures_util::future::BoxFuture<'a, Reply> {
+        Box::pin(self.reply(parts, Bytes::new(), self.shared.registry.for_request(&self.deadline()), span))
     }
 
-    /// Finds the route. The error is the answer to a request that has none.
-    fn routed(&self, parts: &Parts) -> Result<Routed, Box<Reply>> {
+    /// Finds the route. The error is the response to a request that has none.
+    fn routed(&self, parts: &Parts) -> Result<RoutedRequest, Box<Reply>> {
         let options = &self.shared.options;
         let refuse = |failure| self.refuse(parts, failure, None);
         let target = self.target(parts).map_err(refuse)?;
-        let found = self.shared.endpoints.router.find(&target.segments).ok_or_else(|| refuse(Failure::NotFound))?;
+        let found =
+            self.shared.endpoints.router.find(&target.segments).ok_or_else(|| refuse(RequestError::NotFound))?;
         // `Allow` is the same from every function, except for a write sent to the function that reads.
-        let anywhere = found.route(&parts.method, Access::All);
-        let allow = || found.allow(if anywhere.is_some() { options.access } else { Access::All });
+        let anywhere = found.route(&parts.method, RouteSet::All);
+        let allow = || found.allow(if anywhere.is_some() { options.access } else { RouteSet::All });
         if parts.method == Method::OPTIONS {
             return Err(Reply::options(parts, allow()).into());
         }
         if options.replica && anywhere.is_some_and(|route| route.writes) {
-            return Err(refuse(Failure::Replica).into());
+            return Err(refuse(RequestError::Replica).into());
         }
         let route = found
             .route(&parts.method, options.access)
-            .ok_or_else(|| refuse(Failure::MethodNotAllowed).allow(allow()))?;
-        Ok(Routed { route, params: found.params, target, alias_target: OnceLock::new() })
+            .ok_or_else(|| refuse(RequestError::MethodNotAllowed).allow(allow()))?;
+        Ok(RoutedRequest { route, params: found.params, target, alias_target: OnceLock::new() })
     }
 
     /// The path without base path and context.
-    fn target(&self, parts: &Parts) -> Result<RequestTarget, Failure> {
-        let path = path::strip_base(parts.uri.path(), &self.shared.options.base_path).ok_or(Failure::NotFound)?;
-        let segments = path::segments(path)
-            .map_err(|segment| Failure::BadRequest(format!("Path segment '{segment}' is not percent-encoded UTF-8")))?;
+    fn target(&self, parts: &Parts) -> Result<RequestTarget, RequestError> {
+        let path = path::strip_base(parts.uri.path(), &self.shared.options.base_path).ok_or(RequestError::NotFound)?;
+        let segments = path::segments(path).map_err(|segment| {
+            RequestError::BadRequest(format!("Path segment '{segment}' is not percent-encoded UTF-8"))
+        })?;
         let (segments, context) =
-            context_prefix::rewrite(segments).map_err(|bad| Failure::BadRequest(bad.message()))?;
+            context_prefix::rewrite(segments).map_err(|bad| RequestError::BadRequest(bad.message()))?;
         Ok(RequestTarget { segments, context })
     }
 
     async fn run(
         &self,
-        routed: &Routed,
+        routed: &RoutedRequest,
         parts: &Parts,
         body: &Bytes,
         mut registry: Registry,
         caller: Option<Caller>,
-    ) -> Result<Reply, Failure> {
+    ) -> Result<Reply, RequestError> {
         let route = routed.route;
         let media_type = media_type_for(route, parts, body)?;
         if route.writes {
@@ -344,19 +359,19 @@ impl HttpService {
             registry = registry.with_precondition(caching::precondition(&parts.headers));
         }
         let call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
-        let answer = match route.run(call()?).await {
-            Err(Failure::Registry(RegistryError::Aliased(subject))) => {
+        let response = match route.run(call()?).await {
+            Err(RequestError::Registry(RegistryError::Aliased(subject))) => {
                 routed.alias_target.get_or_init(|| subject.clone());
                 route.run(call()?.at(&subject)).await
             }
-            answer => answer,
+            response => response,
         };
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
-        let Answered { body, next, state, stamp, warning, fetch } = answer?;
+        let HandlerOutput { body, next, state, stamp, warning, fetch } = response?;
         // It has parsed before. The handler has seen it with the context of the path put in.
         let sent =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
-        let sealing = if route.scans { scan_sealing } else { sealing };
+        let sealing = if route.scans { scan_cursor_key } else { sealing };
         let link = next.map(|next| cursor::link(sent(), sealing(caller.as_ref()), next)).transpose()?;
         let reply = Reply::success(route.about.success.status, media_type, body)
             .max_age(max_age)
@@ -375,13 +390,14 @@ impl HttpService {
     /// The input of the handler.
     fn call(
         &self,
-        Routed { route, params, target, .. }: &Routed,
+        RoutedRequest { route, params, target, .. }: &RoutedRequest,
         parts: &Parts,
         body: Bytes,
         registry: Registry,
         caller: Option<Caller>,
-    ) -> Result<Call, Failure> {
-        let undecodable = |pair| Failure::BadRequest(format!("Query parameter '{pair}' is not percent-encoded UTF-8"));
+    ) -> Result<Call, RequestError> {
+        let undecodable =
+            |pair| RequestError::BadRequest(format!("Query parameter '{pair}' is not percent-encoded UTF-8"));
         let mut query = Query::parse(parts.uri.query().unwrap_or_default()).map_err(undecodable)?;
         if let Some(context) = &target.context {
             context.rewrite_query(&parts.method, &target.segments, &mut query);
@@ -393,8 +409,8 @@ impl HttpService {
         Ok(Call { shared: Arc::clone(&self.shared), registry, room, caller, params: params.clone(), query, body })
     }
 
-    /// An error answer for a transport that cannot read its input as a request, or cannot send the answer.
-    /// `error_code` is the number of `status`; an answer to HEAD has no body.
+    /// An error answer for a transport that cannot read its input as a request, or cannot send the response.
+    /// `error_code` is the number of `status`; a response to HEAD has no body.
     pub fn error_response(
         &self,
         status: StatusCode,
@@ -407,17 +423,17 @@ impl HttpService {
         *request.headers_mut() = headers.clone();
         let (parts, ()) = request.into_parts();
         let refusal = Reply::plain_error(&parts, status, message).finish(&parts, &self.shared.options);
-        self.watch(method, headers).end(refusal)
+        self.start_span(method, headers).end(refusal)
     }
 
-    fn refusal(&self, failure: Failure, route: Option<&Route>) -> Refusal {
+    fn refusal(&self, failure: RequestError, route: Option<&Route>) -> ErrorResponse {
         let refusal = (self.shared.endpoints.refusal)(failure, route, self.shared.options.legacy_conflict_code);
         self.shared.failure_log.limit(refusal, self.shared.registry.store().runtime().now_millis())
     }
 
-    pub(crate) fn refuse(&self, parts: &Parts, failure: Failure, route: Option<&Route>) -> Reply {
-        let unsupported = matches!(failure, Failure::UnsupportedMediaType);
-        let gate = if matches!(failure, Failure::Unauthenticated(_)) { self.shared.gate.as_ref() } else { None };
+    pub(crate) fn refuse(&self, parts: &Parts, failure: RequestError, route: Option<&Route>) -> Reply {
+        let unsupported = matches!(failure, RequestError::UnsupportedMediaType);
+        let gate = if matches!(failure, RequestError::Unauthenticated(_)) { self.shared.gate.as_ref() } else { None };
         let delay = gate.and_then(|gate| gate.delay(parts, self.shared.registry.store().runtime().now_millis()));
         let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay);
         if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }
@@ -426,14 +442,14 @@ impl HttpService {
 
 /// A request with its whole body, which counts as held until it is answered.
 #[derive(Debug)]
-pub struct Received {
+pub struct BufferedRequest {
     parts: Arc<Parts>,
     body: Bytes,
-    hold: Hold,
+    hold: BytePermit,
     deadline: Deadline,
 }
 
-impl Received {
+impl BufferedRequest {
     /// Whether the request has a body.
     pub fn has_body(&self) -> bool {
         !self.body.is_empty()
@@ -441,7 +457,7 @@ impl Received {
 }
 
 /// A request that has a route.
-struct Routed {
+struct RoutedRequest {
     route: &'static Route,
     params: Params,
     target: RequestTarget,
@@ -455,13 +471,13 @@ struct RequestTarget {
     context: Option<ContextPrefix>,
 }
 
-/// The media type of the answer, unless the request is refused for its types.
-fn media_type_for(route: &Route, parts: &Parts, body: &[u8]) -> Result<&'static str, Failure> {
+/// The media type of the response, unless the request is refused for its types.
+fn media_type_for(route: &Route, parts: &Parts, body: &[u8]) -> Result<&'static str, RequestError> {
     let takes_body = matches!(route.method, Method::POST | Method::PUT);
     if takes_body && !body.is_empty() && !media_type::is_read(&parts.headers) {
-        return Err(Failure::UnsupportedMediaType);
+        return Err(RequestError::UnsupportedMediaType);
     }
-    media_type::negotiate(&parts.headers).ok_or(Failure::NotAcceptable)
+    media_type::negotiate(&parts.headers).ok_or(RequestError::NotAcceptable)
 }
 
 fn panic_text(panic: &(dyn Any + Send)) -> String {

@@ -25,7 +25,7 @@ pub struct FeedOptions {
 
 /// Which routes a service offers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Access {
+pub enum RouteSet {
     /// All of them.
     #[default]
     All,
@@ -40,7 +40,7 @@ pub struct HttpOptions {
     /// The settings that have no field here. One has a field only if it is read often, or if tests set it.
     pub values: Values,
     /// Which routes are offered.
-    pub access: Access,
+    pub access: RouteSet,
     /// Who may do what.
     pub gate: GateOptions,
     /// The record of changes.
@@ -78,7 +78,7 @@ pub struct HttpOptions {
     /// Most bytes of bodies and answers that a server holds at a time, all requests together; more are 429.
     pub max_bytes_in_flight: usize,
     /// Limits of connections, for `serve`.
-    pub transport: Transport,
+    pub transport: ConnectionLimits,
     /// Whether answers are compressed for clients that ask.
     pub gzip: bool,
     /// The routes that encode, decode and infer.
@@ -87,7 +87,7 @@ pub struct HttpOptions {
     pub pages: PageOptions,
     /// The `max-age` of the text of a schema id, in seconds; 0 for none.
     pub schema_max_age: u32,
-    /// Headers that every answer has besides its own.
+    /// Headers that every response has besides its own.
     pub response_headers: ResponseHeaders,
     /// The other origins whose web pages may call the registry.
     pub allowed_origins: AllowedOrigins,
@@ -127,7 +127,7 @@ impl HttpOptions {
         let limits = |default, max| Limits { default: values.get(default), max: values.get(max) };
         Self {
             values: values.clone(),
-            access: Access::All,
+            access: RouteSet::All,
             gate: GateOptions::new(values),
             audit: AuditOptions::new(values),
             records_usage: values.get(&declared::REGISTRAR_USAGE),
@@ -145,7 +145,7 @@ impl HttpOptions {
             work_seconds: values.get(&declared::REGISTRAR_WORK_SECONDS),
             body_seconds: values.get(&declared::REGISTRAR_BODY_SECONDS),
             max_bytes_in_flight: values.get(&declared::REGISTRAR_MAX_BYTES_IN_FLIGHT),
-            transport: Transport::new(values),
+            transport: ConnectionLimits::new(values),
             gzip: values.get(&declared::REGISTRAR_GZIP),
             codecs: CodecOptions { is_on: values.get(&declared::REGISTRAR_CODECS), built_in: None },
             pages: PageOptions::default(),
@@ -174,12 +174,12 @@ fn commit_id(told: Option<&str>) -> String {
 
 /// Limits of a server's connections. The functions do not use them: the gateway in front has its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Transport {
+pub struct ConnectionLimits {
     /// Most bytes of the first line and the headers of one request.
     pub max_header_bytes: usize,
     /// How many seconds the headers may take to arrive, and an idle connection is kept.
     pub header_seconds: u64,
-    /// How many seconds a client may go without reading any byte of an answer.
+    /// How many seconds a client may go without reading any byte of a response.
     pub write_seconds: u64,
     /// Most connections; further ones wait.
     pub max_connections: usize,
@@ -190,13 +190,13 @@ pub struct Transport {
     pub heavy_threads: usize,
 }
 
-impl Default for Transport {
+impl Default for ConnectionLimits {
     fn default() -> Self {
         Self::new(&Values::default())
     }
 }
 
-impl Transport {
+impl ConnectionLimits {
     fn new(values: &Values) -> Self {
         Self {
             max_header_bytes: values.get(&declared::REGISTRAR_MAX_HEADER_BYTES),

@@ -1,9 +1,9 @@
 //! Notes of refused registrations and lookups. A request only puts one into memory.
 
-use super::Routed;
-use crate::gate::KEY_USE;
-use crate::protocol::refusal::Refusal;
-use crate::{HttpService, Visitor};
+use super::RoutedRequest;
+use crate::auth::KEY_USE;
+use crate::protocol::error_response::ErrorResponse;
+use crate::{HttpService, UiUser};
 use http::request::Parts;
 use registrar_access::{AuthMethod, Principal};
 use registrar_api::{ErrorCode as Code, RefusedRequest, SchemaReference, UNCOUNTED_HEADER};
@@ -15,7 +15,7 @@ use xxhash_rust::xxh3::Xxh3Default;
 const MAX_BODY_BYTES: usize = 100_000;
 
 /// The configuration can make any property sensitive, so no metadata are kept, and no message that may quote them.
-fn described(body: &[u8], refusal: &Refusal) -> (RefusedRequest, usize) {
+fn described(body: &[u8], refusal: &ErrorResponse) -> (RefusedRequest, usize) {
     let code = refusal.code;
     let keeps_text = matches!(
         code,
@@ -55,10 +55,10 @@ impl HttpService {
     /// The web UI and the commands that search a registry leave no note.
     pub(super) fn note_refusal(
         &self,
-        routed: &Routed,
+        routed: &RoutedRequest,
         (parts, body): (&Parts, &[u8]),
         sender: Option<&Principal>,
-        refusal: &Refusal,
+        refusal: &ErrorResponse,
     ) {
         let (operation, subject) = match (routed.route.about.id, routed.params.first()) {
             ("registerSchema", Some((_, subject))) => ("registration", subject),
@@ -67,7 +67,7 @@ impl HttpService {
         };
         if !refusal.code.status().is_client_error()
             || parts.headers.contains_key(UNCOUNTED_HEADER)
-            || parts.extensions.get::<Visitor>().is_some()
+            || parts.extensions.get::<UiUser>().is_some()
         {
             return;
         }

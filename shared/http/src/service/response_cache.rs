@@ -4,16 +4,16 @@
 
 mod entries;
 
-use super::last_good::LastGood;
 use super::route::Route;
-use super::rule::Rule;
-use super::{HttpService, Routed};
-use crate::gate::Caller;
-use crate::protocol::failure::Failure;
+use super::rule::AccessRule;
+use super::stale_if_error::LastGood;
+use super::{HttpService, RoutedRequest};
+use crate::auth::Caller;
 use crate::protocol::media_type;
 use crate::protocol::path::subject_of;
 use crate::protocol::reply::Reply;
-use crate::{HttpOptions, Visitor};
+use crate::protocol::request_error::RequestError;
+use crate::{HttpOptions, UiUser};
 use bytes::Bytes;
 use entries::CacheEntries;
 use http::header::ACCEPT;
@@ -148,7 +148,7 @@ impl HttpService {
         let cache = shared.response_cache.as_ref().filter(|_| parts.method == Method::GET)?;
         let cached = cache.entries.get_small(&*key(parts, &[])?)?;
         let dependencies = cached.confirmable()?;
-        let (store, watch) = (shared.registry.store(), self.watch(&parts.method, &parts.headers));
+        let (store, span) = (shared.registry.store(), self.start_span(&parts.method, &parts.headers));
         let now = store.runtime().now_millis();
         let is_same_type = parts.headers.get_all(ACCEPT).iter().eq(&cached.accept);
         let media_type = if is_same_type { None } else { Some(media_type::negotiate(&parts.headers)?) };
@@ -160,28 +160,28 @@ impl HttpService {
             None if store.is_valid_without_read(dependencies, None, true, now) => None,
             None => return None,
         };
-        watch.routed_to_subject(cached.route.about.id, cached.route.pattern, cached.subject.as_deref());
-        watch.called_by(caller.as_ref());
+        span.routed_to_subject(cached.route.about.id, cached.route.pattern, cached.subject.as_deref());
+        span.called_by(caller.as_ref());
         self.note_fetch(&cached.reply, caller.as_ref(), parts);
         let reply = cached.reply.clone();
         let reply = if let Some(media_type) = media_type { reply.media_type(media_type) } else { reply };
-        Some(watch.end(reply.finish(parts, &shared.options)))
+        Some(span.end(reply.finish(parts, &shared.options)))
     }
 
     /// Responds from a cached response that is still true. Otherwise it runs the route, and caches the response if that is possible.
-    pub(super) async fn cached_or_run(
+    pub(super) async fn run_with_cache(
         &self,
-        routed: &Routed,
+        routed: &RoutedRequest,
         parts: &Parts,
         body: &Bytes,
         registry: Registry,
         caller: Option<Caller>,
-    ) -> Result<Reply, Failure> {
+    ) -> Result<Reply, RequestError> {
         let route = routed.route;
         // The web UI shows its visitors their own changes, whatever the bound on staleness.
         let is_cacheable = (route.is_cacheable || route.outlasts_outage)
             && body.len() <= LONGEST_BODY
-            && parts.extensions.get::<Visitor>().is_none();
+            && parts.extensions.get::<UiUser>().is_none();
         let cache = if is_cacheable { self.shared.response_cache.as_ref() } else { None };
         let Some((cache, key)) = cache.and_then(|cache| Some((cache, key(parts, body)?))) else {
             return self.run(routed, parts, body, registry, caller).await;
@@ -192,7 +192,9 @@ impl HttpService {
         let run = || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
         let Some(cached) = cache.entries.get(&key).filter(admits) else {
             // Builds check ever new texts, whereas serializers repeat their requests.
-            if route.about.rule == Rule::Subject(Action::CheckCompatibility) && !cache.entries.admits_one_off(&key) {
+            if route.about.rule == AccessRule::Subject(Action::CheckCompatibility)
+                && !cache.entries.admits_one_off(&key)
+            {
                 return self.run(routed, parts, body, registry, caller).await;
             }
             return run().await;
@@ -211,7 +213,7 @@ impl HttpService {
                 }
             }
             // A failure of the table says nothing about the response, but a refusal does.
-            Ok(_) | Err(Failure::Registry(RegistryError::Store(_))) => {}
+            Ok(_) | Err(RequestError::Registry(RegistryError::Store(_))) => {}
             Err(_) => cache.entries.remove(&key),
         }
         outcome
@@ -223,7 +225,7 @@ impl HttpService {
         store: &Store,
         caller: Option<&Caller>,
         parts: &Parts,
-    ) -> Result<bool, Failure> {
+    ) -> Result<bool, RequestError> {
         let Some(dependencies) = cached.confirmable() else { return Ok(false) };
         if !store.confirm(dependencies, !cached.route.writes).await? {
             return Ok(false);
@@ -239,12 +241,12 @@ impl HttpService {
     async fn run_and_cache(
         &self,
         (cache, key): (&ResponseCache, &[u8]),
-        routed: &Routed,
+        routed: &RoutedRequest,
         parts: &Parts,
         body: &Bytes,
         registry: Registry,
         caller: Option<Caller>,
-    ) -> Result<Reply, Failure> {
+    ) -> Result<Reply, RequestError> {
         let route = routed.route;
         let is_for_outage = route.outlasts_outage && !cache.outage.is_zero();
         if !route.is_cacheable && !is_for_outage {

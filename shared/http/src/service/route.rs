@@ -1,8 +1,8 @@
 //! One call of the API: path, access, documentation, parameters and handler.
 
-use super::call::{Answer, Call};
-use super::rule::Rule;
-use crate::Access;
+use super::call::{Call, HandlerResult};
+use super::rule::AccessRule;
+use crate::RouteSet;
 use crate::protocol::old_clients::OldForm;
 use crate::protocol::parameters::Parameter;
 use crate::protocol::shape::{Shape, Type};
@@ -21,8 +21,8 @@ pub struct Route {
     pub(crate) writes: bool,
     /// The message of a time-out, where Confluent has one (rest-api.md §5, 50002).
     pub(crate) timeout: Option<&'static str>,
-    /// Its names, and the answer of a success.
-    pub(crate) about: About,
+    /// Its names, and the response of a success.
+    pub(crate) about: RouteInfo,
     /// Further sentences for the caller.
     pub(crate) details: &'static str,
     /// The query parameters. Others never reach the handler.
@@ -32,17 +32,17 @@ pub struct Route {
     pub(crate) errors: &'static [ErrorCode],
     /// Whether it needs the table, which may fail.
     pub(crate) uses_table: bool,
-    /// Whether a setting may give its answers a `max-age`.
+    /// Whether a setting may give its responses a `max-age`.
     pub(crate) may_age: bool,
-    /// Whether this process may keep its answers.
+    /// Whether this process may keep its responses.
     pub(crate) is_cacheable: bool,
     /// Whether its cached responses are sent during an outage of the table.
     pub(crate) outlasts_outage: bool,
-    /// Whether its answers are `no-store`.
+    /// Whether its responses are `no-store`.
     pub(crate) is_no_store: bool,
-    /// Whether its answers have the headers of `state_headers`.
+    /// Whether its responses have the headers of `state_headers`.
     pub(crate) tells_state: bool,
-    /// Whether its answers may hold a key in clear.
+    /// Whether its responses may hold a key in clear.
     pub(crate) is_secret: bool,
     /// Whether it obeys `If-Match` and `If-None-Match`.
     pub(crate) is_conditional: bool,
@@ -52,11 +52,11 @@ pub struct Route {
 }
 
 /// The description that every route has.
-pub(crate) struct About {
+pub(crate) struct RouteInfo {
     /// Unique; names the call in generated clients.
     pub(crate) id: &'static str,
     /// The right that it needs.
-    pub(crate) rule: Rule,
+    pub(crate) rule: AccessRule,
     /// The heading in the document.
     pub(crate) group: &'static str,
     /// What it does, in a few words.
@@ -74,7 +74,7 @@ pub(crate) struct RequestBody {
     pub(crate) example: &'static str,
 }
 
-/// The answer of a success.
+/// The response of a success.
 pub(crate) struct Success {
     pub(crate) status: StatusCode,
     pub(crate) content: Content,
@@ -114,31 +114,31 @@ impl Success {
         Self { status: StatusCode::NO_CONTENT, content: Content::Nothing, meaning }
     }
 
-    /// 207 with JSON: each part of the answer has a success or an error of its own.
+    /// 207 with JSON: each part of the response has a success or an error of its own.
     pub(crate) const fn of_each(meaning: &'static str, shape: Shape) -> Self {
         Self { status: StatusCode::MULTI_STATUS, content: Content::Json(shape), meaning }
     }
 }
 
 impl Route {
-    pub(crate) const fn get(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+    pub(crate) const fn get(pattern: &'static str, handler: &'static dyn Handler, about: RouteInfo) -> Self {
         Self::new(Method::GET, pattern, handler, about)
     }
 
     /// A POST that only reads; see [`Route::writes`].
-    pub(crate) const fn post(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+    pub(crate) const fn post(pattern: &'static str, handler: &'static dyn Handler, about: RouteInfo) -> Self {
         Self::new(Method::POST, pattern, handler, about)
     }
 
-    pub(crate) const fn put(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+    pub(crate) const fn put(pattern: &'static str, handler: &'static dyn Handler, about: RouteInfo) -> Self {
         Self::new(Method::PUT, pattern, handler, about).writes()
     }
 
-    pub(crate) const fn delete(pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+    pub(crate) const fn delete(pattern: &'static str, handler: &'static dyn Handler, about: RouteInfo) -> Self {
         Self::new(Method::DELETE, pattern, handler, about).writes()
     }
 
-    const fn new(method: Method, pattern: &'static str, handler: &'static dyn Handler, about: About) -> Self {
+    const fn new(method: Method, pattern: &'static str, handler: &'static dyn Handler, about: RouteInfo) -> Self {
         Self {
             method,
             pattern,
@@ -218,7 +218,7 @@ impl Route {
         self
     }
 
-    /// A setting may give its answers a `max-age`.
+    /// A setting may give its responses a `max-age`.
     pub(crate) const fn may_age(mut self) -> Self {
         self.may_age = true;
         self
@@ -230,25 +230,25 @@ impl Route {
         self
     }
 
-    /// This process may keep those of its answers that the operation vouches for. They depend on no header.
+    /// This process may keep those of its responses that the operation vouches for. They depend on no header.
     pub(crate) const fn cacheable(mut self) -> Self {
         self.is_cacheable = true;
         self
     }
 
-    /// No cache may keep its answers.
+    /// No cache may keep its responses.
     pub(crate) const fn no_store(mut self) -> Self {
         self.is_no_store = true;
         self
     }
 
-    /// Its answer is about one version, and has headers if that is not enabled.
-    pub(crate) const fn tells_state(mut self) -> Self {
+    /// Its response is about one version, and has headers if that is not enabled.
+    pub(crate) const fn with_state_headers(mut self) -> Self {
         self.tells_state = true;
         self
     }
 
-    /// Its answers may hold a key in clear. They are `no-store`, and have no `ETag`, which is a weak hash of the body.
+    /// Its responses may hold a key in clear. They are `no-store`, and have no `ETag`, which is a weak hash of the body.
     pub(crate) const fn secret(mut self) -> Self {
         self.is_secret = true;
         self.no_store()
@@ -260,14 +260,14 @@ impl Route {
         self
     }
 
-    /// It scans the table, and reads its cursor with `scan_sealing`.
+    /// It scans the table, and reads its cursor with `scan_cursor_key`.
     pub(crate) const fn scans(mut self) -> Self {
         self.scans = true;
         self
     }
 
     /// Judges the call by the rule, and runs the handler.
-    pub(crate) async fn run(&self, call: Call) -> Answer {
+    pub(crate) async fn run(&self, call: Call) -> HandlerResult {
         self.about.rule.check(&call)?;
         self.handler.run(call).await
     }
@@ -277,23 +277,23 @@ impl Route {
         self.query.iter().any(|declared| declared.name == parameter)
     }
 
-    pub(crate) fn is_open(&self, access: Access) -> bool {
-        access == Access::All || !self.writes
+    pub(crate) fn is_open(&self, access: RouteSet) -> bool {
+        access == RouteSet::All || !self.writes
     }
 }
 
 /// The function that answers a call. Every `async fn(Call) -> Answer` is one.
 pub(crate) trait Handler: Sync {
     /// The future of the function, on the heap: the futures of two functions have different sizes.
-    fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = Answer> + Send>>;
+    fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = HandlerResult> + Send>>;
 }
 
 impl<F, A> Handler for F
 where
     F: Fn(Call) -> A + Sync,
-    A: Future<Output = Answer> + Send + 'static,
+    A: Future<Output = HandlerResult> + Send + 'static,
 {
-    fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = Answer> + Send>> {
+    fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = HandlerResult> + Send>> {
         Box::pin(self(call))
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the routes of a path.
 
-use super::options::Access;
+use super::options::RouteSet;
 use super::route::Route;
 use crate::protocol::path::Params;
 use http::Method;
@@ -59,13 +59,13 @@ fn parameter_name(part: &str) -> Option<&str> {
 
 impl MatchedPath {
     /// The route for a method: HEAD is served where GET is.
-    pub(crate) fn route(&self, method: &Method, access: Access) -> Option<&'static Route> {
+    pub(crate) fn route(&self, method: &Method, access: RouteSet) -> Option<&'static Route> {
         let method = if method == Method::HEAD { &Method::GET } else { method };
         self.routes.iter().find(|route| route.method == *method && route.is_open(access)).copied()
     }
 
     /// The value of `Allow`.
-    pub(crate) fn allow(&self, access: Access) -> String {
+    pub(crate) fn allow(&self, access: RouteSet) -> String {
         let open = self.routes.iter().filter(|route| route.is_open(access));
         let mut methods: Vec<&str> = open.map(|route| route.method.as_str()).collect();
         if methods.contains(&"GET") {

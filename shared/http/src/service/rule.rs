@@ -1,15 +1,15 @@
 //! The right that a route needs. `About` has no default for it, so a route without a rule does not compile.
 
 use super::call::Call;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{FORCE_REGISTER, PERMANENT};
+use crate::protocol::request_error::RequestError;
 use registrar_access::{Action, Resource, Role};
 use registrar_model::Subject;
 use registrar_registry::Registry;
 
 /// What is judged before the handler runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Rule {
+pub(crate) enum AccessRule {
     /// Nothing, not even credentials.
     Public,
     /// An action on the registry.
@@ -26,7 +26,7 @@ pub(crate) enum Rule {
     EachFound(Action),
 }
 
-impl Rule {
+impl AccessRule {
     pub(crate) fn action(self) -> Option<Action> {
         match self {
             Self::Public => None,
@@ -39,30 +39,31 @@ impl Rule {
         }
     }
 
-    pub(crate) fn check(self, call: &Call) -> Result<(), Failure> {
+    pub(crate) fn check(self, call: &Call) -> Result<(), RequestError> {
         if call.caller.is_none() {
             // An exporter reaches only the operator's destinations, and reveals nothing that an open registry hides.
             let is_about_access =
                 |action: Action| action.role() == Role::Administrator && action != Action::ManageExporters;
             let administers = self.action().is_some_and(is_about_access);
-            return if administers { Err(Failure::Open) } else { Ok(()) };
+            return if administers { Err(RequestError::Open) } else { Ok(()) };
         }
         let registry = call.registry();
         Ok(match self {
             Self::Public | Self::EachFound(_) => Ok(()),
             Self::Registration if registry.only_reads(&call.subject()) => Ok(()),
             Self::Registration => return Self::Subject(Action::RegisterSchema).check(call),
-            Self::Registry(action) => registry.demand(action, Resource::Registry),
+            Self::Registry(action) => registry.require_permission(action, Resource::Registry),
             Self::Context(action) => {
-                registry.demand(action, Resource::Context(Subject::parse(call.param("context")).context()))
+                registry.require_permission(action, Resource::Context(Subject::parse(call.param("context")).context()))
             }
-            Self::Scope(action) => registry.demand(action, Resource::of_scope(&call.subject())),
+            Self::Scope(action) => registry.require_permission(action, Resource::of_scope(&call.subject())),
             Self::Subject(action) => {
                 let permanent = call.query.flag(&PERMANENT).then_some(Action::DeletePermanently);
                 let unchecked = call.query.flag(&FORCE_REGISTER).then_some(Action::RegisterUnchecked);
                 let mut actions = [Some(action), permanent, unchecked].into_iter().flatten();
-                let judge = if action == Action::ManageDeks { Registry::insist } else { Registry::demand };
-                actions.try_for_each(|action| judge(registry, action, Resource::Subject(&call.subject())))
+                let evaluate =
+                    if action == Action::ManageDeks { Registry::insist } else { Registry::require_permission };
+                actions.try_for_each(|action| evaluate(registry, action, Resource::Subject(&call.subject())))
             }
         }?)
     }

@@ -1,11 +1,11 @@
 //! What a process does before its first request.
 
 use super::HttpService;
-use crate::Access;
-use crate::gate::Gate;
-use crate::protocol::failure::Failure;
+use crate::RouteSet;
+use crate::auth::Authorizer;
+use crate::protocol::error_response::ErrorResponse;
 use crate::protocol::random::random;
-use crate::protocol::refusal::Refusal;
+use crate::protocol::request_error::RequestError;
 use futures_util::future::BoxFuture;
 use http::HeaderMap;
 
@@ -23,19 +23,19 @@ impl HttpService {
                 && !self.shared.options.has_only_pages()
                 && let Err(failure) = self.prepare_gate(gate).await
             {
-                let Refusal { message, detail, .. } = self.refusal(failure, None);
+                let ErrorResponse { message, detail, .. } = self.refusal(failure, None);
                 tracing::warn!(error = detail.unwrap_or(message), "the policy was not read or begun at the start");
             }
         })
     }
 
-    async fn prepare_gate(&self, gate: &Gate) -> Result<(), Failure> {
+    async fn prepare_gate(&self, gate: &Authorizer) -> Result<(), RequestError> {
         let options = &self.shared.options;
         let registry = self.shared.registry.for_request(&self.deadline());
         // An embedded table has no round trips to save.
         let is_remote = registry.store().has_outage_watch();
         let has_policy = is_remote && gate.preload(registry.store()).await?;
-        if !has_policy && options.access == Access::All && !options.replica {
+        if !has_policy && options.access == RouteSet::All && !options.replica {
             registry.begin_policy(random()?).await?;
             if is_remote {
                 gate.preload(registry.store()).await?;
@@ -50,7 +50,7 @@ impl HttpService {
             let registry = self.shared.registry.for_request(&self.deadline());
             let registry = self.shared.options.audit.authored(registry, "switchChanges", None, &HeaderMap::new());
             let Err(error) = registry.switch_feed(true).await else { return Ok(()) };
-            let Refusal { message, detail, .. } = self.refusal(error.into(), None);
+            let ErrorResponse { message, detail, .. } = self.refusal(error.into(), None);
             Err(detail.map_or_else(|| message.clone(), |detail| format!("{message}: {detail}")))
         })
     }

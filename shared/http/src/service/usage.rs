@@ -1,8 +1,8 @@
 //! Notes of fetches. A request only puts one into memory, once a day for each schema and principal.
 
-use crate::gate::{Caller, DAY_MILLIS, KEY_USE};
+use crate::auth::{Caller, DAY_MILLIS, KEY_USE};
 use crate::protocol::reply::{Fetch, Reply};
-use crate::{Access, HttpService, Visitor};
+use crate::{HttpService, RouteSet, UiUser};
 use futures_util::future::BoxFuture;
 use http::request::Parts;
 use registrar_access::AuthMethod;
@@ -49,7 +49,7 @@ impl HttpService {
         let (key, day) = (hasher.finish(), self.shared.registry.store().runtime().now_millis() / DAY_MILLIS);
         if notes.noted.get(&key) == Some(day)
             || parts.headers.contains_key(UNCOUNTED_HEADER)
-            || parts.extensions.get::<Visitor>().is_some()
+            || parts.extensions.get::<UiUser>().is_some()
         {
             return;
         }
@@ -70,7 +70,7 @@ impl HttpService {
     }
 
     pub(super) fn stores_fetches(&self) -> bool {
-        self.shared.options.access == Access::All && !self.shared.options.replica
+        self.shared.options.access == RouteSet::All && !self.shared.options.replica
     }
 
     /// Writes the fetches and refusals that were noted since the last call. After a failure, or if it is dropped, the next call repeats them.

@@ -2,12 +2,12 @@
 
 mod collector;
 mod otel_settings;
+mod request_span;
 mod trace_context;
 mod traces;
-mod watch;
 
+pub(crate) use request_span::RequestSpan;
 pub use traces::Traces;
-pub(crate) use watch::Watch;
 
 use registrar_settings::{Values, declared};
 use std::sync::Arc;

@@ -15,7 +15,7 @@ use std::sync::{Arc, Mutex};
 struct Failing(Mutex<Vec<KmsError>>);
 
 impl Failing {
-    fn answer<T: Send + 'static>(&self, success: T) -> KmsCall<'_, T> {
+    fn respond<T: Send + 'static>(&self, success: T) -> KmsCall<'_, T> {
         Box::pin(std::future::ready(self.0.lock().unwrap().pop().map_or(Ok(success), Err)))
     }
 }
@@ -26,17 +26,17 @@ impl KeyProvider for Failing {
     }
 
     fn wrap<'a>(&'a self, _: &'a str, material: &'a KeyMaterial) -> KmsCall<'a, Vec<u8>> {
-        self.answer(material.reveal().to_vec())
+        self.respond(material.reveal().to_vec())
     }
 
     fn unwrap<'a>(&'a self, _: &'a str, wrapped: &'a [u8]) -> KmsCall<'a, KeyMaterial> {
-        self.answer(KeyMaterial::new(wrapped.to_vec()))
+        self.respond(KeyMaterial::new(wrapped.to_vec()))
     }
 }
 
 async fn ask(service: &HttpService, method: &str, path: &str, body: &Value) -> Value {
     let request = Request::builder().method(method).uri(format!("/dek-registry/v1/keks{path}"));
-    let answer = Box::pin(service.answer(request.body(Bytes::from(body.to_string())).unwrap())).await;
+    let answer = Box::pin(service.respond(request.body(Bytes::from(body.to_string())).unwrap())).await;
     serde_json::from_slice(answer.body()).unwrap()
 }
 

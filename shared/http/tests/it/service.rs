@@ -7,10 +7,10 @@ use http::{Method, Request, Response};
 use http_body_util::BodyExt;
 use registrar_formats::ProtobufRules;
 use registrar_harness::{TestTable, instant_runtime};
-use registrar_http::{Access, HttpOptions, HttpService, service};
+use registrar_http::{HttpOptions, HttpService, RouteSet, service};
 use registrar_registry::{Registry, Settings};
 use registrar_store::Store;
-use registrar_store::table::{Call, Observed, Observer, Operation};
+use registrar_store::table::{ObservedTable, Observer, Operation, TableCall};
 use serde_json::{Value, json};
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ async fn send(
     for (name, value) in headers {
         request.headers_mut().append(*name, value.parse().unwrap());
     }
-    service.answer(request).await
+    service.respond(request).await
 }
 
 #[track_caller]
@@ -62,7 +62,7 @@ async fn bodies_over_the_limit_are_413_and_change_nothing() {
     check_error(&limited.receive(streamed, std::future::pending(), async || ()).await.unwrap_err(), 413, &message);
     let streamed = Request::post("/subjects/s").body(http_body_util::Full::new(Bytes::from(NEW))).unwrap();
     let received = limited.receive(streamed, std::future::pending(), async || ()).await.unwrap();
-    assert_eq!(limited.answer_received(received).await.status(), 200);
+    assert_eq!(limited.respond_to_received(received).await.status(), 200);
 }
 
 #[tokio::test]
@@ -87,7 +87,7 @@ async fn bodies_that_others_leave_no_room_for_are_429() {
         2 * NEW.len()
     );
     check_error(&refused, 429, &message);
-    assert_eq!(service.answer_received(held).await.status(), 404);
+    assert_eq!(service.respond_to_received(held).await.status(), 404);
     assert!(service.receive(request(), std::future::pending(), async || ()).await.is_ok());
 }
 
@@ -95,7 +95,7 @@ async fn bodies_that_others_leave_no_room_for_are_429() {
 async fn a_reader_refuses_every_write() {
     let shared = registry().await;
     let writer = service(shared.clone(), HttpOptions::default());
-    let reader = service(shared, HttpOptions { access: Access::ReadsOnly, ..HttpOptions::default() });
+    let reader = service(shared, HttpOptions { access: RouteSet::ReadsOnly, ..HttpOptions::default() });
     assert_eq!(send(&writer, Method::POST, "/subjects/s/versions", &[], NEW).await.status(), 200);
     for (method, target, allow) in [
         (Method::POST, "/subjects/s/versions", "GET, HEAD, OPTIONS"),
@@ -197,7 +197,7 @@ async fn the_old_number_of_a_conflict_is_a_setting() {
 struct Panicking;
 
 impl Observer for Panicking {
-    fn around<'a, T: Send + 'a>(&'a self, _: Operation, _: Call<'a, T>) -> Call<'a, T> {
+    fn around<'a, T: Send + 'a>(&'a self, _: Operation, _: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async { panic!("a bug") })
     }
 }
@@ -206,7 +206,7 @@ impl Observer for Panicking {
 #[tokio::test]
 async fn a_panic_is_500_and_the_next_request_is_served() {
     let table = TestTable::Embedded.not_made(instant_runtime(1)).table();
-    let store = Store::new(Arc::new(Observed { table, observer: Panicking }), instant_runtime(1));
+    let store = Store::new(Arc::new(ObservedTable { table, observer: Panicking }), instant_runtime(1));
     let service = service(Registry::new(store, Settings::default()), HttpOptions::default());
     for _ in 0..2 {
         let response = send(&service, Method::GET, "/subjects/s/versions", &[("x-request-id", "1")], "").await;

@@ -17,7 +17,7 @@ async fn check(name: &str, value: &str, exchanges: Vec<Exchange>) {
     let service = service(registry, settings.http);
     for (method, target, body, status, members) in exchanges {
         let request = Request::builder().method(method).uri(target).body(Bytes::from(body.to_string())).unwrap();
-        let response = service.answer(request).await;
+        let response = service.respond(request).await;
         let answer: Value = serde_json::from_slice(response.body()).unwrap();
         assert_eq!(response.status().as_u16(), status, "{name}: {method} {target} {answer}");
         for (member, expected) in members.as_object().unwrap() {

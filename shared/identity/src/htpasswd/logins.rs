@@ -3,7 +3,7 @@
 //! A password is remembered only for the network that sent it, so every other network needs bcrypt for each guess. The guesses
 //! of a pair are never forgotten before its password, so the remembered hash answers no more than the limit allows.
 
-use crate::{Refused, age, lock};
+use crate::{AuthenticationError, age, lock};
 use ring::hmac::{self, Tag};
 use ring::rand::SystemRandom;
 use std::collections::HashMap;
@@ -51,14 +51,14 @@ impl Logins {
 
     /// Returns whether the password is remembered as right, and otherwise counts a guess. Over the limit the right password is
     /// `Busy` as well, since a different answer would confirm it.
-    pub(super) fn is_known(&self, attempt: &LoginAttempt, now: SystemTime) -> Result<bool, Refused> {
+    pub(super) fn is_known(&self, attempt: &LoginAttempt, now: SystemTime) -> Result<bool, AuthenticationError> {
         let mut pairs = lock(&self.pairs);
         make_room(&mut pairs);
         let Passwords { right, guesses } = pairs.entry(attempt.pair.clone()).or_default();
         guesses.retain(|(_, time)| age(*time, now) < WINDOW);
         let is_counted = guesses.iter().any(|(guess, _)| are_equal(guess, &attempt.password));
         if !is_counted && guesses.len() >= MAX_GUESSES {
-            return Err(Refused::Busy);
+            return Err(AuthenticationError::Busy);
         }
         let is_right = right.is_some_and(|right| are_equal(&right, &attempt.password));
         if !is_right && !is_counted {

@@ -4,7 +4,7 @@ mod logins;
 mod queue;
 mod users;
 
-use crate::{FileStamp, Refused, lock};
+use crate::{AuthenticationError, FileStamp, lock};
 use logins::Logins;
 use queue::BcryptQueue;
 use registrar_access::{AuthMethod, Principal};
@@ -17,7 +17,7 @@ use users::Users;
 
 /// bcrypt ignores further bytes.
 const MAX_PASSWORD_BYTES: usize = 72;
-const WRONG: Refused = Refused::Invalid("the user or the password is wrong");
+const WRONG: AuthenticationError = AuthenticationError::Invalid("the user or the password is wrong");
 
 /// An htpasswd file with bcrypt hashes. It is read again when it changes.
 pub struct Htpasswd {
@@ -51,7 +51,7 @@ impl Htpasswd {
         password: &[u8],
         source: Option<IpAddr>,
         now: SystemTime,
-    ) -> Result<Principal, Refused> {
+    ) -> Result<Principal, AuthenticationError> {
         // bcrypt repeats a password with a zero between, so `a\0a` would pass for `a`.
         let is_checkable = password.len() <= MAX_PASSWORD_BYTES && !password.contains(&0);
         let principal = Principal::new(AuthMethod::User, user).filter(|_| is_checkable).ok_or(WRONG)?;
@@ -70,14 +70,14 @@ impl Htpasswd {
     }
 
     /// Returns the file as it is now. A broken file admits nobody: its change may have removed a user.
-    fn current(&self) -> Result<Arc<FileVersion>, Refused> {
+    fn current(&self) -> Result<Arc<FileVersion>, AuthenticationError> {
         let stamp = FileStamp::of(&self.path);
         let mut last = lock(&self.last_read);
         // A failure may pass without a change of the file, such as a lack of file descriptors.
         if last.stamp != stamp || last.version.is_err() {
             *last = LastRead { stamp, version: FileVersion::read(&self.path) };
         }
-        last.version.clone().map_err(Refused::Unavailable)
+        last.version.clone().map_err(AuthenticationError::Unavailable)
     }
 }
 

@@ -1,6 +1,6 @@
 //! The bound on bcrypt: one check runs at a time, and the waiting networks take turns.
 
-use crate::{Refused, lock};
+use crate::{AuthenticationError, lock};
 use std::collections::HashMap;
 use std::net::Ipv6Addr;
 use std::sync::Arc;
@@ -19,8 +19,8 @@ pub(super) struct BcryptQueue {
 
 impl BcryptQueue {
     /// Waits until the earlier checks of this network have ended.
-    pub(super) async fn turn_of(&self, network: Ipv6Addr) -> Result<OwnedMutexGuard<()>, Refused> {
-        Ok(self.join(network).ok_or(Refused::Busy)?.lock_owned().await)
+    pub(super) async fn turn_of(&self, network: Ipv6Addr) -> Result<OwnedMutexGuard<()>, AuthenticationError> {
+        Ok(self.join(network).ok_or(AuthenticationError::Busy)?.lock_owned().await)
     }
 
     fn join(&self, network: Ipv6Addr) -> Option<Arc<Mutex<()>>> {
@@ -37,13 +37,13 @@ impl BcryptQueue {
         &self,
         turn: OwnedMutexGuard<()>,
         check: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, Refused> {
+    ) -> Result<T, AuthenticationError> {
         let thread = Arc::clone(&self.thread).lock_owned().await;
         let task = tokio::task::spawn_blocking(move || {
             let _held = (thread, turn);
             check()
         });
-        task.await.map_err(|error| Refused::Unavailable(error.to_string()))
+        task.await.map_err(|error| AuthenticationError::Unavailable(error.to_string()))
     }
 }
 

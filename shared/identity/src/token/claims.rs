@@ -1,6 +1,6 @@
 //! What the claims of a signed token mean.
 
-use crate::Refused;
+use crate::AuthenticationError;
 use registrar_access::{AuthMethod, Grant, Principal};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -27,31 +27,31 @@ pub(super) struct Lifetime {
 }
 
 impl Lifetime {
-    pub(super) fn check(&self, now: SystemTime) -> Result<(), Refused> {
+    pub(super) fn check(&self, now: SystemTime) -> Result<(), AuthenticationError> {
         match now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64() {
-            now if now >= self.until => Err(Refused::Invalid("the token has expired")),
-            now if now < self.from => Err(Refused::Invalid("the token is not valid yet")),
+            now if now >= self.until => Err(AuthenticationError::Invalid("the token has expired")),
+            now if now < self.from => Err(AuthenticationError::Invalid("the token is not valid yet")),
             _ => Ok(()),
         }
     }
 }
 
 impl ClaimRules {
-    pub(super) fn lifetime(&self, claims: &Value) -> Result<Lifetime, Refused> {
+    pub(super) fn lifetime(&self, claims: &Value) -> Result<Lifetime, AuthenticationError> {
         let start = |name| {
             claims
                 .get(name)
                 .map_or(Some(0.0), Value::as_f64)
-                .ok_or(Refused::Invalid("a time in the token is not a number"))
+                .ok_or(AuthenticationError::Invalid("a time in the token is not a number"))
         };
-        let end = claims["exp"].as_f64().ok_or(Refused::Invalid("the token has no expiry"))?;
+        let end = claims["exp"].as_f64().ok_or(AuthenticationError::Invalid("the token has no expiry"))?;
         let skew = f64::from(self.skew_seconds);
         Ok(Lifetime { from: start("nbf")?.max(start("iat")?) - skew, until: end + skew })
     }
 
-    pub(super) fn principal(&self, claims: &Value) -> Result<Principal, Refused> {
+    pub(super) fn principal(&self, claims: &Value) -> Result<Principal, AuthenticationError> {
         if !texts(claim(claims, &self.audience_claim)).any(|named| self.audiences.iter().any(|own| own == named)) {
-            return Err(Refused::Invalid("the token is for another audience"));
+            return Err(AuthenticationError::Invalid("the token is for another audience"));
         }
         let mut principal = self.identity(claims)?;
         principal.grants = self.grants(claims);
@@ -59,12 +59,12 @@ impl ClaimRules {
     }
 
     /// Returns the subject with its groups and attributes, and without roles. The caller checks the audience.
-    pub(super) fn identity(&self, claims: &Value) -> Result<Principal, Refused> {
+    pub(super) fn identity(&self, claims: &Value) -> Result<Principal, AuthenticationError> {
         let prefixed = |name| format!("{}:{name}", self.name);
         let subject = claim(claims, &self.subject_claim).as_str().filter(|subject| !subject.is_empty());
         let mut principal = subject
             .and_then(|subject| Principal::new(AuthMethod::Jwt, &prefixed(subject)))
-            .ok_or(Refused::Invalid("the token has no valid subject"))?
+            .ok_or(AuthenticationError::Invalid("the token has no valid subject"))?
             .in_groups(texts(claim(claims, &self.groups_claim)).map(prefixed));
         principal.attributes = self
             .attributes

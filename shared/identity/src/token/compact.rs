@@ -1,13 +1,13 @@
 //! The three parts of a token (RFC 7515 §7.1), read but not verified.
 
-use crate::Refused;
+use crate::AuthenticationError;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::Deserialize;
 use serde_json::Value;
 
 const MAX_TOKEN_BYTES: usize = 16 << 10;
-const MALFORMED: Refused = Refused::Invalid("the token is malformed");
+const MALFORMED: AuthenticationError = AuthenticationError::Invalid("the token is malformed");
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "UPPERCASE")]
@@ -35,16 +35,16 @@ pub(super) struct Token<'a> {
 }
 
 impl<'a> Token<'a> {
-    pub(super) fn parse(text: &'a str) -> Result<Self, Refused> {
+    pub(super) fn parse(text: &'a str) -> Result<Self, AuthenticationError> {
         let (signed, signature) = text.rsplit_once('.').filter(|_| text.len() <= MAX_TOKEN_BYTES).ok_or(MALFORMED)?;
         let (header, claims) = signed.split_once('.').ok_or(MALFORMED)?;
         let (header, claims) = object(header).zip(object(claims)).ok_or(MALFORMED)?;
         if header.get("crit").is_some() {
-            return Err(Refused::Invalid("the token demands an extension"));
+            return Err(AuthenticationError::Invalid("the token demands an extension"));
         }
         let algorithm = Algorithm::deserialize(&header["alg"]).ok().filter(|_| header["alg"].is_string());
         Ok(Self {
-            algorithm: algorithm.ok_or(Refused::Invalid(
+            algorithm: algorithm.ok_or(AuthenticationError::Invalid(
                 "the algorithm of the token is not HS256, RS256/384/512, PS256/384/512, ES256/384 or EdDSA",
             ))?,
             kid: Option::deserialize(&header["kid"]).map_err(|_| MALFORMED)?,

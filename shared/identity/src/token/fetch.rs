@@ -14,12 +14,12 @@ const MAX_BYTES: usize = 64 << 10;
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(4_500);
 
 /// A function that downloads a key set.
-pub type Fetch = Arc<dyn Fn(Uri) -> Fetching + Send + Sync>;
+pub type JwksFetcher = Arc<dyn Fn(Uri) -> JwksFuture + Send + Sync>;
 
 /// A download, which ends in the body or in the cause of the failure.
-pub type Fetching = Pin<Box<dyn Future<Output = Result<Vec<u8>, String>> + Send>>;
+pub type JwksFuture = Pin<Box<dyn Future<Output = Result<Vec<u8>, String>> + Send>>;
 
-pub(super) fn over_https(roots: Option<RootCertStore>) -> Fetch {
+pub(super) fn over_https(roots: Option<RootCertStore>) -> JwksFetcher {
     Arc::new(move |url| Box::pin(get(url, roots.clone())))
 }
 

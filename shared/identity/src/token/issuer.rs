@@ -2,13 +2,13 @@
 
 use super::claims::{ClaimRules, Lifetime, texts};
 use super::compact::{Algorithm, Token};
-use super::fetch::{self, Fetch};
+use super::fetch::{self, JwksFetcher};
 use super::jwks;
 use super::key::{self, KeySet};
 use super::remote_keys::RemoteKeys;
 use super::sign_in::{SignInClient, SignInSetting};
 use crate::files::read_file;
-use crate::{Refused, lock, read_secret_file};
+use crate::{AuthenticationError, lock, read_secret_file};
 use http::Uri;
 use registrar_access::{Grant, Role};
 use registrar_net::read_roots;
@@ -61,7 +61,7 @@ enum KeySource {
 }
 
 impl Issuer {
-    pub(super) fn new(setting: IssuerSetting, fetch: Option<&Fetch>) -> Result<Self, String> {
+    pub(super) fn new(setting: IssuerSetting, fetch: Option<&JwksFetcher>) -> Result<Self, String> {
         let named = |error| format!("issuer '{}': {error}", setting.name);
         Ok(Self {
             claims: setting.claim_rules().map_err(named)?,
@@ -83,10 +83,14 @@ impl Issuer {
     }
 
     /// Checks the signature and the times of a token. Returns the keys that counted, and the lifetime.
-    pub(super) async fn verify(&self, token: &Token<'_>, now: SystemTime) -> Result<(KeySet, Lifetime), Refused> {
+    pub(super) async fn verify(
+        &self,
+        token: &Token<'_>,
+        now: SystemTime,
+    ) -> Result<(KeySet, Lifetime), AuthenticationError> {
         let keys = self.keys(token.kid.as_deref(), now).await?;
         if !keys.iter().any(|key| key.has_signed(token)) {
-            return Err(Refused::Invalid("no key of the issuer has signed the token"));
+            return Err(AuthenticationError::Invalid("no key of the issuer has signed the token"));
         }
         let lifetime = self.claims.lifetime(&token.claims)?;
         lifetime.check(now)?;
@@ -94,7 +98,7 @@ impl Issuer {
     }
 
     /// Returns the keys that count now. A `kid` that they lack may cause a fetch.
-    pub(super) async fn keys(&self, kid: Option<&str>, now: SystemTime) -> Result<KeySet, Refused> {
+    pub(super) async fn keys(&self, kid: Option<&str>, now: SystemTime) -> Result<KeySet, AuthenticationError> {
         let keys = match &self.source {
             KeySource::Fixed(keys) => Ok(Arc::clone(keys)),
             KeySource::Secret { keys, .. } => {
@@ -102,7 +106,9 @@ impl Issuer {
             }
             KeySource::Remote(remote) => remote.keys(kid, now).await,
         };
-        keys.map_err(|cause| Refused::Unavailable(format!("issuer '{}' has no keys: {cause}", self.claims.name)))
+        keys.map_err(|cause| {
+            AuthenticationError::Unavailable(format!("issuer '{}' has no keys: {cause}", self.claims.name))
+        })
     }
 }
 
@@ -142,7 +148,7 @@ impl IssuerSetting {
         client.transpose().map_err(|error| format!("signIn: {error}"))
     }
 
-    fn key_source(&self, fetch: Option<&Fetch>) -> Result<KeySource, String> {
+    fn key_source(&self, fetch: Option<&JwksFetcher>) -> Result<KeySource, String> {
         let has_secret = self.secret_file.is_some() || self.secret_arn.is_some();
         if self.algorithm.is_some_and(|algorithm| (algorithm == Algorithm::Hs256) != has_secret) {
             return Err("the algorithm HS256 needs a secret, and the others need public keys".to_owned());
@@ -165,7 +171,7 @@ impl IssuerSetting {
         }
     }
 
-    fn remote(&self, url: &str, fetch: Option<&Fetch>) -> Result<KeySource, String> {
+    fn remote(&self, url: &str, fetch: Option<&JwksFetcher>) -> Result<KeySource, String> {
         let url = https_address(url).ok_or("jwksUrl must be an https address without user and password")?;
         let roots = self.ca_file.as_deref().map(read_roots).transpose()?;
         let fetch = fetch.cloned().unwrap_or_else(|| fetch::over_https(roots));

@@ -3,24 +3,24 @@
 //! ring checks the signatures. The crate `jsonwebtoken` would only split the token: it has no backend for ring, and its check
 //! of claims reads the system's clock and knows only `aud` as the audience.
 
+mod cache;
 mod claims;
 mod compact;
 mod fetch;
 mod issuer;
 mod jwks;
 mod key;
-mod remembered;
 mod remote_keys;
 mod sign_in;
 
-pub use fetch::{Fetch, Fetching};
-pub use sign_in::{Exchange, Exchanging, IssuerResponse, SignInAttempt};
+pub use fetch::{JwksFetcher, JwksFuture};
+pub use sign_in::{IssuerResponse, SignInAttempt, TokenExchange, TokenFuture};
 
-use crate::{Refused, lock};
+use crate::{AuthenticationError, lock};
+use cache::{RememberedTokens, VerifiedToken};
 use compact::Token;
 use issuer::{Issuer, IssuerSetting};
 use registrar_access::Principal;
-use remembered::{RememberedTokens, VerifiedToken};
 use ring::digest::{SHA256, digest};
 use std::fmt;
 use std::sync::{Arc, Mutex};
@@ -31,7 +31,7 @@ pub struct Issuers {
     all: Vec<Arc<Issuer>>,
     remembered: Mutex<RememberedTokens>,
     /// `None` if a `tokenUrl` is called over HTTPS.
-    exchange: Option<Exchange>,
+    exchange: Option<TokenExchange>,
 }
 
 impl Issuers {
@@ -41,7 +41,7 @@ impl Issuers {
     }
 
     /// Reads the setting like [`Self::parse`]. If `fetch` is given, it takes the place of HTTPS.
-    pub fn parse_with(json: &str, fetch: Option<&Fetch>) -> Result<Self, String> {
+    pub fn parse_with(json: &str, fetch: Option<&JwksFetcher>) -> Result<Self, String> {
         let settings: Vec<IssuerSetting> = serde_json::from_str(json).map_err(|error| error.to_string())?;
         let mut issuers: Vec<Arc<Issuer>> = Vec::new();
         for setting in settings {
@@ -72,7 +72,7 @@ impl Issuers {
     }
 
     /// Returns the principal of a token. It may wait 5 seconds for the keys of the issuer.
-    pub async fn verify(&self, token: &str, now: SystemTime) -> Result<Principal, Refused> {
+    pub async fn verify(&self, token: &str, now: SystemTime) -> Result<Principal, AuthenticationError> {
         let hash = digest(&SHA256, token.as_bytes());
         let known = lock(&self.remembered).get(&hash);
         if let Some(known) = known {
@@ -88,10 +88,10 @@ impl Issuers {
         Ok(principal)
     }
 
-    async fn verify_anew(&self, text: &str, now: SystemTime) -> Result<VerifiedToken, Refused> {
+    async fn verify_anew(&self, text: &str, now: SystemTime) -> Result<VerifiedToken, AuthenticationError> {
         let token = Token::parse(text)?;
         let issuer = self.all.iter().find(|issuer| token.claims["iss"] == issuer.iss);
-        let issuer = Arc::clone(issuer.ok_or(Refused::Invalid("the issuer of the token is unknown"))?);
+        let issuer = Arc::clone(issuer.ok_or(AuthenticationError::Invalid("the issuer of the token is unknown"))?);
         let (keys, lifetime) = issuer.verify(&token, now).await?;
         Ok(VerifiedToken {
             principal: issuer.claims.principal(&token.claims)?,

@@ -1,7 +1,7 @@
 //! When the keys behind a `jwksUrl` are fetched, and how long they count.
 
 use super::compact::Algorithm;
-use super::fetch::Fetch;
+use super::fetch::JwksFetcher;
 use super::jwks;
 use super::key::KeySet;
 use crate::{age, lock};
@@ -19,7 +19,7 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct RemoteKeys {
     url: Uri,
-    fetch: Fetch,
+    fetch: JwksFetcher,
     algorithm: Option<Algorithm>,
     max_age: Duration,
     history: Mutex<FetchHistory>,
@@ -35,13 +35,13 @@ struct FetchHistory {
 }
 
 impl RemoteKeys {
-    pub(super) fn new(url: Uri, fetch: Fetch, algorithm: Option<Algorithm>, max_age: Duration) -> Arc<Self> {
+    pub(super) fn new(url: Uri, fetch: JwksFetcher, algorithm: Option<Algorithm>, max_age: Duration) -> Arc<Self> {
         Arc::new(Self { url, fetch, algorithm, max_age, history: Mutex::default(), flight: Arc::default() })
     }
 
     /// Returns the keys, or the cause of the last failure.
     ///
-    /// The request that starts a refresh waits for it, since Lambda stops a task after the answer. Other requests wait only if
+    /// The request that starts a refresh waits for it, since Lambda stops a task after the response. Other requests wait only if
     /// they lack their key.
     pub(super) async fn keys(self: &Arc<Self>, kid: Option<&str>, now: SystemTime) -> Result<KeySet, String> {
         let fitting = |max_age| self.younger_than(max_age, now).filter(|keys| keys.iter().any(|key| key.fits(kid)));

@@ -4,7 +4,7 @@ use crate::at;
 use crate::signer::{Signer, setting};
 use futures_util::FutureExt;
 use futures_util::future::join_all;
-use registrar_identity::{Fetch, Issuers, Refused};
+use registrar_identity::{AuthenticationError, Issuers, JwksFetcher};
 use serde_json::json;
 use std::sync::{Arc, Mutex};
 
@@ -26,7 +26,7 @@ impl Scene {
     fn new(signer: &Signer) -> Self {
         let server = Arc::<Mutex<KeyServer>>::default();
         let shared = Arc::clone(&server);
-        let fetch: Fetch = Arc::new(move |url| {
+        let fetch: JwksFetcher = Arc::new(move |url| {
             let mut server = shared.lock().unwrap();
             server.asked.push(url.to_string());
             match server.body.clone() {
@@ -49,9 +49,9 @@ impl Scene {
     async fn send(&self, token: &str, seconds: u64) -> (u16, usize) {
         let status = match self.issuers.verify(token, at(seconds)).await {
             Ok(_) => 200,
-            Err(Refused::Invalid(_)) => 401,
-            Err(Refused::Busy) => 429,
-            Err(Refused::Unavailable(_)) => 503,
+            Err(AuthenticationError::Invalid(_)) => 401,
+            Err(AuthenticationError::Busy) => 429,
+            Err(AuthenticationError::Unavailable(_)) => 503,
         };
         (status, self.server.lock().unwrap().asked.len())
     }
@@ -61,7 +61,7 @@ impl Scene {
 async fn keys_are_fetched_once_when_first_needed_also_if_the_first_sender_hangs_up() {
     let own = Signer::new("a");
     let (scene, token) = (Scene::new(&own), own.token());
-    assert_eq!(scene.send(&own.with_claims(&json!({"iss": "https://evil.example"})), 0).await, (401, 0));
+    assert_eq!(scene.send(&own.with_reservations(&json!({"iss": "https://evil.example"})), 0).await, (401, 0));
     assert_eq!(scene.send(&token, 0).now_or_never(), None);
     assert_eq!(join_all((0..20).map(|_| scene.send(&token, 0))).await, [(200, 1); 20]);
 }

@@ -3,13 +3,13 @@
 use crate::at;
 use futures_util::FutureExt;
 use futures_util::future::join_all;
-use registrar_identity::{Htpasswd, Refused, read_secret_file};
+use registrar_identity::{AuthenticationError, Htpasswd, read_secret_file};
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
 const HOME: &str = "2001:db8:1::1";
-const WRONG: Result<(), Refused> = Err(Refused::Invalid("the user or the password is wrong"));
+const WRONG: Result<(), AuthenticationError> = Err(AuthenticationError::Invalid("the user or the password is wrong"));
 
 pub(crate) struct SecretFile(pub(crate) PathBuf);
 
@@ -32,7 +32,7 @@ fn line(user: &str, password: &str) -> String {
     format!("{user}:{}\n", bcrypt::hash_with_salt(password, 4, [7; 16]).unwrap())
 }
 
-async fn as_ann(users: &Htpasswd, password: &str, source: &str, seconds: u64) -> Result<(), Refused> {
+async fn as_ann(users: &Htpasswd, password: &str, source: &str, seconds: u64) -> Result<(), AuthenticationError> {
     users.verify("ann", password.as_bytes(), Some(source.parse().unwrap()), at(seconds)).await.map(drop)
 }
 
@@ -63,7 +63,7 @@ async fn a_password_is_remembered_until_the_file_changes() {
     assert_eq!(join_all((0..30).map(|_| as_ann(&users, "old", HOME, 0))).await, vec![Ok(()); 30]);
     assert_eq!(as_ann(&users, "old", HOME, 0).now_or_never(), Some(Ok(())));
     fs::write(&file.0, "broken").unwrap();
-    assert!(matches!(as_ann(&users, "old", HOME, 0).await, Err(Refused::Unavailable(_))));
+    assert!(matches!(as_ann(&users, "old", HOME, 0).await, Err(AuthenticationError::Unavailable(_))));
     fs::write(&file.0, line("ann", "new")).unwrap();
     assert_eq!(as_ann(&users, "old", HOME, 0).await, WRONG);
     assert_eq!(as_ann(&users, "new", HOME, 0).await, Ok(()));
@@ -78,8 +78,8 @@ async fn guesses_stop_their_own_network_for_a_minute_and_no_other() {
         assert_eq!(as_ann(&users, &guess.to_string(), &format!("2001:db8:1::{guess}"), 0).await, WRONG);
     }
     for (password, source, now, expected) in [
-        ("wrong", HOME, 59, Err(Refused::Busy)),
-        ("right", HOME, 59, Err(Refused::Busy)),
+        ("wrong", HOME, 59, Err(AuthenticationError::Busy)),
+        ("right", HOME, 59, Err(AuthenticationError::Busy)),
         ("right", "2001:db8:2::1", 59, Ok(())),
         ("right", HOME, 60, Ok(())),
     ] {

@@ -29,10 +29,10 @@ impl Signer {
     }
 
     pub(crate) fn token(&self) -> String {
-        self.with_claims(&json!({}))
+        self.with_reservations(&json!({}))
     }
 
-    pub(crate) fn with_claims(&self, changes: &Value) -> String {
+    pub(crate) fn with_reservations(&self, changes: &Value) -> String {
         self.sign(&unsigned(&json!({"alg": "EdDSA", "kid": self.kid}), changes))
     }
 

@@ -4,20 +4,20 @@ use crate::at;
 use crate::signer::{EXPIRY, Signer, changed, encode, setting, signed_with_secret, unsigned};
 use futures_util::FutureExt;
 use registrar_access::Principal;
-use registrar_identity::{Issuers, Refused};
+use registrar_identity::{AuthenticationError, Issuers};
 use serde_json::{Value, json};
 
 fn trusting(signer: &Signer, changes: &Value) -> Issuers {
     Issuers::parse(&json!([changed(setting(changes), &json!({"jwks": {"keys": [signer.jwk()]}}))]).to_string()).unwrap()
 }
 
-fn verify(issuers: &Issuers, token: &str, seconds: u64) -> Result<Principal, Refused> {
+fn verify(issuers: &Issuers, token: &str, seconds: u64) -> Result<Principal, AuthenticationError> {
     issuers.verify(token, at(seconds)).now_or_never().unwrap()
 }
 
 fn assert_invalid(issuers: &Issuers, token: &str, reason: &str, case: &str) {
     let verdict = verify(issuers, token, 0);
-    assert!(matches!(verdict, Err(Refused::Invalid(text)) if text.contains(reason)), "{case}: {verdict:?}");
+    assert!(matches!(verdict, Err(AuthenticationError::Invalid(text)) if text.contains(reason)), "{case}: {verdict:?}");
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn forged_tokens_are_refused() {
         ("two parts", text.to_owned(), "malformed"),
         ("five parts", format!("{good}.AA.AA"), "malformed"),
         ("deep JSON", format!("{0}.{0}.", encode("[".repeat(5000))), "malformed"),
-        ("too long", own.with_claims(&json!({"filler": "x".repeat(16 << 10)})), "malformed"),
+        ("too long", own.with_reservations(&json!({"filler": "x".repeat(16 << 10)})), "malformed"),
     ] {
         assert_invalid(&issuers, &token, reason, case);
     }
@@ -63,7 +63,12 @@ fn issuer_audience_subject_and_expiry_are_required() {
         ("iat", json!([61]), "not valid yet"),
     ] {
         for value in values.as_array().unwrap() {
-            assert_invalid(&issuers, &own.with_claims(&json!({claim: value})), reason, &format!("{claim} {value}"));
+            assert_invalid(
+                &issuers,
+                &own.with_reservations(&json!({claim: value})),
+                reason,
+                &format!("{claim} {value}"),
+            );
         }
     }
 }
@@ -71,7 +76,7 @@ fn issuer_audience_subject_and_expiry_are_required() {
 #[test]
 fn a_remembered_token_counts_only_in_its_lifetime_and_the_skew() {
     let own = Signer::new("a");
-    let token = own.with_claims(&json!({"nbf": 1000}));
+    let token = own.with_reservations(&json!({"nbf": 1000}));
     for (changes, skew) in [(json!({}), 60), (json!({"skewSeconds": 0}), 0)] {
         let issuers = trusting(&own, &changes);
         let verdicts = [999 - skew, 1000 - skew, EXPIRY + skew - 1, EXPIRY + skew]
@@ -87,7 +92,7 @@ fn an_issuer_cannot_sign_for_another() {
     let issuers =
         Issuers::parse(&json!([setting(&json!({"jwks": {"keys": [corp.jwk()]}})), second]).to_string()).unwrap();
     assert_invalid(&issuers, &shop.token(), "no key", "shop as corp");
-    assert_eq!(verify(&issuers, &shop.with_claims(&json!({"iss": "shop"})), 0).unwrap().name(), "jwt:shop:ann");
+    assert_eq!(verify(&issuers, &shop.with_reservations(&json!({"iss": "shop"})), 0).unwrap().name(), "jwt:shop:ann");
 }
 
 #[test]
@@ -107,7 +112,7 @@ fn only_named_scopes_and_claims_give_roles_groups_and_attributes() {
             "jwt:corp:a",
         ),
     ] {
-        let principal = verify(&trusting(&own, &changes), &own.with_claims(&claims), 0).unwrap();
+        let principal = verify(&trusting(&own, &changes), &own.with_reservations(&claims), 0).unwrap();
         let mut all: Vec<_> = principal.grants.iter().map(ToString::to_string).collect();
         all.extend_from_slice(principal.groups());
         all.extend(principal.attributes.iter().map(|(name, value)| format!("{name}={value}")));
@@ -125,7 +130,7 @@ fn a_rotated_secret_ends_its_tokens() {
     {
         assert!(issuers.set_secret(arn, secret).is_err());
     }
-    assert!(matches!(verify(&issuers, &token, 0), Err(Refused::Unavailable(_))));
+    assert!(matches!(verify(&issuers, &token, 0), Err(AuthenticationError::Unavailable(_))));
     issuers.set_secret("arn:a", &[1; 32]).unwrap();
     assert!(verify(&issuers, &token, 0).is_ok());
     issuers.set_secret("arn:a", &[2; 32]).unwrap();

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Request, Response};
 use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_http::{HttpOptions, HttpService, ServerSettings, service};
-use registrar_lambda::{EventConfig, Front, handle};
+use registrar_lambda::{AcceptedSource, EventConfig, handle};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -47,7 +47,7 @@ async fn filled() -> (InMemory, HttpService) {
     requests.push(post("/subjects/meta/versions", &json!({"schema": "\"int\"", "metadata": metadata})));
     for request in requests {
         let uri = request.uri().clone();
-        let response = fill.answer(request).await;
+        let response = fill.respond(request).await;
         assert_eq!(response.status(), 200, "{uri}: {:?}", response.body());
     }
     memory.meter.take();
@@ -81,7 +81,7 @@ fn response(answer: &Value) -> Response<Bytes> {
 }
 
 /// The answer to an event, as JSON.
-async fn answer(service: &HttpService, config: &EventConfig, event: Value) -> Value {
+async fn respond(service: &HttpService, config: &EventConfig, event: Value) -> Value {
     serde_json::to_value(handle(service, config, event).await.unwrap()).unwrap()
 }
 
@@ -93,7 +93,7 @@ async fn check(name: &str, fixture: &Value, direct: &InMemory, behind: &InMemory
         (service(direct.registry.clone(), options), service(behind.registry.clone(), HttpOptions::default()));
     behind.meter.take();
     let config = EventConfig { base_path: base_path.to_owned(), ..EventConfig::default() };
-    let answer = answer(&function, &config, fixture["event"].clone()).await;
+    let answer = respond(&function, &config, fixture["event"].clone()).await;
     let actual = response(&answer);
     assert_eq!(u64::from(actual.status().as_u16()), fixture["status"], "{name}: {:?}", actual.body());
     if fixture.get("request").is_none() {
@@ -101,7 +101,7 @@ async fn check(name: &str, fixture: &Value, direct: &InMemory, behind: &InMemory
         assert_eq!(serde_json::from_slice::<Value>(actual.body()).unwrap()["error_code"], 501);
         return;
     }
-    let expected = plain.answer(request(&fixture["request"])).await;
+    let expected = plain.respond(request(&fixture["request"])).await;
     assert_eq!(actual.status(), expected.status(), "{name}");
     assert_eq!(actual.headers(), expected.headers(), "{name}");
     assert_eq!(actual.body(), expected.body(), "{name}");
@@ -154,7 +154,7 @@ async fn events_that_make_no_request_are_client_errors() {
         (json!({"httpMethod": "POST", "path": "/subjects/t", "body": "%", "isBase64Encoded": true}), 400),
         (json!({"httpMethod": "GET", "path": long}), 414),
     ] {
-        let answer = answer(&service, &EventConfig::default(), event).await;
+        let answer = respond(&service, &EventConfig::default(), event).await;
         assert_eq!(answer["statusCode"], status);
         let body: Value = serde_json::from_str(answer["body"].as_str().unwrap()).unwrap();
         assert_eq!(body["error_code"], status);
@@ -168,9 +168,9 @@ async fn an_event_of_another_front_or_of_two_is_refused_before_the_table_is_read
     let (memory, service) = filled().await;
     let url = json!({"domainName": "localhost", "http": {"method": "GET"}});
     let events = [
-        (Front::RestApi, json!({"httpMethod": "GET", "path": "/mode", "requestContext": {"identity": {}}})),
-        (Front::LoadBalancer, json!({"httpMethod": "GET", "path": "/mode", "requestContext": {"elb": {}}})),
-        (Front::FunctionUrl, json!({"version": "2.0", "rawPath": "/mode", "requestContext": url})),
+        (AcceptedSource::RestApi, json!({"httpMethod": "GET", "path": "/mode", "requestContext": {"identity": {}}})),
+        (AcceptedSource::LoadBalancer, json!({"httpMethod": "GET", "path": "/mode", "requestContext": {"elb": {}}})),
+        (AcceptedSource::FunctionUrl, json!({"version": "2.0", "rawPath": "/mode", "requestContext": url})),
     ];
     for (front, event) in &events {
         for (other, foreign) in &events {
@@ -182,7 +182,7 @@ async fn an_event_of_another_front_or_of_two_is_refused_before_the_table_is_read
                 mixed.as_object_mut().unwrap().remove("path");
             }
             for (fronts, event) in [(vec![*front], foreign), (vec![*front, *other], &mixed)] {
-                let answer = answer(&service, &EventConfig { fronts, ..EventConfig::default() }, event.clone()).await;
+                let answer = respond(&service, &EventConfig { fronts, ..EventConfig::default() }, event.clone()).await;
                 assert_eq!(answer["statusCode"], if front == other { 200 } else { 403 }, "{front}: {event}");
                 assert_eq!(memory.meter.take().total_calls() > 0, front == other, "{front}: {event}");
             }
@@ -199,12 +199,12 @@ async fn answers_too_long_for_lambda_say_so() {
         (json!({"httpMethod": "GET", "path": "/subjects/wide/versions/1"}), "2000"),
         (json!({"httpMethod": "GET", "path": "/subjects/wide/versions/1", "requestContext": balancer}), "1000"),
     ] {
-        let answer = answer(&service, &config, event).await;
+        let answer = respond(&service, &config, event).await;
         assert_eq!(answer["statusCode"], 422);
         assert!(answer["body"].as_str().unwrap().contains(limit), "{answer}");
     }
     let small = json!({"httpMethod": "GET", "path": "/subjects/t/versions/1"});
-    assert_eq!(answer(&service, &config, small).await["statusCode"], 200);
+    assert_eq!(respond(&service, &config, small).await["statusCode"], 200);
 }
 
 #[tokio::test]
@@ -213,7 +213,7 @@ async fn a_refused_head_has_no_body() {
     for method in ["GET", "HEAD"] {
         let event = json!({"version": "2.0", "rawPath": "/subjects", "requestContext": {
             "domainName": "abc.execute-api.us-east-1.amazonaws.com", "http": {"method": method}}});
-        let answer = answer(&service, &EventConfig::default(), event).await;
+        let answer = respond(&service, &EventConfig::default(), event).await;
         assert_eq!(answer["statusCode"], 501);
         assert_eq!(answer["body"].as_str().unwrap_or_default().is_empty(), method == "HEAD", "{answer}");
     }
@@ -235,7 +235,7 @@ async fn refusals_have_the_headers_of_every_answer() {
         (json!({"httpMethod": "GET", "path": "/subjects/wide/versions/1"}), 422),
         (json!({"httpMethod": "GET", "path": "/subjects/t/versions/1"}), 200),
     ] {
-        let answer = answer(&service, &config, event).await;
+        let answer = respond(&service, &config, event).await;
         assert_eq!((&answer["statusCode"], &answer["headers"]["x-a"]), (&json!(status), &json!("1, 2")), "{answer}");
     }
 }

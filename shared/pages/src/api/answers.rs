@@ -1,4 +1,4 @@
-//! The answers of `registrar-api`, with their subjects and schemas parsed. Every other member is reached through `Deref`.
+//! The responses of `registrar-api`, with their subjects and schemas parsed. Every other member is reached through `Deref`.
 
 use registrar_api::{self as api, SchemaString};
 use registrar_model::{Metadata, Reference, SchemaType, Subject};
@@ -18,14 +18,14 @@ pub(crate) type StoredVersion = Parsed<api::Schema<'static>, Content>;
 /// A list has no contents.
 pub(crate) type Draft = Parsed<api::Draft<'static>, Option<Content>>;
 
-/// An answer about a subject. The members of its schema, if it has one, are moved to `content`.
+/// A response about a subject. The members of its schema, if it has one, are moved to `content`.
 pub(crate) struct Parsed<T, C = ()> {
     pub(crate) subject: Subject,
     pub(crate) content: C,
     answer: T,
 }
 
-/// An answer that has a subject, and a content of the type `C`.
+/// A response that has a subject, and a content of the type `C`.
 pub(crate) trait Parse<C> {
     fn parse(&mut self) -> Result<(&str, C), &'static str>;
 }
@@ -98,7 +98,7 @@ struct ReferenceMembers {
 #[derive(Deserialize)]
 struct ReadReference(#[serde(with = "ReferenceMembers")] Reference);
 
-/// Reads the references of a form. Unlike those of an answer, they must have every member.
+/// Reads the references of a form. Unlike those of a response, they must have every member.
 pub(crate) fn references<'de, D: Deserializer<'de>>(list: D) -> Result<Vec<Reference>, D::Error> {
     Ok(Vec::<ReadReference>::deserialize(list)?.into_iter().map(|read| read.0).collect())
 }

@@ -1,4 +1,4 @@
-//! Calls of routes as the visitor, and their answers as types.
+//! Calls of routes as the visitor, and their responses as types.
 
 pub(crate) mod answers;
 mod read_ahead;
@@ -15,7 +15,7 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use http::header::ETAG;
 use http::{Method, Response, StatusCode};
 use registrar_client::{Call, Transport, calls, next_query};
-use registrar_http::{Visit, Visitor};
+use registrar_http::{UiRequest, UiUser};
 use registrar_model::Subject;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::Value;
@@ -25,14 +25,14 @@ const SIDE_BY_SIDE: usize = 8;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Api<'a> {
-    pub(crate) visit: &'a Visit<'a>,
-    visitor: &'a Visitor,
+    pub(crate) ui_request: &'a UiRequest<'a>,
+    ui_user: &'a UiUser,
     references: &'a ReferenceCache,
     follows_alias: bool,
 }
 
 /// A page of a list.
-pub(crate) struct Listed<T> {
+pub(crate) struct ListPage<T> {
     pub(crate) items: Vec<T>,
     /// The cursor of the next page.
     pub(crate) next: Option<String>,
@@ -43,7 +43,7 @@ pub(crate) fn name_of(name: &impl ToString) -> String {
     Some(name.to_string()).filter(|name| !name.is_empty()).unwrap_or_else(|| ":.:".to_owned())
 }
 
-/// Runs calls a few at a time, and returns their answers in order.
+/// Runs calls a few at a time, and returns their responses in order.
 pub(crate) async fn side_by_side<T>(
     calls: Vec<impl Future<Output = Result<T, PageError>>>,
 ) -> Result<Vec<T>, PageError> {
@@ -51,25 +51,25 @@ pub(crate) async fn side_by_side<T>(
 }
 
 /// Turns "not found" into `None`.
-pub(crate) fn found<T>(answer: Result<T, PageError>) -> Result<Option<T>, PageError> {
-    match answer {
+pub(crate) fn found<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
+    match response {
         Err(error) if error.status == StatusCode::NOT_FOUND => Ok(None),
-        answer => answer.map(Some),
+        response => response.map(Some),
     }
 }
 
 /// Turns a denial into `None`, for a part of a page that not everybody sees.
-pub(crate) fn permitted<T>(answer: Result<T, PageError>) -> Result<Option<T>, PageError> {
-    match answer {
+pub(crate) fn permitted<T>(response: Result<T, PageError>) -> Result<Option<T>, PageError> {
+    match response {
         Err(error) if error.is_denial() => Ok(None),
-        answer => answer.map(Some),
+        response => response.map(Some),
     }
 }
 
 impl<'a> Api<'a> {
     /// Its calls follow no alias, so that a page changes the subject that it has shown.
-    pub(crate) fn new(visit: &'a Visit<'a>, visitor: &'a Visitor, references: &'a ReferenceCache) -> Self {
-        Self { visit, visitor, references, follows_alias: false }
+    pub(crate) fn new(ui_request: &'a UiRequest<'a>, ui_user: &'a UiUser, references: &'a ReferenceCache) -> Self {
+        Self { ui_request, ui_user, references, follows_alias: false }
     }
 
     /// For a call that means what a client would get for the name.
@@ -92,39 +92,39 @@ impl<'a> Api<'a> {
         Ok((self.read(&call, &response)?, loss))
     }
 
-    pub(crate) async fn list<T: DeserializeOwned>(self, call: Call<Vec<impl Sized>>) -> Result<Listed<T>, PageError> {
-        let answer = self.respond(&call).await?;
-        self.listed(call, &answer)
+    pub(crate) async fn list<T: DeserializeOwned>(self, call: Call<Vec<impl Sized>>) -> Result<ListPage<T>, PageError> {
+        let response = self.respond(&call).await?;
+        self.listed(call, &response)
     }
 
     /// Reads a response as a page of a list.
     pub(crate) fn listed<T: DeserializeOwned>(
         self,
         call: Call<Vec<impl Sized>>,
-        answer: &Response<Bytes>,
-    ) -> Result<Listed<T>, PageError> {
-        let query = next_query(answer.headers()).unwrap_or_default();
+        response: &Response<Bytes>,
+    ) -> Result<ListPage<T>, PageError> {
+        let query = next_query(response.headers()).unwrap_or_default();
         let next =
             form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "cursor").map(|(_, value)| value.into());
-        Ok(Listed { items: self.read(&call.read_as(), answer)?, next })
+        Ok(ListPage { items: self.read(&call.read_as(), response)?, next })
     }
 
-    /// Makes a change whose answer is of no use.
+    /// Makes a change whose response is of no use.
     pub(crate) async fn change(self, call: Call<impl Sized>) -> Result<(), PageError> {
         self.call(call.read_as::<IgnoredAny>()).await.map(drop)
     }
 
     /// Reads a setting, and its `ETag`.
     pub(crate) async fn tagged(self, call: Call<Value>) -> Result<(Value, String), PageError> {
-        let answer = self.respond(&call).await?;
-        let tag = answer.headers().get(ETAG).and_then(|tag| tag.to_str().ok()).unwrap_or_default();
-        Ok((self.read(&call, &answer)?, tag.to_owned()))
+        let response = self.respond(&call).await?;
+        let tag = response.headers().get(ETAG).and_then(|tag| tag.to_str().ok()).unwrap_or_default();
+        Ok((self.read(&call, &response)?, tag.to_owned()))
     }
 
     /// As [`Api::change`], if the setting still has this `ETag`, or with `None` if nothing is set.
     pub(crate) async fn change_if(self, tag: Option<&str>, call: Call<impl Sized>) -> Result<(), PageError> {
-        let visit = self.visit.if_unchanged(tag);
-        Api { visit: &visit, ..self }.change(call).await
+        let ui_request = self.ui_request.if_unchanged(tag);
+        Api { ui_request: &ui_request, ..self }.change(call).await
     }
 
     /// Also of a soft-deleted subject.
@@ -152,9 +152,9 @@ impl Transport for Api<'_> {
     type Error = PageError;
 
     async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, PageError> {
-        let visit = if self.follows_alias { self.visit.clone() } else { self.visit.without_aliases() };
+        let ui_request = if self.follows_alias { self.ui_request.clone() } else { self.ui_request.without_aliases() };
         let body = body.map(|body| body.to_string().into()).unwrap_or_default();
-        Ok(visit.call(self.visitor, method.clone(), path, body).await)
+        Ok(ui_request.call(self.ui_user, method.clone(), path, body).await)
     }
 
     fn refused(&self, _: &Method, _: &str, response: &Response<Bytes>) -> PageError {

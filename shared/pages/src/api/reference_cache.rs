@@ -63,14 +63,14 @@ impl Api<'_> {
         });
         let held = {
             let mut cache = self.references.lock();
-            if cache.bytes > self.visit.settings().max_referenced_bytes {
+            if cache.bytes > self.ui_request.settings().max_referenced_bytes {
                 *cache = CachedVersions::default();
             }
             cache.bytes += ENTRY_BYTES + target.as_deref().map_or(0, ReferencedVersion::bytes);
             cache.versions.insert(key, target.clone());
             cache.bytes
         };
-        self.visit.admit(held).await;
+        self.ui_request.admit(held).await;
         Ok(target)
     }
 
@@ -80,7 +80,7 @@ impl Api<'_> {
         context: &ContextName,
         references: &[Reference],
     ) -> Result<(), PageError> {
-        let settings = self.visit.settings();
+        let settings = self.ui_request.settings();
         let mut seen = HashSet::new();
         let mut queue = VecDeque::from(unseen_targets(context, references, &mut seen));
         let mut bytes = 0;

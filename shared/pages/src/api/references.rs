@@ -24,7 +24,7 @@ pub(crate) struct Target {
 }
 
 #[derive(Default)]
-pub(crate) struct Closure {
+pub(crate) struct TransitiveReferences {
     /// Each after its first referrer.
     pub(crate) targets: Vec<Target>,
     /// Dependencies first.
@@ -38,13 +38,17 @@ enum Step {
 
 impl Api<'_> {
     /// As in the registry, the first reference of a name counts, and its limits hold (rest-api.md §6.9).
-    pub(crate) async fn closure(self, context: &ContextName, content: &Content) -> Result<Closure, PageError> {
+    pub(crate) async fn closure(
+        self,
+        context: &ContextName,
+        content: &Content,
+    ) -> Result<TransitiveReferences, PageError> {
         let entered = |context: &ContextName, references: &[Reference], referrer| -> Vec<Step> {
             references.iter().rev().map(|one| Step::Enter(context.clone(), one.clone(), referrer)).collect()
         };
         Box::pin(self.prefetch_references(context, &content.references)).await?;
-        let settings = self.visit.settings();
-        let (mut closure, mut seen, mut bytes) = (Closure::default(), HashSet::new(), 0);
+        let settings = self.ui_request.settings();
+        let (mut closure, mut seen, mut bytes) = (TransitiveReferences::default(), HashSet::new(), 0);
         let mut waiting = entered(context, &content.references, None);
         while let Some(step) = waiting.pop() {
             let (subject, Reference { name, version, .. }, referrer) = match step {
@@ -66,7 +70,7 @@ impl Api<'_> {
             if closure.targets.len() > settings.max_reference_closure || bytes > settings.max_referenced_bytes {
                 return Err(PageError::unfit("The references reach more schemas or bytes than the registry allows."));
             }
-            self.visit.admit(bytes + content.schema.len()).await;
+            self.ui_request.admit(bytes + content.schema.len()).await;
         }
         Ok(closure)
     }
@@ -98,7 +102,7 @@ impl Api<'_> {
     /// Making a codec and using it are always long work, since a few bytes can stand for many values.
     pub(crate) async fn codec(self, context: &ContextName, content: &Content) -> Result<Codec, PageError> {
         let texts = self.texts(context, content).await?;
-        self.visit.admit(usize::MAX).await;
+        self.ui_request.admit(usize::MAX).await;
         Codec::new(content.schema_type, &content.schema, &texts).map_err(PageError::unfit)
     }
 
@@ -115,13 +119,13 @@ impl Api<'_> {
 
     /// The texts of the references, if the schema may be parsed with them.
     pub(crate) async fn texts(self, context: &ContextName, content: &Content) -> Result<Vec<NamedText>, PageError> {
-        let Closure { targets, texts } = self.closure(context, content).await?;
+        let TransitiveReferences { targets, texts } = self.closure(context, content).await?;
         if let Some(hidden) = targets.iter().find(|target| !target.is_readable) {
             let message = format!("The schema refers to subject '{}', which you may not read.", hidden.subject);
             return Err(PageError::forbidden(message));
         }
-        self.visit.admit(content.schema.len()).await;
-        let settings = self.visit.settings();
+        self.ui_request.admit(content.schema.len()).await;
+        let settings = self.ui_request.settings();
         let all = texts.iter().map(|other| &other.text).chain([&content.schema]);
         let values: usize = all.map(|text| extent(content.schema_type, text).values).sum();
         if content.schema.len() > settings.max_schema_bytes || values > settings.max_values {
@@ -137,7 +141,7 @@ impl Registry for Api<'_> {
         subject: &Subject,
         schema: registrar_api::SchemaString<'static>,
     ) -> Result<Schema, PageError> {
-        self.visit.admit(usize::MAX).await;
+        self.ui_request.admit(usize::MAX).await;
         self.parsed(subject.context(), &Content::try_from(schema).map_err(PageError::unfit)?, Strictness::Existing)
             .await
     }

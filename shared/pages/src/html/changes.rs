@@ -1,10 +1,10 @@
 //! What differs between two schemas: by field, and as obstacles to compatibility.
 
 use super::controls::long_table;
-use super::cut::{self, Fitting};
+use super::cut::{self, TruncatedList};
 use super::links;
 use super::notice::badge;
-use crate::comparison::{Obstacle, Obstacles};
+use crate::comparison::{Incompatibilities, Incompatibility};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_formats::review::{Change, Direction, FirstChanges};
@@ -59,9 +59,9 @@ pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstC
     }
 }
 
-pub(crate) fn obstacles(page: &Page<'_>, subject: &Subject, found: &[&Obstacles]) -> Markup {
-    let each = found.iter().flat_map(|all| all.first.iter().map(move |one| obstacle(page, subject, all, one)));
-    let shown = Fitting::of(page, found.iter().map(|all| all.count).sum(), each);
+pub(crate) fn incompatibilities(page: &Page<'_>, subject: &Subject, found: &[&Incompatibilities]) -> Markup {
+    let each = found.iter().flat_map(|all| all.first.iter().map(move |one| incompatibility(page, subject, all, one)));
+    let shown = TruncatedList::of(page, found.iter().map(|all| all.count).sum(), each);
     html! {
         ul.findings { (shown) }
         (shown.note("obstacles", "The command registrar check lists more."))
@@ -71,7 +71,7 @@ pub(crate) fn obstacles(page: &Page<'_>, subject: &Subject, found: &[&Obstacles]
     }
 }
 
-fn obstacle(page: &Page<'_>, subject: &Subject, all: &Obstacles, one: &Obstacle) -> Markup {
+fn incompatibility(page: &Page<'_>, subject: &Subject, all: &Incompatibilities, one: &Incompatibility) -> Markup {
     html! {
         li {
             @for line in &one.description { p { samp { (line) } } }

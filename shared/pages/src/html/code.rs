@@ -1,8 +1,8 @@
 //! Texts of schemas, messages and commands, coloured on the server.
 
 use crate::api::answers::Content;
+use crate::byte_budget;
 use crate::page::Page;
-use crate::room;
 use maud::{Markup, html};
 use registrar_formats::json_text::indented;
 use registrar_model::SchemaType;
@@ -25,7 +25,7 @@ pub(crate) fn schema(page: &Page<'_>, content: &Content) -> Markup {
 
 pub(crate) fn json(page: &Page<'_>, label: &str, value: &Value) -> Markup {
     // Escapes can make the text six times as long as the value. What is beyond the room would be cut anyway.
-    let mut start = Start { bytes: Vec::new(), left: page.room.left() + 1 };
+    let mut start = PrefixWriter { bytes: Vec::new(), left: page.room.left() + 1 };
     let is_whole = serde_json::to_writer(&mut start, value).is_ok();
     let text = indented(&String::from_utf8_lossy(&start.bytes));
     if is_whole { fitting(page, label, &text) } else { long(page, label, &text) }
@@ -39,12 +39,12 @@ pub(crate) fn json_text(page: &Page<'_>, label: &str, json: &[u8]) -> Markup {
 }
 
 /// Keeps the first bytes, and refuses the others.
-struct Start {
+struct PrefixWriter {
     bytes: Vec<u8>,
     left: usize,
 }
 
-impl io::Write for Start {
+impl io::Write for PrefixWriter {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let taken = bytes.len().min(self.left);
         self.bytes.extend_from_slice(&bytes[..taken]);
@@ -85,7 +85,7 @@ pub(crate) fn long(page: &Page<'_>, label: &str, text: &str) -> Markup {
 /// With colours if there is room for them.
 fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
     if text.len() <= MAX_COLOURED_BYTES
-        && let Some(whole) = if_it_fits(page, block(label, &coloured(text)))
+        && let Some(whole) = if_it_fits(page, block(label, &highlight(text)))
     {
         return whole;
     }
@@ -93,11 +93,11 @@ fn fitting(page: &Page<'_>, label: &str, text: &str) -> Markup {
 }
 
 fn if_it_fits(page: &Page<'_>, markup: Markup) -> Option<Markup> {
-    let bytes = room::of_markup(&markup.0);
+    let bytes = byte_budget::of_markup(&markup.0);
     (bytes <= page.room.left() / 2 && page.room.take(bytes)).then_some(markup)
 }
 
-pub(super) fn coloured(text: &str) -> Markup {
+pub(super) fn highlight(text: &str) -> Markup {
     let mut rest = text;
     let tokens = std::iter::from_fn(|| {
         let (class, length) = first_token(rest)?;

@@ -1,9 +1,9 @@
 //! Forms, their controls, and tables.
 
-use super::cut::Fitting;
+use super::cut::TruncatedList;
 use crate::address::{Address, PageName};
+use crate::byte_budget;
 use crate::page::Page;
-use crate::room;
 use maud::{Markup, Render, html};
 
 /// A form that makes a change.
@@ -48,7 +48,7 @@ pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Marku
 
 /// As [`text_area`], for a text that may not fit. It is then left out whole: a part of it could be sent as if it were all.
 pub(crate) fn long_text_area(page: &Page<'_>, label: &str, name: &str, value: &str, rows: u8) -> Markup {
-    let fits = page.room.take(room::of_text(value));
+    let fits = page.room.take(byte_budget::of_text(value));
     html! {
         @if !fits {
             p.notice { (label) ": the text is too long for this page, so the field is empty. Enter it again before you send the form." }
@@ -110,7 +110,7 @@ pub(crate) fn long_table<const N: usize>(
     (count, rows): (usize, impl IntoIterator<Item = [Markup; N]>),
     instead: &str,
 ) -> Markup {
-    let rows = Fitting::of(page, count, rows.into_iter().map(|cells| row(&headings, cells)));
+    let rows = TruncatedList::of(page, count, rows.into_iter().map(|cells| row(&headings, cells)));
     html! {
         (rows.note("rows", instead))
         (framed(label, &headings, &rows))

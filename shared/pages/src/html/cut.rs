@@ -1,7 +1,7 @@
 //! Texts and lists that may be too long for a page. Each says so where it is cut.
 
+use crate::byte_budget;
 use crate::page::Page;
-use crate::room;
 use maud::{Markup, Render, html};
 use std::borrow::Cow;
 
@@ -15,22 +15,22 @@ pub(crate) fn line(text: &str) -> Cow<'_, str> {
 }
 
 /// The first items of a list.
-pub(crate) struct Fitting {
+pub(crate) struct TruncatedList {
     shown: Vec<Markup>,
     all: usize,
 }
 
-impl Fitting {
+impl TruncatedList {
     /// Takes items of a list of `all`, as long as they leave a quarter of the room for what follows. The others are never made.
     pub(crate) fn of(page: &Page<'_>, all: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         Self::framed(page, all, 0, items)
     }
 
-    /// As [`Fitting::of`], for items that each get up to `frame` bytes of markup around them.
+    /// As [`TruncatedList::of`], for items that each get up to `frame` bytes of markup around them.
     pub(crate) fn framed(page: &Page<'_>, all: usize, frame: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         let kept = page.room.left() / 4;
         let fits = |item: &Markup| {
-            let bytes = frame + room::of_markup(&item.0);
+            let bytes = frame + byte_budget::of_markup(&item.0);
             bytes + kept <= page.room.left() && page.room.take(bytes)
         };
         Self { shown: items.into_iter().take_while(fits).collect(), all }
@@ -56,7 +56,7 @@ impl Fitting {
     }
 }
 
-impl Render for Fitting {
+impl Render for TruncatedList {
     fn render_to(&self, buffer: &mut String) {
         buffer.extend(self.shown.iter().map(|item| item.0.as_str()));
     }

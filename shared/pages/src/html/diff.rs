@@ -1,8 +1,8 @@
 //! Two texts as one list of numbered lines, in which those far from a change are folded.
 
 use super::changed_lines::{self, Line};
-use super::code::{MAX_COLOURED_BYTES, coloured};
-use super::cut::{self, Fitting};
+use super::code::{MAX_COLOURED_BYTES, highlight};
+use super::cut::{self, TruncatedList};
 use crate::page::Page;
 use maud::{Markup, html};
 
@@ -32,7 +32,7 @@ pub(crate) fn of(page: &Page<'_>, old: &str, new: &str) -> Markup {
             }
         }
     };
-    let shown = Fitting::of(page, parts.len(), parts.iter().map(show));
+    let shown = TruncatedList::of(page, parts.len(), parts.iter().map(show));
     html! {
         (shown.note("lines and folds", "Download the texts to compare all of them."))
         div.diff { (shown) }
@@ -58,7 +58,7 @@ fn parts<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
 fn line(line: &Line<'_>, has_colours: bool) -> Markup {
     let text = cut::line(line.text);
     let text = if has_colours {
-        coloured(&text)
+        highlight(&text)
     } else {
         html! { (text) }
     };

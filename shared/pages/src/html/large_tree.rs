@@ -1,6 +1,6 @@
 //! What makes a long tree of fields readable: folds, an index of its types, and a filter.
 
-use super::cut::{Fitting, visible};
+use super::cut::{TruncatedList, visible};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_formats::review::{SubschemaRole, TreeRow};
@@ -50,7 +50,7 @@ pub(super) fn of(page: &Page<'_>, entries: &[Entry<'_>]) -> Markup {
     types.sort_by_cached_key(|entry| entry.short_name().to_lowercase());
     let link =
         |entry: &&Entry<'_>| html! { a href={ "#field-" (entry.at) } { bdi { (visible(&entry.short_name())) } } };
-    let index = Fitting::of(page, types.len(), types.iter().map(link));
+    let index = TruncatedList::of(page, types.len(), types.iter().map(link));
     html! {
         div.outline {
             div.finder {

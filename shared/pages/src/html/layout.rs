@@ -2,7 +2,7 @@
 
 use super::controls::post;
 use super::cut;
-use super::notice::{Done, error_notice};
+use super::notice::{SuccessNotice, error_notice};
 use crate::address::PageName;
 use crate::assets::{ICON, SCRIPT, STYLE};
 use crate::error::PageError;
@@ -12,7 +12,7 @@ use crate::site::Site;
 use http::StatusCode;
 use maud::{DOCTYPE, Markup, html};
 use registrar_access::{Action, Resource};
-use registrar_http::Standing;
+use registrar_http::UiPermissions;
 use registrar_model::Subject;
 
 pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, content: &Markup) -> Markup {
@@ -29,7 +29,7 @@ pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, c
             }
         }
         (account(page))
-        @if page.standing.is_some() { (navigation(page)) }
+        @if page.ui_permissions.is_some() { (navigation(page)) }
     };
     let main = html! {
         h1 {
@@ -37,7 +37,7 @@ pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, c
         }
         @if let Some(error) = error {
             (error_notice(page, error))
-        } @else if let Ok(done) = page.fields.text("done").parse::<Done>() {
+        } @else if let Ok(done) = page.fields.text("done").parse::<SuccessNotice>() {
             (done)
         }
         (content)
@@ -132,9 +132,9 @@ fn account(page: &Page<'_>) -> Markup {
                         },
                     )
                 })
-            } @else if page.visit.options().gate.is_open() {
+            } @else if page.ui_request.options().gate.is_open() {
                 span.muted { "No authentication" }
-            } @else if page.standing.is_some() && page.name != PageName::SignIn {
+            } @else if page.ui_permissions.is_some() && page.name != PageName::SignIn {
                 a href=(sign_in::address(page)) { "Sign in" }
             }
         }
@@ -145,12 +145,12 @@ fn navigation(page: &Page<'_>) -> Markup {
     let context = page.fields.context();
     let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
     let scope = Subject::new(context, "");
-    let has_destinations = !page.visit.settings().exporter_destinations.is_empty();
+    let has_destinations = !page.ui_request.settings().exporter_destinations.is_empty();
     let daily = [
         (PageName::Subjects, "Subjects", true),
         (PageName::Check, "Check", true),
         (PageName::Drafts, "Drafts", true),
-        (PageName::Lookup, "Look up", reads_ids || page.visit.settings().ids_by_subject),
+        (PageName::Lookup, "Look up", reads_ids || page.ui_request.settings().ids_by_subject),
         (PageName::Decode, "Decode", true),
     ];
     let others = [
@@ -160,7 +160,7 @@ fn navigation(page: &Page<'_>) -> Markup {
         (PageName::Exporters, "Exporters", has_destinations && page.may(Action::ManageExporters, Resource::Registry)),
         (PageName::Keys, "Keys", page.principal().is_some() && page.may(Action::ManageKeys, Resource::Registry)),
         (PageName::Statistics, "Statistics", page.may(Action::ReadAudit, Resource::Registry)),
-        (PageName::Audit, "Audit", page.standing.as_ref().is_some_and(Standing::may_audit)),
+        (PageName::Audit, "Audit", page.ui_permissions.as_ref().is_some_and(UiPermissions::may_audit)),
         (PageName::Api, "API", page.may(Action::ReadServer, Resource::Registry)),
     ];
     let links = |entries: &[(PageName, &str, bool)]| {

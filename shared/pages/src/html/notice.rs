@@ -14,7 +14,7 @@ use strum::{EnumString, IntoStaticStr};
 /// A change that was made. The address names it, so a link cannot put a text of its own on a page.
 #[derive(Clone, Copy, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
-pub(crate) enum Done {
+pub(crate) enum SuccessNotice {
     Registered,
     RegisteredWithLoss,
     Proposed,
@@ -27,14 +27,14 @@ pub(crate) enum Done {
     SignedOut,
 }
 
-impl Done {
+impl SuccessNotice {
     /// Sends the browser to a page that says it, so that a reload does not repeat the change.
     pub(crate) fn at(self, address: Address) -> Response<Bytes> {
         response::redirect(&address.with("done", <&str>::from(self)))
     }
 }
 
-impl Render for Done {
+impl Render for SuccessNotice {
     fn render(&self) -> Markup {
         let text = match self {
             Self::Registered => "The schema is registered.",

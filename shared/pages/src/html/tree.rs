@@ -1,6 +1,6 @@
 //! The fields of a schema as a tree.
 
-use super::cut::{self, Fitting, visible};
+use super::cut::{self, TruncatedList, visible};
 use super::large_tree::{self, Entry};
 use crate::address::PageName;
 use crate::error::PageError;
@@ -114,7 +114,7 @@ pub(crate) fn of(
         }
     }
     let each = rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses));
-    let shown = Fitting::framed(page, rows.len(), large_tree::FRAME_BYTES, each);
+    let shown = TruncatedList::framed(page, rows.len(), large_tree::FRAME_BYTES, each);
     let entries: Vec<_> = rows
         .iter()
         .zip(shown.items())

@@ -1,17 +1,17 @@
 //! The verdict of a level with its reasons, and the versions that it has not compared.
 
-use super::cut::{self, Fitting};
+use super::cut::{self, TruncatedList};
 use super::notice::badge;
 use super::{changes, links};
-use crate::comparison::{Comparison, Skip, Verdict};
+use crate::comparison::{Comparison, LevelResult, SkipReason};
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_model::{Level, Subject};
 
-const SKIPS: [(Skip, &str); 3] = [
-    (Skip::Deleted, "Not compared (soft-deleted): "),
-    (Skip::Disabled, "Not compared (disabled): "),
-    (Skip::OtherGroup, "Not compared (another compatibility group): "),
+const SKIPS: [(SkipReason, &str); 3] = [
+    (SkipReason::Deleted, "Not compared (soft-deleted): "),
+    (SkipReason::Disabled, "Not compared (disabled): "),
+    (SkipReason::OtherGroup, "Not compared (another compatibility group): "),
 ];
 /// Most versions that are named for one reason. The others are counted.
 const MOST_NAMED: usize = 5;
@@ -25,20 +25,20 @@ pub(crate) fn row(
     (level, is_in_force): (Level, bool),
 ) -> [Markup; 3] {
     let (verdict, why) = match comparison.verdict(level) {
-        Verdict::Compatible => ("compatible", promise(page, subject, comparison, level)),
-        Verdict::Undecided(why) => (
+        LevelResult::Compatible => ("compatible", promise(page, subject, comparison, level)),
+        LevelResult::Undecided(why) => (
             "undecided",
             html! {
                 samp { (cut::line(why)) }
             },
         ),
-        Verdict::Incompatible(obstacles) => (
+        LevelResult::Incompatible(incompatibilities) => (
             "incompatible",
             html! {
                 details open[is_in_force] {
                     summary { "Why" }
                     (messages(page, &comparison.reserved))
-                    @if !obstacles.is_empty() { (changes::obstacles(page, subject, &obstacles)) }
+                    @if !incompatibilities.is_empty() { (changes::incompatibilities(page, subject, &incompatibilities)) }
                 }
             },
         ),
@@ -75,7 +75,7 @@ pub(crate) fn messages(page: &Page<'_>, texts: &[String]) -> Markup {
             }
         }
     };
-    let shown = Fitting::of(page, texts.len(), texts.iter().take(MOST_MESSAGES).map(paragraph));
+    let shown = TruncatedList::of(page, texts.len(), texts.iter().take(MOST_MESSAGES).map(paragraph));
     html! {
         (shown)
         (shown.note("messages", "Use the API for the full list."))

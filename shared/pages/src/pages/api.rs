@@ -6,7 +6,7 @@ use crate::error::PageError;
 use crate::html::command;
 use crate::html::controls::table;
 use crate::html::notice::badge;
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use http::StatusCode;
 use maud::{Markup, html};
 use registrar_client::calls;
@@ -37,7 +37,7 @@ fn resolved<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
     text(value, "$ref").strip_prefix('#').and_then(|pointer| document.pointer(pointer)).unwrap_or(value)
 }
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let document: Value = page.api.fetch(calls::openapi()).await?;
     let by_path = entries(&document["paths"]).flat_map(|(path, calls)| entries(calls).map(move |call| (path, call)));
     let operations: Vec<_> =
@@ -139,7 +139,7 @@ fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup 
             prose(text(one, "description")),
         ]
     };
-    let answer = |(status, one): (&String, &Value)| {
+    let response = |(status, one): (&String, &Value)| {
         let one = resolved(document, one);
         let body = one["content"][JSON].get("schema").map(|schema| shape(page, schema));
         [
@@ -189,7 +189,7 @@ fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup 
             table(
                 "Answers",
                 ["Status", "Body", "Meaning"],
-                entries(&about["responses"]).map(answer),
+                entries(&about["responses"]).map(response),
             )
         })
     }

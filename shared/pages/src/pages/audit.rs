@@ -1,14 +1,14 @@
 //! The audit trail, newest first (`docs/security/audit.md`).
 
 use crate::address::PageName;
-use crate::api::Listed;
+use crate::api::ListPage;
 use crate::api::answers::Event;
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, hidden_context, long_table, select, text_field};
 use crate::html::notice::badge;
 use crate::html::time::instant;
 use crate::html::{command, cut, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_model::{ChangeKind, OUTCOMES};
@@ -24,13 +24,13 @@ const LOOKED_AT: usize = 1_000;
 const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until", "context"];
 
 /// `since` and `until` are milliseconds, and both are included.
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
-    let Listed { items, next } = events(page).await?;
+    let ListPage { items, next } = events(page).await?;
     let first = FILTERS.iter().fold(page.to(PageName::Audit), |address, name| address.with(name, fields.text(name)));
     let groups = groups(page, &items);
     let has_times = fields.given("since").or(fields.given("until")).is_some();
-    let why = if page.visit.options().audit.days == 0 {
+    let why = if page.ui_request.options().audit.days == 0 {
         "The audit is off: REGISTRAR_AUDIT_DAYS is zero."
     } else {
         "There are no such events."
@@ -81,13 +81,13 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     ))
 }
 
-async fn events(page: &Page<'_>) -> Result<Listed<Event>, PageError> {
+async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     let fields = &page.fields;
     let (principal, outcome) = (fields.given("principal"), fields.one_of("outcome", OUTCOMES)?);
     let list = calls::access::audit().flag("newestFirst", true).with_each("subject", fields.subject().ok());
     let list = list.with_each("from", fields.number::<u64>("until")?).with_each("cursor", fields.given("cursor"));
     let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { EVENTS };
-    let Listed { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;
+    let ListPage { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;
     let since = fields.number("since")?.unwrap_or(0);
     let next = next.filter(|_| items.last().is_none_or(|last| last.time >= since));
     items.retain(|event| {
@@ -95,7 +95,7 @@ async fn events(page: &Page<'_>) -> Result<Listed<Event>, PageError> {
             && principal.is_none_or(|name| name == event.principal)
             && outcome.is_none_or(|name| name == event.outcome)
     });
-    Ok(Listed { items, next })
+    Ok(ListPage { items, next })
 }
 
 /// The events of each row. A delete, a forced version, a changed level or an unauthorized change is never folded away.

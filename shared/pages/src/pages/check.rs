@@ -1,22 +1,22 @@
 //! The form that checks a schema and registers it.
 
-use super::posted::Posted;
+use super::posted::SchemaForm;
 use super::{check_report, in_force, mode};
 use crate::address::PageName;
 use crate::api::permitted;
 use crate::error::PageError;
 use crate::html::controls::share;
 use crate::html::links;
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use http::Method;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::calls::Setting;
 use registrar_model::Subject;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let posted = Posted::read(page).await?;
-    let is_sent = page.visit.request().method == Method::POST || page.fields.given("schema").is_some();
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
+    let posted = SchemaForm::read(page).await?;
+    let is_sent = page.ui_request.request().method == Method::POST || page.fields.given("schema").is_some();
     if !is_sent {
         return with_form(page, &posted, None, &Markup::default()).await;
     }
@@ -37,7 +37,12 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     }
 }
 
-pub(crate) async fn with_form(page: &Page<'_>, posted: &Posted, error: Option<&PageError>, report: &Markup) -> Answer {
+pub(crate) async fn with_form(
+    page: &Page<'_>,
+    posted: &SchemaForm,
+    error: Option<&PageError>,
+    report: &Markup,
+) -> PageResult {
     let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
     let target = target(page).await?;
     let alias = target.as_ref().filter(|target| page.fields.subject().is_ok_and(|asked| asked != **target));
@@ -73,8 +78,8 @@ async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
 /// The button that stores the schema, once the subject is known and the visitor may use it.
 async fn offer(page: &Page<'_>, subject: Option<&Subject>) -> Result<Markup, PageError> {
     let Some(subject) = subject else { return Ok(Markup::default()) };
-    let proposes =
-        page.visit.settings().require_approval && page.may_change(Action::ChangeDrafts, Resource::Subject(subject));
+    let proposes = page.ui_request.settings().require_approval
+        && page.may_change(Action::ChangeDrafts, Resource::Subject(subject));
     let registers = page.may_register(subject);
     let is_open = (registers || proposes) && !mode::is_read_only(page, subject).await?;
     Ok(html! {

@@ -1,13 +1,13 @@
 //! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and remedies.
 
-use super::posted::Posted;
+use super::posted::SchemaForm;
 use super::{difference, explained};
 use crate::api::answers::{Summary, Validation, Violation};
 use crate::api::{found, name_of, permitted};
 
 use crate::error::PageError;
 use crate::html::controls::table;
-use crate::html::cut::{self, Fitting};
+use crate::html::cut::{self, TruncatedList};
 use crate::html::notice::{badge, part};
 use crate::html::{links, tree, verdicts};
 use crate::outline;
@@ -20,7 +20,7 @@ use registrar_http::ErrorCode;
 use registrar_model::Subject;
 
 /// After a refused registration it has no verdict, because the refusal stands above it.
-pub(crate) async fn of(page: &Page<'_>, posted: &Posted, is_refused: bool) -> Result<Markup, PageError> {
+pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -> Result<Markup, PageError> {
     let Ok(subject) = page.fields.subject() else { return only_parsed(page, posted).await };
     let call =
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
@@ -48,7 +48,7 @@ struct Details {
     changes: Markup,
 }
 
-async fn only_parsed(page: &Page<'_>, posted: &Posted) -> Result<Markup, PageError> {
+async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
     let schema = page.api.parsed(&page.fields.context(), &posted.content(page)?, Strictness::New).await?;
     schema.validate(false).map_err(PageError::unfit)?;
     Ok(html! {
@@ -127,7 +127,7 @@ fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
             }
         }
     };
-    let rules = Fitting::of(page, violations.len(), violations.iter().map(violation));
+    let rules = TruncatedList::of(page, violations.len(), violations.iter().map(violation));
     let rules = html! {
         (rules)
         (rules.note("violations", "Use the API for the full list."))
@@ -163,7 +163,7 @@ fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
 
 async fn details(
     page: &Page<'_>,
-    posted: &Posted,
+    posted: &SchemaForm,
     summary: &Summary,
     validation: &Validation,
 ) -> Result<Details, PageError> {

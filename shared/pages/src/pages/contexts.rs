@@ -4,9 +4,9 @@ use crate::address::PageName;
 use crate::api::{found, name_of, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{hidden, pager, post, table, text_field};
-use crate::html::notice::Done;
+use crate::html::notice::SuccessNotice;
 use crate::html::{command, cut};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::calls;
@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 const ROWS: usize = 50;
 
-pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let offset = page.fields.number::<u32>("offset")?.unwrap_or_default() as usize;
     let names: Vec<String> = page.api.fetch(calls::contexts().with("offset", offset).with("limit", ROWS + 1)).await?;
     let contexts: Vec<_> = names.iter().take(ROWS).filter_map(|name| ContextName::parse(name)).collect();
@@ -94,7 +94,7 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
     ])
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let (name, deletes) = (page.fields.text("name"), page.fields.flag("delete"));
     let changed = if deletes {
         page.api.change(calls::delete_context(name_of(&name))).await
@@ -103,7 +103,8 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
         page.api.change(calls::create_context(body)).await
     };
     match changed {
-        Ok(()) => Ok(if deletes { Done::DeletedPermanently } else { Done::Saved }.at(page.to(PageName::Contexts))),
+        Ok(()) => Ok(if deletes { SuccessNotice::DeletedPermanently } else { SuccessNotice::Saved }
+            .at(page.to(PageName::Contexts))),
         Err(error) => show(page, Some(error.for_form()?)).await,
     }
 }

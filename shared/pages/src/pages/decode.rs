@@ -6,7 +6,7 @@ use crate::api::answers::{Content, ContextId};
 use crate::error::PageError;
 use crate::html::controls::{long_text_area, post, select, share, text_field};
 use crate::html::{code, command, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use maud::{Markup, html};
@@ -21,7 +21,7 @@ const ZEROS: [(&str, &str); 2] = [("", "Left out"), ("shown", "Shown")];
 const FORMATS: [(&str, &str); 3] = [("", "Recognize it"), ("hex", "Hex"), ("base64", "Base64")];
 const CONSUME: &str = "kcat -b BROKER -t TOPIC -C -c 1 -f '%s' | base64";
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let (error, result) =
         if fields.text("message").trim().is_empty() && fields.given("header").or(fields.given("id")).is_none() {
@@ -91,7 +91,7 @@ fn bytes(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
 
 async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
     let fields = &page.fields;
-    page.visit.admit(usize::MAX).await;
+    page.ui_request.admit(usize::MAX).await;
     let message = bytes(fields.text("message"), fields.text("format"))?;
     let header = fields.given("header").map(|text| bytes(text, fields.text("format"))).transpose()?;
     let guess = if header.is_none() && fields.given("id").is_none() { registrar_codecs::guess(&message) } else { None };

@@ -5,23 +5,23 @@ use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, text_field};
 use crate::html::links;
-use crate::html::notice::Done;
-use crate::page::{Answer, Page};
+use crate::html::notice::SuccessNotice;
+use crate::page::{Page, PageResult};
 use http::StatusCode;
 use maud::html;
 use registrar_access::Action;
 use registrar_client::calls;
 
-pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let (subject, version) = (&summary.subject, page.fields.number::<u32>("version")?);
     if version.is_some_and(|version| !summary.all_versions().contains(&version)) {
         return Err(PageError::new(StatusCode::NOT_FOUND, "The subject has no such version."));
     }
     let is_permanent = version.map_or(summary.versions.is_empty(), |version| !summary.versions.contains(&version));
-    page.demand(if version.is_some() { Action::DeleteVersion } else { Action::DeleteSubject }, subject)?;
+    page.require_permission(if version.is_some() { Action::DeleteVersion } else { Action::DeleteSubject }, subject)?;
     if is_permanent {
-        page.demand(Action::DeletePermanently, subject)?;
+        page.require_permission(Action::DeletePermanently, subject)?;
     }
     let (title, back) = (if is_permanent { "Delete permanently" } else { "Soft-delete" }, page.to_subject(subject));
     let recent_use = super::usage::warning(page, subject, version).await?;
@@ -74,7 +74,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
     }))
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     match delete(page).await {
         Err(error) => show(page, Some(error.for_form()?)).await,
         deleted => deleted,
@@ -91,7 +91,7 @@ fn in_doubt(error: PageError) -> PageError {
     PageError { message, ..error }
 }
 
-async fn delete(page: &Page<'_>) -> Answer {
+async fn delete(page: &Page<'_>) -> PageResult {
     let (subject, version) = (page.fields.subject()?, page.fields.number::<u32>("version")?);
     if page.fields.text("confirmation") != subject.to_string() {
         return Err(PageError::invalid("Nothing was deleted: what you have typed is not the name of the subject."));
@@ -103,8 +103,8 @@ async fn delete(page: &Page<'_>) -> Answer {
     };
     page.api.change(call.flag("permanent", is_permanent)).await.map_err(in_doubt)?;
     Ok(match (is_permanent, version) {
-        (false, _) => Done::Deleted.at(page.to_subject(&subject)),
-        (true, Some(_)) => Done::DeletedPermanently.at(page.to_subject(&subject)),
-        (true, None) => Done::DeletedPermanently.at(page.to(PageName::Subjects).within(subject.context())),
+        (false, _) => SuccessNotice::Deleted.at(page.to_subject(&subject)),
+        (true, Some(_)) => SuccessNotice::DeletedPermanently.at(page.to_subject(&subject)),
+        (true, None) => SuccessNotice::DeletedPermanently.at(page.to(PageName::Subjects).within(subject.context())),
     })
 }

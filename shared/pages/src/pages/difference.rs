@@ -4,13 +4,13 @@ use super::{explained, in_force};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::{name_of, permitted};
-use crate::comparison::{CheckRules, Comparison, Question};
+use crate::comparison::{CheckRules, Comparison, ComparisonRequest};
 use crate::error::PageError;
 use crate::html::controls::{hidden, select, table};
 use crate::html::notice::part;
 use crate::html::{changes, code, command, diff, links, verdicts};
 use crate::outline;
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_client::calls::Setting;
@@ -26,7 +26,7 @@ const OFFERED: usize = 500;
 const OPENED_REFERENCES: usize = 3;
 
 /// Without the fields `old` and `new`, the two highest versions are compared.
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let (subject, all) = (&summary.subject, summary.all_versions());
     let title = format!("Difference in {subject}");
@@ -49,7 +49,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
         let near = &all[at.saturating_sub(OFFERED)..all.len().min(at + OFFERED + 1)];
         select(label, name, &chosen.to_string(), near.iter().rev().map(|number| (number.to_string(), *number)))
     };
-    let judged = part(judged(page, &summary, &old, &new).await)?;
+    let judged = part(compatibility_report(page, &summary, &old, &new).await)?;
     Ok(page.show(
         &title,
         &html! {
@@ -87,7 +87,7 @@ pub(crate) fn rules<'a>(page: &Page<'_>, config: &'a Value) -> CheckRules<'a> {
     CheckRules {
         policy: config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict),
         group: config["compatibilityGroup"].as_str(),
-        validates_fields: config["validateFields"].as_bool().unwrap_or(page.visit.settings().validate_fields),
+        validates_fields: config["validateFields"].as_bool().unwrap_or(page.ui_request.settings().validate_fields),
     }
 }
 
@@ -110,7 +110,7 @@ pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema)
     Ok(changes::by_field(page, &review::first_changes(&old, &new, CHANGE_BYTES)))
 }
 
-async fn judged(
+async fn compatibility_report(
     page: &Page<'_>,
     summary: &Summary,
     old: &StoredVersion,
@@ -120,7 +120,7 @@ async fn judged(
     let verdicts = if let Some(config) = config(page, &summary.subject).await? {
         let (metadata, rules) = (new.content.properties(), rules(page, &config));
         let metadata = metadata.as_ref();
-        by_level(page, Question { schema: &schema, metadata, summary, follows: old.version, rules }).await?
+        by_level(page, ComparisonRequest { schema: &schema, metadata, summary, follows: old.version, rules }).await?
     } else {
         html! {
             p.notice { "The verdicts depend on the configuration of the subject, which you may not read." }
@@ -173,7 +173,7 @@ async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -
     Ok(html! { (verdicts::messages(page, &lines)) @for one in inner { (one) } })
 }
 
-async fn by_level(page: &Page<'_>, question: Question<'_>) -> Result<Markup, PageError> {
+async fn by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Markup, PageError> {
     let with_one = Comparison::of(page, question, Level::Full).await?;
     let with_all = Comparison::of(page, question, Level::FullTransitive).await?;
     let of_level = |level: Level| if level.is_transitive() { &with_all } else { &with_one };

@@ -4,7 +4,7 @@ use crate::address::PageName;
 use crate::api::answers::StoredVersion;
 use crate::error::PageError;
 use crate::html::controls::hidden;
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use crate::response;
 use http::header::CONTENT_DISPOSITION;
 use http::{HeaderValue, StatusCode};
@@ -30,10 +30,10 @@ pub(super) fn buttons(page: &Page<'_>, stored: &StoredVersion) -> Markup {
     }
 }
 
-pub(crate) async fn send(page: &Page<'_>) -> Answer {
+pub(crate) async fn send(page: &Page<'_>) -> PageResult {
     let stored = page.api.version(&page.fields.subject()?, page.fields.needed("version")?).await?;
     let (context, content) = (stored.subject.context(), &stored.content);
-    page.visit.admit(content.schema.len()).await;
+    page.ui_request.admit(content.schema.len()).await;
     let extension = match content.schema_type {
         SchemaType::Avro => ".avsc",
         SchemaType::Json => ".json",

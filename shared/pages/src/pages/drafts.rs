@@ -3,14 +3,14 @@
 use super::{difference, explained, register};
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, Draft};
-use crate::api::{Listed, found, name_of, permitted};
+use crate::api::{ListPage, found, name_of, permitted};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, hidden, post};
-use crate::html::cut::Fitting;
-use crate::html::notice::{Done, part};
+use crate::html::cut::TruncatedList;
+use crate::html::notice::{SuccessNotice, part};
 use crate::html::time::instant;
 use crate::html::{code, command, cut, links, verdicts};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::{Transport, calls};
@@ -44,7 +44,7 @@ pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, P
             p { (line(page, subject, draft)) }
         }
     };
-    let shown = Fitting::of(page, drafts.len(), drafts.iter().map(paragraph));
+    let shown = TruncatedList::of(page, drafts.len(), drafts.iter().map(paragraph));
     Ok(html! {
         @if !drafts.is_empty() {
             h2 { "Drafts" }
@@ -55,14 +55,14 @@ pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, P
 }
 
 /// The drafts of the visitor's context. The default context lists those of all contexts, so that a reviewer overlooks none.
-pub(crate) async fn show_all(page: &Page<'_>) -> Answer {
+pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
     let context = page.fields.context();
     let call = calls::drafts::all()
         .with_each("subjectPrefix", (!context.is_default()).then(|| context.qualified()))
         .with("limit", REVIEWED)
         .with_each("cursor", page.fields.given("cursor"));
     let response = page.api.respond(&call).await?;
-    let Listed { items, next } = page.api.listed::<Draft>(call, &response)?;
+    let ListPage { items, next } = page.api.listed::<Draft>(call, &response)?;
     let content = html! {
         @if let Some(warning) = calls::drafts::warning(response.headers()) {
             p.notice.warn { samp { (warning) "." } }
@@ -115,7 +115,7 @@ fn content_of(draft: &Draft) -> Result<&Content, PageError> {
     draft.content.as_ref().ok_or_else(|| PageError::unfit("The draft has no schema."))
 }
 
-pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(&subject), number)).await?;
     let content = content_of(&draft)?;
@@ -123,7 +123,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
     let is_own = draft.created_by.is_some() && draft.created_by.as_deref() == page.principal();
     let approves = offers(Action::ApproveDraft)
         && offers(Action::RegisterSchema)
-        && (!is_own || page.visit.settings().self_approval);
+        && (!is_own || page.ui_request.settings().self_approval);
     let changes = part(changes(page, &subject, content).await)?;
     let verdict = part(verdict(page, &subject, content).await)?;
     let references = content.references_json();
@@ -217,13 +217,13 @@ async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
     })
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
     let done = if page.fields.flag("approve") {
         register::make_version(page, page.api, &subject, calls::drafts::approve(name_of(&subject), number)).await
     } else {
         let discarded = page.api.change(calls::drafts::discard(name_of(&subject), number)).await;
-        discarded.map(|()| Done::Discarded.at(page.to_subject(&subject)))
+        discarded.map(|()| SuccessNotice::Discarded.at(page.to_subject(&subject)))
     };
     match done {
         Err(error) => show(page, Some(error.for_form()?.without_old_schema())).await,

@@ -1,10 +1,10 @@
 //! What a schema would break in a subject, what cures that, and who is affected: for a check, a draft and a refused request.
 
 use super::difference;
-use super::posted::Posted;
+use super::posted::SchemaForm;
 use crate::api::answers::{Content, Summary};
 use crate::api::name_of;
-use crate::comparison::{CheckRules, Comparison, Question, Verdict};
+use crate::comparison::{CheckRules, Comparison, ComparisonRequest, LevelResult};
 use crate::error::PageError;
 use crate::html::notice::part;
 use crate::html::{changes, code, cut, diff, verdicts};
@@ -14,8 +14,8 @@ use registrar_api::SchemaReference;
 use registrar_client::calls;
 use registrar_explain::hazards::{Contract, Rules, find_hazards};
 use registrar_explain::{
-    Advice, Advised, Explanation, Fix, Objection, Rename, SettingPlace, Situation, Version, affected, for_caller,
-    with_line_breaks,
+    Advice, Explanation, Fix, FixCaveat, Rename, SettingPlace, SettingSources, Suggestions, Version, affected,
+    for_caller, with_line_breaks,
 };
 use registrar_formats::Budget;
 use registrar_model::{Level, Subject};
@@ -40,15 +40,15 @@ pub(super) async fn changes(
     let (Some(level), Some(&follows), None) = (level, summary.versions.last(), rules.group) else {
         return Ok(hazards);
     };
-    let question = Question { schema, metadata: None, summary, follows, rules };
+    let question = ComparisonRequest { schema, metadata: None, summary, follows, rules };
     let mut comparison = Comparison::of(page, question, level).await?;
     let advice = advice(page, question, level, content, &comparison).await?;
     comparison.name_remedies(&advice);
     let others = advice.alternatives();
     Ok(html! {
-        @if let Verdict::Incompatible(obstacles) = comparison.verdict(level) {
+        @if let LevelResult::Incompatible(incompatibilities) = comparison.verdict(level) {
             h2 { "Why " (level.name()) " refuses it" }
-            (changes::obstacles(page, &summary.subject, &obstacles))
+            (changes::incompatibilities(page, &summary.subject, &incompatibilities))
         }
         (losses(page, &comparison, level))
         (hazards)
@@ -68,7 +68,7 @@ fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
         h2 { "Suggested fix" }
         @match &fix.objection {
             None => p { "This edit passes the whole check." }
-            Some(Objection::Guess(renames)) => p.notice.warn {
+            Some(FixCaveat::Guess(renames)) => p.notice.warn {
                 "This edit passes, but the rename is a guess."
                 @for Rename { old, new } in renames {
                     " It is right only if " code { (cut::line(old)) } " has become " code { (cut::line(new)) } "."
@@ -77,7 +77,7 @@ fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
             Some(other) => p.notice.warn { "This edit passes, but " samp { (cut::line(&other.to_string())) } "." }
         }
         (diff::of(page, &in_lines(&content.schema), &in_lines(&fix.schema)))
-        (Posted::fixed(page, content, &fix.schema).fix_button(page))
+        (SchemaForm::fixed(page, content, &fix.schema).fix_button(page))
     }
 }
 
@@ -108,7 +108,7 @@ async fn hazards(
     let new_rules = rules_of(content)?.effective(Some(&old_rules), config).map_err(PageError::unfit)?;
     let old = Contract::from(&old_schema).with_rules(&old_rules);
     let new = Contract::from(schema).with_rules(&new_rules);
-    page.visit.admit(usize::MAX).await;
+    page.ui_request.admit(usize::MAX).await;
     let lines: Vec<_> =
         find_hazards(Some(subject.name()), Some(old), new).into_iter().map(|hazard| hazard.message).collect();
     Ok(section(page, "Warnings", &lines))
@@ -124,13 +124,13 @@ fn section(page: &Page<'_>, title: &str, lines: &[String]) -> Markup {
 
 async fn advice(
     page: &Page<'_>,
-    question: Question<'_>,
+    question: ComparisonRequest<'_>,
     level: Level,
     content: &Content,
     comparison: &Comparison,
-) -> Result<Advised, PageError> {
-    if comparison.losses(level).next().is_none() && !matches!(comparison.verdict(level), Verdict::Incompatible(_)) {
-        return Ok(Advised::default());
+) -> Result<Suggestions, PageError> {
+    if comparison.losses(level).next().is_none() && !matches!(comparison.verdict(level), LevelResult::Incompatible(_)) {
+        return Ok(Suggestions::default());
     }
     let (subject, mut budget, mut earlier) = (&question.summary.subject, Budget::new(ADVICE_STEPS), Vec::new());
     let regarded = if level.is_transitive() { &question.summary.versions } else { &comparison.compared };
@@ -140,26 +140,26 @@ async fn advice(
             _ => {
                 let note =
                     Advice::Note("This page cannot read all versions; registrar check looks for a fix.".to_owned());
-                return Ok(Advised { ways_out: vec![note], ..Advised::default() });
+                return Ok(Suggestions { ways_out: vec![note], ..Suggestions::default() });
             }
         }
     }
     let place = SettingPlace::Subject(subject.to_string());
-    let situation = Situation {
+    let situation = SettingSources {
         level: place.clone(),
         policy: place,
         subject: Some(subject.to_string()),
         file: "FILE".to_owned(),
         flags: Vec::new(),
     };
-    let asked = registrar_explain::Question {
+    let asked = registrar_explain::AdviceRequest {
         new: question.schema,
         text: &content.schema,
         is_as_written: true,
         earlier: &earlier,
         level,
         policy: question.rules.policy,
-        protobuf: page.visit.settings().protobuf_rules,
+        protobuf: page.ui_request.settings().protobuf_rules,
         renames: &[],
         situation: &situation,
     };

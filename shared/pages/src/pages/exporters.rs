@@ -5,15 +5,15 @@ use crate::api::{found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, table};
 use crate::html::cut;
-use crate::html::notice::{Done, badge};
+use crate::html::notice::{SuccessNotice, badge};
 use crate::html::time::instant;
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_api::{Exporter, ExporterStatus};
 use registrar_client::{Transport, calls};
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let names = page.api.call(calls::exporters()).await?;
     let rows = side_by_side(names.iter().map(|name| row(page, name)).collect()).await?;
     Ok(page.show(
@@ -68,10 +68,10 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>) 
 }
 
 /// Pauses or resumes.
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let name = page.fields.text("name");
     page.api
         .call(if page.fields.flag("resume") { calls::resume_exporter(name) } else { calls::pause_exporter(name) })
         .await?;
-    Ok(Done::Saved.at(page.to(PageName::Exporters)))
+    Ok(SuccessNotice::Saved.at(page.to(PageName::Exporters)))
 }

@@ -1,6 +1,6 @@
 //! The settings in force at a scope, and where each comes from (rest-api.md §6.10).
 //!
-//! The values are the registry's answers. Only their sources are worked out here, from what is stored at each level.
+//! The values are the registry's responses. Only their sources are worked out here, from what is stored at each level.
 
 use crate::api::found;
 use crate::error::PageError;
@@ -79,7 +79,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
             }
         }
     };
-    let (settings, top) = (page.visit.settings(), Subject::parse(""));
+    let (settings, top) = (page.ui_request.settings(), Subject::parse(""));
     let row = |&(name, label, kind): &(&str, &str, MemberKind)| {
         let default = match name {
             "compatibilityPolicy" => Some(Value::from("STRICT")),

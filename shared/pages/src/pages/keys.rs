@@ -1,17 +1,17 @@
 //! The API keys, for administrators. They are changed only outside the web UI.
 
 use crate::address::PageName;
-use crate::api::Listed;
+use crate::api::ListPage;
 use crate::html::controls::{cursor_pager, long_table};
 use crate::html::time::instant;
 use crate::html::{code, cut};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::html;
 use registrar_api::Key;
 use registrar_client::calls;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
-    let Listed { items, next } =
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
+    let ListPage { items, next } =
         page.api.list::<Key<'_>>(calls::keys().with_each("cursor", page.fields.given("cursor"))).await?;
     let text = |text: &str| html! { samp { (cut::line(text)) } };
     let time = |millis: Option<u64>| millis.map_or_else(|| html! { "never" }, |at| html! { samp { (instant(at)) } });

@@ -2,19 +2,19 @@
 
 use crate::address::PageName;
 use crate::api::answers::{Content, ContextId, NamedVersion};
-use crate::api::{Listed, found, name_of};
+use crate::api::{ListPage, found, name_of};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, long_table, table, text_field};
 use crate::html::notice::part;
 use crate::html::{code, command, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_client::{Call, calls};
 use registrar_model::{ContextName, Guid, Subject};
 
 const USERS: usize = 50;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let asked = page.fields.text("q").trim();
     let result = match (asked.parse(), Guid::parse(asked)) {
         _ if asked.is_empty() => Ok(None),
@@ -71,7 +71,7 @@ async fn by_id(page: &Page<'_>, id: u32) -> Result<Markup, PageError> {
     let context = page.fields.context();
     let content: Content = page.api.fetch(in_context(calls::schema_by_id(id), &context)).await?;
     let list = in_context(calls::versions_of_id(id), &context).flag("deleted", true).with("limit", USERS);
-    let Listed { items, next } =
+    let ListPage { items, next } =
         page.api.list::<NamedVersion>(list.with_each("cursor", page.fields.given("cursor"))).await?;
     let row =
         |user: &NamedVersion| [links::subject(page, &user.subject), links::version(page, &user.subject, user.version)];
@@ -114,7 +114,7 @@ async fn by_guid(page: &Page<'_>, guid: Guid) -> Result<Markup, PageError> {
 }
 
 async fn text(page: &Page<'_>, content: &Content) -> Markup {
-    page.visit.admit(content.schema.len()).await;
+    page.ui_request.admit(content.schema.len()).await;
     html! {
         h2 { (links::language(content.schema_type)) }
         @if let Some(guid) = &content.guid {

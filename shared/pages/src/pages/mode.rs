@@ -6,7 +6,7 @@ use crate::address::PageName;
 use crate::api::permitted;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, select};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::calls;
@@ -14,8 +14,8 @@ use registrar_client::calls::Setting;
 use registrar_model::{Mode, Subject};
 use serde_json::{Value, json};
 
-fn mode_in(answer: &Value) -> Option<Mode> {
-    answer["mode"].as_str().and_then(Mode::parse)
+fn mode_in(response: &Value) -> Option<Mode> {
+    response["mode"].as_str().and_then(Mode::parse)
 }
 
 /// False if the visitor may not read the mode.
@@ -26,7 +26,7 @@ pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<boo
 
 /// Empty if the visitor may not change the mode.
 pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
-    if !page.visit.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
+    if !page.ui_request.settings().mode_mutability || !page.may_change(Action::UpdateMode, Resource::of_scope(scope)) {
         return Ok(Markup::default());
     }
     let shown = ShownSetting::read(page, Setting::Mode, scope).await?;
@@ -50,7 +50,7 @@ pub(crate) async fn form(page: &Page<'_>, scope: &Subject) -> Result<Markup, Pag
     })
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let scope = settings::scope(page);
     // Without `force`, IMPORT would delete soft-deleted versions permanently, and nobody would have confirmed that.
     let call = calls::set(Setting::Mode, &scope, json!({ "mode": page.fields.given("mode") })).flag("force", true);

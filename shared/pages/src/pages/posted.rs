@@ -2,12 +2,12 @@
 
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, references};
+use crate::byte_budget;
 use crate::error::PageError;
 use crate::html::code::pretty;
 use crate::html::controls::{check_box, hidden, hidden_context, long_text_area, select, text_field};
 use crate::html::links;
 use crate::page::Page;
-use crate::room;
 use maud::{Markup, html};
 use registrar_client::{Transport, calls};
 use registrar_formats::json_text::indented;
@@ -21,7 +21,7 @@ const EXTENSIONS: [(&str, SchemaType); 3] =
     [(".avsc", SchemaType::Avro), (".proto", SchemaType::Protobuf), (".schema.json", SchemaType::Json)];
 
 /// The texts of the form.
-pub(crate) struct Posted {
+pub(crate) struct SchemaForm {
     pub(crate) schema_type: SchemaType,
     pub(crate) schema: String,
     /// Those of [`JSON_MEMBERS`].
@@ -29,7 +29,7 @@ pub(crate) struct Posted {
     normalizes: bool,
 }
 
-impl Posted {
+impl SchemaForm {
     /// A file replaces the text area, and its name may tell the language. With the field `from`, the form begins as that version.
     pub(crate) async fn read(page: &Page<'_>) -> Result<Self, PageError> {
         let fields = &page.fields;
@@ -66,7 +66,7 @@ impl Posted {
 
     /// The button that checks these texts, so that the visitor can register them next.
     pub(crate) fn fix_button(&self, page: &Page<'_>) -> Markup {
-        let bytes: usize = self.members.iter().chain([&self.schema]).map(|text| room::of_text(text)).sum();
+        let bytes: usize = self.members.iter().chain([&self.schema]).map(|text| byte_budget::of_text(text)).sum();
         // The visible form needs as much again.
         if bytes > page.room.left() / 3 || !page.room.take(bytes) {
             return html! { p.muted { "The schema is too long to be fixed on this page. Use the command registrar check --fix." } };

@@ -9,15 +9,15 @@ use crate::html::controls::table;
 use crate::html::notice::part;
 use crate::html::time::instant;
 use crate::html::{code, links, verdicts};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_client::calls;
-use registrar_explain::missing::Lookup;
+use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, for_caller};
 use registrar_model::Subject;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let Refusals { stored, alone, refusals } = page.api.fetch(calls::refusals(name_of(&subject))).await?;
     let chosen = refusals.iter().find(|one| one.id == page.fields.text("request")).or(refusals.first());
@@ -45,7 +45,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 
 async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -> Result<Markup, PageError> {
     let head = html! { h2 { "Request " code { (refused.id) } } p { samp { (refused.message) } } };
-    let Some(lookup) = Lookup::of(subject, refused) else {
+    let Some(lookup) = FailedLookup::of(subject, refused) else {
         return Ok(html! { (head) p { "Its schema is not kept." } });
     };
     let Ok(content) = Content::try_from(lookup.schema.clone()) else {

@@ -1,18 +1,18 @@
 //! The registration of the schema in the form of `check`.
 
-use super::posted::Posted;
+use super::posted::SchemaForm;
 use super::{check, check_report};
 use crate::address::PageName;
 use crate::api::answers::Draft;
 use crate::api::{Api, name_of};
-use crate::html::notice::Done;
-use crate::page::{Answer, Page};
+use crate::html::notice::SuccessNotice;
+use crate::page::{Page, PageResult};
 use registrar_api::RegisterSchemaResponse;
 use registrar_client::{Call, calls};
 use registrar_model::Subject;
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
-    let posted = Posted::read(page).await?;
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
+    let posted = SchemaForm::read(page).await?;
     let error = match store(page, &posted).await {
         Err(error) => error.for_form()?.without_old_schema(),
         stored => return stored,
@@ -23,13 +23,12 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
     check::with_form(page, &posted, Some(&error), &report.unwrap_or_default()).await
 }
 
-async fn store(page: &Page<'_>, posted: &Posted) -> Answer {
+async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     let (subject, body) = (page.fields.subject()?, posted.body(page)?);
     if page.fields.flag("draft") {
         let draft: Draft = page.api.through_alias().fetch(calls::drafts::create(name_of(&subject), body)).await?;
-        return Ok(
-            Done::Proposed.at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.draft))
-        );
+        return Ok(SuccessNotice::Proposed
+            .at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.draft)));
     }
     let call = calls::register(name_of(&subject), body).flag("normalize", posted.normalizes(page).await?);
     make_version(page, page.api.through_alias(), &subject, call).await
@@ -41,12 +40,12 @@ pub(super) async fn make_version(
     api: Api<'_>,
     subject: &Subject,
     call: Call<RegisterSchemaResponse<'static>>,
-) -> Answer {
+) -> PageResult {
     let (registered, loss) = api.fetch_with_loss(call).await?;
     if loss.is_some() {
         let difference = page.to(PageName::Difference).with("subject", subject).with_some("new", registered.version);
-        return Ok(Done::RegisteredWithLoss.at(difference));
+        return Ok(SuccessNotice::RegisteredWithLoss.at(difference));
     }
-    Ok(Done::Registered
+    Ok(SuccessNotice::Registered
         .at(page.to(PageName::Version).with("subject", subject).with_some("version", registered.version)))
 }

@@ -2,7 +2,7 @@
 
 use crate::api::answers::{NamedVersion, StoredVersion};
 use crate::api::references::Target;
-use crate::api::{Listed, found, name_of, permitted, side_by_side};
+use crate::api::{ListPage, found, name_of, permitted, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, long_table, table};
 use crate::html::graph::{self, Node};
@@ -27,13 +27,13 @@ struct Referrer {
     id: u32,
     /// `None` if it was not found.
     context: Option<ContextName>,
-    users: Listed<NamedVersion>,
+    users: ListPage<NamedVersion>,
 }
 
 pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
     let (subject, number) = (&stored.subject, stored.version);
     let targets = page.api.closure(subject.context(), &stored.content).await?.targets;
-    let Listed { items: referrers, next } = page_of_referrers(page, stored, page.fields.given("cursor")).await?;
+    let ListPage { items: referrers, next } = page_of_referrers(page, stored, page.fields.given("cursor")).await?;
     if targets.is_empty() && referrers.is_empty() && next.is_none() {
         return Ok(unrelated(page, stored));
     }
@@ -81,16 +81,16 @@ async fn page_of_referrers(
     page: &Page<'_>,
     stored: &StoredVersion,
     cursor: Option<&str>,
-) -> Result<Listed<Referrer>, PageError> {
+) -> Result<ListPage<Referrer>, PageError> {
     let list = calls::referenced_by(name_of(&stored.subject), stored.version)
         .flag("deleted", stored.is_deleted())
         .with("limit", REFERRERS);
     let ids = found(page.api.list::<u32>(list.with_each("cursor", cursor)).await)?;
-    let Listed { items: mut ids, next } = ids.unwrap_or(Listed { items: Vec::new(), next: None });
+    let ListPage { items: mut ids, next } = ids.unwrap_or(ListPage { items: Vec::new(), next: None });
     ids.sort_unstable();
     let referrers =
         side_by_side(ids.chunk_by(PartialEq::eq).map(|same| referrers(page, stored, same)).collect()).await?;
-    Ok(Listed { items: referrers.into_iter().flatten().collect(), next })
+    Ok(ListPage { items: referrers.into_iter().flatten().collect(), next })
 }
 
 /// Returns each subject's newest version on the first page of referrers, and whether that page has all of them.
@@ -98,7 +98,7 @@ pub(super) async fn newest_users(
     page: &Page<'_>,
     stored: &StoredVersion,
 ) -> Result<(Vec<NamedVersion>, bool), PageError> {
-    let Listed { items, next } = page_of_referrers(page, stored, None).await?;
+    let ListPage { items, next } = page_of_referrers(page, stored, None).await?;
     let is_whole = next.is_none() && items.iter().all(|one| one.context.is_some() && one.users.next.is_none());
     let mut users: Vec<_> = items.into_iter().flat_map(|referrer| referrer.users.items).collect();
     users.sort_by(|a, b| a.subject.cmp(&b.subject).then(b.version.cmp(&a.version)));
@@ -128,7 +128,7 @@ async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Res
     referrers.resize_with(same.len(), || Referrer {
         id,
         context: None,
-        users: Listed { items: Vec::new(), next: None },
+        users: ListPage { items: Vec::new(), next: None },
     });
     Ok(referrers)
 }

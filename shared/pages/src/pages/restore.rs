@@ -4,9 +4,9 @@ use crate::address::PageName;
 use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post};
-use crate::html::notice::Done;
+use crate::html::notice::SuccessNotice;
 use crate::html::{command, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::html;
 use registrar_access::Action;
 use registrar_client::calls;
@@ -14,10 +14,10 @@ use registrar_client::calls;
 /// Versions in one form, the lowest first. Each is a change of its own.
 const AT_A_TIME: usize = 100;
 
-pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let (subject, only) = (&summary.subject, page.fields.number::<u32>("version")?);
-    page.demand(Action::UndeleteVersion, subject)?;
+    page.require_permission(Action::UndeleteVersion, subject)?;
     let mut deleted = summary.deleted_versions.clone();
     deleted.retain(|version| only.is_none_or(|only| only == *version));
     let title = format!("Restore {subject}");
@@ -69,7 +69,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
 }
 
 /// Ends at the first refusal. The form is then shown again, with the versions that are left.
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let versions: Result<Vec<u32>, _> = page.fields.all("restored").map(str::parse).collect();
     let Some(versions) = versions.ok().filter(|versions| !versions.is_empty()) else {
@@ -90,5 +90,5 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
             return show(page, Some(PageError { message, ..error }.for_form()?)).await;
         }
     }
-    Ok(Done::Restored.at(page.to_subject(&subject)))
+    Ok(SuccessNotice::Restored.at(page.to_subject(&subject)))
 }

@@ -5,13 +5,13 @@ use super::mode;
 use super::shown_setting::{self, ShownSetting};
 use crate::address::PageName;
 use crate::api::permitted;
+use crate::byte_budget;
 use crate::error::PageError;
 use crate::fields::MAX_LINE_FIELD_BYTES;
 use crate::html::controls::{hidden, long_table, post, select, text_area, text_field};
-use crate::html::notice::{Done, badge};
+use crate::html::notice::{SuccessNotice, badge};
 use crate::html::{command, cut, links};
-use crate::page::{Answer, Page};
-use crate::room;
+use crate::page::{Page, PageResult};
 use bytes::Bytes;
 use http::Response;
 use maud::{Markup, html};
@@ -28,10 +28,10 @@ pub(crate) fn scope(page: &Page<'_>) -> Subject {
 }
 
 pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
-    Done::Saved.at(page.to(PageName::Settings).with("scope", scope))
+    SuccessNotice::Saved.at(page.to(PageName::Settings).with("scope", scope))
 }
 
-pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let scope = scope(page);
     let (in_force, shown) =
         (in_force::of(page, &scope).await?, ShownSetting::read(page, Setting::Config, &scope).await?);
@@ -81,7 +81,7 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
     };
     let fits = |&(name, _, kind): &(&str, &str, MemberKind)| {
         let text = text_of(name);
-        (kind == MemberKind::Json || text.len() <= MAX_LINE_FIELD_BYTES) && page.room.take(room::of_text(&text))
+        (kind == MemberKind::Json || text.len() <= MAX_LINE_FIELD_BYTES) && page.room.take(byte_budget::of_text(&text))
     };
     // Saving the form without a member would remove that member.
     if !MEMBERS.iter().all(fits) {
@@ -130,7 +130,7 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
     )
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let scope = scope(page);
     match store(page, &scope).await {
         Ok(()) => Ok(saved(page, &scope)),

@@ -4,19 +4,19 @@ use crate::address::{Address, PageName};
 use crate::error::PageError;
 use crate::html::code;
 use crate::html::controls::{hidden, post};
-use crate::html::notice::Done;
-use crate::page::{Answer, Page};
+use crate::html::notice::SuccessNotice;
+use crate::page::{Page, PageResult};
 use crate::response::redirect;
 use crate::session::{Cookie, Session};
 use bytes::Bytes;
 use http::header::SET_COOKIE;
 use http::{Method, Response, StatusCode};
 use maud::html;
-use registrar_http::{Delay, Visitor};
+use registrar_http::{Delay, UiUser};
 
 /// The address of this page, which leads back to the one that the visitor has asked for.
 pub(crate) fn address(page: &Page<'_>) -> Address {
-    let (request, name) = (page.visit.request(), <&str>::from(page.name));
+    let (request, name) = (page.ui_request.request(), <&str>::from(page.name));
     let asked = request.uri.query().map_or_else(|| name.to_owned(), |query| format!("{name}?{query}"));
     page.to(PageName::SignIn).with_some("next", (request.method != Method::POST).then_some(asked))
 }
@@ -38,7 +38,7 @@ pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
 }
 
 pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes> {
-    let (gate, next) = (&page.visit.options().gate, page.fields.text("next"));
+    let (gate, next) = (&page.ui_request.options().gate, page.fields.text("next"));
     if gate.is_open() {
         return redirect(&destination(page, next));
     }
@@ -86,9 +86,10 @@ pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes
     )
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
-    let refused = match page.visit.sign_in(page.fields.text("key").trim(), page.fields.text("secret").trim()).await {
-        Ok(visitor) => return begin_session(page, visitor, redirect(&destination(page, page.fields.text("next")))),
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
+    let refused = match page.ui_request.sign_in(page.fields.text("key").trim(), page.fields.text("secret").trim()).await
+    {
+        Ok(ui_user) => return begin_session(page, ui_user, redirect(&destination(page, page.fields.text("next")))),
         Err(refused) if refused.status() == StatusCode::UNAUTHORIZED => refused,
         Err(refused) => return Err(PageError::of(&refused)),
     };
@@ -99,13 +100,13 @@ pub(crate) async fn change(page: &Page<'_>) -> Answer {
     Ok(response)
 }
 
-pub(crate) fn sign_out(page: &Page<'_>) -> Answer {
-    begin_session(page, Visitor::Anonymous, Done::SignedOut.at(page.to(PageName::SignIn)))
+pub(crate) fn sign_out(page: &Page<'_>) -> PageResult {
+    begin_session(page, UiUser::Anonymous, SuccessNotice::SignedOut.at(page.to(PageName::SignIn)))
 }
 
 /// The browser gets a new session, to which no earlier token belongs. No server remembers sessions, so a copy of the old cookie
 /// stays valid until its end (`docs/guides/web-ui.md`, "Sessions").
-pub(crate) fn begin_session(page: &Page<'_>, visitor: Visitor, mut response: Response<Bytes>) -> Answer {
-    response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(visitor)?)?);
+pub(crate) fn begin_session(page: &Page<'_>, ui_user: UiUser, mut response: Response<Bytes>) -> PageResult {
+    response.headers_mut().append(SET_COOKIE, page.signer.write(Cookie::Session, &Session::new(ui_user)?)?);
     Ok(response)
 }

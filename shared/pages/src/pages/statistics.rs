@@ -1,13 +1,13 @@
 //! The counts, and charts of the audit events of the last days (`docs/operate/monitoring.md`).
 
 use crate::address::PageName;
-use crate::api::Listed;
+use crate::api::ListPage;
 use crate::api::answers::Event;
 use crate::error::PageError;
 use crate::html::chart::{self, Bar};
 use crate::html::time::{day, instant};
 use crate::html::{code, command, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_client::{Transport, calls};
 use registrar_http::DAY_MILLIS;
@@ -22,7 +22,7 @@ const DAYS: u64 = 14;
 const EVENT_PAGES: usize = 5;
 const TOP: usize = 8;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let table_counts = page.api.call(calls::stats()).await?;
     let (subjects, versions) = (page.to(PageName::Subjects).with("context", "*"), page.to(PageName::Versions));
     let numbers = [
@@ -75,7 +75,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 }
 
 async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
-    let today = page.visit.now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() * 1_000 / DAY_MILLIS;
+    let today = page.ui_request.now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() * 1_000 / DAY_MILLIS;
     let first_day = today.saturating_sub(DAYS - 1);
     let (events, is_whole) = events_since(page, first_day * DAY_MILLIS).await?;
     let Some(oldest) = events.last() else {
@@ -146,7 +146,7 @@ async fn events_since(page: &Page<'_>, since: u64) -> Result<(Vec<Event>, bool),
     let (mut events, mut cursor) = (Vec::new(), None);
     for _ in 0..EVENT_PAGES {
         let list = calls::access::audit().flag("newestFirst", true).with("limit", 1_000).with_each("cursor", cursor);
-        let Listed { items, next } = page.api.list::<Event>(list).await?;
+        let ListPage { items, next } = page.api.list::<Event>(list).await?;
         let is_whole = next.is_none() || items.last().is_some_and(|last| last.time < since);
         events.extend(items.into_iter().filter(|event| event.time >= since));
         if is_whole {
@@ -169,7 +169,7 @@ fn most_frequent(keys: Vec<String>) -> Vec<(String, u64)> {
 }
 
 fn dashboard(page: &Page<'_>) -> Markup {
-    let Some(url) = &page.visit.options().pages.dashboard_url else {
+    let Some(url) = &page.ui_request.options().pages.dashboard_url else {
         let next = html! {
             "They are metrics, which a dashboard shows. Name yours with this setting, or on AWS with "
             code { "UiDashboardUrl" }

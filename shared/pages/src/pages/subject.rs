@@ -7,7 +7,7 @@ use crate::api::found;
 use crate::error::PageError;
 use crate::html::notice::{badge, part};
 use crate::html::{command, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use http::StatusCode;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
@@ -24,7 +24,7 @@ const VIEWS: [(&str, &str); 7] = [
 ];
 
 /// Without the field `version`, the address is that of the latest version, whichever that is.
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let asked = page.fields.subject()?;
     let Some(summary) = found(page.api.shown_subject(&asked).await)? else {
         return without_versions(page, &asked).await;
@@ -32,7 +32,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
     let (subject, number) = (&summary.subject, page.fields.number("version")?);
     let latest = summary.latest_version.or(summary.versions.last().copied()).or_else(|| summary.all_versions().pop());
     let stored = page.api.version(subject, number.or(latest).unwrap_or_default()).await?;
-    page.visit.admit(stored.content.schema.len()).await;
+    page.ui_request.admit(stored.content.schema.len()).await;
     let chosen = chosen_view(page);
     let last_fetch = part(usage::last_fetch(page, subject, stored.version).await)?;
     let view = part(view(page, &summary, &stored, chosen).await)?;
@@ -86,7 +86,7 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
 }
 
 /// A subject may have settings and drafts before it has a version.
-async fn without_versions(page: &Page<'_>, subject: &Subject) -> Answer {
+async fn without_versions(page: &Page<'_>, subject: &Subject) -> PageResult {
     let next = html! {
         @if page.may_register(subject) {
             a href=(page.to(PageName::Register).with("subject", subject)) { "Register a schema" }

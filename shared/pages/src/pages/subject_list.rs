@@ -3,7 +3,7 @@
 use super::subject_search::Hit;
 use crate::address::Address;
 use crate::api::answers::Summary;
-use crate::api::{Listed, found, side_by_side};
+use crate::api::{ListPage, found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{numbered_pager, sortable_table};
 use crate::html::links;
@@ -50,7 +50,7 @@ struct Row<'a> {
 }
 
 /// `first` is the address of the list, without order and page.
-pub(super) async fn of(page: &Page<'_>, hits: &Listed<Hit>, first: &Address) -> Result<Markup, PageError> {
+pub(super) async fn of(page: &Page<'_>, hits: &ListPage<Hit>, first: &Address) -> Result<Markup, PageError> {
     let cursor = page.fields.given("cursor");
     let is_whole = cursor.is_none() && hits.next.is_none();
     let column = if is_whole { page.fields.text("sort").parse().ok() } else { None };

@@ -1,7 +1,7 @@
 //! The subjects that the list is asked for, and why each was found.
 
 use crate::api::answers::FoundVersion;
-use crate::api::{Listed, found, side_by_side};
+use crate::api::{ListPage, found, side_by_side};
 use crate::error::PageError;
 use crate::html::{cut, tree};
 use crate::page::Page;
@@ -35,15 +35,15 @@ pub(super) enum Reason {
     Scattered,
 }
 
-pub(super) async fn hits(page: &Page<'_>) -> Result<Listed<Hit>, PageError> {
+pub(super) async fn hits(page: &Page<'_>) -> Result<ListPage<Hit>, PageError> {
     let (fields, words) = (&page.fields, page.fields.text("q").trim());
     let context =
         if fields.text("context") == "*" { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
-    if words.is_empty() || fields.text("by") == "name" || !page.visit.settings().search || is_too_short(page) {
+    if words.is_empty() || fields.text("by") == "name" || !page.ui_request.settings().search || is_too_short(page) {
         return by_name(page, &format!("{context}{words}")).await;
     }
     let terms = terms(words, fields.text("by"));
-    let Listed { mut items, next } = search(page, &terms, &context).await?;
+    let ListPage { mut items, next } = search(page, &terms, &context).await?;
     if fields.text("state") == "deleted" {
         items = of_deleted_subjects(page, items).await?;
     }
@@ -53,37 +53,38 @@ pub(super) async fn hits(page: &Page<'_>) -> Result<Listed<Hit>, PageError> {
     items.reverse();
     items.sort_by_cached_key(|found| found.rank(words));
     let hit = |found: FoundVersion| Hit { subject: found.subject.clone(), reason: Reason::of(found, &terms) };
-    Ok(Listed { items: items.into_iter().map(hit).collect(), next })
+    Ok(ListPage { items: items.into_iter().map(hit).collect(), next })
 }
 
 /// Whether only names are searched, because the box has just the first letters of a word.
 pub(super) fn is_too_short(page: &Page<'_>) -> bool {
     let words = page.fields.text("q").trim();
-    page.visit.settings().search
+    page.ui_request.settings().search
         && page.fields.text("by").is_empty()
         && (1..INDEXED_LETTERS).contains(&words.chars().count())
         && !words.contains(['*', '"'])
 }
 
-async fn by_name(page: &Page<'_>, prefix: &str) -> Result<Listed<Hit>, PageError> {
+async fn by_name(page: &Page<'_>, prefix: &str) -> Result<ListPage<Hit>, PageError> {
     let state = page.fields.text("state");
     let list = calls::subjects().with("subjectPrefix", prefix).with("limit", NAMES);
     let list = list.flag("deleted", state == "all").flag("deletedOnly", state == "deleted");
-    let Listed { items, next } = page.api.list::<String>(list.with_each("cursor", page.fields.given("cursor"))).await?;
-    Ok(Listed {
+    let ListPage { items, next } =
+        page.api.list::<String>(list.with_each("cursor", page.fields.given("cursor"))).await?;
+    Ok(ListPage {
         items: items.iter().map(|name| Hit { subject: Subject::parse(name), reason: Reason::Listed }).collect(),
         next,
     })
 }
 
-async fn search(page: &Page<'_>, terms: &str, prefix: &str) -> Result<Listed<FoundVersion>, PageError> {
+async fn search(page: &Page<'_>, terms: &str, prefix: &str) -> Result<ListPage<FoundVersion>, PageError> {
     let fields = &page.fields;
     let search = calls::search(terms).with("subjectPrefix", prefix);
     let search = search.flag("deleted", fields.given("state").is_some()).flag("latestOnly", !fields.flag("older"));
-    let mut all = Listed { items: Vec::new(), next: fields.given("cursor").map(str::to_owned) };
+    let mut all = ListPage { items: Vec::new(), next: fields.given("cursor").map(str::to_owned) };
     for _ in 0..SEARCH_PAGES {
         let rest = search.clone().with("limit", RESULTS - all.items.len()).with_each("cursor", all.next.take());
-        let Listed { items, next } = page.api.list::<FoundVersion>(rest).await?;
+        let ListPage { items, next } = page.api.list::<FoundVersion>(rest).await?;
         all.items.extend(items);
         all.next = next;
         if all.next.is_none() || all.items.len() >= RESULTS {

@@ -3,12 +3,12 @@
 use super::subject_list;
 use super::subject_search::{self, Hit, Reason};
 use crate::address::{Address, PageName};
-use crate::api::Listed;
+use crate::api::ListPage;
 use crate::error::PageError;
 use crate::html::command;
 use crate::html::controls::{check_box, select, state_filter};
 use crate::html::notice::part;
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::{Transport, calls};
@@ -26,14 +26,14 @@ const BY: [(&str, &str); 7] = [
     ("owner", "Owner"),
 ];
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let mut contexts: Vec<String> = page.api.fetch(calls::contexts().with("limit", CONTEXTS)).await?;
     let context = fields.context().as_str().to_owned();
     contexts.extend((!contexts.contains(&context)).then(|| context.clone()));
     let contexts = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
     let chosen = if fields.text("context") == "*" { "*" } else { &context };
-    let ways = BY.into_iter().filter(|(by, _)| page.visit.settings().search || *by == "name");
+    let ways = BY.into_iter().filter(|(by, _)| page.ui_request.settings().search || *by == "name");
     let results = part(results(page).await)?;
     Ok(page.show(
         "Subjects",
@@ -61,7 +61,7 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
                     )
                 })
                 (state_filter(fields.text("state")))
-                @if page.visit.settings().search { (check_box("Older versions, too", "older", fields.flag("older"))) }
+                @if page.ui_request.settings().search { (check_box("Older versions, too", "older", fields.flag("older"))) }
                 button { "Search" }
             }
             p #announcement.unseen role="status" {}
@@ -106,7 +106,7 @@ async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
 }
 
 /// A list that is too long to be counted gets the registry's own count, if the visitor may read that.
-async fn total(page: &Page<'_>, hits: &Listed<Hit>) -> Result<Markup, PageError> {
+async fn total(page: &Page<'_>, hits: &ListPage<Hit>) -> Result<Markup, PageError> {
     let (count, is_first) = (hits.items.len(), page.fields.given("cursor").is_none());
     let subjects = html! { samp { (count) } @if count == 1 { " subject" } @else { " subjects" } };
     if is_first && hits.next.is_none() {

@@ -51,7 +51,7 @@ async fn read(
     subject: &Subject,
     version: Option<u32>,
 ) -> Result<Option<SubjectUsage<'static>>, PageError> {
-    if !page.visit.options().records_usage {
+    if !page.ui_request.options().records_usage {
         return Ok(None);
     }
     whole_usage(&page.api, subject, version).await.map(Some)

@@ -6,9 +6,9 @@ use crate::api::answers::StoredVersion;
 use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post};
-use crate::html::notice::Done;
+use crate::html::notice::SuccessNotice;
 use crate::html::{code, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::Action;
 use registrar_client::calls;
@@ -47,9 +47,9 @@ pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) 
 }
 
 /// Asks before a version is disabled.
-pub(crate) fn confirm_disabling(page: &Page<'_>) -> Answer {
+pub(crate) fn confirm_disabling(page: &Page<'_>) -> PageResult {
     let (subject, number): (_, u32) = (page.fields.subject()?, page.fields.needed("version")?);
-    page.demand(Action::ChangeVersionState, &subject)?;
+    page.require_permission(Action::ChangeVersionState, &subject)?;
     let form = html! {
         (hidden("subject", &subject))
         (hidden("version", &number))
@@ -99,8 +99,8 @@ async fn example(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, Page
 }
 
 /// Deprecates, disables or enables.
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let (subject, number) = (page.fields.subject()?, page.fields.needed("version")?);
     page.api.change(calls::set_state(name_of(&subject), number, page.fields.text("state"))).await?;
-    Ok(Done::Saved.at(page.to_version(&subject, number)))
+    Ok(SuccessNotice::Saved.at(page.to_version(&subject, number)))
 }

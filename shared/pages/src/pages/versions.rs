@@ -1,13 +1,13 @@
 //! The versions of all subjects, to which the numbers of the statistics lead.
 
 use crate::address::PageName;
-use crate::api::Listed;
+use crate::api::ListPage;
 use crate::api::answers::StoredVersion;
 use crate::error::PageError;
 use crate::html::controls::{cursor_pager, select, state_filter, table};
 use crate::html::notice::badge;
 use crate::html::{command, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::html;
 use registrar_client::{Call, calls};
 use registrar_http::ErrorCode;
@@ -16,11 +16,12 @@ use registrar_model::SchemaType;
 /// The route has no filter for language or state, so a page shows those of so many versions that pass.
 const LOOKED_AT: usize = 100;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let names: Vec<_> = SchemaType::ALL.iter().map(|one| one.name()).collect();
     let (language, state) = (page.fields.one_of("language", &names)?.unwrap_or_default(), page.fields.text("state"));
     let list = calls::schemas().with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
-    let Listed { mut items, next } = within_limit(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;
+    let ListPage { mut items, next } =
+        within_limit(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;
     items.retain(|one| {
         (one.is_deleted() || state != "deleted") && [one.content.schema_type.name(), ""].contains(&language)
     });
@@ -90,14 +91,14 @@ pub(crate) async fn show(page: &Page<'_>) -> Answer {
 }
 
 /// The route refuses a page whose texts are too long together. It is then asked for fewer.
-async fn within_limit(page: &Page<'_>, list: &Call<Vec<impl Sized>>) -> Result<Listed<StoredVersion>, PageError> {
+async fn within_limit(page: &Page<'_>, list: &Call<Vec<impl Sized>>) -> Result<ListPage<StoredVersion>, PageError> {
     let mut limit = LOOKED_AT;
     loop {
         match page.api.list(list.clone().with("limit", limit)).await {
             Err(error) if limit > 1 && error.code == Some(ErrorCode::SchemaTooLarge.number()) => {
                 limit = limit.div_ceil(5);
             }
-            answer => return answer,
+            response => return response,
         }
     }
 }

@@ -1,12 +1,12 @@
 //! The webhooks with their failures, and the dead letters of one (`docs/guides/changes.md`).
 
 use crate::address::PageName;
-use crate::api::Listed;
+use crate::api::ListPage;
 use crate::html::controls::{cursor_pager, hidden, long_table, post};
-use crate::html::notice::{Done, badge};
+use crate::html::notice::{SuccessNotice, badge};
 use crate::html::time::instant;
 use crate::html::{command, cut, links};
-use crate::page::{Answer, Page};
+use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_api::{DeadLetter, Webhook};
@@ -16,7 +16,7 @@ use registrar_text::in_words;
 
 const ROWS: usize = 50;
 
-pub(crate) async fn show(page: &Page<'_>) -> Answer {
+pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     if let Some(name) = page.fields.given("name") {
         return dead_letters(page, name).await;
     }
@@ -76,9 +76,9 @@ fn resend_button(page: &Page<'_>, name: &str) -> Markup {
     }
 }
 
-async fn dead_letters(page: &Page<'_>, name: &str) -> Answer {
+async fn dead_letters(page: &Page<'_>, name: &str) -> PageResult {
     let list = calls::dead_letters(name).with("limit", ROWS).with_each("cursor", page.fields.given("cursor"));
-    let Listed { items, next } = page.api.list::<DeadLetter>(list).await?;
+    let ListPage { items, next } = page.api.list::<DeadLetter>(list).await?;
     let rows = (items.len(), items.iter().map(|letter| letter_row(page, letter)));
     let content = html! {
         @if items.is_empty() {
@@ -107,8 +107,8 @@ fn letter_row(page: &Page<'_>, DeadLetter { change, error, failed }: &DeadLetter
     ]
 }
 
-pub(crate) async fn change(page: &Page<'_>) -> Answer {
+pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let name: String = page.fields.needed("name")?;
     page.api.change(calls::resend_webhook(&name)).await?;
-    Ok(Done::Resending.at(page.to(PageName::Webhooks)))
+    Ok(SuccessNotice::Resending.at(page.to(PageName::Webhooks)))
 }

@@ -88,7 +88,7 @@ async fn links_have_stage_base_path_and_context(table: TestTable) {
             if let Some(stage) = stage {
                 request.extensions_mut().insert(Mount { prefix: stage.to_owned(), has_api: true });
             }
-            let html = String::from_utf8(Box::pin(site.service.answer(request)).await.into_body().into()).unwrap();
+            let html = String::from_utf8(Box::pin(site.service.respond(request)).await.into_body().into()).unwrap();
             let links =
                 [" href=\"", " src=\"", " action=\""].iter().flat_map(|attribute| html.split(attribute).skip(1));
             assert!(
@@ -112,7 +112,7 @@ async fn a_page_that_lambda_cannot_send_says_so(table: TestTable) {
         let mut request =
             request("GET /ui/version?subject=a&view=stored", &[("accept-encoding", encoding)], String::new());
         request.extensions_mut().insert(ResponseLimit(10_000));
-        let answer = Box::pin(site.service.answer(request)).await;
+        let answer = Box::pin(site.service.respond(request)).await;
         assert!(answer.status() == status && ResponseLimit::length(&answer) <= 10_000, "{encoding}");
     }
 }

@@ -82,7 +82,7 @@ async fn cookies_open_no_route_and_credentials_no_page(table: TestTable) {
                 .extensions_mut()
                 .insert(registrar_http::Peer { address: "10.0.0.1".parse().ok(), ..Default::default() });
             assert_eq!(
-                Box::pin(behind_proxy.service.answer(request)).await.status(),
+                Box::pin(behind_proxy.service.respond(request)).await.status(),
                 status,
                 "{path} {}",
                 credentials.0

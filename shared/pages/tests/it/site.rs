@@ -80,7 +80,7 @@ impl Site {
         owner.grants.push(Grant::everywhere(Role::Administrator));
         let mut request = request(line, &[], if body.is_null() { String::new() } else { body.to_string() });
         request.extensions_mut().insert(Peer { principal: Some(owner), ..Peer::default() });
-        Box::pin(self.service.answer(request)).await.map(|body| serde_json::from_slice(&body).unwrap_or_default())
+        Box::pin(self.service.respond(request)).await.map(|body| serde_json::from_slice(&body).unwrap_or_default())
     }
 
     pub(crate) async fn done(&self, line: &str, body: Value) -> Value {
@@ -166,7 +166,7 @@ impl Browser {
         let cookies: Vec<_> = self.cookies.iter().map(|(name, value)| format!("{name}={value}")).collect();
         let request = request(line, &[headers, &[("cookie", &cookies.join("; "))]].concat(), body);
         let answer =
-            Box::pin(self.service.answer(request)).await.map(|body| String::from_utf8_lossy(&body).into_owned());
+            Box::pin(self.service.respond(request)).await.map(|body| String::from_utf8_lossy(&body).into_owned());
         for cookie in answer.headers().get_all("set-cookie") {
             let (name, value) = cookie.to_str().unwrap().split(';').next().unwrap().split_once('=').unwrap();
             self.cookies.insert(name.to_owned(), value.to_owned());

@@ -1,14 +1,14 @@
 //! Changes with their audit events, and the list of events.
 
 use super::policy_filter::CANDIDATES;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_store::{AuditEvent, Effect, EventId, EventRange, Plan};
 
 impl Registry {
     /// Commits a change that a client has asked for, together with an event for each of its effects.
-    pub(crate) async fn commit_change(&self, mut plan: Plan, effects: Vec<Effect>) -> Result<(), Stop> {
+    pub(crate) async fn commit_change(&self, mut plan: Plan, effects: Vec<Effect>) -> Result<(), Abort> {
         if self.expectation != crate::Expectation::default() {
             Box::pin(self.check_expectation(&effects)).await?;
         }
@@ -51,7 +51,8 @@ impl Registry {
     fn demand_audit(&self, range: &EventRange) -> Result<(), RegistryError> {
         match &range.subject {
             None if self.may_read_some_events() => Ok(()),
-            scope => self.demand(Action::ReadAudit, scope.as_ref().map_or(Resource::Registry, Resource::of_scope)),
+            scope => self
+                .require_permission(Action::ReadAudit, scope.as_ref().map_or(Resource::Registry, Resource::of_scope)),
         }
     }
 

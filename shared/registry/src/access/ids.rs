@@ -18,7 +18,11 @@ impl Registry {
             self.permissions()
                 .is_some_and(|permissions| self.ask(&permissions.effective, Forbid, Action::ReadById, resource))
         };
-        if self.settings.ids_by_subject && !is_forbidden() { Ok(()) } else { self.demand(Action::ReadById, resource) }
+        if self.settings.ids_by_subject && !is_forbidden() {
+            Ok(())
+        } else {
+            self.require_permission(Action::ReadById, resource)
+        }
     }
 
     /// Whether the caller may read an id that was found. `usage` is that of [`Registry::readable_usage`].
@@ -42,7 +46,7 @@ impl Registry {
             })
     }
 
-    /// The version that an answer names as a user of the id: `found` if it is readable, else the last one that is.
+    /// The version that a response names as a user of the id: `found` if it is readable, else the last one that is.
     pub(crate) async fn readable_usage(&self, id: SchemaId, found: Option<Usage>) -> Result<Option<Usage>, StoreError> {
         let Some(hidden) = found.as_ref().filter(|usage| !self.is_readable(usage)) else { return Ok(found) };
         let readable = Box::pin(self.search_usages(hidden.subject.context(), id)).await?;

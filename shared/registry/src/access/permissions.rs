@@ -41,11 +41,11 @@ impl Registry {
     }
 
     /// Refuses an action on a resource that the request names, unless it is permitted.
-    pub fn demand(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
+    pub fn require_permission(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
         if self.has_right(action, resource) { Ok(()) } else { self.deny(action, Some(resource)) }
     }
 
-    /// As [`Registry::demand`], for a subject that the operation has found.
+    /// As [`Registry::require_permission`], for a subject that the operation has found.
     pub(crate) fn demand_found(&self, action: Action, subject: &Subject) -> Result<(), RegistryError> {
         let resource = Resource::Subject(subject);
         if self.has_right(action, resource) {
@@ -55,7 +55,7 @@ impl Registry {
         }
     }
 
-    /// As [`Registry::demand`], for a change that `report-only` must not let through whatever its action is.
+    /// As [`Registry::require_permission`], for a change that `report-only` must not let through whatever its action is.
     pub fn insist(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
         if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource))) }
     }

@@ -1,12 +1,12 @@
 //! The bound on the candidates of a list that custom policies judge one by one.
 
-use crate::{Registry, Window};
+use crate::{PageRequest, Registry};
 use registrar_model::Subject;
 use std::time::Duration;
 
 /// How many candidates a page looks at before it may end.
 pub(super) const CANDIDATES: usize = 1_000;
-/// The time for the rest of the page and the answer.
+/// The time for the rest of the page and the response.
 const RESERVE: Duration = Duration::from_secs(5);
 
 /// Judges the candidates of one page, and counts them.
@@ -19,7 +19,7 @@ pub(crate) struct PolicyFilter<'a> {
 }
 
 impl<'a> PolicyFilter<'a> {
-    pub(crate) async fn new(registry: &'a Registry, window: &Window) -> Self {
+    pub(crate) async fn new(registry: &'a Registry, window: &PageRequest) -> Self {
         let left = registry.enforced().and_then(|permissions| permissions.own.as_ref()).map(|_| CANDIDATES);
         if left.is_some() {
             registry.admit_browsing().await;

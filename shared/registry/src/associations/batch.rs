@@ -1,6 +1,6 @@
-//! Many resources at once: each request has an answer or an error of its own, in their order.
+//! Many resources at once: each request has a response or an error of its own, in their order.
 
-use super::{Associated, AssociationGet, AssociationRequest};
+use super::{AssociationGet, AssociationRequest, ResourceAssociations};
 use crate::registry::SIDE_BY_SIDE;
 use crate::{Registry, RegistryError};
 use futures_util::future::join_all;
@@ -17,7 +17,7 @@ impl Registry {
         &self,
         gets: &[AssociationGet],
         with_schemas: bool,
-    ) -> Result<Vec<Result<Associated, RegistryError>>, RegistryError> {
+    ) -> Result<Vec<Result<ResourceAssociations, RegistryError>>, RegistryError> {
         check_batch_size(gets.len())?;
         let mut answers = Vec::with_capacity(gets.len());
         for gets in gets.chunks(SIDE_BY_SIDE) {
@@ -34,7 +34,7 @@ impl Registry {
         &self,
         requests: &[AssociationRequest],
         dry_run: bool,
-    ) -> Result<Vec<Result<Associated, RegistryError>>, RegistryError> {
+    ) -> Result<Vec<Result<ResourceAssociations, RegistryError>>, RegistryError> {
         check_batch_size(requests.len())?;
         let mut answers = Vec::with_capacity(requests.len());
         for request in requests {

@@ -1,11 +1,11 @@
 //! Changing a resource's associations (rest-api.md appendix A).
 
 use super::projection::{Projection, ResourceState, Stamp};
-use super::request_checks::{Info, Origin, Run, Wanted};
-use super::schemas::Done;
-use super::{Associated, AssociatedSchema, AssociationRequest, ResourceAssociation};
+use super::request_checks::{ChangeGroup, Origin, RequestedAssociation, ValidatedGroup};
+use super::schemas::RegisteredSchemas;
+use super::{AssociatedSchema, AssociationRequest, ResourceAssociation, ResourceAssociations};
 use crate::protocol::{Referrer, SubjectState};
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{PendingResponse, Registered, Registry, RegistryError, VersionedSchema};
 use registrar_access::Action;
 use registrar_model::{Association, AssociationType, ChangeKind, Guid, Lifecycle, Resource, Subject, TOPIC};
@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// What runs of changes left.
 #[derive(Default)]
-struct Changed {
+struct AppliedChanges {
     /// The resource's associations after the last run, by type.
     all: Vec<ResourceAssociation>,
     /// The new and changed ones, in order of the request.
@@ -30,9 +30,9 @@ impl Registry {
         &self,
         request: &AssociationRequest,
         dry_run: bool,
-    ) -> Result<Associated, RegistryError> {
+    ) -> Result<ResourceAssociations, RegistryError> {
         let changed = self.run_changes(request, Origin::Single, dry_run).await?;
-        Ok(Associated { associations: changed.new, ..answer_to(request) })
+        Ok(ResourceAssociations { associations: changed.new, ..answer_to(request) })
     }
 
     /// As [`Registry::change_associations`], for a request of a batch. Adjacent changes of one kind are made at once; if a
@@ -41,19 +41,19 @@ impl Registry {
         &self,
         request: &AssociationRequest,
         dry_run: bool,
-    ) -> Result<Associated, RegistryError> {
-        let Changed { all, new } = self.run_changes(request, Origin::Batch, dry_run).await?;
-        let mut answer = answer_to(request);
+    ) -> Result<ResourceAssociations, RegistryError> {
+        let AppliedChanges { all, new } = self.run_changes(request, Origin::Batch, dry_run).await?;
+        let mut response = answer_to(request);
         if dry_run {
-            return Ok(answer);
+            return Ok(response);
         }
-        answer.complete(&all)?;
+        response.complete(&all)?;
         let with_schema = |ResourceAssociation { association, .. }| {
             let made = new.iter().find(|new| new.association.association_type == association.association_type);
             AssociatedSchema { association, schema: made.and_then(|made| made.schema.clone()) }
         };
-        answer.associations = all.into_iter().map(with_schema).collect();
-        Ok(answer)
+        response.associations = all.into_iter().map(with_schema).collect();
+        Ok(response)
     }
 
     async fn run_changes(
@@ -61,9 +61,9 @@ impl Registry {
         request: &AssociationRequest,
         origin: Origin,
         dry_run: bool,
-    ) -> Result<Changed, RegistryError> {
-        let mut changed = Changed::default();
-        for wanted in Wanted::read(request, origin, dry_run)? {
+    ) -> Result<AppliedChanges, RegistryError> {
+        let mut changed = AppliedChanges::default();
+        for wanted in ValidatedGroup::read(request, origin, dry_run)? {
             if wanted.has_schemas() && !dry_run {
                 // A refused run must not have registered any schema.
                 Box::pin(self.change(&wanted, true)).await?;
@@ -88,18 +88,23 @@ impl Registry {
         if !super::query::is_topic(resource_type) {
             return Err(RegistryError::AssociationNotFound(id.to_owned()));
         }
-        Box::pin(self.change(&Wanted::delete(id, types, cascade), dry_run)).await.map(drop)
+        Box::pin(self.change(&ValidatedGroup::delete(id, types, cascade), dry_run)).await.map(drop)
     }
 
-    async fn change(&self, wanted: &Wanted, dry_run: bool) -> Result<Changed, RegistryError> {
-        self.retry_with("change associations", Done::new(), |mut done| async move {
+    async fn change(&self, wanted: &ValidatedGroup, dry_run: bool) -> Result<AppliedChanges, RegistryError> {
+        self.retry_with("change associations", RegisteredSchemas::new(), |mut done| async move {
             let outcome = self.try_change(wanted, dry_run, &mut done).await;
             (outcome, done)
         })
         .await
     }
 
-    async fn try_change(&self, wanted: &Wanted, dry_run: bool, done: &mut Done) -> Result<Changed, Stop> {
+    async fn try_change(
+        &self,
+        wanted: &ValidatedGroup,
+        dry_run: bool,
+        done: &mut RegisteredSchemas,
+    ) -> Result<AppliedChanges, Abort> {
         let mut read = self.resource_state(wanted).await?;
         let followed = wanted.with_subjects(|info| read.alias_target(info).filter(|_| self.follows_aliases));
         if let Some(followed) = &followed {
@@ -108,38 +113,38 @@ impl Registry {
         let wanted = followed.as_ref().unwrap_or(wanted);
         if let Some(swept) = read.subjects.values().find(|state| self.must_sweep(&state.head)) {
             self.sweep(&swept.subject).await?;
-            return Err(Stop::Overtaken);
+            return Err(Abort::Conflict);
         }
         let runtime = self.store.runtime();
         let (guid, updated) = self.original_history().map_or((None, None), |history| (history.guid, history.updated));
         let guids = std::array::from_fn(|_| guid.unwrap_or_else(|| Guid(runtime.random_uuid())));
         let stamp = Stamp { now: self.written(), updated, guids };
         let projection = match self.project(wanted, &read, &stamp, done, dry_run).await {
-            Err(Stop::Failed(refusal)) => return self.refuse_association(wanted, &read, refusal).await,
+            Err(Abort::Failed(refusal)) => return self.refuse_association(wanted, &read, refusal).await,
             projected => projected?,
         };
         projection.going.iter().try_for_each(|subject| self.demand_found(Action::DeletePermanently, subject))?;
         self.check_response_size(|| Ok(pending_response(wanted, &projection, done)))?;
         if dry_run {
-            return Ok(Changed::default());
+            return Ok(AppliedChanges::default());
         }
         let after: Vec<Association> = projection.after.values().cloned().collect();
         if after != read.associations() {
             self.commit_associations(wanted, &read, &projection, &after).await?;
         }
         let found = |association| Some(ResourceAssociation { resource: resource(wanted, &read)?, association });
-        Ok(Changed { all: after.into_iter().filter_map(found).collect(), new: told(&projection, done) })
+        Ok(AppliedChanges { all: after.into_iter().filter_map(found).collect(), new: told(&projection, done) })
     }
 
     /// Decides what becomes of the resource, and registers the schemas that come with the request.
     async fn project<'a>(
         &self,
-        wanted: &'a Wanted,
+        wanted: &'a ValidatedGroup,
         read: &'a ResourceState,
         stamp: &'a Stamp,
-        done: &mut Done,
+        done: &mut RegisteredSchemas,
         dry_run: bool,
-    ) -> Result<Projection<'a>, Stop> {
+    ) -> Result<Projection<'a>, Abort> {
         let mut projection = Projection::of(wanted, read, stamp)?;
         if !dry_run {
             projection.check_conflict()?;
@@ -152,10 +157,10 @@ impl Registry {
     /// Returns the refusal if everything that it rests on is unchanged.
     async fn refuse_association<T>(
         &self,
-        wanted: &Wanted,
+        wanted: &ValidatedGroup,
         read: &ResourceState,
         refusal: RegistryError,
-    ) -> Result<T, Stop> {
+    ) -> Result<T, Abort> {
         if matches!(refusal, RegistryError::Store(_)) {
             return Err(refusal.into());
         }
@@ -172,7 +177,7 @@ impl Registry {
     }
 
     /// Reads the resource, then every subject that the request may touch.
-    async fn resource_state(&self, wanted: &Wanted) -> Result<ResourceState, RegistryError> {
+    async fn resource_state(&self, wanted: &ValidatedGroup) -> Result<ResourceState, RegistryError> {
         let before = match (&wanted.id, &wanted.names) {
             (Some(id), _) => self.store.resource(id).await?,
             (None, Some((name, namespace))) => newest(self.store.resources_named(name, Some(namespace)).await?),
@@ -194,11 +199,11 @@ impl Registry {
     /// One transaction, then the sweep of the subjects that are deleted.
     async fn commit_associations(
         &self,
-        wanted: &Wanted,
+        wanted: &ValidatedGroup,
         read: &ResourceState,
         projection: &Projection<'_>,
         after: &[Association],
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let Some(resource) = resource(wanted, read) else {
             return Err(StoreError::Broken("a change of associations without a resource".to_owned()).into());
         };
@@ -241,7 +246,7 @@ fn effect(changed: &AssociatedSubject<'_>, resource: &Resource, after: &[Associa
 }
 
 /// The resource as it was read or, for a new one, as the request names it.
-fn resource(wanted: &Wanted, read: &ResourceState) -> Option<Resource> {
+fn resource(wanted: &ValidatedGroup, read: &ResourceState) -> Option<Resource> {
     let named = || {
         let (name, namespace) = wanted.names.clone()?;
         Some(Resource { name, namespace, id: wanted.id.clone()? })
@@ -256,19 +261,21 @@ fn newest(found: Vec<ResourceItem>) -> Option<ResourceItem> {
 }
 
 /// Every subject that the changes may concern: those named, the resource's own, and those of its associations.
-fn touched(wanted: &Wanted, before: Option<&ResourceItem>) -> BTreeSet<Subject> {
+fn touched(wanted: &ValidatedGroup, before: Option<&ResourceItem>) -> BTreeSet<Subject> {
     let known = |association_type: AssociationType| {
         let all = before.map_or(&[][..], |item| &item.associations);
         all.iter().find(|it| it.association_type == association_type).map(|it| it.subject.clone())
     };
-    let named = |info: &Info| {
+    let named = |info: &RequestedAssociation| {
         let given = info.subject.clone().unwrap_or_else(|| info.own.clone());
         [Some(given), known(info.association_type)]
     };
     let of_all = || AssociationType::ALL.to_vec();
     match &wanted.run {
-        Run::Create(infos) | Run::Upsert(infos) => infos.iter().flat_map(named).flatten().collect(),
-        Run::Delete { types, .. } => types.clone().unwrap_or_else(of_all).into_iter().filter_map(known).collect(),
+        ChangeGroup::Create(infos) | ChangeGroup::Upsert(infos) => infos.iter().flat_map(named).flatten().collect(),
+        ChangeGroup::Delete { types, .. } => {
+            types.clone().unwrap_or_else(of_all).into_iter().filter_map(known).collect()
+        }
     }
 }
 
@@ -284,7 +291,7 @@ fn without_update_times(associations: &[Association]) -> Vec<Association> {
 }
 
 /// The new and changed associations in order of the request, with the schemas that came with them.
-fn told(projection: &Projection<'_>, done: &Done) -> Vec<AssociatedSchema> {
+fn told(projection: &Projection<'_>, done: &RegisteredSchemas) -> Vec<AssociatedSchema> {
     let shown = |&association_type: &AssociationType| {
         let association = projection.after.get(&association_type)?.clone();
         let schema = done.get(&association_type).map(|registered| schema(&association.subject, registered));
@@ -294,13 +301,13 @@ fn told(projection: &Projection<'_>, done: &Done) -> Vec<AssociatedSchema> {
 }
 
 /// The longest answer that a run can have.
-fn pending_response(wanted: &Wanted, projection: &Projection<'_>, done: &Done) -> PendingResponse {
+fn pending_response(wanted: &ValidatedGroup, projection: &Projection<'_>, done: &RegisteredSchemas) -> PendingResponse {
     let shown = |association: &Association| AssociatedSchema {
         association: association.clone(),
         schema: done.get(&association.association_type).map(|registered| schema(&association.subject, registered)),
     };
     let (resource_name, resource_namespace) = wanted.names.clone().unzip();
-    PendingResponse::Associated(Associated {
+    PendingResponse::Associated(ResourceAssociations {
         resource_name,
         resource_namespace,
         resource_id: wanted.id.clone(),
@@ -309,9 +316,9 @@ fn pending_response(wanted: &Wanted, projection: &Projection<'_>, done: &Done) -
     })
 }
 
-/// An answer without associations, with what the request says of the resource.
-fn answer_to(request: &AssociationRequest) -> Associated {
-    Associated {
+/// A response without associations, with what the request says of the resource.
+fn answer_to(request: &AssociationRequest) -> ResourceAssociations {
+    ResourceAssociations {
         resource_name: request.resource_name.clone(),
         resource_namespace: request.resource_namespace.clone(),
         resource_id: request.resource_id.clone(),

@@ -1,30 +1,30 @@
 //! Defaults and rules of a new association (rest-api.md appendix A, "Validation"). Nothing here reads.
 
-use super::request_checks::Info;
+use super::request_checks::RequestedAssociation;
 use crate::RegistryError;
 use registrar_model::{Lifecycle, Subject};
 
 /// A new association with its defaults filled in.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct New {
+pub(super) struct NewAssociation {
     pub(super) subject: Subject,
     pub(super) lifecycle: Lifecycle,
 }
 
 /// An association is WEAK unless the request says more. A STRONG one has the subject that belongs to the resource, and a
 /// WEAK one has another.
-pub(super) fn settle(info: &Info) -> Result<New, RegistryError> {
+pub(super) fn settle(info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
     let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
     check_frozen(lifecycle, info.frozen)?;
     let own = &info.own;
     match (lifecycle, &info.subject) {
-        (Lifecycle::Strong, None) => Ok(New { subject: own.clone(), lifecycle }),
+        (Lifecycle::Strong, None) => Ok(NewAssociation { subject: own.clone(), lifecycle }),
         (Lifecycle::Weak, None) => Err(RegistryError::weak_without_subject()),
         (Lifecycle::Strong, Some(subject)) if subject != own => Err(RegistryError::frozen_with_other_subject(own)),
         (Lifecycle::Weak, Some(subject)) if subject == own => {
             Err(RegistryError::association("subject", format!("WEAK associations cannot use subject '{own}'")))
         }
-        (_, Some(subject)) => Ok(New { subject: subject.clone(), lifecycle }),
+        (_, Some(subject)) => Ok(NewAssociation { subject: subject.clone(), lifecycle }),
     }
 }
 

@@ -18,4 +18,4 @@ pub use request::{
     AssociationFilter, AssociationGet, AssociationInfo, AssociationOp, AssociationRequest, ListedLifecycle,
     SubjectAssociations,
 };
-pub use response::{Associated, AssociatedSchema, ResourceAssociation};
+pub use response::{AssociatedSchema, ResourceAssociation, ResourceAssociations};

@@ -1,9 +1,9 @@
 //! The resource after a request, change by change. Nothing here reads.
 
-use super::creation::{New, check_frozen, settle};
-use super::request_checks::{Info, Run, Wanted};
-use crate::protocol::{Referred, SubjectState};
-use crate::{Denied, RegistryError, SchemaRequest};
+use super::creation::{NewAssociation, check_frozen, settle};
+use super::request_checks::{ChangeGroup, RequestedAssociation, ValidatedGroup};
+use crate::protocol::{ReferrerScan, SubjectState};
+use crate::{DeniedOperation, RegistryError, SchemaRequest};
 use registrar_model::{Association, AssociationType, Guid, Lifecycle, Resource, Subject};
 use registrar_store::ResourceItem;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,7 @@ pub(super) struct ResourceState {
     /// Every subject that the request may touch.
     pub(super) subjects: BTreeMap<Subject, SubjectState>,
     /// Their referrers in other subjects.
-    pub(super) referred: BTreeMap<Subject, Referred>,
+    pub(super) referred: BTreeMap<Subject, ReferrerScan>,
 }
 
 impl ResourceState {
@@ -26,7 +26,7 @@ impl ResourceState {
 
     /// The subject that the named one is an alias of. The resource's own subject, and one that it is associated with already,
     /// stand for themselves, so that a request can be repeated.
-    pub(super) fn alias_target(&self, info: &Info) -> Option<Subject> {
+    pub(super) fn alias_target(&self, info: &RequestedAssociation) -> Option<Subject> {
         let is_known = |subject: &Subject| self.associations().iter().any(|old| old.subject == *subject);
         let subject = info.subject.as_ref().filter(|subject| **subject != info.own && !is_known(subject))?;
         Some(subject.alias_target(self.subjects.get(subject)?.head.alias()?))
@@ -54,11 +54,11 @@ impl Stamp {
 
 /// The resource as a run leaves it.
 pub(super) struct Projection<'a> {
-    wanted: &'a Wanted,
+    wanted: &'a ValidatedGroup,
     /// The resource, if it has associations already.
     known: Option<&'a Resource>,
     stamp: &'a Stamp,
-    standings: BTreeMap<Subject, Standing<'a>>,
+    standings: BTreeMap<Subject, ProjectedSubject<'a>>,
     /// Its associations, by type.
     pub(super) after: BTreeMap<AssociationType, Association>,
     /// The schemas to be registered, or known.
@@ -78,12 +78,12 @@ pub(super) struct SchemaTask {
     pub(super) subject: Subject,
     pub(super) schema: SchemaRequest,
     pub(super) normalize: bool,
-    pub(super) need: Need,
+    pub(super) need: SubjectRequirement,
 }
 
 /// What the request demands of the subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Need {
+pub(super) enum SubjectRequirement {
     /// The subject has the schema: a create that is repeated.
     Known,
     /// The subject has no other schema: a create of a STRONG association.
@@ -93,7 +93,7 @@ pub(super) enum Need {
 }
 
 /// A subject with its counts after the changes so far.
-struct Standing<'a> {
+struct ProjectedSubject<'a> {
     state: &'a SubjectState,
     associations: u64,
     strong: u64,
@@ -103,8 +103,12 @@ struct Standing<'a> {
 
 impl<'a> Projection<'a> {
     /// Applies the run to the items that were read, or refuses it.
-    pub(super) fn of(wanted: &'a Wanted, read: &'a ResourceState, stamp: &'a Stamp) -> Result<Self, RegistryError> {
-        let standing = |state: &'a SubjectState| Standing {
+    pub(super) fn of(
+        wanted: &'a ValidatedGroup,
+        read: &'a ResourceState,
+        stamp: &'a Stamp,
+    ) -> Result<Self, RegistryError> {
+        let standing = |state: &'a SubjectState| ProjectedSubject {
             state,
             associations: state.head.associations,
             strong: state.head.strong,
@@ -123,9 +127,9 @@ impl<'a> Projection<'a> {
             conflict: None,
         };
         match &wanted.run {
-            Run::Create(infos) => projection.create(infos)?,
-            Run::Upsert(infos) => projection.upsert(infos)?,
-            Run::Delete { types, cascade, must_exist } => {
+            ChangeGroup::Create(infos) => projection.create(infos)?,
+            ChangeGroup::Upsert(infos) => projection.upsert(infos)?,
+            ChangeGroup::Delete { types, cascade, must_exist } => {
                 projection.delete(types.as_deref(), *cascade, *must_exist)?;
             }
         }
@@ -137,7 +141,7 @@ impl<'a> Projection<'a> {
         self.conflict.take().map_or(Ok(()), Err)
     }
 
-    fn create(&mut self, infos: &'a [Info]) -> Result<(), RegistryError> {
+    fn create(&mut self, infos: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
         self.check_writable(infos.iter().map(|info| info.subject.as_ref().unwrap_or(&info.own)))?;
         check_types(infos)?;
         let mut added = Vec::new();
@@ -149,7 +153,7 @@ impl<'a> Projection<'a> {
                 if old.subject != new.subject || old.lifecycle != new.lifecycle {
                     return Err(self.exists(info.association_type));
                 }
-                self.ask(info, &new.subject, Need::Known);
+                self.ask(info, &new.subject, SubjectRequirement::Known);
                 continue;
             }
             self.check_first_schema(info, &new)?;
@@ -160,8 +164,8 @@ impl<'a> Projection<'a> {
 
     /// Without a schema, an upsert of an association that exists changes nothing. Defaults are filled in first, for all
     /// associations of the run.
-    fn upsert(&mut self, infos: &'a [Info]) -> Result<(), RegistryError> {
-        let known = |info: &Info| self.after.get(&info.association_type).map(|old| &old.subject);
+    fn upsert(&mut self, infos: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
+        let known = |info: &RequestedAssociation| self.after.get(&info.association_type).map(|old| &old.subject);
         self.check_writable(infos.iter().filter_map(|info| info.subject.as_ref().or_else(|| known(info))))?;
         check_types(infos)?;
         let mut added = Vec::new();
@@ -180,7 +184,7 @@ impl<'a> Projection<'a> {
     }
 
     /// A STRONG association is created together with its topic, by a create. In IMPORT an upsert may do it as well.
-    fn new_by_upsert(&self, info: &Info) -> Result<New, RegistryError> {
+    fn new_by_upsert(&self, info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
         if info.schema.is_some() {
             let detail = "cannot be provided when adding an association to an existing topic; an association with a \
                           schema must be created with the topic";
@@ -196,7 +200,7 @@ impl<'a> Projection<'a> {
     }
 
     /// An association cannot be changed; an upsert can only bring another schema for a STRONG one.
-    fn update(&mut self, info: &Info, old: &Association) -> Result<(), RegistryError> {
+    fn update(&mut self, info: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
         if info.subject.as_ref().is_some_and(|subject| *subject != old.subject) {
             check_own_subject(info, old)?;
             if info.lifecycle.is_none() && info.schema.is_none() {
@@ -214,12 +218,12 @@ impl<'a> Projection<'a> {
             _ => {}
         }
         self.check_import(info, &old.subject)?;
-        self.ask(info, &old.subject, Need::Any);
+        self.ask(info, &old.subject, SubjectRequirement::Any);
         Ok(())
     }
 
     /// Adds new associations, after all rules that concern several of them.
-    fn add(&mut self, added: Vec<(&Info, New)>) -> Result<(), RegistryError> {
+    fn add(&mut self, added: Vec<(&RequestedAssociation, NewAssociation)>) -> Result<(), RegistryError> {
         if added.is_empty() {
             return Ok(());
         }
@@ -237,7 +241,7 @@ impl<'a> Projection<'a> {
     }
 
     /// All associations of a resource have one lifecycle.
-    fn check_lifecycles(&self, added: &[(&Info, New)]) -> Result<(), RegistryError> {
+    fn check_lifecycles(&self, added: &[(&RequestedAssociation, NewAssociation)]) -> Result<(), RegistryError> {
         let old = self.after.values().map(|old| (old.association_type, old.lifecycle));
         let all: Vec<_> = old.chain(added.iter().map(|(info, new)| (info.association_type, new.lifecycle))).collect();
         if all.iter().all(|(_, lifecycle)| *lifecycle == all[0].1) {
@@ -273,12 +277,12 @@ impl<'a> Projection<'a> {
         };
         match subjects.find(read_only) {
             None => Ok(()),
-            Some(subject) => Err(Denied::ReadOnlyAssociation(subject.clone()).into()),
+            Some(subject) => Err(DeniedOperation::ReadOnlyAssociation(subject.clone()).into()),
         }
     }
 
     /// In IMPORT versions are imported by themselves, and associations come without schemas.
-    fn check_import(&self, info: &Info, subject: &Subject) -> Result<(), RegistryError> {
+    fn check_import(&self, info: &RequestedAssociation, subject: &Subject) -> Result<(), RegistryError> {
         if info.schema.is_some() && self.imports(subject) {
             return Err(RegistryError::association("schema", "cannot be provided in IMPORT mode"));
         }
@@ -286,7 +290,7 @@ impl<'a> Projection<'a> {
     }
 
     /// Outside IMPORT the subject of a STRONG association is created with its first schema.
-    fn check_first_schema(&self, info: &Info, new: &New) -> Result<(), RegistryError> {
+    fn check_first_schema(&self, info: &RequestedAssociation, new: &NewAssociation) -> Result<(), RegistryError> {
         if new.lifecycle == Lifecycle::Weak || self.imports(&new.subject) {
             return Ok(());
         }
@@ -297,8 +301,8 @@ impl<'a> Projection<'a> {
         Ok(())
     }
 
-    fn associate(&mut self, info: &Info, new: New) -> Result<(), RegistryError> {
-        let New { subject, lifecycle } = new;
+    fn associate(&mut self, info: &RequestedAssociation, new: NewAssociation) -> Result<(), RegistryError> {
+        let NewAssociation { subject, lifecycle } = new;
         let strong = lifecycle == Lifecycle::Strong;
         if let Some(standing) = self.standings.get_mut(&subject) {
             if strong && standing.associations > 0 {
@@ -311,7 +315,7 @@ impl<'a> Projection<'a> {
             standing.associations += 1;
             standing.strong += u64::from(strong);
         }
-        self.ask(info, &subject, Need::Only);
+        self.ask(info, &subject, SubjectRequirement::Only);
         let association = Association {
             subject,
             guid: self.stamp.guid(info.association_type),
@@ -326,7 +330,7 @@ impl<'a> Projection<'a> {
     }
 
     /// Notes the schema of an association, if it has one.
-    fn ask(&mut self, info: &Info, subject: &Subject, need: Need) {
+    fn ask(&mut self, info: &RequestedAssociation, subject: &Subject, need: SubjectRequirement) {
         let Some(schema) = info.schema.clone() else { return };
         let (association_type, normalize) = (info.association_type, info.normalize);
         self.tasks.push(SchemaTask { association_type, subject: subject.clone(), schema, normalize, need });
@@ -382,7 +386,7 @@ impl<'a> Projection<'a> {
 }
 
 /// A type that a run names twice is refused after the subjects that cannot be written.
-fn check_types(infos: &[Info]) -> Result<(), RegistryError> {
+fn check_types(infos: &[RequestedAssociation]) -> Result<(), RegistryError> {
     let mut seen = BTreeSet::new();
     match infos.iter().find(|info| !seen.insert(info.association_type)) {
         None => Ok(()),
@@ -391,7 +395,7 @@ fn check_types(infos: &[Info]) -> Result<(), RegistryError> {
 }
 
 /// Where a STRONG association exists, a request can name only the subject that belongs to the resource.
-fn check_own_subject(info: &Info, old: &Association) -> Result<(), RegistryError> {
+fn check_own_subject(info: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
     if old.lifecycle == Lifecycle::Strong && info.subject.as_ref().is_some_and(|subject| *subject != info.own) {
         return Err(RegistryError::frozen_with_other_subject(&info.own));
     }
@@ -399,7 +403,7 @@ fn check_own_subject(info: &Info, old: &Association) -> Result<(), RegistryError
 }
 
 /// An association keeps its lifecycle if the request gives none.
-fn check_schema_allowed(info: &Info, old: &Association) -> Result<(), RegistryError> {
+fn check_schema_allowed(info: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
     if info.schema.is_some() && info.lifecycle.unwrap_or(old.lifecycle) == Lifecycle::Weak {
         return Err(RegistryError::weak_with_schema());
     }

@@ -1,7 +1,7 @@
 //! Finding associations: by subject, by resource, by name. Strongly consistent; one round trip, except for lists of all.
 
 use super::{
-    Associated, AssociatedSchema, AssociationFilter, AssociationGet, ListedLifecycle, ResourceAssociation,
+    AssociatedSchema, AssociationFilter, AssociationGet, ListedLifecycle, ResourceAssociation, ResourceAssociations,
     SubjectAssociations,
 };
 use crate::registry::SIDE_BY_SIDE;
@@ -119,7 +119,7 @@ impl Registry {
         &self,
         get: &AssociationGet,
         with_schemas: bool,
-    ) -> Result<Associated, RegistryError> {
+    ) -> Result<ResourceAssociations, RegistryError> {
         let given = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
         let (id, name) = (given(&get.resource_id), given(&get.resource_name));
         let namespace = given(&get.resource_namespace);
@@ -129,19 +129,19 @@ impl Registry {
             (None, None, _) => return Err(RegistryError::empty_association_member("resourceName")),
             (None, Some(_), None) => return Err(RegistryError::empty_association_member("resourceNamespace")),
         };
-        let mut answer = Associated {
+        let mut response = ResourceAssociations {
             resource_name: name,
             resource_namespace: namespace,
             resource_id: id,
             resource_type: Some(given(&get.filter.resource_type).unwrap_or_else(|| TOPIC.to_owned())),
             associations: Vec::new(),
         };
-        answer.complete(&found)?;
+        response.complete(&found)?;
         for ResourceAssociation { association, .. } in found {
             let schema = if with_schemas { self.latest_schema(&association.subject).await? } else { None };
-            answer.associations.push(AssociatedSchema { association, schema });
+            response.associations.push(AssociatedSchema { association, schema });
         }
-        Ok(answer)
+        Ok(response)
     }
 
     async fn latest_schema(&self, subject: &Subject) -> Result<Option<crate::VersionedSchema>, RegistryError> {

@@ -9,19 +9,19 @@ use std::collections::BTreeSet;
 
 /// One run of a request that is valid by itself.
 #[derive(Clone, Debug)]
-pub(super) struct Wanted {
+pub(super) struct ValidatedGroup {
     /// Name and namespace; a delete of a known resource needs neither.
     pub(super) names: Option<(String, String)>,
     /// The id; only a dry run may lack it.
     pub(super) id: Option<String>,
-    pub(super) run: Run,
+    pub(super) run: ChangeGroup,
 }
 
 /// Adjacent changes of one kind. They are decided and written together.
 #[derive(Clone, Debug)]
-pub(super) enum Run {
-    Create(Vec<Info>),
-    Upsert(Vec<Info>),
+pub(super) enum ChangeGroup {
+    Create(Vec<RequestedAssociation>),
+    Upsert(Vec<RequestedAssociation>),
     Delete {
         /// `None` for all types.
         types: Option<Vec<AssociationType>>,
@@ -33,7 +33,7 @@ pub(super) enum Run {
 
 /// An association as the request gives it, its type settled.
 #[derive(Clone, Debug)]
-pub(super) struct Info {
+pub(super) struct RequestedAssociation {
     pub(super) association_type: AssociationType,
     /// The subject that belongs to the resource.
     pub(super) own: Subject,
@@ -81,7 +81,7 @@ impl RegistryError {
     }
 }
 
-impl Wanted {
+impl ValidatedGroup {
     /// Checks a request, the resource first, then each change; the first fault is the error. Returns its runs.
     pub(super) fn read(
         request: &AssociationRequest,
@@ -113,14 +113,14 @@ impl Wanted {
     pub(super) fn delete(id: &str, types: &[String], cascade: bool) -> Self {
         let named = types.iter().filter_map(|name| AssociationType::parse(name)).collect();
         let types = (!types.is_empty()).then_some(named);
-        Self { names: None, id: Some(id.to_owned()), run: Run::Delete { types, cascade, must_exist: true } }
+        Self { names: None, id: Some(id.to_owned()), run: ChangeGroup::Delete { types, cascade, must_exist: true } }
     }
 
     /// The same run with other subjects in place of those that it names; `None` if `target` replaces none.
-    pub(super) fn with_subjects(&self, target: impl Fn(&Info) -> Option<Subject>) -> Option<Self> {
+    pub(super) fn with_subjects(&self, target: impl Fn(&RequestedAssociation) -> Option<Subject>) -> Option<Self> {
         self.run.infos().iter().find_map(&target)?;
         let mut wanted = self.clone();
-        if let Run::Create(infos) | Run::Upsert(infos) = &mut wanted.run {
+        if let ChangeGroup::Create(infos) | ChangeGroup::Upsert(infos) = &mut wanted.run {
             for info in infos {
                 info.subject = target(info).or_else(|| info.subject.take());
             }
@@ -134,21 +134,22 @@ impl Wanted {
     }
 }
 
-fn runs(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Vec<Run>, RegistryError> {
-    let mut runs: Vec<Run> = Vec::new();
+fn runs(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Vec<ChangeGroup>, RegistryError> {
+    let mut runs: Vec<ChangeGroup> = Vec::new();
     let mut seen = BTreeSet::new();
     for op in ops {
-        let one = Run::read(resource, op, origin)?;
+        let one = ChangeGroup::read(resource, op, origin)?;
         if origin == Origin::Batch
             && let Some(twice) = one.types().into_iter().find(|&named| !seen.insert(named))
         {
             return Err(RegistryError::repeated_association_type(twice));
         }
-        if let Run::Create(infos) = &one {
+        if let ChangeGroup::Create(infos) = &one {
             infos.iter().try_for_each(|info| settle(info).map(drop))?;
         }
         match (runs.last_mut(), one) {
-            (Some(Run::Create(all)), Run::Create(infos)) | (Some(Run::Upsert(all)), Run::Upsert(infos)) => {
+            (Some(ChangeGroup::Create(all)), ChangeGroup::Create(infos))
+            | (Some(ChangeGroup::Upsert(all)), ChangeGroup::Upsert(infos)) => {
                 all.extend(infos);
             }
             (_, one) => runs.push(one),
@@ -157,9 +158,9 @@ fn runs(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Ve
     Ok(runs)
 }
 
-impl Run {
+impl ChangeGroup {
     /// The associations to create or to change.
-    pub(super) fn infos(&self) -> &[Info] {
+    pub(super) fn infos(&self) -> &[RequestedAssociation] {
         match self {
             Self::Create(infos) | Self::Upsert(infos) => infos,
             Self::Delete { .. } => &[],
@@ -168,8 +169,8 @@ impl Run {
 
     fn read(resource: &Resource, op: &AssociationOp, origin: Origin) -> Result<Self, RegistryError> {
         Ok(match op {
-            AssociationOp::Create(info) => Self::Create(vec![Info::created(resource, info, origin)?]),
-            AssociationOp::Upsert(info) => Self::Upsert(vec![Info::upserted(resource, info)?]),
+            AssociationOp::Create(info) => Self::Create(vec![RequestedAssociation::created(resource, info, origin)?]),
+            AssociationOp::Upsert(info) => Self::Upsert(vec![RequestedAssociation::upserted(resource, info)?]),
             AssociationOp::Delete { association_type, cascade } => {
                 let types = Some(vec![type_of(association_type.as_deref())?]);
                 Self::Delete { types, cascade: *cascade, must_exist: false }
@@ -185,7 +186,7 @@ impl Run {
     }
 }
 
-impl Info {
+impl RequestedAssociation {
     fn read(resource: &Resource, info: &AssociationInfo) -> Result<Self, RegistryError> {
         if info.subject.as_deref().is_some_and(|subject| subject.is_empty() || subject.chars().any(char::is_control)) {
             return Err(RegistryError::association("subject", "must not be empty"));

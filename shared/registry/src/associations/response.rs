@@ -14,7 +14,7 @@ pub struct ResourceAssociation {
 /// A resource and some of its associations. Members that the request did not give stay empty.
 #[derive(Clone, Debug, Default)]
 #[allow(missing_docs, reason = "as `AssociationRequest`")]
-pub struct Associated {
+pub struct ResourceAssociations {
     pub resource_name: Option<String>,
     pub resource_namespace: Option<String>,
     pub resource_id: Option<String>,
@@ -23,7 +23,7 @@ pub struct Associated {
     pub associations: Vec<AssociatedSchema>,
 }
 
-impl Associated {
+impl ResourceAssociations {
     /// Fills in what the request did not say of the resource. All associations must be of one resource, and of the one that
     /// the request names. A name that stands for all names is no exception.
     pub(super) fn complete(&mut self, found: &[ResourceAssociation]) -> Result<(), RegistryError> {

@@ -4,14 +4,14 @@
 //! process dies after the first, a version exists without its association, as if it had been registered alone. The same
 //! request finds the version and creates the association. An association that existed keeps its old time of update.
 
-use super::projection::{Need, Projection, ResourceState, SchemaTask};
-use crate::retry::{Stop, confirm};
+use super::projection::{Projection, ResourceState, SchemaTask, SubjectRequirement};
+use crate::retry::{Abort, confirm};
 use crate::{RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError};
 use registrar_model::{AssociationType, Subject};
 use std::collections::BTreeMap;
 
 /// The schemas registered so far, by the association they came with.
-pub(super) type Done = BTreeMap<AssociationType, Registered>;
+pub(super) type RegisteredSchemas = BTreeMap<AssociationType, Registered>;
 
 impl Registry {
     /// Registers all schemas of a request. If one of them is new, everything has to be read again.
@@ -19,36 +19,42 @@ impl Registry {
         &self,
         projection: &mut Projection<'_>,
         read: &ResourceState,
-        done: &mut Done,
+        done: &mut RegisteredSchemas,
         dry_run: bool,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let mut settled = true;
         for task in std::mem::take(&mut projection.tasks) {
             if let Some(registered) = done.get(&task.association_type) {
-                if task.need == Need::Only && !is_only(read, &task.subject, registered) {
+                if task.need == SubjectRequirement::Only && !is_only(read, &task.subject, registered) {
                     return Err(others_exist().into());
                 }
-                if task.need == Need::Any && registered.is_new {
+                if task.need == SubjectRequirement::Any && registered.is_new {
                     projection.touch(task.association_type);
                 }
                 continue;
             }
             let total = read.subjects.get(&task.subject).map_or(0, |state| state.head.total);
             // A schema that must not be registered is tried in a dry run.
-            let is_dry_run = dry_run || task.need == Need::Known || (task.need == Need::Only && total > 0);
+            let is_dry_run = dry_run
+                || task.need == SubjectRequirement::Known
+                || (task.need == SubjectRequirement::Only && total > 0);
             let registered = match self.register_with(&task, is_dry_run).await {
                 // Other schemas of the subject are reported first.
-                Err(RegistryError::IncompatibleAssociation(_)) if task.need == Need::Only => {
+                Err(RegistryError::IncompatibleAssociation(_)) if task.need == SubjectRequirement::Only => {
                     return Err(others_exist().into());
                 }
-                Err(RegistryError::IncompatibleAssociation(_)) if task.need == Need::Known => {
+                Err(RegistryError::IncompatibleAssociation(_)) if task.need == SubjectRequirement::Known => {
                     return Err(projection.exists(task.association_type).into());
                 }
                 outcome => outcome?,
             };
             match task.need {
-                Need::Known if registered.is_new => return Err(projection.exists(task.association_type).into()),
-                Need::Only if is_dry_run && total > u64::from(!registered.is_new) => return Err(others_exist().into()),
+                SubjectRequirement::Known if registered.is_new => {
+                    return Err(projection.exists(task.association_type).into());
+                }
+                SubjectRequirement::Only if is_dry_run && total > u64::from(!registered.is_new) => {
+                    return Err(others_exist().into());
+                }
                 _ => {}
             }
             settled &= is_dry_run || !registered.is_new;

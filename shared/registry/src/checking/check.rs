@@ -1,11 +1,11 @@
 //! Compatibility with the versions of a subject (rest-api.md §4.4, §6.8).
 
 use super::compare::Conflict;
-use super::objections::Posted;
+use super::objections::SchemaToCheck;
 use crate::protocol::{EffectiveConfig, SubjectState};
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::schema::{Candidate, IncomingSchema};
-use crate::{CheckOptions, Disabled, InvalidSchema, Registry, RegistryError, SchemaRequest, Verdict};
+use crate::{CheckOptions, CompatibilityResult, DisabledUse, InvalidSchema, Registry, RegistryError, SchemaRequest};
 use registrar_formats::Strictness;
 use registrar_metrics::{Label, Metric};
 use registrar_model::{Level, SchemaType, Subject, VersionSpec};
@@ -19,7 +19,7 @@ impl Registry {
         subject: &Subject,
         request: SchemaRequest,
         options: CheckOptions,
-    ) -> Result<Verdict, RegistryError> {
+    ) -> Result<CompatibilityResult, RegistryError> {
         let state = self.subject_state(subject).await?;
         self.check_alias(subject, &state.head)?;
         let config = state.effective(&self.settings);
@@ -48,14 +48,14 @@ impl Registry {
         version: VersionSpec,
         request: SchemaRequest,
         options: CheckOptions,
-    ) -> Result<Verdict, RegistryError> {
+    ) -> Result<CompatibilityResult, RegistryError> {
         let (state, row) = self.version_beside(subject, version).await?;
         self.check_alias(subject, &state.head)?;
         if row.is_none() && version != VersionSpec::Latest {
             return Err(RegistryError::VersionNotFound(version));
         }
         if let Some(row) = row.as_ref().filter(|row| row.state.is_disabled()) {
-            return Err(Disabled::Version(subject.clone(), row.version).into());
+            return Err(DisabledUse::Version(subject.clone(), row.version).into());
         }
         let config = state.effective(&self.settings);
         let (candidate, broken) = Box::pin(self.posted(&state, &request, options)).await?;
@@ -64,7 +64,7 @@ impl Registry {
     }
 
     /// A verdict about a subject without versions says that something was not found, so it is not kept.
-    fn keepable_if(&self, has_versions: bool, verdict: Verdict) -> Verdict {
+    fn keepable_if(&self, has_versions: bool, verdict: CompatibilityResult) -> CompatibilityResult {
         if has_versions {
             self.store.responds_with(ResponseKind::Content);
         }
@@ -101,8 +101,8 @@ impl Registry {
         }
         let incoming = self.incoming(&state.subject, request).await?;
         let candidate = self.stored_form(&incoming, state, options).await?;
-        let posted = Posted { request, options, incoming, candidate };
-        let broken = self.objections(state, &posted).await?;
+        let posted = SchemaToCheck { request, options, incoming, candidate };
+        let broken = self.rule_violations(state, &posted).await?;
         Ok((posted.candidate, broken))
     }
 
@@ -114,16 +114,16 @@ impl Registry {
         broken: Vec<String>,
         earlier_versions: Vec<VersionRow>,
         config: &EffectiveConfig,
-    ) -> Result<Verdict, RegistryError> {
+    ) -> Result<CompatibilityResult, RegistryError> {
         let Conflict { messages, advice, .. } =
             self.incompatibilities(subject, candidate, earlier_versions, config).await?;
         self.count_check(config.level, messages.is_empty());
         let messages: Vec<_> = broken.into_iter().chain(messages).collect();
-        Ok(Verdict { is_compatible: messages.is_empty(), messages, advice })
+        Ok(CompatibilityResult { is_compatible: messages.is_empty(), messages, advice })
     }
 
     /// The live versions that a check by this configuration looks at, oldest first.
-    async fn earlier_versions(&self, state: &SubjectState, config: &EffectiveConfig) -> Result<Vec<VersionRow>, Stop> {
+    async fn earlier_versions(&self, state: &SubjectState, config: &EffectiveConfig) -> Result<Vec<VersionRow>, Abort> {
         let (subject, head) = (&state.subject, &state.head);
         if config.compares_all() && head.live > 0 {
             return self.rows_at(state, false).await;
@@ -133,7 +133,7 @@ impl Registry {
             return Ok(Vec::new());
         }
         let row = self.store.version(subject, latest).await?.filter(|row| !row.state.is_disabled());
-        Ok(vec![row.ok_or(Stop::Overtaken)?])
+        Ok(vec![row.ok_or(Abort::Conflict)?])
     }
 
     /// The schema in the form that a registration would store.

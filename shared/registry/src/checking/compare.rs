@@ -1,6 +1,6 @@
 //! The comparison of two schemas by the rules of a configuration, and its messages (rest-api.md §6.8).
 
-use crate::schema::Form;
+use crate::schema::LazySchema;
 use registrar_formats::{Budget, Difference, Exceeded, ProtobufRules, Schema, compatibility_within};
 use registrar_model::{Level, Policy, Version};
 
@@ -11,7 +11,7 @@ const SHOWN_SCHEMA: usize = 10_240;
 
 /// The rules of a comparison.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Rules {
+pub(crate) struct ComparisonRules {
     pub(crate) level: Level,
     pub(crate) policy: Policy,
     pub(crate) protobuf: ProtobufRules,
@@ -34,7 +34,7 @@ pub(crate) struct Conflict {
 /// An earlier version with the texts of its references.
 #[derive(Clone, Debug)]
 pub(crate) struct ComparedVersion {
-    pub(crate) form: Form,
+    pub(crate) form: LazySchema,
     /// Whether the caller may read all schemas that it refers to.
     pub(crate) is_readable: bool,
 }
@@ -54,7 +54,7 @@ impl Conflict {
     }
 }
 
-impl Rules {
+impl ComparisonRules {
     /// Both directions, then the lines that name the version. FULL has these lines only if the second direction, backward,
     /// failed. Errors if the comparison takes more steps than the budget has left.
     pub(crate) fn compare(

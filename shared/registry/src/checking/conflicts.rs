@@ -1,6 +1,6 @@
 //! The differences that keep a schema from following earlier versions (rest-api.md §6.8).
 
-use super::compare::{ComparedVersion, Conflict, Rules};
+use super::compare::{ComparedVersion, ComparisonRules, Conflict};
 use crate::protocol::EffectiveConfig;
 use crate::reading::{AT_A_TIME, no_content};
 use crate::schema::{Candidate, ReferenceCache};
@@ -113,14 +113,14 @@ impl Registry {
         };
         let comparison = candidate.form.comparison(&stored.form, config.level, config.policy);
         if let Some(steps) = comparison.and_then(|key| self.schemas.compatible.get(&key)) {
-            // Spent all the same, so that no answer depends on the cache.
+            // Spent all the same, so that no response depends on the cache.
             budget.spend_reading(stored.form.bytes())?;
             budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
             return Ok(finish(Conflict::default()));
         }
         let old = stored.schema()?;
         budget.spend_reading(stored.form.bytes())?;
-        let rules = Rules {
+        let rules = ComparisonRules {
             level: config.level,
             policy: config.policy,
             protobuf: self.settings.protobuf_rules,

@@ -2,13 +2,13 @@
 //! content, the content rules, the states of the targets. A subject that uses neither rules nor states pays no read for it.
 
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
-use crate::schema::{Among, Candidate, ContentRead, IncomingSchema, Numbering, Wanted};
-use crate::{CheckOptions, Disabled, Registry, RegistryError, SchemaRequest};
+use crate::retry::Abort;
+use crate::schema::{Candidate, ContentRead, IncomingSchema, Numbering, VersionFilter, VersionScope};
+use crate::{CheckOptions, DisabledUse, Registry, RegistryError, SchemaRequest};
 use registrar_model::SchemaContent;
 
 /// The schema of a compatibility call.
-pub(super) struct Posted<'a> {
+pub(super) struct SchemaToCheck<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: CheckOptions,
     pub(super) incoming: IncomingSchema,
@@ -18,10 +18,10 @@ pub(super) struct Posted<'a> {
 
 impl Registry {
     /// The messages of the content rules that would refuse the registration. A refusal for a state is an error.
-    pub(super) async fn objections(
+    pub(super) async fn rule_violations(
         &self,
         state: &SubjectState,
-        posted: &Posted<'_>,
+        posted: &SchemaToCheck<'_>,
     ) -> Result<Vec<String>, RegistryError> {
         let meets_states = state.head.has_disabled || posted.incoming.resolved.disabled().is_some();
         if state.mode().takes_ids() || (!meets_states && state.rules_for(posted.incoming.schema_type)?.is_empty()) {
@@ -41,12 +41,12 @@ impl Registry {
         Box::pin(objections).await
     }
 
-    async fn try_objections(&self, state: &SubjectState, posted: &Posted<'_>) -> Result<Vec<String>, Stop> {
+    async fn try_objections(&self, state: &SubjectState, posted: &SchemaToCheck<'_>) -> Result<Vec<String>, Abort> {
         let before = if state.head.live > 0 { self.predecessor(&state.subject, &state.head).await? } else { None };
         let before = before.and_then(|row| row.content);
         let tagged = Box::pin(self.with_changed_tags(state, posted, before.as_ref())).await?;
         let own = tagged.as_ref().unwrap_or(&posted.candidate);
-        let populated = own.populated(state.contract(), before.as_ref(), Numbering::Off)?;
+        let populated = own.with_inherited_contract(state.contract(), before.as_ref(), Numbering::Off)?;
         let complete = populated.as_ref().unwrap_or(own);
         let violations = self.violations(state, complete).await?;
         let broken: Vec<_> = violations.iter().filter(|one| one.is_error()).map(ToString::to_string).collect();
@@ -70,7 +70,7 @@ impl Registry {
     async fn with_changed_tags(
         &self,
         state: &SubjectState,
-        posted: &Posted<'_>,
+        posted: &SchemaToCheck<'_>,
         before: Option<&SchemaContent>,
     ) -> Result<Option<Candidate>, RegistryError> {
         let tags = &posted.request.tags;
@@ -94,12 +94,12 @@ impl Registry {
     }
 
     /// Whether a live version has the content. Refuses that of a disabled one.
-    async fn has_content(&self, state: &SubjectState, candidate: &Candidate) -> Result<bool, Stop> {
+    async fn has_content(&self, state: &SubjectState, candidate: &Candidate) -> Result<bool, Abort> {
         let lookup = self.store.lookup(&state.subject, candidate.keys.equality).await?;
         let read = ContentRead { state: state.clone(), candidate: candidate.clone(), lookup };
-        let found = self.find(&read, Wanted::any(Among::Live)).await?;
+        let found = self.find(&read, VersionFilter::any(VersionScope::Live)).await?;
         match read.disabled_equal(found.as_ref()) {
-            Some(version) => Err(Disabled::Content(state.subject.clone(), version).into()),
+            Some(version) => Err(DisabledUse::Content(state.subject.clone(), version).into()),
             None => Ok(found.is_some()),
         }
     }

@@ -3,10 +3,10 @@
 
 use crate::protocol::SubjectState;
 use crate::reading::AT_A_TIME;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::schema::{Candidate, IncomingSchema, ReferenceCache};
 use crate::{ContentRuleError, Registry, RegistryError};
-use registrar_content_rules::{EarlierVersion, History, Trial, Violation, judge};
+use registrar_content_rules::{EarlierVersion, History, RuleInput, Violation, evaluate};
 use registrar_formats::succession::{is_same_group, regards_disabled};
 use registrar_formats::{Budget, SchemaType, Strictness, review};
 use registrar_metrics::{Label, Metric};
@@ -26,13 +26,17 @@ impl SubjectState {
 
 impl Registry {
     /// Where a schema, with all that is added to it, breaks the rules of its subject.
-    pub(crate) async fn violations(&self, state: &SubjectState, candidate: &Candidate) -> Result<Vec<Violation>, Stop> {
+    pub(crate) async fn violations(
+        &self,
+        state: &SubjectState,
+        candidate: &Candidate,
+    ) -> Result<Vec<Violation>, Abort> {
         self.violations_of(state.rules_for(candidate.content.schema_type)?, state, candidate).await
     }
 
     /// Refuses to undelete a version that could not be registered for its content. A lint is left out: it judges a step from
     /// the live versions to a newer one.
-    pub(crate) async fn check_undeleted(&self, state: &SubjectState, incoming: &IncomingSchema) -> Result<(), Stop> {
+    pub(crate) async fn check_undeleted(&self, state: &SubjectState, incoming: &IncomingSchema) -> Result<(), Abort> {
         let mut rules = state.rules_for(incoming.schema_type)?;
         rules.retain(|rule| rule.rule_type != ContentRuleType::Lint && rule.severity == Severity::Error);
         if rules.is_empty() {
@@ -47,7 +51,7 @@ impl Registry {
         rules: Vec<ContentRule>,
         state: &SubjectState,
         candidate: &Candidate,
-    ) -> Result<Vec<Violation>, Stop> {
+    ) -> Result<Vec<Violation>, Abort> {
         if rules.is_empty() {
             return Ok(Vec::new());
         }
@@ -55,18 +59,18 @@ impl Registry {
         let history = if lints { Box::pin(self.history(state, candidate)).await? } else { History::default() };
         let (content, schema) = (&candidate.content, candidate.schema()?);
         let (trial, steps) =
-            (Trial { subject: &state.subject, content, schema, history: &history }, self.settings.max_check_steps);
-        let light = judge(&rules, trial, steps.min(self.light_steps()));
+            (RuleInput { subject: &state.subject, content, schema, history: &history }, self.settings.max_check_steps);
+        let light = evaluate(&rules, trial, steps.min(self.light_steps()));
         if !light.is_out_of_steps {
             return Ok(counted(light.violations));
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(counted(judge(&rules, trial, steps).violations))
+        Ok(counted(evaluate(&rules, trial, steps).violations))
     }
 
     /// The live versions of the candidate's language, at the moment of the head.
-    async fn history(&self, state: &SubjectState, candidate: &Candidate) -> Result<History, Stop> {
+    async fn history(&self, state: &SubjectState, candidate: &Candidate) -> Result<History, Abort> {
         let context = state.subject.context();
         let config = self.config_for_registration(state);
         let mut history = History {
@@ -81,7 +85,7 @@ impl Registry {
             self.prefetch_references(rows, &mut references).await?;
             self.fill_contents(rows.iter_mut().map(|row| (context.clone(), row))).await?;
             for row in rows {
-                let content = row.content.take().ok_or(Stop::Overtaken)?;
+                let content = row.content.take().ok_or(Abort::Conflict)?;
                 if content.schema_type != candidate.content.schema_type {
                     continue;
                 }

@@ -1,9 +1,9 @@
 //! Reading and changing content rules. They are part of the settings of the top level, and change as these do.
 
 use super::ContentRuleError;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::settings::SettingTarget;
-use crate::{Denied, Registry, RegistryError};
+use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::{ChangeKind, ContentRule, ContextName, Subject, SubjectGlob};
 use registrar_store::{Effect, PackedRules};
 
@@ -72,10 +72,10 @@ impl Registry {
         &self,
         effect: &Effect,
         change: impl Fn(&mut Vec<ContentRule>) -> Result<(), ContentRuleError>,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let mut settings = self.scope_settings(&SettingTarget::Top).await?;
         if settings.mode().is_read_only() {
-            return Err(Denied::ReadOnly(None).into());
+            return Err(DeniedOperation::ReadOnly(None).into());
         }
         let mut rules = settings.content_rules().unpack()?;
         change(&mut rules).map_err(RegistryError::from)?;

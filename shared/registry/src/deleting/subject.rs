@@ -2,20 +2,20 @@
 
 use super::version::deletion;
 use crate::protocol::{Referrer, SubjectState};
-use crate::retry::Stop;
-use crate::{Denied, PendingResponse, Registry, RegistryError};
+use crate::retry::Abort;
+use crate::{DeniedOperation, PendingResponse, Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject, Version};
 use registrar_store::{VersionRow, purge_subject, soft_delete_subject};
 
 impl Registry {
     /// Deletes every version; answers their numbers, ascending. All of them at one moment, or none. A permanent delete that finds an
-    /// unfinished one goes on with it, and has its answer.
+    /// unfinished one goes on with it, and has its response.
     pub async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, RegistryError> {
         let _lock = self.lock(subject).await?;
         self.retry("delete a subject", || self.try_delete_subject(subject, permanent)).await
     }
 
-    async fn try_delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, Stop> {
+    async fn try_delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, Abort> {
         let fetched = self.store.fetch_with_configs(SubjectState::keys(subject)).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
         let head = &state.head;
@@ -45,7 +45,7 @@ impl Registry {
         }
         if state.mode().is_read_only() {
             self.confirm_unchanged(&state).await?;
-            return Err(Denied::ReadOnly(Some(subject.clone())).into());
+            return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
         if head.associations > 0 {
             return Err(RegistryError::SubjectAssociated(subject.clone()).into());
@@ -69,7 +69,7 @@ impl Registry {
     /// Refuses the delete for the first version, ascending, that a schema of another subject refers to, or that is live although
     /// the delete is permanent. Referrers in the same subject are deleted with it and do not count; of the others, live ones
     /// count for a soft delete, all for a permanent one.
-    async fn check_deletable(&self, state: &SubjectState, rows: &[VersionRow], permanent: bool) -> Result<(), Stop> {
+    async fn check_deletable(&self, state: &SubjectState, rows: &[VersionRow], permanent: bool) -> Result<(), Abort> {
         let subject = &state.subject;
         let blocks = |referrer: &Referrer| {
             let is_deleted = rows.binary_search_by_key(&referrer.pin.key.version, |row| row.version).is_ok();

@@ -1,8 +1,8 @@
 //! Deleting one version (rest-api.md §6.7).
 
 use crate::protocol::SubjectState;
-use crate::retry::{Stop, confirm};
-use crate::{Denied, Registry, RegistryError};
+use crate::retry::{Abort, confirm};
+use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{
     DeletedRow, Effect, LookupAfter, ProtocolStep, PurgeVersion, SoftDeleteVersion, VersionRow, purge_version,
@@ -21,7 +21,12 @@ impl Registry {
         self.retry("delete a version", || self.try_delete_version(subject, version, permanent)).await
     }
 
-    async fn try_delete_version(&self, subject: &Subject, spec: VersionSpec, permanent: bool) -> Result<Version, Stop> {
+    async fn try_delete_version(
+        &self,
+        subject: &Subject,
+        spec: VersionSpec,
+        permanent: bool,
+    ) -> Result<Version, Abort> {
         let state = self.subject_state(subject).await?;
         let head = &state.head;
         self.check_alias(subject, head)?;
@@ -36,7 +41,7 @@ impl Registry {
         }
         if state.mode().is_read_only() {
             self.confirm_unchanged(&state).await?;
-            return Err(Denied::ReadOnly(Some(subject.clone())).into());
+            return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
         if !permanent && head.associations > 0 && head.live == 1 {
             return Err(RegistryError::SubjectAssociated(subject.clone()).into());
@@ -57,7 +62,7 @@ impl Registry {
     }
 
     /// The row that a write names, live or soft-deleted, and no newer than the head.
-    pub(crate) async fn row_to_change(&self, state: &SubjectState, spec: VersionSpec) -> Result<VersionRow, Stop> {
+    pub(crate) async fn row_to_change(&self, state: &SubjectState, spec: VersionSpec) -> Result<VersionRow, Abort> {
         let (subject, head) = (&state.subject, &state.head);
         let version = match spec {
             VersionSpec::Number(version) => version,
@@ -76,7 +81,11 @@ impl Registry {
     }
 
     /// The latest version after `version` is deleted or disabled.
-    pub(crate) async fn latest_without(&self, state: &SubjectState, version: Version) -> Result<Option<Version>, Stop> {
+    pub(crate) async fn latest_without(
+        &self,
+        state: &SubjectState,
+        version: Version,
+    ) -> Result<Option<Version>, Abort> {
         let head = &state.head;
         if head.latest != Some(version) {
             return Ok(head.latest);
@@ -85,7 +94,7 @@ impl Registry {
         Ok(self.store.highest_below(&state.subject, version, counts).await?)
     }
 
-    async fn soft_delete_version(&self, state: &SubjectState, row: VersionRow) -> Result<(), Stop> {
+    async fn soft_delete_version(&self, state: &SubjectState, row: VersionRow) -> Result<(), Abort> {
         let head = &state.head;
         let latest = self.latest_without(state, row.version).await?;
         let lookup = match self.lookup_after(state, &row).await? {
@@ -109,7 +118,7 @@ impl Registry {
         state: &SubjectState,
         row: VersionRow,
         keep_settings: bool,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let head = &state.head;
         let highest = if head.highest == Some(row.version) {
             let counts = |other: &VersionRow| other.created_at_revision <= head.revision;

@@ -2,7 +2,7 @@
 
 use super::{DraftError, DraftsRead, MAX_DRAFTS};
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{InvalidSchema, Registry, RegistryError, SchemaRequest};
 use registrar_formats::{Strictness, content_hash};
 use registrar_model::{ChangeKind, SchemaContent, Subject};
@@ -21,7 +21,7 @@ impl Registry {
         self.retry("create a draft", || Box::pin(self.try_create_draft(subject, &request))).await
     }
 
-    async fn try_create_draft(&self, subject: &Subject, request: &SchemaRequest) -> Result<DraftEntry, Stop> {
+    async fn try_create_draft(&self, subject: &Subject, request: &SchemaRequest) -> Result<DraftEntry, Abort> {
         let DraftsRead { state, list, .. } = self.read_drafts(subject, None).await?;
         self.check_name(subject)?;
         self.check_strict_name(subject)?;

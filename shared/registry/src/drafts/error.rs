@@ -2,7 +2,7 @@
 
 use crate::MAX_DRAFTS;
 use crate::RegistryError;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use registrar_model::Subject;
 use registrar_store::DraftNumber;
 use registrar_store::MAX_DRAFT_BYTES;
@@ -31,7 +31,7 @@ impl From<DraftError> for RegistryError {
     }
 }
 
-impl From<DraftError> for Stop {
+impl From<DraftError> for Abort {
     fn from(error: DraftError) -> Self {
         Self::Failed(error.into())
     }

@@ -1,8 +1,8 @@
 //! The drafts of all subjects.
 
 use crate::access::PolicyFilter;
-use crate::window::Collector;
-use crate::{Paged, Registry, RegistryError, Window};
+use crate::window::PageCollector;
+use crate::{PageRequest, Paged, Registry, RegistryError};
 use registrar_model::{Subject, SubjectPrefix};
 use registrar_store::table::limits::MAX_READS;
 use registrar_store::{DraftEntry, Key};
@@ -15,9 +15,9 @@ impl Registry {
     pub async fn all_drafts(
         &self,
         prefix: &SubjectPrefix,
-        window: &Window,
+        window: &PageRequest,
     ) -> Result<Paged<(Subject, DraftEntry)>, RegistryError> {
-        let mut page = Collector::new(window);
+        let mut page = PageCollector::new(window);
         let mut filter = PolicyFilter::new(self, window).await;
         let mut after = window.after_subject().cloned();
         // The previous page may have ended within this subject.
@@ -46,8 +46,8 @@ impl Registry {
     async fn collect_drafts(
         &self,
         subjects: &[Subject],
-        window: &Window,
-        page: &mut Collector<(Subject, DraftEntry)>,
+        window: &PageRequest,
+        page: &mut PageCollector<(Subject, DraftEntry)>,
     ) -> Result<(), RegistryError> {
         for batch in subjects.chunks(page.wanted().clamp(1, MAX_READS)) {
             if page.wanted() == 0 {

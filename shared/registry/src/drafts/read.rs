@@ -2,16 +2,16 @@
 
 use super::DraftError;
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
-use crate::{Denied, Registry, RegistryError};
+use crate::retry::Abort;
+use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::Subject;
-use registrar_store::{Draft, DraftEntry, DraftList, DraftNumber, Fetched, Key};
+use registrar_store::{Draft, DraftEntry, DraftList, DraftNumber, FetchedItems, Key};
 
 /// What a change of drafts rests on, from one round trip.
 pub(crate) struct DraftsRead {
     pub(crate) state: SubjectState,
     pub(crate) list: DraftList,
-    pub(crate) fetched: Fetched,
+    pub(crate) fetched: FetchedItems,
 }
 
 impl Registry {
@@ -34,7 +34,7 @@ impl Registry {
     }
 
     /// Reads head, settings and the list of drafts; with a number, also the content of that draft.
-    pub(crate) async fn read_drafts(&self, subject: &Subject, with: Option<DraftNumber>) -> Result<DraftsRead, Stop> {
+    pub(crate) async fn read_drafts(&self, subject: &Subject, with: Option<DraftNumber>) -> Result<DraftsRead, Abort> {
         let mut keys = SubjectState::keys(subject);
         keys.push(Key::Drafts(subject.clone()));
         keys.extend(with.map(|number| Key::Draft(subject.clone(), number)));
@@ -44,24 +44,24 @@ impl Registry {
         Ok(DraftsRead { state, list: fetched.drafts(subject)?, fetched })
     }
 
-    /// Returns a draft of the list. Overtaken if its content was read at a moment without it.
+    /// Returns a draft of the list. It is a conflict if its content was read at a moment without it.
     pub(crate) fn listed_draft(
         &self,
         subject: &Subject,
         list: &DraftList,
-        fetched: &Fetched,
+        fetched: &FetchedItems,
         number: DraftNumber,
-    ) -> Result<Draft, Stop> {
+    ) -> Result<Draft, Abort> {
         let entry = list.entry(number).ok_or_else(|| DraftError::NotFound(subject.clone(), number))?;
-        self.store.draft(fetched, subject, entry)?.ok_or(Stop::Overtaken)
+        self.store.draft(fetched, subject, entry)?.ok_or(Abort::Conflict)
     }
 
     /// Refuses a change of drafts if the subject is read-only.
-    pub(crate) async fn check_drafts_mode(&self, state: &SubjectState) -> Result<(), Stop> {
+    pub(crate) async fn check_drafts_mode(&self, state: &SubjectState) -> Result<(), Abort> {
         if !state.mode().is_read_only() {
             return Ok(());
         }
         self.confirm_unchanged(state).await?;
-        Err(Denied::ReadOnly(Some(state.subject.clone())).into())
+        Err(DeniedOperation::ReadOnly(Some(state.subject.clone())).into())
     }
 }

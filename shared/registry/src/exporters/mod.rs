@@ -40,7 +40,7 @@ impl From<ExporterError> for crate::RegistryError {
     }
 }
 
-impl From<ExporterError> for crate::retry::Stop {
+impl From<ExporterError> for crate::retry::Abort {
     fn from(error: ExporterError) -> Self {
         Self::Failed(error.into())
     }

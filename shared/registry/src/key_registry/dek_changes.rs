@@ -1,7 +1,7 @@
 //! Deleting and undeleting versions of a DEK (rest-api.md B.1).
 
 use super::KeyRegistryError as Error;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Dek, DekName, VersionSpec};
 
@@ -56,7 +56,7 @@ impl Registry {
         self.retry("delete or undelete a DEK", || self.try_change_dek(name, which, change)).await
     }
 
-    async fn try_change_dek(&self, name: &DekName, which: DekVersions, change: DekChange) -> Result<(), Stop> {
+    async fn try_change_dek(&self, name: &DekName, which: DekVersions, change: DekChange) -> Result<(), Abort> {
         let state = self.dek_state(name, true).await?;
         state.find(if let DekVersions::One(version) = which { version } else { VersionSpec::Latest }, true)?;
         let addressed = || state.item.versions.iter().filter(|dek| which.include(dek));

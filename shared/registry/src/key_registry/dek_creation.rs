@@ -4,7 +4,7 @@ use super::dek_changes::DekChange;
 use super::dek_state::DekState;
 use super::error::at_most;
 use super::{KeyMaterial, KeyRegistryError as Error, ShownDek};
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, Dek, DekName};
@@ -31,16 +31,16 @@ impl Registry {
     /// Creates a version of a DEK. An existing one is replaced with `rewrap`, or if it differs only in `deleted`.
     pub async fn create_dek(&self, name: &DekName, request: &DekRequest) -> Result<ShownDek, RegistryError> {
         let subject = name.subject.subject();
-        self.demand(Action::CreateDek, Resource::Subject(&subject))?;
+        self.require_permission(Action::CreateDek, Resource::Subject(&subject))?;
         // A version below 1 takes room, and not every delete reaches it.
         if request.rewrap || request.deleted || request.version < 1 {
-            self.demand(Action::ManageDeks, Resource::Subject(&subject))?;
+            self.require_permission(Action::ManageDeks, Resource::Subject(&subject))?;
         }
         at_most(MATERIAL, request.encrypted_material.as_ref().map_or(0, String::len), MAX_MATERIAL_BYTES)?;
         self.retry("create a DEK", || self.try_create_dek(name, request)).await
     }
 
-    async fn try_create_dek(&self, name: &DekName, request: &DekRequest) -> Result<ShownDek, Stop> {
+    async fn try_create_dek(&self, name: &DekName, request: &DekRequest) -> Result<ShownDek, Abort> {
         let state = self.dek_state(name, request.deleted).await?;
         let place = state.item.versions.binary_search_by_key(&request.version, |dek| dek.version);
         let seen = place.ok().and_then(|at| state.item.versions.get(at));
@@ -48,7 +48,7 @@ impl Registry {
             if !request.replaces(seen, state.kek.shared) {
                 return Err(Error::Exists(state.subject()).into());
             }
-            self.demand(Action::ManageDeks, Resource::Subject(&name.subject.subject()))?;
+            self.require_permission(Action::ManageDeks, Resource::Subject(&name.subject.subject()))?;
         }
         if !state.item.versions.is_empty() {
             // A further version changes the key that producers encrypt with.
@@ -93,7 +93,7 @@ impl Registry {
                 let Ok(usable) = self.usable(kek) else { return Ok((sent.clone(), None)) };
                 // A wrapped key does not name its subject. With permissions on one subject, a caller could have the server unwrap
                 // the DEK of another.
-                self.demand(Action::ManageKeks, Resource::Registry)?;
+                self.require_permission(Action::ManageKeks, Resource::Registry)?;
                 Ok((sent.clone(), Some(usable.open_sent(sent).await?)))
             }
             None if !kek.shared => Err(Error::Invalid(MATERIAL).into()),

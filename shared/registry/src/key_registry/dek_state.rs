@@ -2,13 +2,13 @@
 
 use super::keks::in_scope;
 use super::{KeyMaterial, KeyRegistryError as Error};
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, Dek, DekName, Kek, VersionSpec};
 use registrar_store::{DekItem, Effect, Key, ProtocolStep, set_deks};
 
-/// One version of a DEK in an answer.
+/// One version of a DEK in a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownDek {
     /// The name of the DEK.
@@ -65,7 +65,7 @@ impl Registry {
     }
 
     /// Reads the KEK before and after the DEK, so that the two are of one moment. The KEK may be soft-deleted only with `deleted`.
-    pub(super) async fn dek_state(&self, name: &DekName, deleted: bool) -> Result<DekState, Stop> {
+    pub(super) async fn dek_state(&self, name: &DekName, deleted: bool) -> Result<DekState, Abort> {
         let subject = name.subject.subject();
         let head = (self.follows_aliases && !subject.is_context()).then(|| Key::Head(subject.clone()));
         let fetched = self.store.fetch_with_configs(head.into_iter().chain([Key::Kek(name.kek.clone())])).await?;
@@ -89,13 +89,13 @@ impl Registry {
         changed: &DekItem,
         outcome: ChangeKind,
         versions: &str,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let detail = format!("KEK {}, {}, {versions}", kek.name, item.name.algorithm.name());
         let effect = Effect::new(&item.name.subject.subject(), outcome).detailed(detail);
         self.commit_change(set_deks(kek, item, changed), vec![effect]).await
     }
 
-    /// The only place where a key in clear gets into an answer.
+    /// The only place where a key in clear gets into a response.
     pub(super) fn shown_dek(&self, name: &DekName, dek: Dek, material: Option<KeyMaterial>) -> ShownDek {
         let material = material.filter(|_| self.may_read_material(name));
         if material.is_some() {

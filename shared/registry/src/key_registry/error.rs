@@ -1,7 +1,7 @@
 //! Errors of the key registry.
 
 use crate::RegistryError;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use registrar_model::KekName;
 use std::fmt;
 
@@ -38,7 +38,7 @@ impl From<KeyRegistryError> for RegistryError {
     }
 }
 
-impl From<KeyRegistryError> for Stop {
+impl From<KeyRegistryError> for Abort {
     fn from(error: KeyRegistryError) -> Self {
         Self::Failed(error.into())
     }

@@ -2,7 +2,7 @@
 
 use super::KeyRegistryError as Error;
 use super::error::at_most;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Kek, KekName, KmsProps, Subject, Update};
 use registrar_store::{Effect, KekItem, remove_kek, set_kek};
@@ -29,7 +29,7 @@ pub struct KekUpdate {
     pub shared: Update<bool>,
 }
 
-/// A KEK in an answer.
+/// A KEK in a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ShownKek {
     /// The KEK.
@@ -144,7 +144,7 @@ impl Registry {
         kek: Kek,
         outcome: ChangeKind,
         needs_no_live_dek: bool,
-    ) -> Result<ShownKek, Stop> {
+    ) -> Result<ShownKek, Abort> {
         let written = self.written();
         let (before, after) = (seen.map(KekItem::hash_of), Some(KekItem::hash_of(&kek)));
         let effect = Effect { before, after, ..effect(&kek, outcome) };
@@ -202,7 +202,7 @@ fn is_kms_arn(text: &str) -> bool {
     matches!(text.splitn(4, ':').collect::<Vec<_>>()[..], ["arn", partition, "kms", _] if partition.starts_with("aws"))
 }
 
-/// Within these bounds a KEK fits into an item, and into the answer of a load balancer.
+/// Within these bounds a KEK fits into an item, and into the response of a load balancer.
 fn check_sizes(kek: &Kek) -> Result<(), Error> {
     let props = kek.kms_props.iter().map(|(name, value)| name.0.len() + value.as_ref().map_or(0, String::len));
     at_most("kmsKeyId", kek.kms_key_id.len(), 2_048)?;

@@ -8,6 +8,6 @@ mod subject_lock;
 mod subject_state;
 mod sweep;
 
-pub(crate) use referrers::{MOST_PINS, Referred, Referrer};
+pub(crate) use referrers::{MOST_PINS, Referrer, ReferrerScan};
 pub(crate) use subject_lock::{SubjectLock, SubjectLocks};
 pub(crate) use subject_state::{EffectiveConfig, SubjectState};

@@ -1,7 +1,7 @@
 //! The schemas that refer to a version: its pins, each verified against the row that it names, page by page.
 
 use crate::registry::SIDE_BY_SIDE;
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{Registry, RegistryError};
 use futures_util::future::try_join_all;
 use registrar_model::{Subject, Version};
@@ -25,7 +25,7 @@ pub(crate) struct Referrer {
 
 /// What a writer has learned of the referrers of versions that it wants to take away.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Referred {
+pub(crate) struct ReferrerScan {
     /// The lowest version with a referrer that forbids it.
     pub(crate) blocked: Option<Version>,
     unheld: Vec<Pin>,
@@ -92,9 +92,9 @@ impl Registry {
         subject: &Subject,
         row: &VersionRow,
         blocks: impl Fn(&Referrer) -> bool,
-    ) -> Result<Referred, StoreError> {
+    ) -> Result<ReferrerScan, StoreError> {
         if row.refs_revision == 0 {
-            return Ok(Referred::default());
+            return Ok(ReferrerScan::default());
         }
         Box::pin(self.referred(subject, Some(row.version), blocks)).await
     }
@@ -105,9 +105,9 @@ impl Registry {
         subject: &Subject,
         head: &Head,
         blocks: impl Fn(&Referrer) -> bool,
-    ) -> Result<Referred, StoreError> {
+    ) -> Result<ReferrerScan, StoreError> {
         if head.incoming_references_revision == 0 {
-            return Ok(Referred::default());
+            return Ok(ReferrerScan::default());
         }
         Box::pin(self.referred(subject, None, blocks)).await
     }
@@ -117,7 +117,7 @@ impl Registry {
         target: &Subject,
         version: Option<Version>,
         blocks: impl Fn(&Referrer) -> bool,
-    ) -> Result<Referred, StoreError> {
+    ) -> Result<ReferrerScan, StoreError> {
         let (mut unheld, mut after, mut limit) = (Vec::new(), None, FIRST_PINS);
         loop {
             let page = self.referrers(target, version, after, limit).await?;
@@ -125,20 +125,20 @@ impl Registry {
             after = page.last().filter(|_| page.len() >= limit).map(|last| last.pin.key.clone());
             unheld.extend(page.into_iter().filter(|referrer| !referrer.is_held).map(|referrer| referrer.pin));
             if blocked.is_some() || after.is_none() {
-                return Ok(Referred { blocked, unheld });
+                return Ok(ReferrerScan { blocked, unheld });
             }
             limit = MOST_PINS;
         }
     }
 
-    /// Stops the registrations that were about to refer to the versions. Overtaken if one of them has committed. Call it after
+    /// Stops the registrations that were about to refer to the versions. It is a conflict if one of them has committed. Call it after
     /// all refusals, so that a refused request stops none.
-    pub(crate) async fn settle(&self, referred: &Referred) -> Result<(), Stop> {
+    pub(crate) async fn settle(&self, referred: &ReferrerScan) -> Result<(), Abort> {
         confirm(referred.unheld.is_empty() || Box::pin(self.store.settle(&referred.unheld)).await?)
     }
 }
 
-impl Referred {
+impl ReferrerScan {
     /// Refuses with 42206 if a referrer blocks.
     pub(crate) fn check(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.blocked.map_or(Ok(()), |version| Err(RegistryError::Referenced(subject.clone(), version)))

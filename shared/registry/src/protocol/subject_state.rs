@@ -1,11 +1,12 @@
 //! The state of a subject: its head, and the settings in force for it (rest-api.md §6.10).
 
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::schema::Contract;
 use crate::{Registry, RegistryError, Settings};
 use registrar_model::{Config, Level, Mode, Policy, Subject};
 use registrar_store::{
-    Fetched, Head, Key, PackedRules, ProtocolStep, Scope, Seen, SettingsItem, SettingsPart, SettingsSeen, VersionRow,
+    FetchedItems, Head, Key, PackedRules, ProtocolStep, Scope, SettingsItem, SettingsPart, SettingsSeen,
+    SubjectSnapshot, VersionRow,
 };
 
 /// A subject's head and the settings that apply to it, as one read found them.
@@ -55,7 +56,7 @@ impl SubjectState {
     }
 
     /// Puts together what was fetched.
-    pub(crate) fn read(subject: &Subject, fetched: &Fetched, settings: &Settings) -> Result<Self, RegistryError> {
+    pub(crate) fn read(subject: &Subject, fetched: &FetchedItems, settings: &Settings) -> Result<Self, RegistryError> {
         let mut seen = Vec::new();
         let mut shared = SettingsItem::default();
         let mut context = None;
@@ -79,7 +80,7 @@ impl SubjectState {
     }
 
     /// A configuration of the subject with the members that the top level adds to it.
-    pub(crate) fn completed(&self, own: &Config) -> Config {
+    pub(crate) fn with_global_defaults(&self, own: &Config) -> Config {
         own.clone().completed_by(&self.shared.own.config.as_deref().cloned().unwrap_or_default())
     }
 
@@ -99,8 +100,8 @@ impl SubjectState {
     }
 
     /// What a transaction on the subject depends on.
-    pub(crate) fn seen(&self) -> Seen<'_> {
-        Seen { subject: &self.subject, head: &self.head, settings: &self.seen }
+    pub(crate) fn seen(&self) -> SubjectSnapshot<'_> {
+        SubjectSnapshot { subject: &self.subject, head: &self.head, settings: &self.seen }
     }
 
     /// The level between the subject and `.__GLOBAL`: its context, or the top level.
@@ -121,7 +122,7 @@ impl SubjectState {
     pub(crate) fn config(&self, settings: &Settings) -> Config {
         let mut config = match (self.merged.as_deref(), self.head.config.as_deref()) {
             (Some(merged), None) => merged.clone(),
-            (merged, Some(own)) => self.completed(merged.unwrap_or(own)),
+            (merged, Some(own)) => self.with_global_defaults(merged.unwrap_or(own)),
             (None, None) => self.inherited_config(),
         };
         config.level = config.level.or(Some(settings.default_level));
@@ -168,14 +169,14 @@ impl Registry {
     }
 
     /// The rows of the subject at the moment of its head: all of them, or the live ones.
-    pub(crate) async fn rows_at(&self, state: &SubjectState, all: bool) -> Result<Vec<VersionRow>, Stop> {
+    pub(crate) async fn rows_at(&self, state: &SubjectState, all: bool) -> Result<Vec<VersionRow>, Abort> {
         let rows = self.store.versions(&state.subject).await?;
         self.snapshot(&state.head, rows, all)
     }
 
     /// The rows, read after the head, as they were at its moment; soft-deleted ones only with `deleted`. Newer rows do not
-    /// count. Overtaken if the rest are not as many as the head says.
-    pub(crate) fn snapshot(&self, head: &Head, rows: Vec<VersionRow>, deleted: bool) -> Result<Vec<VersionRow>, Stop> {
+    /// count. It is a conflict if the rest are not as many as the head says.
+    pub(crate) fn snapshot(&self, head: &Head, rows: Vec<VersionRow>, deleted: bool) -> Result<Vec<VersionRow>, Abort> {
         let counts = |row: &VersionRow| self.is_known(row, head) && (deleted || row.is_live(head));
         let rows: Vec<VersionRow> = rows.into_iter().filter(counts).collect();
         let expected = if deleted { head.total } else { head.live };
@@ -190,7 +191,7 @@ impl Registry {
 
     /// Reads head and settings again before a refusal that rests on both, because the items of one read need not have
     /// been current at one moment.
-    pub(crate) async fn confirm_unchanged(&self, before: &SubjectState) -> Result<(), Stop> {
+    pub(crate) async fn confirm_unchanged(&self, before: &SubjectState) -> Result<(), Abort> {
         let now = self.subject_state(&before.subject).await?;
         confirm(self.store.confirms(ProtocolStep::RefusalHead, now.head.revision == before.head.revision))?;
         confirm(self.store.confirms(ProtocolStep::RefusalSettings, now.seen == before.seen))

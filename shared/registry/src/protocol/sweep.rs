@@ -2,7 +2,7 @@
 //!
 //! Any number of processes may sweep one subject at a time. A writer of the subject finishes the sweep before it writes.
 
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{DeletedRow, Head, ProtocolStep, StoreError, VersionRow, end_purge, sweep_rows};
@@ -23,12 +23,12 @@ impl Registry {
     }
 
     /// Finishes a sweep that a writer found, and then starts the writer again.
-    pub(crate) async fn sweep_first(&self, subject: &Subject, head: &Head) -> Result<(), Stop> {
+    pub(crate) async fn sweep_first(&self, subject: &Subject, head: &Head) -> Result<(), Abort> {
         if !self.must_sweep(head) {
             return Ok(());
         }
         self.sweep(subject).await?;
-        Err(Stop::Overtaken)
+        Err(Abort::Conflict)
     }
 
     /// The sweep that follows the commit of a permanent delete. If it is cut off, the delete has taken effect nevertheless,
@@ -59,7 +59,7 @@ impl Registry {
     }
 
     /// One attempt, overtaken if another sweeper commits first.
-    async fn try_sweep(&self, subject: &Subject) -> Result<(), Stop> {
+    async fn try_sweep(&self, subject: &Subject) -> Result<(), Abort> {
         let Some(purge_revision) = self.store.head(subject).await?.purge_revision else { return Ok(()) };
         if !self.store.enabled(ProtocolStep::RowsBeforePurgeEnd) {
             self.store.commit(end_purge(subject, purge_revision)).await?;

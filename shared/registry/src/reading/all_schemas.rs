@@ -1,12 +1,12 @@
 //! The list of schemas (rest-api.md §4.3).
 
 use super::entries::Entries;
-use super::listed_rows::{Listed, ListedSubject};
+use super::listed_rows::{ListedRow, ListedSubject};
 use crate::alias::{self, Aliases};
 use crate::registry::SIDE_BY_SIDE;
-use crate::window::Collector;
+use crate::window::PageCollector;
 use crate::{
-    Limit, ListedLifecycle, ListedSchema, Paged, Registry, RegistryError, SchemasQuery, SubjectFilter, Window,
+    Limit, ListedLifecycle, ListedSchema, PageRequest, Paged, Registry, RegistryError, SchemasQuery, SubjectFilter,
 };
 use futures_util::future::try_join_all;
 use registrar_model::{JavaString, SchemaContent, Subject, Version};
@@ -61,7 +61,7 @@ impl Registry {
             return Err(Limit::AnswerBytes(limit).into());
         }
         let mut schemas = Vec::new();
-        for Listed { subject, row, deleted, associations } in items {
+        for ListedRow { subject, row, deleted, associations } in items {
             // Otherwise another writer deleted it permanently while the list was being read.
             if row.content.is_some() {
                 let schema = self.versioned(&subject, row, deleted, "").await?;
@@ -96,7 +96,7 @@ impl Registry {
         filter: SubjectFilter,
     ) -> Result<(Subjects<'_>, Aliases), StoreError> {
         let (mut unread, mut entries) =
-            (Entries::open(self, &query.prefix, &Window::ALL, false, usize::MAX).await?, Vec::new());
+            (Entries::open(self, &query.prefix, &PageRequest::ALL, false, usize::MAX).await?, Vec::new());
         while let Some(entry) = unread.next().await? {
             entries.push(entry);
         }
@@ -122,8 +122,8 @@ impl Registry {
         mut subjects: Subjects<'_>,
         query: &SchemasQuery,
         locked: LockedContents,
-    ) -> Result<Paged<Listed>, RegistryError> {
-        let mut page = Collector::new(&query.window);
+    ) -> Result<Paged<ListedRow>, RegistryError> {
+        let mut page = PageCollector::new(&query.window);
         let by_content = locked == LockedContents::LeaveOut || !query.rule_type.is_empty();
         if query.latest_only && !by_content && !query.aliases && query.associations.is_none() {
             // Each entry of the directory stands for one schema.
@@ -160,7 +160,7 @@ impl Registry {
         mut subjects: &[ListedSubject],
         query: &SchemasQuery,
         by_content: Option<LockedContents>,
-        page: &mut Collector<Listed>,
+        page: &mut PageCollector<ListedRow>,
     ) -> Result<(), RegistryError> {
         let fetched = self.store.fetch(subjects.iter().filter_map(|one| one.key(query))).await?;
         while page.wanted() > 0 && !subjects.is_empty() {
@@ -168,7 +168,7 @@ impl Registry {
             let group;
             (group, subjects) = subjects.split_at(enough(subjects, wanted));
             let lists = try_join_all(group.iter().map(|one| self.listed_rows(one, &fetched, query, wanted))).await?;
-            let mut listed: Vec<Listed> = lists.into_iter().flatten().collect();
+            let mut listed: Vec<ListedRow> = lists.into_iter().flatten().collect();
             if by_content == Some(LockedContents::LeaveOut) {
                 listed = self.without_locked(listed).await?;
             }
@@ -186,7 +186,7 @@ impl Registry {
     }
 
     /// Drops the schemas whose sensitive metadata cannot be decrypted. The log names them.
-    async fn without_locked(&self, listed: Vec<Listed>) -> Result<Vec<Listed>, RegistryError> {
+    async fn without_locked(&self, listed: Vec<ListedRow>) -> Result<Vec<ListedRow>, RegistryError> {
         let mut readable = Vec::with_capacity(listed.len());
         for mut one in listed {
             match self.fill_content(one.subject.context(), &mut one.row).await {

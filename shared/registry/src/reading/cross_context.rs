@@ -1,6 +1,6 @@
 //! The search of the other contexts for a subject that names no context (rest-api.md §2.3).
 //!
-//! It begins when the default context has no answer, so an answer from there costs nothing more.
+//! It begins when the default context has no response, so a response from there costs nothing more.
 
 use super::existence::has_versions;
 use crate::retry::confirm;
@@ -11,7 +11,7 @@ use registrar_store::{Head, Key, ProtocolStep, Usage};
 
 /// The place in a search of the subjects that the caller may not read.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Hidden {
+enum HiddenSubjects {
     LeftOut,
     Last,
 }
@@ -25,14 +25,14 @@ impl Registry {
     ) -> Result<Option<Usage>, RegistryError> {
         let look = |subject| async move { Ok(self.store.usage_in(&subject, id).await?) };
         // Without a hidden subject, the id would be taken for one of the default context. The caller judges what is found.
-        Box::pin(self.search(subject, Hidden::Last, |head| has_versions(head, true), look)).await
+        Box::pin(self.search(subject, HiddenSubjects::Last, |head| has_versions(head, true), look)).await
     }
 
     /// The result of `look` in the first context where it finds something under the name of `subject`; the default context
     /// comes first. `None` for a subject of another context, which is never looked for elsewhere. `counts` says of a head
     /// whether there is anything to look at.
     ///
-    /// The contexts are read one after the other, so the search starts again if any of them has changed since. So the answer
+    /// The contexts are read one after the other, so the search starts again if any of them has changed since. So the response
     /// was right at one moment.
     pub(super) async fn search_contexts<T, F>(
         &self,
@@ -43,13 +43,13 @@ impl Registry {
     where
         F: Future<Output = Result<Option<T>, RegistryError>>,
     {
-        self.search(subject, Hidden::LeftOut, counts, look).await
+        self.search(subject, HiddenSubjects::LeftOut, counts, look).await
     }
 
     async fn search<T, F>(
         &self,
         subject: &Subject,
-        hidden: Hidden,
+        hidden: HiddenSubjects,
         counts: impl Fn(&Head) -> bool,
         look: impl Fn(Subject) -> F,
     ) -> Result<Option<T>, RegistryError>
@@ -87,13 +87,13 @@ impl Registry {
     }
 
     /// The subject, and those of its name in the searched contexts that have had a version. No other context is read.
-    async fn named_so(&self, subject: &Subject, hidden: Hidden) -> Result<Vec<Subject>, RegistryError> {
+    async fn named_so(&self, subject: &Subject, hidden: HiddenSubjects) -> Result<Vec<Subject>, RegistryError> {
         let is_searched = |other: &Subject| {
             self.settings.searched_contexts.iter().any(|names| names.matches(other.context().as_str()))
         };
         let namesakes = self.store.namesakes(subject.name()).await?.into_iter().filter(is_searched);
         let (mut others, unseen): (Vec<_>, Vec<_>) = namesakes.partition(|other| self.sees(other));
-        if hidden == Hidden::Last {
+        if hidden == HiddenSubjects::Last {
             others.extend(unseen);
         }
         Ok([subject.clone()].into_iter().chain(others).collect())
@@ -105,9 +105,9 @@ impl Registry {
     }
 }
 
-/// An answer from another context. A schema that is invalid there, where its references may differ, is not found there.
-pub(super) fn found<T>(answer: Result<T, RegistryError>) -> Result<Option<T>, RegistryError> {
-    match answer {
+/// A response from another context. A schema that is invalid there, where its references may differ, is not found there.
+pub(super) fn found<T>(response: Result<T, RegistryError>) -> Result<Option<T>, RegistryError> {
+    match response {
         Ok(found) => Ok(Some(found)),
         Err(
             RegistryError::SubjectNotFound(_)

@@ -2,7 +2,7 @@
 
 use crate::access::PolicyFilter;
 use crate::registry::SIDE_BY_SIDE;
-use crate::{Registry, Window};
+use crate::{PageRequest, Registry};
 use futures_util::future::{try_join, try_join_all};
 use registrar_model::{ContextName, JavaString, Subject, SubjectPrefix, java_order};
 use registrar_store::{Directory, DirectoryEntry, Listing, Store, StoreError};
@@ -36,7 +36,7 @@ impl<'a> Entries<'a> {
     pub(super) async fn open(
         registry: &'a Registry,
         prefix: &SubjectPrefix,
-        window: &Window,
+        window: &PageRequest,
         associated: bool,
         expected: usize,
     ) -> Result<Self, StoreError> {

@@ -2,7 +2,7 @@
 
 use super::AT_A_TIME;
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{MODERATE_BYTES, Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
 use registrar_model::Subject;
@@ -85,14 +85,14 @@ impl Registry {
     }
 
     /// The latest version at a head; `row` is its row, if it was read.
-    async fn latest_at(&self, subject: &Subject, head: Head, row: Option<VersionRow>) -> Result<Latest, Stop> {
+    async fn latest_at(&self, subject: &Subject, head: Head, row: Option<VersionRow>) -> Result<Latest, Abort> {
         let Some(latest) = head.latest.filter(|_| head.live > 0) else { return Ok(Latest { head, row: None }) };
         let row = match row {
             Some(row) => Some(row),
             // The head decides: the row counts even if it was deleted after the head was read, but not with a newer state.
             None => Box::pin(self.store.version(subject, latest)).await?.filter(|row| self.is_known(row, &head)),
         };
-        let row = self.with_content(subject.context(), row.ok_or(Stop::Overtaken)?).await?;
+        let row = self.with_content(subject.context(), row.ok_or(Abort::Conflict)?).await?;
         Ok(Latest { head, row: Some(row) })
     }
 

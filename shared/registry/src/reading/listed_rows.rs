@@ -6,7 +6,7 @@ use crate::registry::SIDE_BY_SIDE;
 use crate::{Registry, RegistryError, ResourceAssociation, SchemasQuery};
 use futures_util::future::try_join_all;
 use registrar_model::{Subject, Version};
-use registrar_store::{Fetched, Head, Key, VersionRow};
+use registrar_store::{FetchedItems, Head, Key, VersionRow};
 
 /// A subject whose versions are listed.
 pub(super) struct ListedSubject {
@@ -20,7 +20,7 @@ pub(super) struct ListedSubject {
 }
 
 /// One entry of the list.
-pub(super) struct Listed {
+pub(super) struct ListedRow {
     pub(super) subject: Subject,
     pub(super) row: VersionRow,
     pub(super) deleted: bool,
@@ -61,10 +61,10 @@ impl ListedSubject {
         self.only(query).map(|version| Key::Version(self.subject.clone(), version))
     }
 
-    fn listed(&self, row: VersionRow, head: &Head, query: &SchemasQuery) -> Option<Listed> {
+    fn listed(&self, row: VersionRow, head: &Head, query: &SchemasQuery) -> Option<ListedRow> {
         let deleted = !row.is_live(head);
         let is_shown = (query.deleted || !deleted) && Some(row.version) > self.after;
-        is_shown.then(|| Listed {
+        is_shown.then(|| ListedRow {
             subject: self.subject.clone(),
             row,
             deleted,
@@ -92,7 +92,7 @@ impl Registry {
     async fn listed_subject(
         &self,
         subject: &Subject,
-        heads: &Fetched,
+        heads: &FetchedItems,
         query: &SchemasQuery,
     ) -> Result<Option<ListedSubject>, RegistryError> {
         let one = ListedSubject::new(subject.clone(), heads.head(subject)?, query);
@@ -108,10 +108,10 @@ impl Registry {
     pub(super) async fn listed_rows(
         &self,
         one: &ListedSubject,
-        fetched: &Fetched,
+        fetched: &FetchedItems,
         query: &SchemasQuery,
         wanted: usize,
-    ) -> Result<Vec<Listed>, RegistryError> {
+    ) -> Result<Vec<ListedRow>, RegistryError> {
         let Some(only) = one.only(query) else { return Box::pin(self.first_rows(one, query, wanted)).await };
         let is_still = |row: &VersionRow| query.deleted || row.may_be_latest(&one.head);
         if let Some(row) = fetched.version(&one.subject, only)?.filter(is_still) {
@@ -129,7 +129,7 @@ impl Registry {
         one: &ListedSubject,
         query: &SchemasQuery,
         wanted: usize,
-    ) -> Result<Vec<Listed>, RegistryError> {
+    ) -> Result<Vec<ListedRow>, RegistryError> {
         let (mut listed, mut after, mut limit) = (Vec::new(), one.after, wanted);
         loop {
             let rows = self.store.versions_after(&one.subject, after, limit).await?;

@@ -2,9 +2,9 @@
 
 use super::cross_context::found;
 use super::existence::has_versions;
-use crate::retry::{Stop, confirm};
-use crate::schema::{Among, ContentRead, FoundVersion, IncomingSchema, Normalize, Wanted};
-use crate::{Disabled, LookupOptions, Registry, RegistryError, SchemaRequest, VersionedSchema};
+use crate::retry::{Abort, confirm};
+use crate::schema::{ContentRead, FoundVersion, IncomingSchema, Normalize, VersionFilter, VersionScope};
+use crate::{DisabledUse, LookupOptions, Registry, RegistryError, SchemaRequest, VersionedSchema};
 use registrar_model::{NamePattern, SchemaId, Subject};
 use registrar_store::table::limits::MAX_READS;
 use registrar_store::{Head, Key, ProtocolStep, ResponseKind};
@@ -43,7 +43,7 @@ impl Registry {
         let counts = |head: &Head| has_versions(head, options.deleted);
         match Box::pin(self.search_contexts(subject, counts, look)).await? {
             Some(found) => Ok(found),
-            None => Err(Box::pin(self.advised_miss(error, subject, request)).await),
+            None => Err(Box::pin(self.add_lookup_advice(error, subject, request)).await),
         }
     }
 
@@ -84,13 +84,13 @@ impl Registry {
         options: &LookupOptions,
         normalize: Normalize,
         incoming: &mut IncomingSchema,
-    ) -> Result<VersionedSchema, Stop> {
-        let answer = self.find_content(subject, incoming, options, normalize).await;
-        if is_about_content(&answer) && !self.still_latest(&incoming.resolved).await? {
+    ) -> Result<VersionedSchema, Abort> {
+        let response = self.find_content(subject, incoming, options, normalize).await;
+        if is_about_content(&response) && !self.still_latest(&incoming.resolved).await? {
             *incoming = self.incoming(subject, request).await?;
-            return Err(Stop::Overtaken);
+            return Err(Abort::Conflict);
         }
-        answer
+        response
     }
 
     async fn find_content(
@@ -99,11 +99,11 @@ impl Registry {
         incoming: &IncomingSchema,
         options: &LookupOptions,
         normalize: Normalize,
-    ) -> Result<VersionedSchema, Stop> {
+    ) -> Result<VersionedSchema, Abort> {
         let mut read = self.read_content(subject, incoming, normalize).await?;
         self.check_alias(subject, &read.state.head)?;
         self.validate_schema(incoming, &read.candidate, &read.state).await?;
-        let wanted = Wanted::any(if options.deleted { Among::All } else { Among::Live });
+        let wanted = VersionFilter::any(if options.deleted { VersionScope::All } else { VersionScope::Live });
         let mut found = self.find(&read, wanted).await?;
         if found.is_none()
             && let Some(populated) = self.populated_read(&read).await?
@@ -121,7 +121,7 @@ impl Registry {
         }
         if let Some(found) = found {
             if found.state.is_disabled() && !options.deleted {
-                return Err(Disabled::Version(subject.clone(), found.version).into());
+                return Err(DisabledUse::Version(subject.clone(), found.version).into());
             }
             return self.answer_with(&read, &found, &options.format).await;
         }
@@ -135,7 +135,7 @@ impl Registry {
         read: &ContentRead,
         found: &FoundVersion,
         format: &str,
-    ) -> Result<VersionedSchema, Stop> {
+    ) -> Result<VersionedSchema, Abort> {
         let subject = read.state.subject.clone();
         if found.exact && !(read.state.mode().takes_ids() && Box::pin(self.has_newer_id(read, found.id)).await?) {
             let candidate = &read.candidate;
@@ -201,7 +201,7 @@ impl Registry {
 
     /// Reads the row, then the head once more, before the 404: only a head that has not changed confirms that there is no
     /// row.
-    async fn confirm_absent(&self, read: &ContentRead, deleted: bool) -> Result<(), Stop> {
+    async fn confirm_absent(&self, read: &ContentRead, deleted: bool) -> Result<(), Abort> {
         let (state, subject) = (&read.state, &read.state.subject);
         if !has_versions(&state.head, deleted) {
             return Ok(());
@@ -215,9 +215,9 @@ impl Registry {
     }
 }
 
-/// Whether the response says which version has the content, or that none has. Such an answer depends on what references to
+/// Whether the response says which version has the content, or that none has. Such a response depends on what references to
 /// latest versions stand for.
-fn is_about_content(answer: &Result<VersionedSchema, Stop>) -> bool {
+fn is_about_content(response: &Result<VersionedSchema, Abort>) -> bool {
     use RegistryError::{SchemaNotFound, SubjectNotFound};
-    matches!(answer, Ok(_) | Err(Stop::Failed(SubjectNotFound(_) | SchemaNotFound | RegistryError::Disabled(_))))
+    matches!(response, Ok(_) | Err(Abort::Failed(SubjectNotFound(_) | SchemaNotFound | RegistryError::Disabled(_))))
 }

@@ -7,7 +7,7 @@ use registrar_model::Subject;
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 
 impl Registry {
-    pub(super) async fn advised_miss(
+    pub(super) async fn add_lookup_advice(
         &self,
         error: RegistryError,
         subject: &Subject,
@@ -20,7 +20,7 @@ impl Registry {
         }
         // A client registers after a 40403, so no failure of the advice may take its place.
         let advice = self.against_latest(subject, request).await;
-        error.advised(advice.unwrap_or_else(|_| Some("The latest version could not be compared.".to_owned())))
+        error.with_advice(advice.unwrap_or_else(|_| Some("The latest version could not be compared.".to_owned())))
     }
 
     async fn against_latest(

@@ -3,8 +3,8 @@
 use crate::access::PolicyFilter;
 use crate::protocol::MOST_PINS;
 use crate::registry::SIDE_BY_SIDE;
-use crate::window::Collector;
-use crate::{Paged, Registry, RegistryError, Window};
+use crate::window::PageCollector;
+use crate::{PageRequest, Paged, Registry, RegistryError};
 use registrar_model::{ContextName, SchemaId, Subject, VersionSpec};
 use registrar_store::{IntentId, PinKey};
 
@@ -16,7 +16,7 @@ impl Registry {
         subject: &Subject,
         version: VersionSpec,
         deleted: bool,
-        window: &Window,
+        window: &PageRequest,
     ) -> Result<Paged<SchemaId>, RegistryError> {
         let mut policy_filter = PolicyFilter::new(self, window).await;
         let (target, version) = self.referenced_version(subject, version).await?;
@@ -31,7 +31,7 @@ impl Registry {
         let cursor = window.after.as_ref();
         let mut after =
             cursor.map(|at| past(at.subject.context(), SchemaId::new(at.number.into()).unwrap_or(SchemaId::MAX)));
-        let mut page = Collector::new(window);
+        let mut page = PageCollector::new(window);
         let mut limit = page.wanted().min(MOST_PINS);
         let mut judged = None;
         'pages: while page.wanted() > 0 {

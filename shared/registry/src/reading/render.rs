@@ -1,4 +1,4 @@
-//! A stored schema as an answer shows it: its text in another format, its references with their contexts.
+//! A stored schema as a response shows it: its text in another format, its references with their contexts.
 
 use super::no_content;
 use crate::{Registry, RegistryError, VersionedSchema};
@@ -27,7 +27,7 @@ impl Registry {
         Ok(())
     }
 
-    /// The answer for a row, whose content must be filled in.
+    /// The response for a row, whose content must be filled in.
     pub(crate) async fn versioned(
         &self,
         subject: &Subject,

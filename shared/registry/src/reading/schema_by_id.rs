@@ -1,7 +1,7 @@
 //! Fetching a schema by its id or guid (rest-api.md §4.3, §6.4).
 
 use super::render::qualify;
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{IdQuery, Registry, RegistryError, SchemaById};
 use futures_util::future::try_join;
 use registrar_model::{ContextName, DatedState, Guid, SchemaId, Sha256Hash, Subject};
@@ -49,7 +49,7 @@ impl IdScope {
 }
 
 /// A schema that was found by its id.
-pub(super) struct Found {
+pub(super) struct SchemaMatch {
     pub(super) scope: IdScope,
     pub(super) schema: SchemaItem,
     /// A version that uses it.
@@ -58,7 +58,7 @@ pub(super) struct Found {
     head: Option<Head>,
 }
 
-/// What an answer tells of the version that it names.
+/// What a response tells of the version that it names.
 #[derive(Clone, Copy, Debug, Default)]
 struct ToldRow {
     written: Option<u64>,
@@ -72,7 +72,7 @@ impl Registry {
     /// A schema by its id, soft-deleted or not, with a subject and version that use it. One round trip for the schema and one
     /// for the state of that version.
     pub async fn schema_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaById, RegistryError> {
-        let Found { scope, schema, usage, head } = self.find_by_number(id, query).await?;
+        let SchemaMatch { scope, schema, usage, head } = self.find_by_number(id, query).await?;
         let max_id = async {
             if query.fetch_max_id && self.may_count_ids(scope.context()) {
                 Ok(Box::pin(self.store.last_id(scope.context())).await?)
@@ -105,12 +105,12 @@ impl Registry {
 
     /// The text of a schema by its id, and the context that it was found in, in one round trip.
     pub async fn text_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<(String, ContextName), RegistryError> {
-        let Found { scope, mut schema, .. } = self.find_by_number(id, query).await?;
+        let SchemaMatch { scope, mut schema, .. } = self.find_by_number(id, query).await?;
         self.render(scope.context(), &mut schema.content, &query.format).await?;
         Ok((schema.content.text, scope.context().clone()))
     }
 
-    pub(super) async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<Found, RegistryError> {
+    pub(super) async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaMatch, RegistryError> {
         let mut scope = IdScope::of(query);
         self.demand_ids(scope.context())?;
         let read = async { Ok(self.schema_and_usage(&scope, id).await?) };
@@ -118,7 +118,7 @@ impl Registry {
         if let IdScope::Exactly(subject) = &scope
             && !self.sees(subject)
         {
-            // The answer does not tell whether a hidden subject uses the id.
+            // The response does not tell whether a hidden subject uses the id.
             (scope, head) = (IdScope::Context(subject.context().clone()), None);
             usage = Box::pin(self.usage(&scope, id)).await?;
         }
@@ -150,7 +150,12 @@ impl Registry {
             head = head.filter(|_| named.as_ref() == usage.as_ref().map(|usage| &usage.subject));
         }
         let schema = schema.filter(|_| self.may_read_id(scope.context(), usage.as_ref()));
-        Ok(Found { scope, schema: schema.ok_or_else(|| RegistryError::SchemaIdNotFound(id.to_string()))?, usage, head })
+        Ok(SchemaMatch {
+            scope,
+            schema: schema.ok_or_else(|| RegistryError::SchemaIdNotFound(id.to_string()))?,
+            usage,
+            head,
+        })
     }
 
     /// The state of a version that uses an id. A version that was deleted permanently since counts as deleted.
@@ -166,14 +171,14 @@ impl Registry {
         Ok(ToldRow { written: Some(written), state, deleted: Some(live_with.is_none()), live_with })
     }
 
-    /// The schema and its usage, read now unless they are given. Overtaken if the id has no user, except in the last read.
+    /// The schema and its usage, read now unless they are given. It is a conflict if the id has no user, except in the last read.
     async fn settled_usage(
         &self,
         scope: &IdScope,
         id: SchemaId,
         read: Option<SchemaAndUsage>,
         is_last: bool,
-    ) -> Result<SchemaAndUsage, Stop> {
+    ) -> Result<SchemaAndUsage, Abort> {
         let (schema, usage) = match read {
             Some(read) => read,
             None => self.schema_and_usage(scope, id).await?,

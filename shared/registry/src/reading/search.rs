@@ -1,11 +1,11 @@
 //! The search of versions (`docs/guides/search.md`). Hints name the candidates; heads, rows and contents decide.
 
 use super::AT_A_TIME;
-use super::listed_rows::Listed;
+use super::listed_rows::ListedRow;
 use crate::registry::SIDE_BY_SIDE;
 use crate::scheduler::content_bytes;
-use crate::window::Collector;
-use crate::{Paged, Registry, RegistryError, SchemasQuery, Window};
+use crate::window::PageCollector;
+use crate::{PageRequest, Paged, Registry, RegistryError, SchemasQuery};
 use futures_util::future::{try_join, try_join_all};
 use registrar_formats::search::{Matches, PathSteps, SearchTerms};
 use registrar_model::{ContextName, JavaString, SchemaId, SchemaType, Subject, SubjectPrefix, Version};
@@ -17,11 +17,11 @@ const PAGE_EFFORT: usize = 10_000;
 const CONTEXT_EFFORT: usize = 100;
 /// Of a head or a version row that is read.
 const ITEM_EFFORT: usize = 5;
-/// A content that is read counts 1 for this many bytes, and so does a tenth of them in the answer.
+/// A content that is read counts 1 for this many bytes, and so does a tenth of them in the response.
 const BYTES_PER_EFFORT: usize = 2_000;
 /// How many versions of a subject are read at a time.
 const ROWS: usize = 50;
-/// The time for the last candidates and the answer.
+/// The time for the last candidates and the response.
 const RESERVE: Duration = Duration::from_secs(3);
 
 /// A search.
@@ -36,7 +36,7 @@ pub struct SearchQuery {
     /// Whether only the latest version of each subject counts.
     pub latest_only: bool,
     /// The part of the results.
-    pub window: Window,
+    pub window: PageRequest,
 }
 
 /// A version of which all terms hold.
@@ -60,7 +60,7 @@ pub struct FoundVersion {
 struct SearchPage<'a> {
     registry: &'a Registry,
     query: &'a SearchQuery,
-    found: Collector<FoundVersion>,
+    found: PageCollector<FoundVersion>,
     effort: usize,
     /// Whether every version has its hint. If not, each version is read.
     has_all_hints: bool,
@@ -74,7 +74,7 @@ impl Registry {
         self.admit_browsing().await;
         let (contexts, has_all_hints) = try_join(self.searched_contexts(query), self.store.has_all_hints()).await?;
         let mut page =
-            SearchPage { registry: self, query, found: Collector::new(&query.window), effort: 0, has_all_hints };
+            SearchPage { registry: self, query, found: PageCollector::new(&query.window), effort: 0, has_all_hints };
         for context in contexts {
             Box::pin(page.search_context(&context)).await?;
             if page.is_complete() {
@@ -135,7 +135,7 @@ impl SearchPage<'_> {
                 candidates.push(hinted);
             }
             if candidates.len() >= self.found.wanted().min(SIDE_BY_SIDE) || self.is_spent() {
-                self.judge_subjects(&std::mem::take(&mut candidates)).await?;
+                self.match_subjects(&std::mem::take(&mut candidates)).await?;
                 if !self.is_complete() && self.is_spent() {
                     self.found.stop = Some((subject, Version::MAX.get()));
                 }
@@ -144,11 +144,11 @@ impl SearchPage<'_> {
                 }
             }
         }
-        self.judge_subjects(&candidates).await
+        self.match_subjects(&candidates).await
     }
 
     /// Reads the heads in one batch, and then the first rows of all subjects side by side.
-    async fn judge_subjects(&mut self, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
+    async fn match_subjects(&mut self, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
         let registry = self.registry;
         let SearchQuery { prefix, deleted, latest_only, window, .. } = self.query.clone();
         let (aliases, associations, rule_type) = (false, None, String::new());
@@ -161,7 +161,7 @@ impl SearchPage<'_> {
         for (mut one, mut rows) in listed.into_iter().zip(first) {
             while let Some(last) = rows.last().map(|last| last.row.version) {
                 let has_more = rows.len() >= ROWS;
-                self.judge_rows(rows, candidates).await?;
+                self.match_rows(rows, candidates).await?;
                 if self.is_complete() {
                     return Ok(());
                 }
@@ -173,9 +173,13 @@ impl SearchPage<'_> {
     }
 
     /// Judges rows of one subject, a few at a time, since their contents may be large.
-    async fn judge_rows(&mut self, mut rows: Vec<Listed>, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
+    async fn match_rows(
+        &mut self,
+        mut rows: Vec<ListedRow>,
+        candidates: &[HintedSubject],
+    ) -> Result<(), RegistryError> {
         while !rows.is_empty() && !self.is_complete() {
-            let mut group: Vec<Listed> = rows.drain(..AT_A_TIME.min(rows.len())).collect();
+            let mut group: Vec<ListedRow> = rows.drain(..AT_A_TIME.min(rows.len())).collect();
             let last = group.last().map(|last| (last.subject.clone(), last.row.version.get()));
             self.effort += ITEM_EFFORT * group.len();
             group.retain(|one| {
@@ -184,7 +188,7 @@ impl SearchPage<'_> {
             self.fill(&mut group).await?;
             for one in group {
                 let place = (one.subject.clone(), one.row.version.get());
-                self.judge(one);
+                self.match_row(one);
                 // One content can take the work of a page.
                 if self.is_spent() {
                     self.found.stop = Some(place);
@@ -199,13 +203,13 @@ impl SearchPage<'_> {
     }
 
     /// Reads the contents. One whose sensitive metadata cannot be decrypted is left out, as in the list of schemas.
-    async fn fill(&self, group: &mut [Listed]) -> Result<(), RegistryError> {
+    async fn fill(&self, group: &mut [ListedRow]) -> Result<(), RegistryError> {
         let rows = group.iter_mut().map(|one| (one.subject.context().clone(), &mut one.row));
         match self.registry.fill_contents(rows.collect::<Vec<_>>()).await {
             Err(RegistryError::Store(StoreError::Locked(_))) => {}
             filled => return filled,
         }
-        for Listed { subject, row, .. } in group {
+        for ListedRow { subject, row, .. } in group {
             match self.registry.fill_content(subject.context(), row).await {
                 Err(RegistryError::Store(StoreError::Locked(why))) => {
                     tracing::warn!(%subject, version = %row.version, why, "left out of a search");
@@ -216,7 +220,7 @@ impl SearchPage<'_> {
         Ok(())
     }
 
-    fn judge(&mut self, Listed { subject, row, deleted, .. }: Listed) {
+    fn match_row(&mut self, ListedRow { subject, row, deleted, .. }: ListedRow) {
         // Without a content, another writer has deleted the version permanently.
         let Some(content) = row.content.filter(|_| self.found.wanted() > 0) else { return };
         let (version, id, schema_type) = (row.version, row.id, content.schema_type);

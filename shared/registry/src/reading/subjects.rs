@@ -1,8 +1,8 @@
 //! The list of subjects (rest-api.md §4.1).
 
 use super::entries::Entries;
-use crate::window::Collector;
-use crate::{Paged, Registry, RegistryError, SubjectFilter, Window};
+use crate::window::PageCollector;
+use crate::{PageRequest, Paged, Registry, RegistryError, SubjectFilter};
 use registrar_model::{Subject, SubjectPrefix};
 use registrar_store::{DirectoryEntry, ListedState, ResponseKind};
 
@@ -12,9 +12,9 @@ impl Registry {
         &self,
         prefix: &SubjectPrefix,
         filter: SubjectFilter,
-        window: &Window,
+        window: &PageRequest,
     ) -> Result<Paged<Subject>, RegistryError> {
-        let mut page = Collector::new(window);
+        let mut page = PageCollector::new(window);
         let mut entries = Entries::open(self, prefix, window, false, page.wanted()).await?;
         while page.wanted() > 0
             && let Some(entry) = entries.next().await?

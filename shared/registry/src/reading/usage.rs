@@ -31,7 +31,7 @@ impl Registry {
         version: Option<Version>,
         places: Range<usize>,
     ) -> Result<Vec<UsedVersion>, RegistryError> {
-        self.demand(Action::ReadSubject, Resource::Subject(subject))?;
+        self.require_permission(Action::ReadSubject, Resource::Subject(subject))?;
         let (head, mut rows) = self.rows(subject, true).await?;
         self.check_alias(subject, &head)?;
         if rows.is_empty() {

@@ -3,8 +3,8 @@
 use super::cross_context::found;
 use super::existence::has_versions;
 use super::render::qualify;
-use crate::retry::{Stop, confirm};
-use crate::{Disabled, Registry, RegistryError, VersionOptions, VersionedSchema};
+use crate::retry::{Abort, confirm};
+use crate::{DisabledUse, Registry, RegistryError, VersionOptions, VersionedSchema};
 use registrar_model::{Subject, Version, VersionSpec};
 use registrar_store::{Head, Key, ProtocolStep, ResponseKind, VersionRow};
 
@@ -41,7 +41,7 @@ impl Registry {
     ) -> Result<VersionedSchema, RegistryError> {
         let (row, deleted) = self.addressed_row(subject, version, options.deleted).await?;
         if row.state.is_disabled() && !options.deleted {
-            return Err(Disabled::Version(subject.clone(), row.version).into());
+            return Err(DisabledUse::Version(subject.clone(), row.version).into());
         }
         let tagged = match &row.content {
             Some(content) => self.tagged(subject.context(), content, &options.find_tags).await?,
@@ -112,7 +112,7 @@ impl Registry {
         match latest.row {
             Some(row) => Ok(row),
             // An error of its own, so that no subject of another context answers in place of this one.
-            None if latest.head.live > 0 => Err(Disabled::All(subject.clone()).into()),
+            None if latest.head.live > 0 => Err(DisabledUse::All(subject.clone()).into()),
             None => Err(self.no_version(subject, VersionSpec::Latest, &latest.head, deleted).await),
         }
     }
@@ -158,7 +158,7 @@ impl Registry {
         number: Version,
         deleted: bool,
         read: &mut (Head, Option<VersionRow>),
-    ) -> Result<(VersionRow, bool), Stop> {
+    ) -> Result<(VersionRow, bool), Abort> {
         let visible = |row: &VersionRow, head: &Head| row.is_live(head) || (deleted && head.purge_revision.is_none());
         let (head, row) = read;
         if let Some(mut found) = row.take().filter(|row| visible(row, head))

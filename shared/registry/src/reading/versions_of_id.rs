@@ -3,13 +3,13 @@
 use super::schema_by_id::IdScope;
 use crate::access::PolicyFilter;
 use crate::registry::SIDE_BY_SIDE;
-use crate::retry::{Stop, confirm};
-use crate::window::Collector;
-use crate::{IdQuery, Paged, Registry, RegistryError, Window};
+use crate::retry::{Abort, confirm};
+use crate::window::PageCollector;
+use crate::{IdQuery, PageRequest, Paged, Registry, RegistryError};
 use futures_util::future::try_join;
 use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
 use registrar_store::table::limits::MAX_READS;
-use registrar_store::{Key, ProtocolStep, Usage, Users};
+use registrar_store::{Key, ProtocolStep, Usage, UsageReader};
 
 /// The heads and rows of this many users are one read.
 const BATCH_USERS: usize = MAX_READS / 2;
@@ -22,7 +22,7 @@ impl Registry {
         &self,
         id: SchemaId,
         query: &IdQuery,
-        window: &Window,
+        window: &PageRequest,
     ) -> Result<Paged<Subject>, RegistryError> {
         Ok(self.versions_of_id(id, query, window).await?.map(|(subject, _)| subject))
     }
@@ -33,7 +33,7 @@ impl Registry {
         &self,
         id: SchemaId,
         query: &IdQuery,
-        window: &Window,
+        window: &PageRequest,
     ) -> Result<Paged<(Subject, Version)>, RegistryError> {
         let scope = IdScope::of(query);
         self.demand_ids(scope.context())?;
@@ -64,11 +64,12 @@ impl Registry {
         context: &ContextName,
         id: SchemaId,
         query: &IdQuery,
-        window: &Window,
-    ) -> Result<Paged<(Subject, Version)>, Stop> {
-        let mut page = Collector::new(window);
+        window: &PageRequest,
+    ) -> Result<Paged<(Subject, Version)>, Abort> {
+        let mut page = PageCollector::new(window);
         let (mut policy_filter, among) = (PolicyFilter::new(self, window).await, self.candidates(context));
-        let mut users = Users::new(context, id, &among, window.after_subject(), policy_filter.expected(page.wanted()));
+        let mut users =
+            UsageReader::new(context, id, &among, window.after_subject(), policy_filter.expected(page.wanted()));
         let mut next = users.take(&self.store, page.wanted().min(MOST_USERS)).await?;
         if next.is_empty() {
             self.store
@@ -104,8 +105,8 @@ impl Registry {
         id: SchemaId,
         usages: Vec<Usage>,
         query: &IdQuery,
-        page: &mut Collector<(Subject, Version)>,
-    ) -> Result<(), Stop> {
+        page: &mut PageCollector<(Subject, Version)>,
+    ) -> Result<(), Abort> {
         let keys =
             |usage: &Usage| [Key::Head(usage.subject.clone()), Key::Version(usage.subject.clone(), usage.version)];
         let fetched = self.store.fetch(usages.iter().flat_map(keys)).await?;

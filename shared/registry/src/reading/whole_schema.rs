@@ -44,7 +44,7 @@ impl Registry {
                 Err(RegistryError::SchemaIdNotFound(guid.to_string()))
             }
             SchemaAddress::Version(subject, version) => {
-                self.demand(Action::ReadSubject, Resource::Subject(&subject))?;
+                self.require_permission(Action::ReadSubject, Resource::Subject(&subject))?;
                 let found = self.version(&subject, version, &VersionOptions::default()).await?;
                 self.with_referenced(found.subject.context(), found.id, found.guid, found.content).await
             }

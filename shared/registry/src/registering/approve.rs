@@ -1,9 +1,9 @@
 //! Approving a draft: an ordinary registration whose transaction also removes the draft (`docs/guides/drafts.md`).
 
-use super::claims::Claims;
 use super::prepared_schema::stored_references;
+use super::reservations::Reservations;
 use crate::drafts::{DraftsRead, removal};
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{DraftError, PendingResponse, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, SchemaContent, SchemaId, Subject, Version};
@@ -43,10 +43,11 @@ impl Registry {
         number: DraftNumber,
         options: &RegisterOptions,
     ) -> Result<Registered, RegistryError> {
-        self.demand(Action::RegisterSchema, Resource::Subject(subject))?;
-        let claims = Claims::new(self.lock(subject).await?);
-        let answer = self.retry("approve a draft", || Box::pin(self.try_approve(subject, number, options, &claims)));
-        self.end_claims(&claims, answer.await).await
+        self.require_permission(Action::RegisterSchema, Resource::Subject(subject))?;
+        let reservations = Reservations::new(self.lock(subject).await?);
+        let response =
+            self.retry("approve a draft", || Box::pin(self.try_approve(subject, number, options, &reservations)));
+        self.release_reservations(&reservations, response.await).await
     }
 
     async fn try_approve(
@@ -54,8 +55,8 @@ impl Registry {
         subject: &Subject,
         number: DraftNumber,
         options: &RegisterOptions,
-        claims: &Claims,
-    ) -> Result<Registered, Stop> {
+        reservations: &Reservations,
+    ) -> Result<Registered, Abort> {
         let read = self.read_drafts(subject, Some(number)).await?;
         self.check_drafts_mode(&read.state).await?;
         let draft = self.listed_draft(subject, &read.list, &read.fetched, number)?;
@@ -64,8 +65,8 @@ impl Registry {
             return Err(DraftError::OwnDraft(subject.clone(), number).into());
         }
         self.check_name(subject)?;
-        match Box::pin(self.register_draft(read, draft, options, claims)).await {
-            Err(Stop::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
+        match Box::pin(self.register_draft(read, draft, options, reservations)).await {
+            Err(Abort::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
                 // A number is never given again, so a draft that is still there was there at the moment of the refusal.
                 let is_there = self.store.drafts(subject).await?.entry(number).is_some();
                 confirm(self.store.confirms(ProtocolStep::DraftAgain, is_there))?;
@@ -80,13 +81,13 @@ impl Registry {
         DraftsRead { state, list, .. }: DraftsRead,
         Draft { entry, content }: Draft,
         options: &RegisterOptions,
-        claims: &Claims,
-    ) -> Result<Registered, Stop> {
+        reservations: &Reservations,
+    ) -> Result<Registered, Abort> {
         let mut request = request_of(content);
         self.settings.restrict(&mut request);
         let approval = Approval { subject: state.subject.clone(), list, entry };
-        claims.approve(approval.clone());
-        let registered = Box::pin(self.try_register(&state.subject, &request, options, claims)).await?;
+        reservations.approve(approval.clone());
+        let registered = Box::pin(self.try_register(&state.subject, &request, options, reservations)).await?;
         if registered.is_new || !options.purpose.commits() {
             return Ok(registered);
         }

@@ -1,11 +1,11 @@
 //! The writes of a registration: the notes that come first, then the transaction.
 
 use super::approve::Approval;
-use super::evidence::Evidence;
+use super::reads::RegistrationReads;
 use super::registration::Registration;
 use crate::checking::count_verdict;
-use crate::retry::{Stop, confirm};
-use crate::{Denied, MAX_REFERENCES, Registry};
+use crate::retry::{Abort, confirm};
+use crate::{DeniedOperation, MAX_REFERENCES, Registry};
 use futures_util::TryFutureExt;
 use futures_util::future::try_join;
 use registrar_access::{Action, Resource};
@@ -27,26 +27,25 @@ impl Registry {
     pub(super) async fn commit_registration(
         &self,
         registration: &Registration<'_>,
-        mut evidence: Evidence,
-    ) -> Result<SchemaId, Stop> {
-        let Registration { state, candidate, targets, version, claims, .. } = registration;
+        mut reads: RegistrationReads,
+    ) -> Result<SchemaId, Abort> {
+        let Registration { state, candidate, targets, version, reservations, .. } = registration;
         if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
         let body = Body::encode(&candidate.content, candidate.keys.hash, self.store.keys())?;
         // The hint goes beside a call that is made anyway: the draw of an id, or the read of a share if no id is drawn.
-        let hints_early = evidence.ids.is_known() && registration.import.is_none();
-        if evidence.ids.is_known() || evidence.overwritten.as_ref().is_some_and(|row| row.in_share) {
+        let hints_early = reads.ids.is_known() && registration.import.is_none();
+        if reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share) {
             let (subject, hash) = (&state.subject, candidate.keys.hash);
             let share = self.store.fetch([Key::share(subject, hash)]);
-            evidence.ids.share =
-                try_join(share, self.hint_if(hints_early, registration)).await?.0.share(subject, hash)?;
+            reads.ids.share = try_join(share, self.hint_if(hints_early, registration)).await?.0.share(subject, hash)?;
         }
-        let overwritten = self.overwritten(registration, &mut evidence).await?;
-        let replaced = self.replaced(registration, &mut evidence).await?;
+        let overwritten = self.overwritten(registration, &mut reads).await?;
+        let replaced = self.find_replaced_versions(registration, &mut reads).await?;
         let hint = self.hint_if(!hints_early, registration).err_into();
-        let (id, ()) = try_join(self.take_id(registration, &evidence), hint).await?;
-        let chunks = if evidence.ids.has(id) { 0 } else { body.chunk_count() };
+        let (id, ()) = try_join(self.take_id(registration, &reads), hint).await?;
+        let chunks = if reads.ids.has(id) { 0 } else { body.chunk_count() };
         let intent = self.intent(registration, id, chunks, &body).await?;
         let mut plan = new_version(&NewVersion {
             seen: state.seen(),
@@ -57,8 +56,8 @@ impl Registry {
             keys: &candidate.keys,
             written: self.written(),
             created_by: self.author(),
-            ids: &evidence.ids,
-            lookup: evidence.lookup.as_ref(),
+            ids: &reads.ids,
+            lookup: reads.lookup.as_ref(),
             replaced: &replaced,
             overwritten: overwritten.as_ref(),
             targets,
@@ -66,10 +65,10 @@ impl Registry {
             pins_per_commit: self.store.pins_per_commit(),
         })?;
         let detail = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
-        let mut effects = vec![Effect { before: evidence.before, detail, ..registration.effect(id) }];
-        effects.extend(claims.approval().map(|approval| approval.join(&mut plan, *version, id)));
+        let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
+        effects.extend(reservations.approval().map(|approval| approval.join(&mut plan, *version, id)));
         self.commit_change(plan, effects).await?;
-        claims.committed();
+        reservations.committed();
         registration.record();
         Ok(id)
     }
@@ -94,10 +93,10 @@ impl Registry {
         schema: SchemaId,
         chunks: u16,
         body: &Body,
-    ) -> Result<Option<Intent>, Stop> {
-        let Registration { state, candidate, targets, version, claims, .. } = registration;
+    ) -> Result<Option<Intent>, Abort> {
+        let Registration { state, candidate, targets, version, reservations, .. } = registration;
         if targets.is_empty() && chunks == 0 {
-            self.give_up_intent(claims).await?;
+            self.give_up_intent(reservations).await?;
             return Ok(None);
         }
         let wanted = Intent {
@@ -108,17 +107,17 @@ impl Registry {
             targets: targets.iter().map(|target| target.target.clone()).collect(),
             chunks,
         };
-        Box::pin(self.claim_intent(claims, wanted, *version, targets, Some(body))).await.map(Some)
+        Box::pin(self.claim_intent(reservations, wanted, *version, targets, Some(body))).await.map(Some)
     }
 
     /// The soft-deleted versions that the new one replaces: those that nothing refers to (rest-api.md §6.1 C15).
-    async fn replaced(
+    async fn find_replaced_versions(
         &self,
         registration: &Registration<'_>,
-        evidence: &mut Evidence,
-    ) -> Result<Vec<DeletedRow>, Stop> {
+        reads: &mut RegistrationReads,
+    ) -> Result<Vec<DeletedRow>, Abort> {
         let mut replaced = Vec::new();
-        for row in std::mem::take(&mut evidence.replaced) {
+        for row in std::mem::take(&mut reads.replaced) {
             if replaced.len() == registration.most_replaced() {
                 break;
             }
@@ -126,21 +125,21 @@ impl Registry {
                 self.version_referred(&registration.state.subject, &row, |referrer| referrer.counts(true)).await?;
             if referred.blocked.is_none() {
                 self.settle(&referred).await?;
-                replaced.push(DeletedRow { row, ids: evidence.ids.clone() });
+                replaced.push(DeletedRow { row, ids: reads.ids.clone() });
             }
         }
         Ok(replaced)
     }
 
     /// Checks that the id of an import is free for the content, and that the caller may write over a version.
-    pub(super) fn check_import(&self, registration: &Registration<'_>, evidence: &Evidence) -> Result<(), Stop> {
+    pub(super) fn check_import(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<(), Abort> {
         let Registration { state, candidate, .. } = registration;
         let Some(id) = registration.import else { return Ok(()) };
-        if evidence.taken_by.is_some_and(|hash| hash != candidate.keys.hash) {
-            return Err(Denied::OverwriteId(state.subject.clone(), id).into());
+        if reads.taken_by.is_some_and(|hash| hash != candidate.keys.hash) {
+            return Err(DeniedOperation::OverwriteId(state.subject.clone(), id).into());
         }
-        if evidence.overwritten.as_ref().is_some_and(|row| row.id != id) {
-            self.demand(Action::DeletePermanently, Resource::Subject(&state.subject))?;
+        if reads.overwritten.as_ref().is_some_and(|row| row.id != id) {
+            self.require_permission(Action::DeletePermanently, Resource::Subject(&state.subject))?;
         }
         Ok(())
     }
@@ -149,10 +148,10 @@ impl Registry {
     async fn overwritten(
         &self,
         registration: &Registration<'_>,
-        evidence: &mut Evidence,
-    ) -> Result<Option<Overwritten>, Stop> {
-        self.check_import(registration, evidence)?;
-        let Some(row) = evidence.overwritten.take() else { return Ok(None) };
+        reads: &mut RegistrationReads,
+    ) -> Result<Option<Overwritten>, Abort> {
+        self.check_import(registration, reads)?;
+        let Some(row) = reads.overwritten.take() else { return Ok(None) };
         let (subject, head) = (&registration.state.subject, &registration.state.head);
         let mut keys = DeletedRow::keys(subject, &row);
         keys.push(Key::Lookup(subject.clone(), row.equality));
@@ -161,7 +160,7 @@ impl Registry {
         confirm(row.created_at_revision <= head.revision)?;
         confirm(lookup.as_ref().is_none_or(|lookup| lookup.created_at_revision <= head.revision))?;
         let lookup = self.lookup_without(head, subject, &row, lookup.as_ref()).await?;
-        evidence.replaced.retain(|gone| gone.version != row.version);
+        reads.replaced.retain(|gone| gone.version != row.version);
         if row.refs_revision > 0 && self.store.enabled(ProtocolStep::SettleOverwritten) {
             // Referrers stay. But one that is not committed yet was checked against the old text.
             Box::pin(self.store.close_intents_on(&Target { subject: subject.clone(), version: row.version })).await?;
@@ -172,7 +171,7 @@ impl Registry {
 
     /// The id of the content: the one that an import names, the one that it has in the context, or a new one, which is
     /// drawn once.
-    async fn take_id(&self, registration: &Registration<'_>, evidence: &Evidence) -> Result<SchemaId, Stop> {
+    async fn take_id(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<SchemaId, Abort> {
         let subject = &registration.state.subject;
         let note = self.note_context(registration);
         if let Some(id) = registration.import {
@@ -180,16 +179,16 @@ impl Registry {
             return Ok(id);
         }
         // A restore may have raised the floor since an earlier attempt.
-        let is_free = self.store.confirms(ProtocolStep::IdAgain, evidence.taken_by.is_none());
-        let drawn = registration.claims.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
-        if let Some(known) = evidence.ids.current().or(drawn) {
+        let is_free = self.store.confirms(ProtocolStep::IdAgain, reads.taken_by.is_none());
+        let drawn = registration.reservations.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
+        if let Some(known) = reads.ids.current().or(drawn) {
             // A known fingerprint does not prove that the context record exists: it may be of a subject that is being swept.
             note.await?;
             return Ok(known);
         }
         let (fresh, ()) = try_join(self.store.next_id(subject.context()), note).await?;
-        let fresh = fresh.ok_or_else(|| Denied::IdsUsedUp(subject.clone(), self.store.id_range()))?;
-        registration.claims.keep(fresh);
+        let fresh = fresh.ok_or_else(|| DeniedOperation::IdsUsedUp(subject.clone(), self.store.id_range()))?;
+        registration.reservations.keep(fresh);
         Ok(fresh)
     }
 
@@ -239,7 +238,7 @@ impl Registration<'_> {
     /// More than one exists only after explicit version numbers or an import. The next registration replaces the rest.
     fn most_replaced(&self) -> usize {
         let others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
-        let others = others + self.claims.approval().map_or(0, |_| Approval::ACTIONS);
+        let others = others + self.reservations.approval().map_or(0, |_| Approval::ACTIONS);
         let latest = self.targets.iter().filter(|target| target.must_be_latest).count();
         let room = MAX_ACTIONS.saturating_sub(others + latest + self.state.seen().feed_actions());
         if self.targets.is_empty() { room / 2 } else { (room / 3).min((MAX_REFERENCES / self.targets.len()).max(1)) }

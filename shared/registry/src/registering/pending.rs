@@ -7,7 +7,7 @@ use std::collections::HashMap;
 
 /// The writes that would come before a registration.
 #[derive(Debug, Default)]
-pub struct Pending {
+pub struct PendingWrites {
     /// The versions that references may point to.
     pub schemas: HashMap<(Subject, Version), PendingSchema>,
     /// The level that the subject would have.

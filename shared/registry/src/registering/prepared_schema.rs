@@ -2,9 +2,9 @@
 //! (rest-api.md §6.1 C1, C4a, C4b).
 
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::schema::{IncomingSchema, Normalize};
-use crate::{Denied, InvalidSchema, ReferenceRequest, Registry, RegistryError, SchemaRequest, TagChanges};
+use crate::{DeniedOperation, InvalidSchema, ReferenceRequest, Registry, RegistryError, SchemaRequest, TagChanges};
 use registrar_access::{Action, Resource};
 use registrar_formats::{Strictness, TagEdit, TaggedEntity};
 use registrar_model::{Mode, SchemaContent, Subject};
@@ -26,13 +26,13 @@ impl Registry {
         subject: &Subject,
         request: &SchemaRequest,
         normalize: Normalize,
-    ) -> Result<PreparedSchema, Stop> {
+    ) -> Result<PreparedSchema, Abort> {
         if !request.is_blank() && !request.tags.propagate {
             let incoming = self.incoming(subject, request).await?;
             let incoming = if request.tags.has_edits() { incoming.tagged(&request.tags.edits())? } else { incoming };
             return Ok(PreparedSchema { incoming, head_revision: None, normalize });
         }
-        self.demand(Action::ReadSubject, Resource::Subject(subject))?;
+        self.require_permission(Action::ReadSubject, Resource::Subject(subject))?;
         // There is nothing to look up yet, so the mode is checked first.
         let state = self.subject_state(subject).await?;
         self.check_alias(subject, &state.head)?;
@@ -109,15 +109,15 @@ impl TagChanges {
 }
 
 /// Refuses the request if the mode in force does not let it write (rest-api.md §6.1 C2).
-pub(super) fn check_mode(state: &SubjectState, request: &SchemaRequest) -> Result<(), Denied> {
+pub(super) fn check_mode(state: &SubjectState, request: &SchemaRequest) -> Result<(), DeniedOperation> {
     let mode = state.mode();
     let subject = || state.subject.clone();
     if mode.is_read_only() {
-        return Err(Denied::ReadOnly(Some(subject())));
+        return Err(DeniedOperation::ReadOnly(Some(subject())));
     }
     match request.id {
-        Some(_) if !mode.takes_ids() => Err(Denied::NotImport(subject())),
-        None if mode != Mode::ReadWrite => Err(Denied::NotReadWrite(subject())),
+        Some(_) if !mode.takes_ids() => Err(DeniedOperation::NotImport(subject())),
+        None if mode != Mode::ReadWrite => Err(DeniedOperation::NotReadWrite(subject())),
         _ => Ok(()),
     }
 }

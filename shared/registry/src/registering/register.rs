@@ -1,12 +1,12 @@
-//! Registering a schema, from the request to the answer (rest-api.md §6.1).
+//! Registering a schema, from the request to the response (rest-api.md §6.1).
 
-use super::claims::Claims;
 use super::losses::record_losses;
 use super::prepared_schema::{PreparedSchema, check_mode};
 use super::registration::Registration;
+use super::reservations::Reservations;
 use crate::checking::{ComparedVersion, count_verdict};
 use crate::protocol::SubjectState;
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::schema::{ContentRead, Normalize};
 use crate::{PendingResponse, RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError, SchemaRequest};
 use registrar_access::{Action, Resource};
@@ -52,18 +52,18 @@ impl Registry {
         options: &RegisterOptions,
     ) -> Result<Registered, RegistryError> {
         // An existing schema needs no lock, so the first attempt does not wait for the lock.
-        let claims = &Claims::new(self.locks.of(subject));
+        let reservations = &Reservations::new(self.locks.of(subject));
         let mut is_first = true;
         let answer = self.retry("register", || {
             let waits = !std::mem::take(&mut is_first);
             async move {
                 if waits {
-                    self.wait_for(&claims.lock).await?;
+                    self.wait_for(&reservations.lock).await?;
                 }
-                Box::pin(self.try_register(subject, request, options, claims)).await
+                Box::pin(self.try_register(subject, request, options, reservations)).await
             }
         });
-        self.end_claims(claims, answer.await).await
+        self.release_reservations(reservations, answer.await).await
     }
 
     pub(super) async fn try_register(
@@ -71,8 +71,8 @@ impl Registry {
         subject: &Subject,
         request: &SchemaRequest,
         options: &RegisterOptions,
-        claims: &Claims,
-    ) -> Result<Registered, Stop> {
+        reservations: &Reservations,
+    ) -> Result<Registered, Abort> {
         // This attempt may end before the content rules.
         if let RegisterPurpose::Validate(log) = &options.purpose {
             log.replace(Vec::new());
@@ -80,10 +80,10 @@ impl Registry {
         let normalize = Normalize::asked(options.normalize);
         let registered = async {
             let prepared = Box::pin(self.prepare_schema(subject, request, normalize)).await?;
-            Box::pin(self.register_prepared(subject, &prepared, request, options, claims)).await
+            Box::pin(self.register_prepared(subject, &prepared, request, options, reservations)).await
         };
         match registered.await {
-            Err(Stop::Failed(error @ RegistryError::InvalidSchema(_))) => {
+            Err(Abort::Failed(error @ RegistryError::InvalidSchema(_))) => {
                 Box::pin(self.check_mode_first(subject, request)).await?;
                 Err(error.into())
             }
@@ -92,7 +92,7 @@ impl Registry {
     }
 
     /// Refuses an invalid schema for the mode if the schema is not looked up: only a lookup comes before the check of the mode.
-    async fn check_mode_first(&self, subject: &Subject, request: &SchemaRequest) -> Result<(), Stop> {
+    async fn check_mode_first(&self, subject: &Subject, request: &SchemaRequest) -> Result<(), Abort> {
         let state = self.subject_state(subject).await?;
         self.check_alias(subject, &state.head)?;
         if is_looked_up(&state, request) {
@@ -112,8 +112,8 @@ impl Registry {
         prepared: &PreparedSchema,
         request: &SchemaRequest,
         options: &RegisterOptions,
-        claims: &Claims,
-    ) -> Result<Registered, Stop> {
+        reservations: &Reservations,
+    ) -> Result<Registered, Abort> {
         let resolved = &prepared.incoming.resolved;
         let read = self.read_content(subject, &prepared.incoming, prepared.normalize).await?;
         let head = &read.state.head;
@@ -140,7 +140,7 @@ impl Registry {
 
         // Takes the lock if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
         // writes nothing, so it needs no lock.
-        confirm(!options.purpose.commits() || claims.lock.try_hold())?;
+        confirm(!options.purpose.commits() || reservations.lock.try_hold())?;
         if !options.purpose.validates() {
             Box::pin(self.sweep_first(subject, head)).await?;
         }
@@ -154,55 +154,56 @@ impl Registry {
         }
 
         if request.id.is_some() {
-            self.demand(Action::ImportSchema, Resource::Context(subject.context()))?;
+            self.require_permission(Action::ImportSchema, Resource::Context(subject.context()))?;
         }
         if !may_exist {
             self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
         }
         // Known to be missing, so it is not looked up again.
         let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys.hash);
-        let registration = Box::pin(self.begin(prepared, read, request, options, looked_for, claims)).await?;
+        let registration =
+            Box::pin(self.start_registration(prepared, read, request, options, looked_for, reservations)).await?;
         Box::pin(self.register_new(registration)).await
     }
 
     /// Registers a content that was not found.
-    async fn register_new(&self, mut registration: Registration<'_>) -> Result<Registered, Stop> {
-        let mut evidence = self.complete(&mut registration).await?;
-        let has_unread_version = registration.take_lookup(evidence.lookup.as_ref());
-        let existing = self.existing_since(&registration, &evidence).await?;
-        self.refuse_disabled_content(&registration, &evidence, existing.as_ref()).await?;
+    async fn register_new(&self, mut registration: Registration<'_>) -> Result<Registered, Abort> {
+        let mut reads = self.inherit_and_read_versions(&mut registration).await?;
+        let has_unread_version = registration.take_lookup(reads.lookup.as_ref());
+        let existing = self.existing_since(&registration, &reads).await?;
+        self.refuse_disabled_content(&registration, &reads, existing.as_ref()).await?;
         if let Some(existing) = existing {
             self.confirm_latest(&registration.incoming.resolved).await?;
-            return Ok(Registered { state: existing.state, ..registration.answer(existing.id, existing.version)? });
+            return Ok(Registered { state: existing.state, ..registration.respond(existing.id, existing.version)? });
         }
         self.check_strict_name(&registration.state.subject)?;
         self.check_offered(registration.incoming.schema_type)?;
         if has_unread_version {
-            evidence = self.read_evidence(&registration).await?;
+            reads = self.read_for_registration(&registration).await?;
         }
         let warnings = Box::pin(self.check_content(&registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
-        let compared = self.check_compatible(&registration, std::mem::take(&mut evidence.earlier_versions)).await?;
+        let compared = self.check_compatible(&registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
         let losses = compared.and_then(|earlier| self.find_losses(&registration, &earlier));
         let answer = |id| {
-            let answer = registration.answer(id, registration.version)?;
+            let answer = registration.respond(id, registration.version)?;
             Ok::<_, RegistryError>(Registered { is_new: true, warnings: warnings.clone(), ..answer })
         };
         self.check_response_size(|| Ok(PendingResponse::Registered(answer(SchemaId::MAX)?.into())))?;
         if registration.options.purpose.validates() {
-            Box::pin(self.dry_run_commit(&registration, &evidence)).await?;
+            Box::pin(self.dry_run_commit(&registration, &reads)).await?;
         }
         let id = if registration.options.purpose.commits() {
-            let id = Box::pin(self.commit_registration(&registration, evidence)).await?;
+            let id = Box::pin(self.commit_registration(&registration, reads)).await?;
             if let Some(report) = &losses {
                 record_losses(&registration.state.subject, registration.version, report);
             }
             id
         } else {
             // A dry run gives out no id.
-            evidence.ids.current().unwrap_or(SchemaId::MAX)
+            reads.ids.current().unwrap_or(SchemaId::MAX)
         };
         Ok(Registered { losses, ..answer(id)? })
     }
@@ -212,7 +213,7 @@ impl Registry {
         &self,
         registration: &Registration<'_>,
         earlier_versions: Vec<VersionRow>,
-    ) -> Result<Option<Box<ComparedVersion>>, Stop> {
+    ) -> Result<Option<Box<ComparedVersion>>, Abort> {
         if !registration.compares {
             return Ok(None);
         }
@@ -224,11 +225,11 @@ impl Registry {
         self.confirm_unchanged(state).await?;
         self.confirm_latest(&incoming.resolved).await?;
         count_verdict(config.level, false);
-        Err(RegistryError::Incompatible(state.subject.clone(), conflict.messages).advised(conflict.cause).into())
+        Err(RegistryError::Incompatible(state.subject.clone(), conflict.messages).with_advice(conflict.cause).into())
     }
 
     /// Reads the lookup row again before a refusal by the mode: a content that exists is answered whatever the mode.
-    pub(super) async fn confirm_unknown(&self, read: &ContentRead) -> Result<(), Stop> {
+    pub(super) async fn confirm_unknown(&self, read: &ContentRead) -> Result<(), Abort> {
         let row = self.store.lookup(&read.state.subject, read.candidate.keys.equality).await?;
         confirm(self.store.confirms(ProtocolStep::RefusalLookup, row == read.lookup))
     }

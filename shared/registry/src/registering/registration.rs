@@ -1,10 +1,12 @@
 //! A registration of a content that was not found: from the first read to what is committed.
 
-use super::claims::Claims;
 use super::prepared_schema::PreparedSchema;
+use super::reservations::Reservations;
 use crate::protocol::{EffectiveConfig, SubjectState};
 use crate::schema::{Candidate, ContentRead, IncomingSchema, Numbering};
-use crate::{Denied, InvalidSchema, Limit, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest};
+use crate::{
+    DeniedOperation, InvalidSchema, Limit, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest,
+};
 use registrar_formats::Strictness;
 use registrar_model::{SchemaContent, SchemaId, Sha256Hash, Version};
 use registrar_store::{Lookup, ReferenceTarget};
@@ -32,13 +34,13 @@ impl FirstLookup {
     }
 }
 
-/// All that is decided about a registration. `Registry::begin` makes it from the first read, `Registry::complete` adds
+/// All that is decided about a registration. `Registry::start_registration` makes it from the first read, `Registry::inherit_and_read_versions` adds
 /// metadata and rules, the checks refuse it, and `Registry::commit_registration` writes it.
 pub(super) struct Registration<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: &'a RegisterOptions,
     pub(super) incoming: &'a IncomingSchema,
-    pub(super) claims: &'a Claims,
+    pub(super) reservations: &'a Reservations,
     pub(super) state: SubjectState,
     pub(super) config: EffectiveConfig,
     /// The schema in the form that is stored.
@@ -68,7 +70,7 @@ impl Registration<'_> {
     /// Adds the metadata and rules of the configuration and of the latest version; true if that changes the content.
     pub(super) fn populate(&mut self, latest: Option<&SchemaContent>) -> Result<bool, RegistryError> {
         let numbering = numbering(self.request, self.version);
-        let populated = self.candidate.populated(self.state.contract(), latest, numbering)?;
+        let populated = self.candidate.with_inherited_contract(self.state.contract(), latest, numbering)?;
         let Some(populated) = populated else { return Ok(false) };
         if populated.keys.equality != self.candidate.keys.equality {
             self.lookup = FirstLookup::Unread;
@@ -103,7 +105,7 @@ impl Registration<'_> {
         }
     }
 
-    pub(super) fn answer(&self, id: SchemaId, version: Version) -> Result<Registered, RegistryError> {
+    pub(super) fn respond(&self, id: SchemaId, version: Version) -> Result<Registered, RegistryError> {
         self.candidate.registered(id, version, &self.options.format)
     }
 }
@@ -120,14 +122,14 @@ impl Registry {
     }
 
     /// Makes the registration of a content that was not found, from the first read.
-    pub(super) async fn begin<'a>(
+    pub(super) async fn start_registration<'a>(
         &self,
         prepared: &'a PreparedSchema,
         read: ContentRead,
         request: &'a SchemaRequest,
         options: &'a RegisterOptions,
         looked_for: Option<Sha256Hash>,
-        claims: &'a Claims,
+        reservations: &'a Reservations,
     ) -> Result<Registration<'a>, RegistryError> {
         let incoming = &prepared.incoming;
         let ContentRead { state, candidate: looked_up, mut lookup } = read;
@@ -141,7 +143,7 @@ impl Registry {
         }
         let candidate = reparse(incoming, &looked_up, imports, as_new, prepared.normalize.is_on(config.normalize))?;
         if let Some(subject) = incoming.resolved.strongly_associated() {
-            return Err(Denied::StronglyAssociated(subject.clone()).into());
+            return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
         }
         if candidate.keys.equality != looked_up.keys.equality {
             // An import is never normalized, so the first read may have looked for another text.
@@ -152,7 +154,7 @@ impl Registry {
             request,
             options,
             incoming,
-            claims,
+            reservations,
             state,
             config,
             candidate,

@@ -27,7 +27,9 @@ impl Registry {
         if self.pending.as_ref().is_some_and(|pending| pending.by_permitted_writer) {
             return Ok(());
         }
-        if self.settings.require_approval && self.demand(Action::ApproveDraft, Resource::Subject(subject)).is_err() {
+        if self.settings.require_approval
+            && self.require_permission(Action::ApproveDraft, Resource::Subject(subject)).is_err()
+        {
             return Err(DraftError::ApprovalRequired(subject.clone()).into());
         }
         Ok(())
@@ -36,7 +38,7 @@ impl Registry {
     /// The same for a deleted or disabled version that is to count again. No draft can ask for that.
     pub(crate) fn check_approval_of_return(&self, subject: &Subject) -> Result<(), RegistryError> {
         if self.settings.require_approval {
-            self.demand(Action::ApproveDraft, Resource::Subject(subject))
+            self.require_permission(Action::ApproveDraft, Resource::Subject(subject))
         } else {
             Ok(())
         }

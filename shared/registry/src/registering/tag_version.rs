@@ -1,8 +1,8 @@
 //! Registering a copy of a version with other tags, metadata or rules (rest-api.md §4.2, §6.6).
 
-use super::claims::Claims;
 use super::prepared_schema::{PreparedSchema, stored_references};
-use crate::retry::Stop;
+use super::reservations::Reservations;
+use crate::retry::Abort;
 use crate::schema::Normalize;
 use crate::{RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, TagRequest, VersionOptions};
 use registrar_access::{Action, Resource};
@@ -34,14 +34,15 @@ impl Registry {
         version: VersionSpec,
         mut request: TagRequest,
     ) -> Result<Registered, RegistryError> {
-        self.demand(Action::ReadSubject, Resource::Subject(subject))?;
-        let claims = Claims::new(self.lock(subject).await?);
+        self.require_permission(Action::ReadSubject, Resource::Subject(subject))?;
+        let reservations = Reservations::new(self.lock(subject).await?);
         if self.settings.drop_rule_sets {
             request.rule_set = None;
         }
-        let answer =
-            self.retry("tag a version", || Box::pin(self.try_tag_version(subject, version, &request, &claims))).await;
-        self.end_claims(&claims, answer).await
+        let response = self
+            .retry("tag a version", || Box::pin(self.try_tag_version(subject, version, &request, &reservations)))
+            .await;
+        self.release_reservations(&reservations, response).await
     }
 
     async fn try_tag_version(
@@ -49,8 +50,8 @@ impl Registry {
         subject: &Subject,
         version: VersionSpec,
         request: &TagRequest,
-        claims: &Claims,
-    ) -> Result<Registered, Stop> {
+        reservations: &Reservations,
+    ) -> Result<Registered, Abort> {
         let head = self.subject_state(subject).await?.head;
         self.check_alias(subject, &head)?;
         let base = self.version(subject, version, &VersionOptions::default()).await?.content;
@@ -62,7 +63,7 @@ impl Registry {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
         let prepared = PreparedSchema { incoming, head_revision: Some(head.revision), normalize: Normalize::Never };
-        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), claims)).await
+        Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), reservations)).await
     }
 
     /// The rule set of the copy: the one given, or that of the version before with what is to change; `None` to take the

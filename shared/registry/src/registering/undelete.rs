@@ -1,13 +1,13 @@
 //! Making a soft-deleted version live again (`docs/guides/version-states.md`). It keeps its number, id and state, and is checked as a
 //! registration is: by the mode, by its targets, and against the live versions.
 
-use super::claims::Claims;
 use super::prepared_schema::stored_references;
+use super::reservations::Reservations;
 use crate::protocol::SubjectState;
 use crate::reading::no_content;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::schema::IncomingSchema;
-use crate::{Denied, Registry, RegistryError, SchemaRequest, StatedVersion};
+use crate::{DeniedOperation, Registry, RegistryError, SchemaRequest, StatedVersion};
 use registrar_formats::Strictness;
 use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{Effect, Intent, IntentId, ReferenceTarget, Undelete, VersionRow, undelete_version};
@@ -21,10 +21,10 @@ impl Registry {
         version: Version,
         force: bool,
     ) -> Result<StatedVersion, RegistryError> {
-        let claims = Claims::new(self.lock(subject).await?);
-        let attempt = || Box::pin(self.try_undelete(subject, version, force, &claims));
-        let answer = self.retry("undelete a version", attempt).await;
-        self.end_claims(&claims, answer).await
+        let reservations = Reservations::new(self.lock(subject).await?);
+        let attempt = || Box::pin(self.try_undelete(subject, version, force, &reservations));
+        let response = self.retry("undelete a version", attempt).await;
+        self.release_reservations(&reservations, response).await
     }
 
     async fn try_undelete(
@@ -32,8 +32,8 @@ impl Registry {
         subject: &Subject,
         version: Version,
         force: bool,
-        claims: &Claims,
-    ) -> Result<StatedVersion, Stop> {
+        reservations: &Reservations,
+    ) -> Result<StatedVersion, Abort> {
         let state = self.subject_state(subject).await?;
         let (head, spec) = (&state.head, VersionSpec::Number(version));
         self.check_alias(subject, head)?;
@@ -46,14 +46,14 @@ impl Registry {
         }
         let row = self.with_content(subject.context(), row).await?;
         let targets = match self.check_undelete(&state, &row, force).await {
-            Err(Stop::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
+            Err(Abort::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
                 self.confirm_unchanged(&state).await?;
                 return Err(refusal.into());
             }
             targets => targets?,
         };
         self.check_approval_of_return(subject)?;
-        self.commit_undelete(&state, &row, &targets, force, claims).await?;
+        self.commit_undelete(&state, &row, &targets, force, reservations).await?;
         Ok(StatedVersion::of(subject, &row))
     }
 
@@ -63,9 +63,9 @@ impl Registry {
         state: &SubjectState,
         row: &VersionRow,
         force: bool,
-    ) -> Result<Vec<ReferenceTarget>, Stop> {
+    ) -> Result<Vec<ReferenceTarget>, Abort> {
         if state.mode().is_read_only() {
-            return Err(Denied::ReadOnly(Some(state.subject.clone())).into());
+            return Err(DeniedOperation::ReadOnly(Some(state.subject.clone())).into());
         }
         let content = row.content.as_ref().ok_or_else(|| no_content(row))?;
         let request = SchemaRequest {
@@ -81,7 +81,7 @@ impl Registry {
         let as_new = !imports && state.effective(&self.settings).validate_new_schemas;
         let targets = incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
         if let Some(subject) = incoming.resolved.strongly_associated() {
-            return Err(Denied::StronglyAssociated(subject.clone()).into());
+            return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
         }
         Box::pin(self.check_undeleted(state, &incoming)).await?;
         incoming.check_target_states(state)?;
@@ -97,7 +97,7 @@ impl Registry {
         state: &SubjectState,
         incoming: &IncomingSchema,
         version: Version,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let (subject, config) = (&state.subject, state.effective(&self.settings));
         let candidate = incoming.parse(Strictness::Existing)?;
         let (below, above) = self.rows_at(state, false).await?.into_iter().partition(|row| row.version < version);
@@ -117,15 +117,15 @@ impl Registry {
         row: &VersionRow,
         targets: &[ReferenceTarget],
         force: bool,
-        claims: &Claims,
-    ) -> Result<(), Stop> {
+        reservations: &Reservations,
+    ) -> Result<(), Abort> {
         let subject = &state.subject;
         let lookup = self.store.lookup(subject, row.equality).await?;
         // The pins of a soft-deleted row do not stop a soft delete of their targets. New pins do, as those of a registration.
         let intent = match Intent::of_row(subject, row) {
             Some(held) => {
                 let wanted = Intent { id: IntentId::new(self.store.runtime()), ..held };
-                Some(Box::pin(self.claim_intent(claims, wanted, row.version, targets, None)).await?)
+                Some(Box::pin(self.claim_intent(reservations, wanted, row.version, targets, None)).await?)
             }
             None => None,
         };
@@ -144,7 +144,7 @@ impl Registry {
             ..Effect::new(subject, ChangeKind::VersionUndeleted)
         };
         self.commit_change(plan, vec![effect]).await?;
-        claims.committed();
+        reservations.committed();
         Ok(())
     }
 }

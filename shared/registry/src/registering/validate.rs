@@ -1,11 +1,12 @@
 //! The dry run of a registration. It is the registration itself, without the commit, so the two cannot disagree.
 
-use super::Pending;
-use super::evidence::Evidence;
+use super::PendingWrites;
+use super::reads::RegistrationReads;
 use super::registration::Registration;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{
-    ContentRuleError, Denied, RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError, SchemaRequest,
+    ContentRuleError, DeniedOperation, RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError,
+    SchemaRequest,
 };
 use registrar_access::{Action, Resource};
 use registrar_content_rules::Violation;
@@ -16,7 +17,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 /// What a registration would do now.
 #[derive(Debug)]
 pub struct Validation {
-    /// Its answer. The id of a new version means nothing.
+    /// Its response. The id of a new version means nothing.
     pub outcome: Result<Registered, RegistryError>,
     /// If content rules refuse it: what the checks after them say. Else `None`.
     pub without_rules: Option<Result<(), RegistryError>>,
@@ -64,20 +65,20 @@ impl Registry {
     /// As [`Registry::validate`], as if other writes had come first.
     pub async fn validate_after(
         &self,
-        pending: Pending,
+        pending: PendingWrites,
         subject: &Subject,
         request: SchemaRequest,
         options: RegisterOptions,
     ) -> Result<Validation, RegistryError> {
         if pending.force && !pending.by_permitted_writer {
-            self.demand(Action::RegisterUnchecked, Resource::Subject(subject))?;
+            self.require_permission(Action::RegisterUnchecked, Resource::Subject(subject))?;
         }
         let options = RegisterOptions { force: options.force || pending.force, ..options };
         Self { pending: Some(pending.into()), ..self.clone() }.validate(subject, request, options).await
     }
 
     /// Refuses a schema that breaks a rule of severity ERROR. Returns the warnings.
-    pub(super) async fn check_content(&self, registration: &Registration<'_>) -> Result<Vec<String>, Stop> {
+    pub(super) async fn check_content(&self, registration: &Registration<'_>) -> Result<Vec<String>, Abort> {
         let Registration { state, candidate, incoming, options, .. } = registration;
         let violations = self.violations(state, candidate).await?;
         let refusal = ContentRuleError::of(&state.subject, &violations);
@@ -98,14 +99,14 @@ impl Registry {
     pub(super) async fn dry_run_commit(
         &self,
         registration: &Registration<'_>,
-        evidence: &Evidence,
-    ) -> Result<(), Stop> {
+        reads: &RegistrationReads,
+    ) -> Result<(), Abort> {
         let Registration { state, candidate, incoming, import, .. } = registration;
         Body::encode(&candidate.content, candidate.keys.hash, self.store.keys())?;
-        self.check_import(registration, evidence)?;
-        let needs_id = import.is_none() && evidence.ids.current().is_none();
+        self.check_import(registration, reads)?;
+        let needs_id = import.is_none() && reads.ids.current().is_none();
         if needs_id && !self.store.has_ids_left(state.subject.context()).await? {
-            return Err(Denied::IdsUsedUp(state.subject.clone(), self.store.id_range()).into());
+            return Err(DeniedOperation::IdsUsedUp(state.subject.clone(), self.store.id_range()).into());
         }
         self.confirm_latest(&incoming.resolved).await?;
         self.confirm_unchanged(state).await

@@ -84,7 +84,7 @@ impl Source {
 
 /// A source as it is read by one set of rules. It is parsed when a result is needed that the cache does not have.
 #[derive(Clone, Debug)]
-pub(crate) struct Form {
+pub(crate) struct LazySchema {
     source: Arc<Source>,
     strictness: Strictness,
     is_normalized: bool,
@@ -93,7 +93,7 @@ pub(crate) struct Form {
     tree: OnceLock<Schema>,
 }
 
-impl Form {
+impl LazySchema {
     pub(super) fn new(source: &Arc<Source>, strictness: Strictness) -> Self {
         Self { source: Arc::clone(source), strictness, is_normalized: false, plain: None, tree: OnceLock::new() }
     }

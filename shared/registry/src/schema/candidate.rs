@@ -2,7 +2,7 @@
 //! what a request does not give at all comes from the latest live version, and the configuration has defaults under it and
 //! overrides over it.
 
-use super::cache::{Canonical, Form};
+use super::cache::{Canonical, LazySchema};
 use crate::{Registered, RegistryError};
 use registrar_formats::{Schema, SchemaError, content_hash, equality_hash, guid};
 use registrar_model::{
@@ -14,7 +14,7 @@ use registrar_store::{ContentKeys, StoreError};
 /// A schema that parses, with all that is registered with it.
 #[derive(Clone, Debug)]
 pub(crate) struct Candidate {
-    pub(crate) form: Form,
+    pub(crate) form: LazySchema,
     is_strict: bool,
     pub(crate) content: SchemaContent,
     pub(crate) keys: ContentKeys,
@@ -22,7 +22,7 @@ pub(crate) struct Candidate {
 
 impl Candidate {
     /// Gives `content` the stored text of the form, and hashes it.
-    pub(super) fn new(mut form: Form, mut content: SchemaContent) -> Result<Self, SchemaError> {
+    pub(super) fn new(mut form: LazySchema, mut content: SchemaContent) -> Result<Self, SchemaError> {
         let Canonical { text, keys, is_strict } = form.canonical(|schema| {
             schema.text().clone_into(&mut content.text);
             Canonical {
@@ -63,7 +63,7 @@ impl Candidate {
         self.form.tree_to_compare().map_err(|error| parsed_before(&error))
     }
 
-    /// The answer to the registration of this schema.
+    /// The response to the registration of this schema.
     pub(crate) fn registered(&self, id: SchemaId, version: Version, format: &str) -> Result<Registered, RegistryError> {
         let mut content = self.content.clone();
         if !format.is_empty() {
@@ -85,7 +85,7 @@ impl Candidate {
     }
 
     /// The schema with the metadata and rules that are added; `None` if that changes nothing.
-    pub(crate) fn populated(
+    pub(crate) fn with_inherited_contract(
         &self,
         contract: Contract<'_>,
         latest: Option<&SchemaContent>,

@@ -102,7 +102,8 @@ impl Registry {
             return Ok(None);
         }
         let Some(latest) = self.predecessor(&state.subject, &state.head).await? else { return Ok(None) };
-        let populated = read.candidate.populated(state.contract(), latest.content.as_ref(), Numbering::Off)?;
+        let populated =
+            read.candidate.with_inherited_contract(state.contract(), latest.content.as_ref(), Numbering::Off)?;
         let Some(candidate) = populated else { return Ok(None) };
         let lookup = self.store.lookup(&state.subject, candidate.keys.equality).await?;
         Ok(Some(ContentRead { state: state.clone(), candidate, lookup }))

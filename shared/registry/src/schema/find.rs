@@ -2,7 +2,7 @@
 
 use super::content_read::ContentRead;
 use crate::Registry;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use registrar_model::{DatedState, SchemaId, Subject, Version};
 use registrar_store::{Head, Lookup, VersionRow};
 
@@ -20,20 +20,20 @@ pub(crate) struct FoundVersion {
 
 /// Which versions count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Among {
+pub(crate) enum VersionScope {
     Live,
     All,
 }
 
 /// Which versions count, and with which id if not any.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Wanted {
-    pub(crate) among: Among,
+pub(crate) struct VersionFilter {
+    pub(crate) among: VersionScope,
     pub(crate) id: Option<SchemaId>,
 }
 
-impl Wanted {
-    pub(crate) fn any(among: Among) -> Self {
+impl VersionFilter {
+    pub(crate) fn any(among: VersionScope) -> Self {
         Self { among, id: None }
     }
 
@@ -43,8 +43,8 @@ impl Wanted {
 
     fn admits(self, row: &VersionRow, head: &Head) -> bool {
         let counts = match self.among {
-            Among::Live => row.is_live(head),
-            Among::All => head.purge_revision.is_none(),
+            VersionScope::Live => row.is_live(head),
+            VersionScope::All => head.purge_revision.is_none(),
         };
         counts && self.admits_id(row.id)
     }
@@ -52,8 +52,8 @@ impl Wanted {
     /// Whether any version under a key may count. The lookup row names a live one if there is one.
     fn admits_any(self, lookup: &Lookup, head: &Head) -> bool {
         match self.among {
-            Among::Live => lookup.is_live(head),
-            Among::All => head.purge_revision.is_none(),
+            VersionScope::Live => lookup.is_live(head),
+            VersionScope::All => head.purge_revision.is_none(),
         }
     }
 }
@@ -67,7 +67,7 @@ impl FoundVersion {
 impl Registry {
     /// The version that the lookup row means, if it is one of `wanted`, or another one filed under its key, or one with
     /// references whose inlined form is the content asked for.
-    pub(crate) async fn find(&self, read: &ContentRead, wanted: Wanted) -> Result<Option<FoundVersion>, Stop> {
+    pub(crate) async fn find(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let keys = &read.candidate.keys;
         if let Some(lookup) = read.lookup.as_ref().filter(|lookup| wanted.admits_any(lookup, &read.state.head)) {
             let found =
@@ -85,7 +85,7 @@ impl Registry {
             }
         }
         if read.lookup.is_none() && read.state.head.total > 0 && !read.state.mode().takes_ids() {
-            for equality in read.candidate.respelled() {
+            for equality in read.candidate.alternative_hashes() {
                 let lookup = self.store.lookup(&read.state.subject, equality).await?;
                 let fits = |lookup: &Lookup| {
                     wanted.admits_any(lookup, &read.state.head)
@@ -105,7 +105,7 @@ impl Registry {
 
     /// The version with exactly the content asked for, by way of its id. The lookup row of a schema with references is
     /// of the types they bring, which an import may have written over since.
-    async fn find_by_id(&self, read: &ContentRead, wanted: Wanted) -> Result<Option<FoundVersion>, Stop> {
+    async fn find_by_id(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let (subject, hash) = (&read.state.subject, read.candidate.keys.hash);
         let Some(known) = self.store.fingerprint(subject.context(), hash).await? else { return Ok(None) };
         let Some(usage) = self.store.usage_in(subject, known.id).await? else { return Ok(None) };
@@ -117,9 +117,13 @@ impl Registry {
 
     /// Of several versions filed under one key, the newest with exactly the content asked for, else the newest whose
     /// metadata count as equal. It looks at every version.
-    async fn find_among_several(&self, read: &ContentRead, wanted: Wanted) -> Result<Option<FoundVersion>, Stop> {
+    async fn find_among_several(
+        &self,
+        read: &ContentRead,
+        wanted: VersionFilter,
+    ) -> Result<Option<FoundVersion>, Abort> {
         let keys = &read.candidate.keys;
-        let mut rows = self.rows_at(&read.state, wanted.among == Among::All).await?;
+        let mut rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;
         rows.retain(|row| row.equality == keys.equality && wanted.admits(row, &read.state.head));
         let exact = rows.iter().rposition(|row| row.hash == keys.hash);
         let equal = || rows.iter().rposition(|row| keys.discriminator.finds(&row.discriminator, row.version));
@@ -129,9 +133,9 @@ impl Registry {
 
     /// A schema without references also finds a version with references whose inlined form it is, if no version has exactly
     /// that text. This is rare, so it may read every version.
-    async fn find_inlined(&self, read: &ContentRead, wanted: Wanted) -> Result<Option<FoundVersion>, Stop> {
+    async fn find_inlined(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let keys = &read.candidate.keys;
-        let rows = self.rows_at(&read.state, wanted.among == Among::All).await?;
+        let rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;
         let same = |row: &VersionRow| {
             row.inlined == Some(keys.equality)
                 && keys.discriminator.finds(&row.discriminator, row.version)
@@ -141,12 +145,12 @@ impl Registry {
     }
 
     /// The row of a found version, its content filled in.
-    pub(crate) async fn found_row(&self, subject: &Subject, found: &FoundVersion) -> Result<VersionRow, Stop> {
+    pub(crate) async fn found_row(&self, subject: &Subject, found: &FoundVersion) -> Result<VersionRow, Abort> {
         let row = match &found.row {
             Some(row) => Some(row.clone()),
             None => self.store.version(subject, found.version).await?,
         };
-        let row = row.filter(|row| row.id == found.id).ok_or(Stop::Overtaken)?;
+        let row = row.filter(|row| row.id == found.id).ok_or(Abort::Conflict)?;
         self.with_content(subject.context(), row).await
     }
 }

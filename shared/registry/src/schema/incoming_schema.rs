@@ -1,9 +1,9 @@
 //! A schema as a request gives it: posted, its references resolved, not yet parsed.
 
-use super::cache::{Form, Source};
+use super::cache::{LazySchema, Source};
 use super::candidate::Candidate;
-use super::references::Resolved;
-use crate::error::Posted;
+use super::references::ResolvedReferences;
+use crate::error::RequestExcerpt;
 use crate::{InvalidSchema, Limit, Registry, RegistryError, SchemaRequest};
 use registrar_formats::{SchemaError, Strictness, extent, protobuf};
 use registrar_model::{Reference, SchemaContent, SchemaId, SchemaType, Subject};
@@ -21,7 +21,7 @@ pub(crate) struct IncomingSchema {
     /// Whether the text is stored as it is given, and not in its canonical form.
     keeps_text: bool,
     /// Without its texts, which are in the source.
-    pub(crate) resolved: Resolved,
+    pub(crate) resolved: ResolvedReferences,
 }
 
 impl Registry {
@@ -43,9 +43,10 @@ impl Registry {
         let (metadata, rule_set) = (request.metadata.clone(), request.rule_set.clone());
         let mut content =
             SchemaContent { schema_type, text, references: posted_references(request), metadata, rule_set };
-        let refusal =
-            |details| unparsable(Posted { subject: subject.clone(), version, id, content: content.clone() }, details);
-        let mut resolved = Resolved::default();
+        let refusal = |details| {
+            unparsable(RequestExcerpt { subject: subject.clone(), version, id, content: content.clone() }, details)
+        };
+        let mut resolved = ResolvedReferences::default();
         if !request.references.is_empty() {
             resolved = Box::pin(self.resolve(subject.context(), &request.references, refusal)).await?;
             content.references.clone_from(&resolved.references);
@@ -118,7 +119,7 @@ impl IncomingSchema {
 
     /// Parses and hashes.
     pub(crate) fn parse(&self, strictness: Strictness) -> Result<Candidate, RegistryError> {
-        let form = Form::new(&self.source, strictness);
+        let form = LazySchema::new(&self.source, strictness);
         let candidate =
             self.candidate(form, self.resolved.references.clone(), |error| self.unparsable(error.to_string()))?;
         if self.keeps_text { candidate.with_stored_text(&self.source.content.text) } else { Ok(candidate) }
@@ -146,11 +147,11 @@ impl IncomingSchema {
         self.candidate(candidate.form.normalized(), references, |error| self.unsound(error.to_string()))
     }
 
-    /// A Protobuf text of comments alone may become empty when it is normalized. An answer cannot show that, and sent back it
+    /// A Protobuf text of comments alone may become empty when it is normalized. A response cannot show that, and sent back it
     /// would not be a schema.
     fn candidate(
         &self,
-        form: Form,
+        form: LazySchema,
         references: Vec<Reference>,
         refusal: impl FnOnce(SchemaError) -> RegistryError,
     ) -> Result<Candidate, RegistryError> {
@@ -171,8 +172,8 @@ impl IncomingSchema {
         InvalidSchema::Unsound { request: Box::new(self.posted()), details }.into()
     }
 
-    fn posted(&self) -> Posted {
-        Posted {
+    fn posted(&self) -> RequestExcerpt {
+        RequestExcerpt {
             subject: self.subject.clone(),
             version: self.version,
             id: self.id,
@@ -181,7 +182,7 @@ impl IncomingSchema {
     }
 }
 
-pub(super) fn unparsable(posted: Posted, details: String) -> RegistryError {
+pub(super) fn unparsable(posted: RequestExcerpt, details: String) -> RegistryError {
     InvalidSchema::Unparsable { request: Box::new(posted), details }.into()
 }
 

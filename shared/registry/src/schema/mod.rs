@@ -14,11 +14,11 @@ mod stored;
 mod validation;
 mod without_features;
 
-pub(crate) use cache::{Form, SchemaCache};
+pub(crate) use cache::{LazySchema, SchemaCache};
 pub(crate) use candidate::{Candidate, Contract, Numbering};
 pub(crate) use content_read::{ContentRead, Normalize};
-pub(crate) use find::{Among, FoundVersion, Wanted};
+pub(crate) use find::{FoundVersion, VersionFilter, VersionScope};
 pub(crate) use incoming_schema::IncomingSchema;
 pub(crate) use reference_cache::ReferenceCache;
-pub(crate) use references::Resolved;
+pub(crate) use references::ResolvedReferences;
 pub(crate) use stored::broken;

@@ -6,7 +6,7 @@
 //! A cache lasts for one attempt at an operation, and serves only stored schemas. The references of a request are always read
 //! anew, because its transaction has conditions on their state.
 
-use super::references::{KnownRow, Unresolved};
+use super::references::{KnownRow, ReferenceError};
 use crate::scheduler::content_bytes;
 use crate::{Registry, RegistryError};
 use registrar_model::{Subject, Version};
@@ -73,7 +73,7 @@ impl Registry {
             return Ok(());
         }
         match Box::pin(self.read_into_cache(targets, cache)).await {
-            Err(Unresolved::Failed(RegistryError::Store(error))) if !matches!(error, StoreError::Locked(_)) => {
+            Err(ReferenceError::Failed(RegistryError::Store(error))) if !matches!(error, StoreError::Locked(_)) => {
                 Err(error.into())
             }
             // Limits and unreadable targets concern single versions. Each reports its own when it is compared.

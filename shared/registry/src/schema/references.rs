@@ -1,7 +1,7 @@
 //! References of a schema: from what a client wrote to texts a parser can use (rest-api.md §6.9).
 
 use super::reference_cache::ReferenceCache;
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{Limit, PendingSchema, ReferenceRequest, Registry, RegistryError};
 use registrar_access::Action;
 use registrar_formats::NamedText;
@@ -14,7 +14,7 @@ const LATEST: i32 = -1;
 
 /// References as stored, and what they stand for.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Resolved {
+pub(crate) struct ResolvedReferences {
     /// As given, −1 replaced by the number it stood for.
     pub(crate) references: Vec<Reference>,
     /// The schemas referred to, directly or not: dependencies first, each name once.
@@ -47,14 +47,14 @@ pub(crate) struct FoundTarget {
 
 /// Why references do not resolve.
 #[derive(Debug)]
-pub(super) enum Unresolved {
+pub(super) enum ReferenceError {
     /// A reference has no target; the text of the refusal.
     Missing(String),
     /// More than the settings allow, or the table failed.
     Failed(RegistryError),
 }
 
-impl Unresolved {
+impl ReferenceError {
     fn or_missing<E: From<RegistryError>>(self, missing: impl FnOnce(String) -> E) -> E {
         match self {
             Self::Missing(details) => missing(details),
@@ -63,13 +63,13 @@ impl Unresolved {
     }
 }
 
-impl<E: Into<RegistryError>> From<E> for Unresolved {
+impl<E: Into<RegistryError>> From<E> for ReferenceError {
     fn from(error: E) -> Self {
         Self::Failed(error.into())
     }
 }
 
-impl Resolved {
+impl ResolvedReferences {
     /// The targets whose state the transaction checks. If the schema is validated as new, a target that is not live counts as
     /// missing.
     pub(crate) fn targets(&self, as_new: bool) -> Result<Vec<ReferenceTarget>, String> {
@@ -88,7 +88,7 @@ impl Resolved {
     }
 }
 
-impl Resolved {
+impl ResolvedReferences {
     /// A target whose subject has a STRONG association, so that no schema may refer to it (rest-api.md §6.1 C7).
     pub(crate) fn strongly_associated(&self) -> Option<&Subject> {
         self.targets.iter().find(|found| found.strong).map(|found| &found.target.subject)
@@ -129,7 +129,7 @@ fn missing(subject: &Subject, version: &str) -> String {
 
 /// The versions read so far while following references.
 #[derive(Default)]
-struct Known {
+struct VersionsRead {
     rows: HashMap<(Subject, Version), KnownRow>,
     /// The versions that a dry run takes as written, and whether their subjects have a STRONG association.
     pending: HashMap<(Subject, Version), (PendingSchema, bool)>,
@@ -140,7 +140,7 @@ struct Known {
     cache: ReferenceCache,
 }
 
-impl Known {
+impl VersionsRead {
     /// The subject, text and references of a version.
     fn content(&self, pointer: &(Subject, Version)) -> Option<(&Subject, &String, &[Reference])> {
         if let Some(((subject, _), (schema, _))) = self.pending.get_key_value(pointer) {
@@ -167,16 +167,16 @@ pub(super) struct KnownRow {
 
 impl Registry {
     /// Follows references to their texts, level by level: one round trip a level, one more if −1 is used. Soft-deleted
-    /// versions resolve; see [`Resolved::targets`]. `refusal` is the error for a reference that has no target.
+    /// versions resolve; see [`ResolvedReferences::targets`]. `refusal` is the error for a reference that has no target.
     pub(crate) async fn resolve(
         &self,
         referrer: &ContextName,
         requested: &[ReferenceRequest],
         refusal: impl Fn(String) -> RegistryError,
-    ) -> Result<Resolved, RegistryError> {
+    ) -> Result<ResolvedReferences, RegistryError> {
         let requested = requested.iter().map(well_formed).collect::<Result<Vec<_>, _>>().map_err(&refusal)?;
         if requested.is_empty() {
-            return Ok(Resolved::default());
+            return Ok(ResolvedReferences::default());
         }
         let (requested, refusal) = (&requested, &refusal);
         self.retry("resolve the references", || self.try_resolve(referrer, requested.clone(), refusal)).await
@@ -187,21 +187,21 @@ impl Registry {
         referrer: &ContextName,
         mut references: Vec<Reference>,
         refusal: impl Fn(String) -> RegistryError,
-    ) -> Result<Resolved, Stop> {
-        let mut known = Known::default();
+    ) -> Result<ResolvedReferences, Abort> {
+        let mut known = VersionsRead::default();
         match self.read_targets(referrer, &mut references, &mut known).await {
             Ok(()) => {
                 // A row that is not live was deleted after the head was read. Then another version is the latest, or the
                 // subject has no live version.
                 confirm(self.store.confirms(ProtocolStep::LatestReference, known.has_live_latest()))?;
             }
-            Err(Unresolved::Missing(details)) => {
+            Err(ReferenceError::Missing(details)) => {
                 // A latest version may be deleted after its number was found. It is not missing then: another version is the
                 // latest.
                 confirm(self.is_latest(&known.latest).await?)?;
                 return Err(refusal(details).into());
             }
-            Err(Unresolved::Failed(error)) => return Err(error.into()),
+            Err(ReferenceError::Failed(error)) => return Err(error.into()),
         }
         self.resolved(referrer, references, known).map_err(|error| error.or_missing(|details| refusal(details).into()))
     }
@@ -210,8 +210,8 @@ impl Registry {
         &self,
         referrer: &ContextName,
         references: &mut [Reference],
-        known: &mut Known,
-    ) -> Result<(), Unresolved> {
+        known: &mut VersionsRead,
+    ) -> Result<(), ReferenceError> {
         self.resolve_latest(referrer, references, known).await?;
         self.read_closure(pointers(referrer, references), known).await
     }
@@ -220,16 +220,16 @@ impl Registry {
         &self,
         referrer: &ContextName,
         references: Vec<Reference>,
-        known: Known,
-    ) -> Result<Resolved, Unresolved> {
+        known: VersionsRead,
+    ) -> Result<ResolvedReferences, ReferenceError> {
         let texts = self.in_order(referrer, &references, &known)?;
         let targets = direct_targets(referrer, &references, &known)?;
-        Ok(Resolved { references, texts, targets, latest: known.latest })
+        Ok(ResolvedReferences { references, texts, targets, latest: known.latest })
     }
 
-    /// Whether no writer changed the subjects whose latest versions are referred to. Asked before an answer that no
+    /// Whether no writer changed the subjects whose latest versions are referred to. Asked before a response that no
     /// transaction confirms.
-    pub(crate) async fn still_latest(&self, resolved: &Resolved) -> Result<bool, RegistryError> {
+    pub(crate) async fn still_latest(&self, resolved: &ResolvedReferences) -> Result<bool, RegistryError> {
         self.is_latest(&resolved.latest).await
     }
 
@@ -247,8 +247,8 @@ impl Registry {
         Ok(true)
     }
 
-    /// The same for an answer that ends an operation.
-    pub(crate) async fn confirm_latest(&self, resolved: &Resolved) -> Result<(), Stop> {
+    /// The same for a response that ends an operation.
+    pub(crate) async fn confirm_latest(&self, resolved: &ResolvedReferences) -> Result<(), Abort> {
         confirm(self.still_latest(resolved).await?)
     }
 
@@ -260,7 +260,7 @@ impl Registry {
         cache: &mut ReferenceCache,
         refusal: impl Fn(String) -> RegistryError,
     ) -> Result<(Vec<NamedText>, bool), RegistryError> {
-        let mut known = Known { is_stored: true, cache: std::mem::take(cache), ..Known::default() };
+        let mut known = VersionsRead { is_stored: true, cache: std::mem::take(cache), ..VersionsRead::default() };
         let read = self.read_closure(pointers(referrer, references), &mut known).await;
         let texts = read.and_then(|()| self.in_order(referrer, references, &known));
         let is_readable = known.rows.keys().all(|(subject, _)| self.sees(subject));
@@ -273,8 +273,8 @@ impl Registry {
         &self,
         targets: BTreeSet<(Subject, Version)>,
         cache: &mut ReferenceCache,
-    ) -> Result<(), Unresolved> {
-        let mut known = Known { is_stored: true, cache: std::mem::take(cache), ..Known::default() };
+    ) -> Result<(), ReferenceError> {
+        let mut known = VersionsRead { is_stored: true, cache: std::mem::take(cache), ..VersionsRead::default() };
         let read = self.read_closure(targets, &mut known).await;
         *cache = known.cache.with(known.rows, self.settings.max_referenced_bytes);
         read
@@ -288,8 +288,8 @@ impl Registry {
         &self,
         referrer: &ContextName,
         references: &mut [Reference],
-        known: &mut Known,
-    ) -> Result<(), Unresolved> {
+        known: &mut VersionsRead,
+    ) -> Result<(), ReferenceError> {
         let subjects: HashSet<Subject> = references
             .iter()
             .filter(|reference| reference.version == LATEST)
@@ -303,7 +303,7 @@ impl Registry {
             let subject = reference.target(referrer);
             let head = fetched.head(&subject)?;
             let latest = head.latest.filter(|_| head.live > 0 && self.may_refer_to(&subject));
-            let version = latest.ok_or_else(|| Unresolved::Missing(missing(&subject, "-1")))?;
+            let version = latest.ok_or_else(|| ReferenceError::Missing(missing(&subject, "-1")))?;
             reference.version = i32::try_from(version.get()).unwrap_or(i32::MAX);
             known.latest.push(FoundLatest { subject, version, revision: head.revision });
         }
@@ -314,8 +314,8 @@ impl Registry {
     async fn read_closure(
         &self,
         mut frontier: BTreeSet<(Subject, Version)>,
-        known: &mut Known,
-    ) -> Result<(), Unresolved> {
+        known: &mut VersionsRead,
+    ) -> Result<(), ReferenceError> {
         let mut left = self.settings.max_referenced_bytes;
         while !frontier.is_empty() {
             if known.rows.len() + known.pending.len() + frontier.len() > self.settings.max_reference_closure {
@@ -345,12 +345,12 @@ impl Registry {
                 let may_see = known.is_stored || self.may_refer_to(&subject);
                 if may_see && row.is_none() && Some(version) <= head.lost_through {
                     let missing = missing(&subject, &version.to_string());
-                    return Err(Unresolved::Missing(format!(
+                    return Err(ReferenceError::Missing(format!(
                         "{missing}: it was lost in a restore or a repair, unless it was deleted"
                     )));
                 }
                 let row = if may_see { row } else { None };
-                let row = row.ok_or_else(|| Unresolved::Missing(missing(&subject, &version.to_string())))?;
+                let row = row.ok_or_else(|| ReferenceError::Missing(missing(&subject, &version.to_string())))?;
                 let live = row.is_live(&head);
                 rows.push((
                     subject,
@@ -376,8 +376,8 @@ impl Registry {
         &self,
         referrer: &ContextName,
         references: &[Reference],
-        known: &Known,
-    ) -> Result<Vec<NamedText>, Unresolved> {
+        known: &VersionsRead,
+    ) -> Result<Vec<NamedText>, ReferenceError> {
         let mut texts = Vec::new();
         let mut seen: HashMap<String, i32> = HashMap::new();
         let mut stack: Vec<Visit<'_>> =
@@ -395,7 +395,7 @@ impl Registry {
                     let (name, version) = (&reference.name, reference.version);
                     let conflict =
                         format!("Conflicting reference versions for \"{name}\": version {other} and version {version}");
-                    return Err(Unresolved::Missing(conflict));
+                    return Err(ReferenceError::Missing(conflict));
                 }
                 continue;
             }
@@ -403,7 +403,7 @@ impl Registry {
             let is_known = |pointer: &_| known.rows.contains_key(pointer) || known.pending.contains_key(pointer);
             let Some(pointer) = pointer(context, reference).filter(is_known) else {
                 let subject = reference.target(context);
-                return Err(Unresolved::Missing(missing(&subject, &reference.version.to_string())));
+                return Err(ReferenceError::Missing(missing(&subject, &reference.version.to_string())));
             };
             let Some((subject, text, references)) = known.content(&pointer) else { continue };
             stack.push(Visit::Emit(NamedText { name: reference.name.clone(), text: text.clone() }));
@@ -441,12 +441,13 @@ pub(super) fn pointers(referrer: &ContextName, references: &[Reference]) -> BTre
 fn direct_targets(
     referrer: &ContextName,
     references: &[Reference],
-    known: &Known,
-) -> Result<Vec<FoundTarget>, Unresolved> {
+    known: &VersionsRead,
+) -> Result<Vec<FoundTarget>, ReferenceError> {
     let mut targets = BTreeSet::new();
     for reference in references {
-        let pointer = pointer(referrer, reference)
-            .ok_or_else(|| Unresolved::Missing(missing(&reference.target(referrer), &reference.version.to_string())))?;
+        let pointer = pointer(referrer, reference).ok_or_else(|| {
+            ReferenceError::Missing(missing(&reference.target(referrer), &reference.version.to_string()))
+        })?;
         targets.insert(pointer);
     }
     let found = |(subject, version)| {

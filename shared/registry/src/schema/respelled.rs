@@ -8,7 +8,7 @@ const ALIASES: &str = r#""aliases":["#;
 
 impl Candidate {
     /// The equality hashes that an import of this schema from Confluent may have, besides its own.
-    pub(super) fn respelled(&self) -> Vec<Sha256Hash> {
+    pub(super) fn alternative_hashes(&self) -> Vec<Sha256Hash> {
         let text = match self.content.schema_type {
             SchemaType::Avro => without_dots_of_aliases(&self.content.text),
             SchemaType::Protobuf => without_escapes_of_names(&self.content.text),

@@ -1,9 +1,9 @@
 //! A stored content as a schema.
 
-use super::cache::{Form, Source};
+use super::cache::{LazySchema, Source};
 use super::incoming_schema::unparsable;
 use super::reference_cache::ReferenceCache;
-use crate::error::Posted;
+use crate::error::RequestExcerpt;
 use crate::{Forbidden, Registry, RegistryError};
 use registrar_access::Action;
 use registrar_formats::{Schema, SchemaError, Strictness};
@@ -11,10 +11,10 @@ use registrar_model::{ContextName, SchemaContent, Subject};
 use std::sync::Arc;
 
 /// A stored content with the texts that it refers to, not yet parsed.
-pub(crate) struct Stored<'a> {
+pub(crate) struct UnparsedSchema<'a> {
     context: &'a ContextName,
     content: &'a SchemaContent,
-    pub(crate) form: Form,
+    pub(crate) form: LazySchema,
     /// Whether the caller may read all schemas that it refers to.
     pub(crate) is_readable: bool,
 }
@@ -25,7 +25,7 @@ impl Registry {
         &self,
         context: &'a ContextName,
         content: &'a SchemaContent,
-    ) -> Result<Stored<'a>, RegistryError> {
+    ) -> Result<UnparsedSchema<'a>, RegistryError> {
         self.stored_with(context, content, &mut ReferenceCache::default()).await
     }
 
@@ -35,7 +35,7 @@ impl Registry {
         context: &'a ContextName,
         content: &'a SchemaContent,
         cache: &mut ReferenceCache,
-    ) -> Result<Stored<'a>, RegistryError> {
+    ) -> Result<UnparsedSchema<'a>, RegistryError> {
         let mut texts = Vec::new();
         let mut is_readable = true;
         if !content.references.is_empty() {
@@ -45,19 +45,19 @@ impl Registry {
         }
         self.admit_content(content, texts.iter().map(|other| other.text.len()).sum::<usize>()).await;
         let source = Source::new(content.clone(), texts, Arc::clone(&self.schemas));
-        Ok(Stored { is_readable, context, content, form: Form::new(&source, Strictness::Existing) })
+        Ok(UnparsedSchema { is_readable, context, content, form: LazySchema::new(&source, Strictness::Existing) })
     }
 }
 
-impl Form {
+impl LazySchema {
     /// Returns the parsed schema without keeping it in this form, so that many forms can be held at once.
     pub(crate) fn detached_schema(&self) -> Result<Schema, SchemaError> {
         self.clone().tree_to_compare()
     }
 }
 
-impl Stored<'_> {
-    /// The parsed schema, for an answer that shows parts of the schemas which it refers to.
+impl UnparsedSchema<'_> {
+    /// The parsed schema, for a response that shows parts of the schemas which it refers to.
     pub(crate) fn shown_schema(&self) -> Result<Schema, RegistryError> {
         if self.is_readable {
             self.schema()
@@ -74,7 +74,7 @@ impl Stored<'_> {
 
 pub(crate) fn broken(context: &ContextName, content: &SchemaContent, details: String) -> RegistryError {
     unparsable(
-        Posted { subject: Subject::new(context.clone(), ""), version: 0, id: None, content: content.clone() },
+        RequestExcerpt { subject: Subject::new(context.clone(), ""), version: 0, id: None, content: content.clone() },
         details,
     )
 }

@@ -1,11 +1,11 @@
 //! Versions that 0.1.0 and 0.2.0 stored without the features of their descriptors. Their producers must still find them.
 
 use super::content_read::{ContentRead, Normalize};
-use super::find::{FoundVersion, Wanted};
+use super::find::{FoundVersion, VersionFilter};
 use super::incoming_schema::IncomingSchema;
 use crate::Registry;
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
+use crate::retry::Abort;
 
 impl Registry {
     /// The version that an earlier release made of this descriptor, with the read that found it. The text of a later version is
@@ -15,8 +15,8 @@ impl Registry {
         state: &SubjectState,
         incoming: &IncomingSchema,
         normalize: Normalize,
-        wanted: Wanted,
-    ) -> Result<Option<(ContentRead, FoundVersion)>, Stop> {
+        wanted: VersionFilter,
+    ) -> Result<Option<(ContentRead, FoundVersion)>, Abort> {
         if state.head.revision == 0 || state.mode().takes_ids() {
             return Ok(None);
         }

@@ -7,8 +7,8 @@
 use super::SettingTarget;
 use crate::protocol::{Referrer, SubjectState};
 use crate::registry::SIDE_BY_SIDE;
-use crate::retry::Stop;
-use crate::{Denied, Registry, RegistryError};
+use crate::retry::Abort;
+use crate::{DeniedOperation, Registry, RegistryError};
 use futures_util::future::join_all;
 use registrar_access::Action;
 use registrar_model::{ChangeKind, Mode, Subject};
@@ -24,7 +24,7 @@ impl Registry {
         for context in contexts {
             for entry in self.store.directory(&context, "").await? {
                 match entry.state {
-                    Some(ListedState::Live) => return Err(Denied::ExistingSubjects.into()),
+                    Some(ListedState::Live) => return Err(DeniedOperation::ExistingSubjects.into()),
                     Some(ListedState::OnlyDeleted) => deleted.push(entry.subject),
                     None => {}
                 }
@@ -51,7 +51,7 @@ impl Registry {
     }
 
     /// Deletes a subject's soft-deleted versions permanently, and sets its mode; its other settings stay. All in one write.
-    pub(crate) async fn clear_subject(&self, state: &SubjectState, mode: Mode) -> Result<(), Stop> {
+    pub(crate) async fn clear_subject(&self, state: &SubjectState, mode: Mode) -> Result<(), Abort> {
         self.check_no_live_version(state).await?;
         self.demand_found(Action::DeletePermanently, &state.subject)?;
         let referred = self.subject_referred(&state.subject, &state.head, blocks).await?;
@@ -74,40 +74,40 @@ impl Registry {
     async fn clear_in_scope(&self, subject: &Subject) -> Result<(), RegistryError> {
         loop {
             let cleared = self.retry("make room for an import", || self.clear_highest(subject)).await?;
-            if cleared == Cleared::All {
+            if cleared == ClearProgress::All {
                 return Ok(());
             }
         }
     }
 
-    async fn clear_highest(&self, subject: &Subject) -> Result<Cleared, Stop> {
+    async fn clear_highest(&self, subject: &Subject) -> Result<ClearProgress, Abort> {
         let state = self.subject_state(subject).await?;
         let head = &state.head;
         if head.total == 0 && head.purge_revision.is_none() {
-            return Ok(Cleared::All);
+            return Ok(ClearProgress::All);
         }
         if self.must_sweep(head) {
             self.sweep(subject).await?;
-            return Ok(Cleared::Some);
+            return Ok(ClearProgress::Some);
         }
         self.check_no_live_version(&state).await?;
         let row = self.store.highest_version(subject).await?;
-        let row = row.filter(|row| row.created_at_revision <= head.revision).ok_or(Stop::Overtaken)?;
+        let row = row.filter(|row| row.created_at_revision <= head.revision).ok_or(Abort::Conflict)?;
         // A schema may refer to it that was registered after all versions were looked at.
         let referred = self.version_referred(subject, &row, blocks).await?;
         referred.check(subject)?;
         self.settle(&referred).await?;
         self.purge_version(&state, row, true).await?;
-        Ok(Cleared::Some)
+        Ok(ClearProgress::Some)
     }
 
     /// Refuses if a version is live.
-    async fn check_no_live_version(&self, state: &SubjectState) -> Result<(), Stop> {
+    async fn check_no_live_version(&self, state: &SubjectState) -> Result<(), Abort> {
         if state.head.live == 0 {
             return Ok(());
         }
         self.confirm_unchanged(state).await?;
-        Err(Denied::ExistingSubjects.into())
+        Err(DeniedOperation::ExistingSubjects.into())
     }
 }
 
@@ -118,7 +118,7 @@ fn blocks(referrer: &Referrer) -> bool {
 
 /// How far a subject is cleared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Cleared {
+enum ClearProgress {
     Some,
     All,
 }

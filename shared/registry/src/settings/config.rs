@@ -3,8 +3,8 @@
 use super::scope_settings::ScopeSettings;
 use super::{SettingStamp, SettingTarget, effects};
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
-use crate::{Denied, Registry, RegistryError};
+use crate::retry::Abort;
+use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{Config, ConfigUpdate, Level, Mode, Subject, Update};
 use registrar_store::{Effect, SubjectSettings, set_subject_settings, stored_size};
@@ -113,7 +113,7 @@ impl Registry {
                 && !alias.is_empty()
             {
                 // The requests of others follow the alias, with their own permissions.
-                self.demand(Action::UpdateConfig, Resource::Subject(&subject.alias_target(alias)))?;
+                self.require_permission(Action::UpdateConfig, Resource::Subject(&subject.alias_target(alias)))?;
             }
         }
         let target = SettingTarget::of(target);
@@ -141,7 +141,7 @@ impl Registry {
         &self,
         target: &SettingTarget,
         change: impl Fn(Option<Config>) -> Option<Config>,
-    ) -> Result<ConfigChange, Stop> {
+    ) -> Result<ConfigChange, Abort> {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
             let old = settings.own().config.as_deref().cloned();
@@ -152,7 +152,7 @@ impl Registry {
             // The top level always has a configuration that can be removed: the server's defaults.
             if (changes || *target == SettingTarget::Top) && settings.mode().is_read_only() {
                 self.confirm_scope_unchanged(&settings).await?;
-                return Err(Denied::ReadOnly(target.subject()).into());
+                return Err(DeniedOperation::ReadOnly(target.subject()).into());
             }
             self.check_config_response_size(old.as_ref(), new.as_ref())?;
             let lost = match (&old, &new, &settings.global().config) {
@@ -176,13 +176,13 @@ impl Registry {
         }
         if state.mode().is_read_only() {
             self.confirm_unchanged(&state).await?;
-            return Err(Denied::ReadOnly(Some(subject.clone())).into());
+            return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
         self.check_config_response_size(old.as_ref(), new.as_ref())?;
         let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
         self.write_settings(&state, new.as_ref(), state.head.mode, effects).await?;
         let lost = match (&old, &new) {
-            (None, Some(first)) => self.lost_members(&state.inherited_config(), state.completed(first)),
+            (None, Some(first)) => self.lost_members(&state.inherited_config(), state.with_global_defaults(first)),
             _ => Vec::new(),
         };
         Ok(ConfigChange { old, new, lost })
@@ -195,7 +195,7 @@ impl Registry {
         config: Option<&Config>,
         mode: Option<Mode>,
         effects: Vec<Effect>,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let plan =
             set_subject_settings(&SubjectSettings { seen: state.seen(), config, mode, data_keys: self.store.keys() })?;
         self.commit_change(plan, effects).await

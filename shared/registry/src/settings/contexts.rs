@@ -1,7 +1,7 @@
 //! Contexts (rest-api.md §2.2, §4.7) and their descriptions, which the reference does not have.
 
 use super::SettingTarget;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{ContextDescription, Registry, RegistryError};
 use futures_util::future::try_join3;
 use registrar_access::{Action, Resource};
@@ -32,7 +32,7 @@ impl Registry {
         name: &ContextName,
         description: Update<String>,
     ) -> Result<ContextDescription, RegistryError> {
-        self.demand(Action::ChangeContext, Resource::Context(name))?;
+        self.require_permission(Action::ChangeContext, Resource::Context(name))?;
         let as_subject = Subject::new(name.clone(), "");
         if as_subject.check().is_err() {
             return Err(RegistryError::InvalidSubject(as_subject));
@@ -64,7 +64,7 @@ impl Registry {
     /// No transaction can ask whether a context is empty. So its settings move to a new revision first, all values as they
     /// are: a registration that has read the old revision cannot commit any more, and one that reads the new revision
     /// notes it in the record. Then the context is looked at, and its record is removed if the new revision is not noted.
-    async fn try_delete_context(&self, name: &ContextName) -> Result<(), Stop> {
+    async fn try_delete_context(&self, name: &ContextName) -> Result<(), Abort> {
         let target = SettingTarget::Context(Subject::new(name.clone(), ""));
         let record = async { Ok(self.store.context(name).await?) };
         let (record, settings, ()) = try_join3(record, self.scope_settings(&target), self.check_empty(name)).await?;

@@ -2,8 +2,8 @@
 
 use super::config::check_target;
 use super::{Precondition, SettingStamp, SettingTarget, effects};
-use crate::retry::Stop;
-use crate::{Denied, InvalidMode, Registry, RegistryError};
+use crate::retry::Abort;
+use crate::{DeniedOperation, InvalidMode, Registry, RegistryError};
 use registrar_access::Action;
 use registrar_model::{ContextName, Mode, Subject, Update};
 
@@ -58,10 +58,10 @@ impl Registry {
     }
 
     pub(super) fn check_mutable(&self) -> Result<(), RegistryError> {
-        if self.settings.mode_mutability { Ok(()) } else { Err(Denied::ModeImmutable.into()) }
+        if self.settings.mode_mutability { Ok(()) } else { Err(DeniedOperation::ModeImmutable.into()) }
     }
 
-    async fn try_set_mode(&self, target: &SettingTarget, mode: Option<Mode>, force: bool) -> Result<(), Stop> {
+    async fn try_set_mode(&self, target: &SettingTarget, mode: Option<Mode>, force: bool) -> Result<(), Abort> {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
             self.check_mode_precondition(settings.own().mode)?;
@@ -110,7 +110,7 @@ impl Registry {
         self.retry("delete a mode", || self.try_delete_mode(target)).await
     }
 
-    async fn try_delete_mode(&self, target: &SettingTarget) -> Result<Option<Mode>, Stop> {
+    async fn try_delete_mode(&self, target: &SettingTarget) -> Result<Option<Mode>, Abort> {
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
             let old = settings.own().mode;

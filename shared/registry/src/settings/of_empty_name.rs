@@ -1,8 +1,8 @@
 //! The permanent delete of the subject without a name, whose settings are those of its context (rest-api.md §6.7).
 
 use super::{SettingTarget, effects};
-use crate::retry::Stop;
-use crate::{Denied, Registry};
+use crate::retry::Abort;
+use crate::{DeniedOperation, Registry};
 use registrar_access::{Action, Resource};
 use registrar_model::Subject;
 use registrar_store::SettingsPart;
@@ -10,21 +10,21 @@ use registrar_store::SettingsPart;
 impl Registry {
     /// Removes mode and configuration of the context that `subject` stands for, with the permissions that their own calls need.
     /// Those of the top level and of `.__GLOBAL` stay.
-    pub(crate) async fn delete_context_settings(&self, subject: &Subject) -> Result<(), Stop> {
+    pub(crate) async fn delete_context_settings(&self, subject: &Subject) -> Result<(), Abort> {
         let target @ SettingTarget::Context(_) = SettingTarget::of(Some(subject)) else { return Ok(()) };
         let settings = self.scope_settings(&target).await?;
         if settings.mode().is_read_only() {
             self.confirm_scope_unchanged(&settings).await?;
-            return Err(Denied::ReadOnly(target.subject()).into());
+            return Err(DeniedOperation::ReadOnly(target.subject()).into());
         }
         let SettingsPart { config, mode, .. } = settings.own();
         let mut removed = Vec::new();
         if config.is_some() {
-            self.demand(Action::UpdateConfig, Resource::of_scope(subject))?;
+            self.require_permission(Action::UpdateConfig, Resource::of_scope(subject))?;
             removed.extend(effects::of_config(target.subject(), config.as_deref(), None));
         }
         if mode.is_some() {
-            self.demand(Action::UpdateMode, Resource::of_scope(subject))?;
+            self.require_permission(Action::UpdateMode, Resource::of_scope(subject))?;
             self.check_mutable()?;
             removed.extend(effects::of_mode(target.subject(), *mode, None));
         }

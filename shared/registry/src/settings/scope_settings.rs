@@ -1,7 +1,7 @@
 //! The settings of a scope, read and changed as a whole.
 
 use super::SettingTarget;
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::{Registry, RegistryError};
 use registrar_model::{Config, Mode};
 use registrar_store::{
@@ -79,7 +79,7 @@ impl Registry {
     }
 
     /// Reads the settings again before a refusal, which may rest on two items.
-    pub(crate) async fn confirm_scope_unchanged(&self, before: &ScopeSettings) -> Result<(), Stop> {
+    pub(crate) async fn confirm_scope_unchanged(&self, before: &ScopeSettings) -> Result<(), Abort> {
         let now = self.scope_settings(&before.target).await?;
         confirm(self.store.confirms(ProtocolStep::RefusalSettings, now.revisions() == before.revisions()))
     }
@@ -90,7 +90,7 @@ impl Registry {
         mut settings: ScopeSettings,
         effects: Vec<Effect>,
         change: impl FnOnce(&mut SettingsPart),
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         change(settings.own_mut());
         let shared = settings.shared.as_ref();
         let consulted: Vec<SettingsSeen> =

@@ -1,8 +1,8 @@
 //! Reading and changing the state of a version.
 
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
-use crate::{Denied, Registry, RegistryError};
+use crate::retry::Abort;
+use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_metrics::{Label, Metric};
 use registrar_model::{ChangeKind, DatedState, SchemaId, Subject, Version, VersionSpec, VersionState};
 use registrar_store::{Effect, ProtocolStep, StateChange, Target, VersionRow, set_state};
@@ -54,7 +54,7 @@ impl Registry {
         subject: &Subject,
         spec: VersionSpec,
         wanted: VersionState,
-    ) -> Result<StatedVersion, Stop> {
+    ) -> Result<StatedVersion, Abort> {
         let read = self.subject_state(subject).await?;
         let head = &read.head;
         self.check_alias(subject, head)?;
@@ -73,7 +73,7 @@ impl Registry {
         }
         if read.mode().is_read_only() {
             self.confirm_unchanged(&read).await?;
-            return Err(Denied::ReadOnly(Some(subject.clone())).into());
+            return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
         if row.state.is_disabled() {
             self.check_approval_of_return(subject)?;
@@ -84,7 +84,7 @@ impl Registry {
         Ok(StatedVersion { state, ..before })
     }
 
-    async fn commit_state(&self, read: &SubjectState, row: &VersionRow, state: DatedState) -> Result<(), Stop> {
+    async fn commit_state(&self, read: &SubjectState, row: &VersionRow, state: DatedState) -> Result<(), Abort> {
         let subject = &read.subject;
         let latest = if state.is_disabled() {
             self.latest_without(read, row.version).await?

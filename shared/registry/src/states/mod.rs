@@ -7,5 +7,5 @@ mod refusals;
 mod summary;
 
 pub use change::StatedVersion;
-pub use refusals::Disabled;
+pub use refusals::DisabledUse;
 pub use summary::SubjectSummary;

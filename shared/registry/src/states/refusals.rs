@@ -1,7 +1,7 @@
 //! The refusals that follow from disabled versions. An import restores what another registry had, so it gets none of them.
 
 use crate::protocol::SubjectState;
-use crate::retry::{Stop, confirm};
+use crate::retry::{Abort, confirm};
 use crate::schema::IncomingSchema;
 use crate::{Registry, RegistryError};
 use registrar_model::{Subject, Version};
@@ -9,7 +9,7 @@ use registrar_store::{Key, ProtocolStep, Target};
 
 /// How a request has met a disabled version.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Disabled {
+pub enum DisabledUse {
     /// It names the version, or looks up its content.
     Version(Subject, Version),
     /// It registers the content of the version.
@@ -18,14 +18,14 @@ pub enum Disabled {
     All(Subject),
 }
 
-impl From<Disabled> for RegistryError {
-    fn from(disabled: Disabled) -> Self {
+impl From<DisabledUse> for RegistryError {
+    fn from(disabled: DisabledUse) -> Self {
         Self::Disabled(disabled)
     }
 }
 
-impl From<Disabled> for Stop {
-    fn from(disabled: Disabled) -> Self {
+impl From<DisabledUse> for Abort {
+    fn from(disabled: DisabledUse) -> Self {
         Self::Failed(disabled.into())
     }
 }
@@ -47,13 +47,13 @@ impl Registry {
         &self,
         incoming: &IncomingSchema,
         state: &SubjectState,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), Abort> {
         let Err(refusal) = incoming.check_target_states(state) else { return Ok(()) };
         Box::pin(self.confirm_disabled_target(incoming, state)).await?;
         Err(refusal.into())
     }
 
-    async fn confirm_disabled_target(&self, incoming: &IncomingSchema, state: &SubjectState) -> Result<(), Stop> {
+    async fn confirm_disabled_target(&self, incoming: &IncomingSchema, state: &SubjectState) -> Result<(), Abort> {
         self.confirm_unchanged(state).await?;
         let Some((Target { subject, version }, revision)) = incoming.resolved.disabled() else { return Ok(()) };
         let fetched = self.store.fetch([Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]).await?;

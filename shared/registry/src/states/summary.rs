@@ -1,7 +1,7 @@
 //! A subject at a glance.
 
 use crate::protocol::SubjectState;
-use crate::retry::Stop;
+use crate::retry::Abort;
 use crate::{Registry, RegistryError, StatedVersion};
 use registrar_access::{Action, Resource};
 use registrar_model::{Level, Mode, SchemaType, Subject, Version, VersionState};
@@ -30,7 +30,7 @@ impl Registry {
         self.retry("summarize a subject", || self.try_summary(subject, deleted)).await
     }
 
-    async fn try_summary(&self, subject: &Subject, deleted: bool) -> Result<SubjectSummary, Stop> {
+    async fn try_summary(&self, subject: &Subject, deleted: bool) -> Result<SubjectSummary, Abort> {
         let state = self.subject_state(subject).await?;
         let head = &state.head;
         self.check_alias(subject, head)?;
@@ -56,7 +56,7 @@ impl Registry {
         &self,
         state: &SubjectState,
         live: &[VersionRow],
-    ) -> Result<Option<(StatedVersion, SchemaType)>, Stop> {
+    ) -> Result<Option<(StatedVersion, SchemaType)>, Abort> {
         let Some(row) = live.iter().rfind(|row| row.may_be_latest(&state.head)) else { return Ok(None) };
         let row = self.with_content(state.subject.context(), row.clone()).await?;
         Ok(row.content.as_ref().map(|content| (StatedVersion::of(&state.subject, &row), content.schema_type)))

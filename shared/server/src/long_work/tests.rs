@@ -19,7 +19,7 @@ fn thread_name() -> String {
 
 #[tokio::test]
 async fn a_request_moves_when_it_asks_to() {
-    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let threads = LongWork::new(&ConnectionLimits { heavy_threads: 1, ..ConnectionLimits::default() }, 0).unwrap();
     let (before, at_first) = oneshot::channel();
     let (after, at_last) = oneshot::channel();
     let work = async move {
@@ -39,7 +39,7 @@ async fn a_request_moves_when_it_asks_to() {
     // The future is dropped here, and its place is free again.
     let place = all_moderate_places(&threads.moderate_bodies).await;
     assert_eq!(place.num_permits(), MODERATE_PLACES);
-    assert_eq!(threads.running.available_permits(), Transport::default().max_running);
+    assert_eq!(threads.running.available_permits(), ConnectionLimits::default().max_running);
 }
 
 /// Two calls at the same time, as reads side by side make them.
@@ -49,7 +49,7 @@ async fn futures(threads: &ThreadScheduler) {
 
 #[tokio::test]
 async fn a_request_that_waits_for_another_leaves_its_place() {
-    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let threads = LongWork::new(&ConnectionLimits { heavy_threads: 1, ..ConnectionLimits::default() }, 0).unwrap();
     let (done, first_done) = oneshot::channel();
     let (parsed, second_parsed) = oneshot::channel();
     // The second request has the only place, and waits for the first request, which needs that place.
@@ -75,7 +75,7 @@ async fn a_request_that_waits_for_another_leaves_its_place() {
 
 #[tokio::test]
 async fn a_restarted_request_holds_nothing_while_it_waits() {
-    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let threads = LongWork::new(&ConnectionLimits { heavy_threads: 1, ..ConnectionLimits::default() }, 0).unwrap();
     let place = all_moderate_places(&threads.moderate_reads).await;
     let held = Arc::new(());
     let (holder, seen) = (Arc::clone(&held), Arc::clone(&held));
@@ -101,7 +101,7 @@ async fn a_restarted_request_holds_nothing_while_it_waits() {
 
 #[tokio::test]
 async fn a_read_is_restarted_only_if_it_waits_without_room() {
-    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 100).unwrap();
+    let threads = LongWork::new(&ConnectionLimits { heavy_threads: 1, ..ConnectionLimits::default() }, 100).unwrap();
     let is_restarted = async |held| {
         let first: Work = Box::pin(async move {
             ThreadScheduler.admit(held).await;
@@ -119,7 +119,7 @@ async fn a_read_is_restarted_only_if_it_waits_without_room() {
 
 /// Runs `work` as a request, and fails instead of hanging.
 async fn answered(work: impl Future<Output = ()> + Send + 'static) {
-    let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+    let threads = LongWork::new(&ConnectionLimits { heavy_threads: 1, ..ConnectionLimits::default() }, 0).unwrap();
     let work = Box::pin(async {
         work.await;
         Response::default()
@@ -188,7 +188,7 @@ async fn a_serializer_does_not_queue_behind_requests_that_wait_for_the_table() {
         (vec![Browsing, Large], false, Moderate, true),
         (vec![Moderate, Large], true, Moderate, false),
     ] {
-        let threads = LongWork::new(&Transport { heavy_threads: 1, ..Transport::default() }, 0).unwrap();
+        let threads = LongWork::new(&ConnectionLimits { heavy_threads: 1, ..ConnectionLimits::default() }, 0).unwrap();
         let waiting =
             join_all((0..100).map(|_| through(&threads, others.clone(), have_bodies, std::future::pending())));
         tokio::select! {
@@ -202,7 +202,9 @@ async fn a_serializer_does_not_queue_behind_requests_that_wait_for_the_table() {
 #[tokio::test]
 async fn requests_end_in_every_order_of_lanes_and_large_ones_never_overlap() {
     let lanes = [Lane::Light, Lane::Moderate, Lane::Browsing, Lane::Large];
-    let threads = LongWork::new(&Transport { heavy_threads: 1, max_running: 2, ..Transport::default() }, 0).unwrap();
+    let threads =
+        LongWork::new(&ConnectionLimits { heavy_threads: 1, max_running: 2, ..ConnectionLimits::default() }, 0)
+            .unwrap();
     let holders = Arc::new(AtomicUsize::new(0));
     let request = |number: usize| {
         let holders = Arc::clone(&holders);

@@ -18,7 +18,7 @@ const VERSIONS_UNKNOWN: &str =
     "version numbers that were assigned after the backup may be used again, because only --old knows them";
 
 /// The floor that a restore has chosen.
-pub(super) struct Floor {
+pub(super) struct IdFloor {
     /// What the restore stores.
     pub(super) ids: StoredIds,
     /// The id of the next schema; `None` if each region continues in its own range.
@@ -26,7 +26,7 @@ pub(super) struct Floor {
     pub(super) warnings: Vec<String>,
 }
 
-impl Floor {
+impl IdFloor {
     /// The floor that the operator names. It is refused if the next schema would not get that id.
     pub(super) fn from_first_id(id: SchemaId, restored: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
         let stored = restored.ids.unwrap_or_default();

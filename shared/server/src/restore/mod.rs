@@ -8,17 +8,17 @@ mod serving;
 pub use error::RestoreError;
 pub(crate) use serving::before_serving;
 
-use crate::place::{DataPlace, store_over};
+use crate::place::{DataLocation, store_over};
 use crate::signing_key::random_secret;
 use crate::upgrade;
-use floor::Floor;
+use floor::IdFloor;
 use futures_util::future::try_join_all;
 use old_data::OldData;
 use registrar_embedded::{Marker, RestoreCopy, is_data_folder};
 use registrar_formats::search::hint_of;
 use registrar_model::{IdRange, SchemaId};
 use registrar_registry::{ExporterChange, Registry, Settings};
-use registrar_store::{Keyring, Lineage, Repair, Store, StoreError};
+use registrar_store::{Keyring, Lineage, RepairReport, Store, StoreError};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -29,7 +29,7 @@ const SIDE_BY_SIDE: usize = 30;
 #[derive(Debug)]
 pub enum NextIds {
     /// The counters of the data that the restore replaces.
-    After(DataPlace),
+    After(DataLocation),
     /// An id above all that were ever assigned.
     From(SchemaId),
 }
@@ -40,7 +40,7 @@ pub struct Restore {
     /// The backup that is copied to `place`, which must then be a new folder.
     pub backup: Option<PathBuf>,
     /// The data to prepare.
-    pub place: DataPlace,
+    pub place: DataLocation,
     /// Where ids go on.
     pub next_ids: NextIds,
     /// The keys of sensitive metadata.
@@ -49,11 +49,11 @@ pub struct Restore {
 
 /// What a restore has done.
 #[derive(Debug)]
-pub struct Restored {
+pub struct RestoreReport {
     /// The id from which new schemas are numbered; `None` if each region goes on in its own range.
     pub first_id: Option<SchemaId>,
     /// The repair of partial transactions.
-    pub repair: Repair,
+    pub repair: RepairReport,
     /// The exporters that are paused now.
     pub paused: Vec<String>,
     /// Whether authentication is required only because the old data required it, so that there is no API key yet.
@@ -64,13 +64,13 @@ pub struct Restored {
 
 impl Restore {
     /// Makes the data fit for writers. Until it has ended they take no new version, and it can be repeated.
-    pub async fn run(&self) -> Result<Restored, RestoreError> {
+    pub async fn run(&self) -> Result<RestoreReport, RestoreError> {
         // The old data are read first, so that a wrong name leaves nothing behind.
         let old = match &self.next_ids {
             NextIds::After(place) => OldData::read(place, self).await?,
             NextIds::From(_) => OldData::default(),
         };
-        let DataPlace::Folder(folder) = &self.place else { return self.in_place(&old).await };
+        let DataLocation::Folder(folder) = &self.place else { return self.in_place(&old).await };
         let restored = match &self.backup {
             Some(backup) => self.by_copy(backup, folder, &old).await?,
             None if is_data_folder(folder) => self.in_place(&old).await?,
@@ -82,12 +82,12 @@ impl Restore {
         Ok(restored)
     }
 
-    async fn in_place(&self, old: &OldData) -> Result<Restored, RestoreError> {
+    async fn in_place(&self, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let opened = self.place.connect(0).await?;
         self.prepare(opened.with_keys(self.keys.clone()).store, old).await
     }
 
-    async fn by_copy(&self, backup: &Path, folder: &Path, old: &OldData) -> Result<Restored, RestoreError> {
+    async fn by_copy(&self, backup: &Path, folder: &Path, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let copy = RestoreCopy::make(backup, folder, matches!(self.next_ids, NextIds::From(_)))?;
         match self.prepare(store_over(Arc::new(copy.folder)).with_keys(self.keys.clone()), old).await {
             Ok(mut restored) => {
@@ -106,12 +106,12 @@ impl Restore {
         }
     }
 
-    async fn prepare(&self, store: Store, old: &OldData) -> Result<Restored, RestoreError> {
+    async fn prepare(&self, store: Store, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let own = own_lineage(&store).await?;
-        let is_folder = matches!(self.place, DataPlace::Folder(_));
-        let Floor { ids, first_id, warnings } = match &self.next_ids {
-            NextIds::From(id) => Floor::from_first_id(*id, &own, is_folder)?,
-            NextIds::After(_) => Floor::from_old_data(&old.lineage, &own, old.accept(&own, self)?, is_folder),
+        let is_folder = matches!(self.place, DataLocation::Folder(_));
+        let IdFloor { ids, first_id, warnings } = match &self.next_ids {
+            NextIds::From(id) => IdFloor::from_first_id(*id, &own, is_folder)?,
+            NextIds::After(_) => IdFloor::from_old_data(&old.lineage, &own, old.accept(&own, self)?, is_folder),
         };
         store.for_step().begin_restore(ids).await?;
         if is_folder {
@@ -127,7 +127,7 @@ impl Restore {
         store.for_step().forget_history().await?;
         store.for_step().end_fetches().await?;
         store.for_step().end_restore().await?;
-        Ok(Restored { first_id, repair, paused, needs_key, warnings })
+        Ok(RestoreReport { first_id, repair, paused, needs_key, warnings })
     }
 }
 
@@ -164,7 +164,7 @@ async fn require_authentication(store: &Store) -> Result<(), RestoreError> {
 }
 
 /// Mends partial transactions, and then rebuilds the counts and the indexes.
-pub async fn repair(store: &Store, is_dry_run: bool) -> Result<Repair, StoreError> {
+pub async fn repair(store: &Store, is_dry_run: bool) -> Result<RepairReport, StoreError> {
     let registry = Registry::new(store.clone(), Settings::default());
     let repair = registry.store().repair(&registry, is_dry_run).await?;
     if !is_dry_run && store.for_step().has_layout().await? {

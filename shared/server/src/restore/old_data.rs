@@ -1,7 +1,7 @@
 //! The data that a restore replaces. They are believed only after a check, and no byte of them changes.
 
 use super::{Restore, RestoreError};
-use crate::place::DataPlace;
+use crate::place::DataLocation;
 use registrar_embedded::Marker;
 use registrar_store::{Keyring, Lineage};
 
@@ -14,10 +14,10 @@ pub(super) struct OldData {
 }
 
 impl OldData {
-    pub(super) async fn read(place: &DataPlace, restore: &Restore) -> Result<Self, RestoreError> {
+    pub(super) async fn read(place: &DataLocation, restore: &Restore) -> Result<Self, RestoreError> {
         let old = place.to_string();
         let is_source =
-            restore.backup.as_ref().is_some_and(|backup| is_same(place, &DataPlace::Folder(backup.clone())));
+            restore.backup.as_ref().is_some_and(|backup| is_same(place, &DataLocation::Folder(backup.clone())));
         if is_source || is_same(place, &restore.place) || is_backup(place) {
             return Err(RestoreError::OldIsBackup { old });
         }
@@ -28,7 +28,7 @@ impl OldData {
         }
     }
 
-    async fn with_finding(place: &DataPlace, keys: Keyring) -> Result<(Self, Option<String>), RestoreError> {
+    async fn with_finding(place: &DataLocation, keys: Keyring) -> Result<(Self, Option<String>), RestoreError> {
         let opened = place.connect_to_read(0).await?;
         let store = opened.with_keys(keys).store.with_exact_hash(registrar_formats::content_hash);
         let verification = store.verify().await?;
@@ -55,13 +55,13 @@ impl OldData {
     }
 }
 
-fn is_backup(place: &DataPlace) -> bool {
-    matches!(place, DataPlace::Folder(folder) if Marker::Backup.is_in(folder) || Marker::ServedBackup.is_in(folder))
+fn is_backup(place: &DataLocation) -> bool {
+    matches!(place, DataLocation::Folder(folder) if Marker::Backup.is_in(folder) || Marker::ServedBackup.is_in(folder))
 }
 
 /// A folder that does not exist is the same only by its name.
-fn is_same(one: &DataPlace, other: &DataPlace) -> bool {
+fn is_same(one: &DataLocation, other: &DataLocation) -> bool {
     let real =
-        |place: &DataPlace| if let DataPlace::Folder(folder) = place { folder.canonicalize().ok() } else { None };
+        |place: &DataLocation| if let DataLocation::Folder(folder) = place { folder.canonicalize().ok() } else { None };
     one == other || (real(one).is_some() && real(one) == real(other))
 }

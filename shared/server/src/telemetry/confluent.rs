@@ -36,7 +36,7 @@ impl Recorder for Traffic {
 
 /// The traffic up to a moment.
 #[derive(Clone, Copy)]
-pub(super) struct Reading {
+pub(super) struct TrafficSample {
     at: Instant,
     successes: u64,
     failures: u64,
@@ -44,9 +44,9 @@ pub(super) struct Reading {
 }
 
 impl Traffic {
-    pub(super) fn read(&self) -> Reading {
+    pub(super) fn read(&self) -> TrafficSample {
         let durations = self.durations.each_ref().map(|count| count.load(Relaxed));
-        Reading {
+        TrafficSample {
             at: Instant::now(),
             successes: self.successes.load(Relaxed),
             failures: self.failures.load(Relaxed),
@@ -57,16 +57,16 @@ impl Traffic {
 
 /// The readings of two earlier scrapes. Rates and percentiles are of the time since the older one.
 pub(super) struct TrafficWindow {
-    older: Reading,
-    newer: Reading,
+    older: TrafficSample,
+    newer: TrafficSample,
 }
 
 impl TrafficWindow {
-    pub(super) fn new(first: Reading) -> Self {
+    pub(super) fn new(first: TrafficSample) -> Self {
         Self { older: first, newer: first }
     }
 
-    pub(super) fn write(&mut self, out: &mut String, now: Reading) -> fmt::Result {
+    pub(super) fn write(&mut self, out: &mut String, now: TrafficSample) -> fmt::Result {
         if now.at.duration_since(self.newer.at) >= SAMPLE_TIME {
             *self = Self { older: self.newer, newer: now };
         }
@@ -163,7 +163,9 @@ mod tests {
                 traffic.record(Series { metric, values: [Some(Label::Status(200)), None] }, took);
             }
             let mut out = String::new();
-            window.write(&mut out, Reading { at: start.at + Duration::from_secs(second), ..traffic.read() }).unwrap();
+            window
+                .write(&mut out, TrafficSample { at: start.at + Duration::from_secs(second), ..traffic.read() })
+                .unwrap();
             assert!(out.contains(&format!("request_rate {rate}\n")), "{out}");
             assert!(out.contains(&format!("latency_99 {slowest}\n")), "{out}");
         }

@@ -84,13 +84,13 @@ impl MetricsEndpoint {
 }
 
 async fn connect(stream: TcpStream, exposition: Arc<Mutex<Exposition>>, _place: OwnedSemaphorePermit) {
-    let service = service_fn(move |request| answer(request, Arc::clone(&exposition)));
+    let service = service_fn(move |request| respond(request, Arc::clone(&exposition)));
     let connection = http1::Builder::new().keep_alive(false).serve_connection(TokioIo::new(stream), service);
     let outcome = tokio::time::timeout(CONNECTION_TIME, connection).await;
     tracing::debug!(?outcome, "a scrape ended");
 }
 
-async fn answer(request: Request<Incoming>, exposition: Arc<Mutex<Exposition>>) -> http::Result<Response<String>> {
+async fn respond(request: Request<Incoming>, exposition: Arc<Mutex<Exposition>>) -> http::Result<Response<String>> {
     if !matches!(*request.method(), Method::GET | Method::HEAD) || request.uri().path() != "/metrics" {
         return Response::builder()
             .status(StatusCode::NOT_FOUND)

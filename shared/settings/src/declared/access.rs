@@ -1,6 +1,6 @@
 //! Authentication, authorization and audit (`docs/security/`).
 
-use crate::kinds::{Boolean, Choice, Commas, Form, Number, Text};
+use crate::kinds::{Boolean, Choice, CommaEscape, Number, Text, TomlForm};
 use crate::setting::Readers::Serve;
 use crate::setting::settings;
 
@@ -17,17 +17,17 @@ settings! {
     REGISTRAR_ANONYMOUS_READ: Boolean = Boolean { default: false };
 
     /// The server accepts JWTs of these issuers, each with its audiences and keys.
-    REGISTRAR_ISSUERS: Text = Text::new(Form::Json, "a JSON list of issuers"), secret();
+    REGISTRAR_ISSUERS: Text = Text::new(TomlForm::Json, "a JSON list of issuers"), secret();
 
     /// This file holds the issuers, in place of `REGISTRAR_ISSUERS`.
-    REGISTRAR_ISSUERS_FILE: Text = Text::new(Form::Path, "a file with a JSON list of issuers");
+    REGISTRAR_ISSUERS_FILE: Text = Text::new(TomlForm::Path, "a file with a JSON list of issuers");
 
     /// The users in this file can authenticate with HTTP Basic.
-    REGISTRAR_HTPASSWD_FILE: Text = Text::new(Form::Path, "an htpasswd file with bcrypt hashes"), read_by(Serve);
+    REGISTRAR_HTPASSWD_FILE: Text = Text::new(TomlForm::Path, "an htpasswd file with bcrypt hashes"), read_by(Serve);
 
     /// These rules turn the subject of a client certificate into a principal. With `--tls-client-ca` and no rules, the principal is
     /// the whole subject.
-    REGISTRAR_CERTIFICATE_RULES: Text = Text::new(Form::List(Commas::Plain), "a list of RULE:PATTERN/REPLACEMENT/ and DEFAULT"),
+    REGISTRAR_CERTIFICATE_RULES: Text = Text::new(TomlForm::List(CommaEscape::Plain), "a list of RULE:PATTERN/REPLACEMENT/ and DEFAULT"),
         confluent("ssl.principal.mapping.rules");
 
     /// Proxies at these addresses may name the principal in `X-Forwarded-User`.
@@ -37,13 +37,13 @@ settings! {
     REGISTRAR_FORWARDERS: Text = ADDRESSES, read_by(Serve);
 
     /// Principals and groups have these roles, besides those from keys, tokens and `PUT /x/policy`.
-    REGISTRAR_GRANTS: Text = Text::new(Form::Json, "a JSON object of roles by principal or group");
+    REGISTRAR_GRANTS: Text = Text::new(TomlForm::Json, "a JSON object of roles by principal or group");
 
     /// This file holds further grants, in the form of `REGISTRAR_GRANTS`.
-    REGISTRAR_GRANTS_FILE: Text = Text::new(Form::Path, "a file with a JSON object of roles by principal or group");
+    REGISTRAR_GRANTS_FILE: Text = Text::new(TomlForm::Path, "a file with a JSON object of roles by principal or group");
 
     /// The custom policies in this file apply besides those of `PUT /x/policy`.
-    REGISTRAR_POLICY_FILE: Text = Text::new(Form::Path, "a file with Cedar policies");
+    REGISTRAR_POLICY_FILE: Text = Text::new(TomlForm::Path, "a file with Cedar policies");
 
     /// Reading a schema by its id or guid needs a permission on this resource: the context, or a subject that uses the schema.
     REGISTRAR_IDS_BY: Choice = Choice { default: "context", words: &["context", "subject"] };

@@ -1,6 +1,6 @@
 //! The feed of changes and its receivers (`docs/guides/changes.md`).
 
-use crate::kinds::{Boolean, Form, Number, Text, TextOr};
+use crate::kinds::{Boolean, Number, Text, TextOr, TomlForm};
 use crate::setting::Readers::{Functions, Serve};
 use crate::setting::settings;
 
@@ -17,10 +17,10 @@ settings! {
     REGISTRAR_CHANGES_SOURCE: TextOr = Text::URI_REFERENCE.or("registrar");
 
     /// These webhooks receive the changes. Each has a URL, secrets and a filter.
-    REGISTRAR_WEBHOOKS: Text = Text::new(Form::Json, "a JSON list of webhooks"), secret(), read_by(Serve);
+    REGISTRAR_WEBHOOKS: Text = Text::new(TomlForm::Json, "a JSON list of webhooks"), secret(), read_by(Serve);
 
     /// This file holds the webhooks, in place of `REGISTRAR_WEBHOOKS`.
-    REGISTRAR_WEBHOOKS_FILE: Text = Text::new(Form::Path, "a file with a JSON list of webhooks"), read_by(Serve);
+    REGISTRAR_WEBHOOKS_FILE: Text = Text::new(TomlForm::Path, "a file with a JSON list of webhooks"), read_by(Serve);
 
     /// This Secrets Manager secret holds the webhooks of the function on the table's stream.
     REGISTRAR_WEBHOOKS_ARN: Text = Text::of("the ARN of a secret"), read_by(Functions);

@@ -1,6 +1,6 @@
 //! Where the data is (`docs/operate/serve.md`).
 
-use crate::kinds::{Boolean, Form, Number, Text, TextOr};
+use crate::kinds::{Boolean, Number, Text, TextOr, TomlForm};
 use crate::setting::Readers::Serve;
 use crate::setting::settings;
 
@@ -8,7 +8,7 @@ settings! {
     title: "Data", readers: Servers;
 
     /// The embedded database is in this folder, unless the data is in a table or in memory. `upgrade` and `backup` read it, too.
-    REGISTRAR_DATA: TextOr = Text::new(Form::Path, "a folder").or("registrar-data"), flag("DIR"), read_by(Serve);
+    REGISTRAR_DATA: TextOr = Text::new(TomlForm::Path, "a folder").or("registrar-data"), flag("DIR"), read_by(Serve);
 
     /// The data stays in memory only, and is lost when the server stops.
     REGISTRAR_IN_MEMORY: Boolean = Boolean { default: false }, switch(), read_by(Serve);

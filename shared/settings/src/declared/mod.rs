@@ -28,7 +28,7 @@ pub use registry::*;
 pub use responses::*;
 pub use web_ui::*;
 
-use crate::setting::{Declared, Group};
+use crate::setting::{AnySetting, Group};
 
 /// The groups, in the order of the help and of the reference page.
 pub static GROUPS: &[&Group] = &[
@@ -55,11 +55,11 @@ pub(crate) static ALTERNATIVES: &[&[&str]] = &[
 ];
 
 /// Returns every setting.
-pub fn all() -> impl Iterator<Item = &'static dyn Declared> {
+pub fn all() -> impl Iterator<Item = &'static dyn AnySetting> {
     GROUPS.iter().flat_map(|group| group.settings).copied()
 }
 
 /// Returns the setting of a variable.
-pub fn by_name(name: &str) -> Option<&'static dyn Declared> {
+pub fn by_name(name: &str) -> Option<&'static dyn AnySetting> {
     all().find(|setting| setting.about().name == name)
 }

@@ -3,11 +3,11 @@
 //! The variables of OpenTelemetry are often set for all programs of a host. So they are plain texts here, and only the exporter of
 //! traces judges them.
 
-use crate::kinds::{Boolean, Choice, Commas, Form, Parsed, Text, TextOr};
+use crate::kinds::{Boolean, Choice, CommaEscape, Parsed, Text, TextOr, TomlForm};
 use crate::setting::Readers::Serve;
 use crate::setting::settings;
 
-const COUNT: Text = Text::new(Form::Number, "a whole number above 0");
+const COUNT: Text = Text::new(TomlForm::Number, "a whole number above 0");
 const PAIRS: Text = Text::list("a list of KEY=VALUE with commas between");
 
 settings! {
@@ -30,7 +30,7 @@ settings! {
     REGISTRAR_METRICS_PREFIX: Parsed<String> = Parsed {
         default: || "registrar".to_owned(),
         values: "letters, digits and _, with a letter first",
-        form: Form::Text,
+        form: TomlForm::Text,
         parse: prefix,
         print: |prefix| prefix,
     }, read_by(Serve);
@@ -39,7 +39,7 @@ settings! {
     REGISTRAR_METRICS_BUCKETS: Parsed<Vec<f64>> = Parsed {
         default: || registrar_metrics::DURATION_BOUNDS.to_vec(),
         values: "up to 50 rising numbers of seconds above 0, with commas between",
-        form: Form::List(Commas::Never),
+        form: TomlForm::List(CommaEscape::Never),
         parse: buckets,
         print: |bounds| bounds.iter().map(f64::to_string).collect::<Vec<_>>().join(","),
     }, read_by(Serve);
@@ -85,7 +85,7 @@ settings! {
         Text::of("always_on, always_off or traceidratio, each also with parentbased_ in front").or("parentbased_always_on");
 
     /// The sampler `traceidratio` takes this share of the traces.
-    OTEL_TRACES_SAMPLER_ARG: TextOr = Text::new(Form::Number, "a number from 0 to 1").or("1");
+    OTEL_TRACES_SAMPLER_ARG: TextOr = Text::new(TomlForm::Number, "a number from 0 to 1").or("1");
 
     /// Spans have this `service.name`. The default is the name in `OTEL_RESOURCE_ATTRIBUTES`, or else `registrar`.
     OTEL_SERVICE_NAME: Text = Text::ANY;
@@ -94,7 +94,7 @@ settings! {
     OTEL_RESOURCE_ATTRIBUTES: Text = PAIRS;
 
     /// The value `true` turns traces off.
-    OTEL_SDK_DISABLED: Text = Text::new(Form::Boolean, "true or false");
+    OTEL_SDK_DISABLED: Text = Text::new(TomlForm::Boolean, "true or false");
 
     /// The value `none` turns traces off.
     OTEL_TRACES_EXPORTER: Text = Text::ANY;

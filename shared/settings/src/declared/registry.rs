@@ -1,6 +1,6 @@
 //! What the registry accepts and how it decides (rest-api.md appendix C, and settings of our own).
 
-use crate::kinds::{Boolean, Choice, Commas, Form, Parsed};
+use crate::kinds::{Boolean, Choice, CommaEscape, Parsed, TomlForm};
 use crate::setting::settings;
 use registrar_model::{IdRange, Level, NamePattern, SchemaType};
 
@@ -11,7 +11,7 @@ settings! {
     REGISTRAR_COMPATIBILITY_LEVEL: Parsed<Level> = Parsed {
         default: || Level::Backward,
         values: "NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL or FULL_TRANSITIVE",
-        form: Form::Text,
+        form: TomlForm::Text,
         parse: Level::parse,
         print: |level| level.name().to_owned(),
     }, confluent("schema.compatibility.level");
@@ -30,7 +30,7 @@ settings! {
     REGISTRAR_SCHEMA_TYPES: Parsed<Vec<SchemaType>> = Parsed {
         default: || SchemaType::ALL.to_vec(),
         values: "one or more of AVRO, JSON and PROTOBUF, with commas between",
-        form: Form::List(Commas::Never),
+        form: TomlForm::List(CommaEscape::Never),
         parse: schema_types,
         print: |types| types.iter().map(|one| one.name()).collect::<Vec<_>>().join(","),
     };
@@ -77,7 +77,7 @@ settings! {
     REGISTRAR_SEARCHED_CONTEXTS: Parsed<Vec<NamePattern>> = Parsed {
         default: || vec![NamePattern::ALL],
         values: "contexts such as .prod or .linked-*, with commas between",
-        form: Form::List(Commas::Never),
+        form: TomlForm::List(CommaEscape::Never),
         parse: |text| text.split(',').map(contexts).collect(),
         print: |patterns| patterns.iter().map(ToString::to_string).collect::<Vec<_>>().join(","),
     };
@@ -86,7 +86,7 @@ settings! {
     REGISTRAR_ID_RANGE: Parsed<IdRange> = Parsed {
         default: || IdRange::ALL,
         values: "FIRST-LAST, ids from 1 to 2147483647",
-        form: Form::Text,
+        form: TomlForm::Text,
         parse: IdRange::parse,
         print: |range| range.to_string(),
     };

@@ -1,6 +1,6 @@
 //! Paths, headers and what the server says about itself.
 
-use crate::kinds::{Boolean, Commas, Form, Number, Parsed, Text, TextOr};
+use crate::kinds::{Boolean, CommaEscape, Number, Parsed, Text, TextOr, TomlForm};
 use crate::setting::Readers::{Build, Serve};
 use crate::setting::settings;
 
@@ -11,7 +11,7 @@ settings! {
     REGISTRAR_BASE_PATH: Parsed<String> = Parsed {
         default: String::new,
         values: "a path such as /registry",
-        form: Form::Text,
+        form: TomlForm::Text,
         parse: base_path,
         print: |path| path,
     }, flag("PATH");
@@ -24,7 +24,7 @@ settings! {
 
     /// Every response gets these headers, such as `set X-Frame-Options: DENY, "add Cache-Control: no-cache, no-store"`. The actions
     /// are `set`, `add`, `setDate` and `addDate`.
-    REGISTRAR_RESPONSE_HEADERS: Text = Text::new(Form::List(Commas::Quoted), "a list of ACTION NAME: VALUE with commas between"),
+    REGISTRAR_RESPONSE_HEADERS: Text = Text::new(TomlForm::List(CommaEscape::Quoted), "a list of ACTION NAME: VALUE with commas between"),
         confluent("response.http.headers.config");
 
     /// Web pages of these other origins may read and write from a browser (CORS). `*` allows every web site.
@@ -51,7 +51,7 @@ settings! {
     REGISTRAR_DEPLOYMENT: Parsed<Vec<String>> = Parsed {
         default: Vec::new,
         values: "texts separated by commas",
-        form: Form::List(Commas::Never),
+        form: TomlForm::List(CommaEscape::Never),
         parse: |text| Some(text.split(',').map(str::trim).filter(|item| !item.is_empty()).map(str::to_owned).collect()),
         print: |attributes| attributes.join(","),
     };

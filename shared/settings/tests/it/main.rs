@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on")]
 
-use registrar_settings::{About, Origin, Values, declared, nearest, unknown_variables};
+use registrar_settings::{Origin, SettingInfo, Values, declared, nearest, unknown_variables};
 use std::collections::BTreeSet;
 
 fn values(pairs: &[(&str, &str)]) -> Values {
@@ -98,7 +98,7 @@ fn an_unknown_variable_gets_the_nearest_name() {
         );
     }
     assert_eq!(warnings("REGISTRAR_PORT", "8081").len(), 1);
-    assert_eq!(nearest("base-path", About::is_for_serve).unwrap().key(), "base_path");
+    assert_eq!(nearest("base-path", SettingInfo::is_for_serve).unwrap().key(), "base_path");
 }
 
 #[test]

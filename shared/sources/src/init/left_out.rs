@@ -4,8 +4,8 @@ use super::missing::MissingImports;
 use crate::input::Syntax;
 use crate::layout::MANIFEST;
 use crate::project::{PROJECT_FILE, is_of_server};
-use crate::push::graph::{Graph, Unit};
-use crate::search::{Listing, Search};
+use crate::push::graph::{ImportGraph, SchemaNode};
+use crate::search::{FileSearch, Listing};
 use crate::text::SchemaText;
 use crate::tree::{FileTree, is_no_text};
 use registrar_client::Error;
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 pub(super) type LeftOut = BTreeMap<PathBuf, String>;
 
 /// Returns what keeps the folder from being listed.
-pub(super) fn unreadable(search: &Search, top: &Path, replaced: &[PathBuf]) -> Result<LeftOut, Error> {
+pub(super) fn unreadable(search: &FileSearch, top: &Path, replaced: &[PathBuf]) -> Result<LeftOut, Error> {
     let mut found = LeftOut::new();
     for file in FileTree::Disk.files_below(top)?.into_iter().filter(|file| !search.project.excludes(file, top)) {
         let folder = file.parent().unwrap_or(top);
@@ -100,7 +100,7 @@ pub(super) fn unlinked(Listing { mut reader, schemas, layout, .. }: Listing<'_>)
 
 /// Returns the files that every registry would refuse, and those that import one. A file that lacks an import stays, since it
 /// would be checked no more once the import is supplied. So does a pulled file, which a registry has already.
-pub(super) fn refused(graph: &mut Graph, missing: &MissingImports) -> LeftOut {
+pub(super) fn refused(graph: &mut ImportGraph, missing: &MissingImports) -> LeftOut {
     graph.refuse_shared_subjects();
     let mut units: Vec<_> = graph.units.iter().collect();
     units.retain(|unit| !unit.has_listed_subjects && !missing.users.contains_key(unit.schema.own.path()));
@@ -117,7 +117,7 @@ pub(super) fn refused(graph: &mut Graph, missing: &MissingImports) -> LeftOut {
     found
 }
 
-fn fault_of(unit: &Unit) -> Option<String> {
+fn fault_of(unit: &SchemaNode) -> Option<String> {
     if let Some(finding) = &unit.fault {
         return Some(finding.message.clone());
     }

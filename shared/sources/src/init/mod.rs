@@ -13,9 +13,9 @@ use crate::exclusions::name_some;
 use crate::layout::number_of;
 use crate::project::{PROJECT_FILE, Project};
 use crate::pull::rules::PulledRules;
-use crate::push::graph::Unit;
+use crate::push::graph::SchemaNode;
 use crate::push::read_tree;
-use crate::search::{Key, Search};
+use crate::search::{FileSearch, SchemaKey};
 use crate::subjects::path_below;
 use crate::tree::{FileTree, real_path, relative};
 use glob::Pattern;
@@ -33,7 +33,7 @@ const WITH_ROOTS: &str =
     "# `registrar push` and `registrar check` read these folders. Paths of subjects begin at them.\n";
 
 /// The label and the subjects of each schema.
-type Subjects = BTreeMap<Key, (String, Vec<String>)>;
+type Subjects = BTreeMap<SchemaKey, (String, Vec<String>)>;
 
 const HINTS: &str = r#"# context = "shop"
 # level = "BACKWARD"
@@ -69,7 +69,7 @@ pub fn first_project_file(
     options: &InitOptions,
     reporter: &'static dyn Reporter,
 ) -> Result<ProjectFile, Error> {
-    let mut draft = Draft::new(folder, options, reporter)?;
+    let mut draft = ProposedConfig::new(folder, options, reporter)?;
     draft.adopt_pulled_rules();
     draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top, &draft.replaces)?);
     draft.find_versions(options.versions)?;
@@ -106,7 +106,7 @@ pub fn first_project_file(
 }
 
 /// A configuration in the making.
-struct Draft<'a> {
+struct ProposedConfig<'a> {
     folder: &'a Path,
     /// The real path of that folder.
     top: PathBuf,
@@ -126,7 +126,7 @@ struct Draft<'a> {
     reporter: &'static dyn Reporter,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> ProposedConfig<'a> {
     fn new(folder: &'a Path, options: &InitOptions, reporter: &'static dyn Reporter) -> Result<Self, Error> {
         if let Some(path) = options.include.iter().find(|path| !path.is_dir()) {
             return Err(ErrorKind::Usage.because(format!("--include {} is not a folder", path.display())));
@@ -228,7 +228,7 @@ impl<'a> Draft<'a> {
         Ok(missing)
     }
 
-    fn note_proposals(&self, units: &[&Unit], breaks: &PastBreaks) {
+    fn note_proposals(&self, units: &[&SchemaNode], breaks: &PastBreaks) {
         if !self.versions.is_empty() && !self.versions.is_active {
             let command = Command::new("init", &[&self.folder.to_string_lossy()])
                 .flags(["--versions"])
@@ -263,14 +263,14 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn search_by(&self, text: &str) -> Result<Search, Error> {
-        Ok(Search {
+    fn search_by(&self, text: &str) -> Result<FileSearch, Error> {
+        Ok(FileSearch {
             project: Project::of_text(&self.folder.join(PROJECT_FILE), text.to_owned(), None)?,
-            ..Search::default()
+            ..FileSearch::default()
         })
     }
 
-    fn search(&self) -> Result<Search, Error> {
+    fn search(&self) -> Result<FileSearch, Error> {
         let declared = self.build.roots.iter().chain(&self.include).map(|root| relative(root, &self.top));
         self.search_by(&(line("include", declared.collect(), "") + &self.exclusions() + &self.rules(false)))
     }
@@ -302,7 +302,7 @@ impl<'a> Draft<'a> {
         format!("exclude = [\n{}\n]\n", lines.join("\n"))
     }
 
-    fn text(&self, inside: &[&Unit], outside: &[&Unit], breaks: &PastBreaks) -> String {
+    fn text(&self, inside: &[&SchemaNode], outside: &[&SchemaNode], breaks: &PastBreaks) -> String {
         let proposes_lenient = !breaks.needs_lenient && inside.iter().any(|unit| is_open_json(unit));
         let has_avro_references =
             inside.iter().any(|unit| !unit.imports.is_empty() && unit.schema.own.record_name().is_some());
@@ -318,7 +318,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project is pushed.
-    fn head(&self, inside: &[&Unit], outside: &[&Unit]) -> String {
+    fn head(&self, inside: &[&SchemaNode], outside: &[&SchemaNode]) -> String {
         let top = &self.top;
         let own: Vec<_> = inside.iter().copied().filter(|unit| !self.vendored.contains(&unit.root)).collect();
         let (mut roots, above): (BTreeSet<_>, BTreeSet<_>) =
@@ -348,8 +348,8 @@ impl<'a> Draft<'a> {
     }
 
     /// Such a file has another subject if a folder between was pushed, and a root would take that from it.
-    fn nested_subject<'u>(&self, units: &[&'u Unit]) -> Option<&'u String> {
-        let is_nested = |unit: &&&Unit| {
+    fn nested_subject<'u>(&self, units: &[&'u SchemaNode]) -> Option<&'u String> {
+        let is_nested = |unit: &&&SchemaNode| {
             let own = &unit.schema.own;
             !unit.has_listed_subjects
                 && own.path().parent() != Some(&self.top)
@@ -358,7 +358,7 @@ impl<'a> Draft<'a> {
         units.iter().find(is_nested).map(|unit| &unit.subjects[0])
     }
 
-    fn note_layout(&self, units: &[&Unit]) {
+    fn note_layout(&self, units: &[&SchemaNode]) {
         if let Some(subject) = self.nested_subject(units) {
             self.reporter.note(&format!(
                 "paths in subjects begin at this folder, as in {subject}; set `roots` if you have pushed from another"
@@ -374,12 +374,12 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn subjects_before(&self, units: &[Unit]) -> Result<Subjects, Error> {
+    fn subjects_before(&self, units: &[SchemaNode]) -> Result<Subjects, Error> {
         let outer = Project::find(None, self.folder, None)?;
         let search = match outer.file().filter(|file| file.parent() != Some(&self.top)) {
             Some(file) => {
                 self.reporter.warn(&format!("{} will no longer apply to {}", file.display(), self.folder.display()));
-                Search { project: outer, ..Search::default() }
+                FileSearch { project: outer, ..FileSearch::default() }
             }
             None if self.build.roots.is_empty() => return Ok(subjects_of(units)),
             None => self.search_by(&(self.exclusions() + &self.rules(false)))?,
@@ -394,7 +394,7 @@ impl<'a> Draft<'a> {
     }
 }
 
-fn subjects_of(units: &[Unit]) -> Subjects {
+fn subjects_of(units: &[SchemaNode]) -> Subjects {
     units
         .iter()
         .map(|unit| (unit.schema.own.identity(), (unit.schema.own.label.clone(), unit.subjects.clone())))
@@ -402,7 +402,7 @@ fn subjects_of(units: &[Unit]) -> Subjects {
 }
 
 /// Names the files that the new configuration has only under `include`, and that nothing imports.
-fn note_unimported(before: &[&Unit], after: &[Unit], reporter: &dyn Reporter) {
+fn note_unimported(before: &[&SchemaNode], after: &[SchemaNode], reporter: &dyn Reporter) {
     let pushed: BTreeSet<_> = after.iter().map(|unit| unit.schema.own.path()).collect();
     let dropped = before.iter().map(|unit| &unit.schema.own).filter(|own| !pushed.contains(own.path()));
     let labels: Vec<_> = dropped.map(|own| &own.label).collect();
@@ -428,7 +428,7 @@ fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
     }
 }
 
-fn rules_for_shared_subjects(units: &[&Unit], top: &Path) -> String {
+fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path) -> String {
     let mut owners = BTreeMap::<_, Vec<_>>::new();
     for unit in units.iter().filter(|unit| unit.settings.version.is_none() && !unit.has_listed_subjects) {
         owners.entry(&unit.subjects[0]).or_default().push(&unit.schema.own);

@@ -1,7 +1,7 @@
 //! The settings that `init` proposes: a rule for versions that lie side by side, and LENIENT for open JSON Schemas.
 
 use crate::input::Syntax;
-use crate::push::graph::{Graph, Unit};
+use crate::push::graph::{ImportGraph, SchemaNode};
 use crate::push::is_compatible;
 use crate::tree::read_any;
 use crate::versions::FileVersion;
@@ -28,7 +28,7 @@ fn has_open_object(value: &Value) -> bool {
     }
 }
 
-pub(super) fn is_open_json(unit: &Unit) -> bool {
+pub(super) fn is_open_json(unit: &SchemaNode) -> bool {
     let own = &unit.schema.own;
     own.schema_type == SchemaType::Json && serde_json::from_str(&own.text).is_ok_and(|json| has_open_object(&json))
 }
@@ -137,9 +137,9 @@ pub(super) struct PastBreaks {
 }
 
 impl PastBreaks {
-    pub(super) fn find(graph: &Graph) -> Self {
+    pub(super) fn find(graph: &ImportGraph) -> Self {
         let versions: Vec<_> = graph.units.iter().filter(|unit| unit.settings.version.is_some()).collect();
-        let breaks = |unit: &Unit, policy| {
+        let breaks = |unit: &SchemaNode, policy| {
             unit.schema.parsed().is_ok()
                 && graph
                     .earlier_of_major(unit, false)
@@ -152,7 +152,7 @@ impl PastBreaks {
         if is_mostly_open {
             broken.retain(|unit| breaks(unit, Policy::Lenient));
         }
-        let entry = |unit: &&Unit| {
+        let entry = |unit: &&SchemaNode| {
             let entry =
                 unit.settings.accept_entry_with_reason(None, &unit.schema, "It existed before registrar init")?;
             Some((unit.schema.own.label.clone(), entry))

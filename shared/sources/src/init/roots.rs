@@ -1,13 +1,13 @@
 //! The folders at which the paths of subjects begin.
 
-use crate::push::graph::Unit;
+use crate::push::graph::SchemaNode;
 use registrar_model::SchemaType;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// Returns the folders at which the paths of the files begin. A record's subject has no path, so records get the folder that has them all.
-pub(super) fn roots_of(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
-    let (records, others): (Vec<&Unit>, Vec<&Unit>) =
+pub(super) fn roots_of(units: &[&SchemaNode], top: &Path) -> BTreeSet<PathBuf> {
+    let (records, others): (Vec<&SchemaNode>, Vec<&SchemaNode>) =
         units.iter().partition(|unit| unit.root == top && unit.schema.own.record_name().is_some());
     let mut roots: BTreeSet<_> = others.iter().map(|unit| unit.root.clone()).collect();
     roots.extend(
@@ -17,7 +17,7 @@ pub(super) fn roots_of(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
 }
 
 /// Returns the roots to suggest: the folder of each language.
-pub(super) fn likely_roots(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
+pub(super) fn likely_roots(units: &[&SchemaNode], top: &Path) -> BTreeSet<PathBuf> {
     let of =
         |language| units.iter().copied().filter(|unit| unit.schema.own.schema_type == language).collect::<Vec<_>>();
     let mut roots = roots_of(&of(SchemaType::Protobuf), top);
@@ -25,7 +25,7 @@ pub(super) fn likely_roots(units: &[&Unit], top: &Path) -> BTreeSet<PathBuf> {
     roots
 }
 
-fn folder_of_all(units: &[&Unit]) -> Option<PathBuf> {
+fn folder_of_all(units: &[&SchemaNode]) -> Option<PathBuf> {
     let has_all = |folder: &&Path| units.iter().all(|unit| unit.schema.own.path().starts_with(folder));
     units.first()?.schema.own.path().ancestors().skip(1).find(has_all).map(Path::to_owned)
 }

@@ -37,7 +37,7 @@ pub(crate) enum Syntax {
 
 /// Why a file is read.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) enum Reason {
+pub(crate) enum ReadReason {
     /// It lies in a folder, so it may be anything.
     Found,
     /// The user or an import names it, maybe with its language.
@@ -159,10 +159,10 @@ pub(crate) fn convert(
     path: &Path,
     syntax: Syntax,
     text: &str,
-    reason: Reason,
+    reason: ReadReason,
     import: Importer<'_>,
 ) -> Result<Vec<Converted>, InvalidText> {
-    let is_found = reason == Reason::Found && !lower_name(path).contains(".schema.");
+    let is_found = reason == ReadReason::Found && !lower_name(path).contains(".schema.");
     match syntax {
         Syntax::Idl => protocol::of_idl(path, text, import),
         Syntax::Protocol => protocol::of_protocol(text),
@@ -181,11 +181,11 @@ fn of_json(
     path: &Path,
     syntax: Syntax,
     text: &str,
-    reason: Reason,
+    reason: ReadReason,
     may_be_other: bool,
 ) -> Result<Vec<Converted>, InvalidText> {
     let one = |schema_type| Ok(vec![Converted { member: None, schema_type, text: text.to_owned() }]);
-    let told = if let Reason::Named(told) = reason { told } else { None };
+    let told = if let ReadReason::Named(told) = reason { told } else { None };
     let language = told.unwrap_or(syntax.language());
     let Ok(json) = json::read(text) else {
         // The parser of the language reports the syntax error. Settings with comments have a `$schema` too, so that says nothing.

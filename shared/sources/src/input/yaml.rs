@@ -12,13 +12,13 @@ use std::collections::{HashMap, HashSet};
 pub(super) const MERGE: &str = "<<";
 
 /// A sequence or mapping that has not ended. A mapping has keys and values in turn.
-struct Open {
+struct OpenCollection {
     anchor: usize,
     parts: Vec<String>,
 }
 
 pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
-    let (mut open, mut anchors, mut whole) = (Vec::<Open>::new(), HashMap::<usize, String>::new(), None);
+    let (mut open, mut anchors, mut whole) = (Vec::<OpenCollection>::new(), HashMap::<usize, String>::new(), None);
     // Aliases and anchors copy, so a small file could fill the memory.
     let mut copied = 0;
     for event in Parser::new_from_str(text) {
@@ -29,11 +29,11 @@ pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
                 return Err(at("the document is nested too deeply"));
             }
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
-                open.push(Open { anchor, parts: Vec::new() });
+                open.push(OpenCollection { anchor, parts: Vec::new() });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let Open { anchor, parts } = open.pop().ok_or_else(|| at("nothing ends"))?;
+                let OpenCollection { anchor, parts } = open.pop().ok_or_else(|| at("nothing ends"))?;
                 (
                     anchor,
                     if event == Event::SequenceEnd {

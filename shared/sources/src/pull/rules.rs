@@ -1,6 +1,6 @@
 //! The rules of `registrar.toml` that keep pulled files on the subjects that they came from.
 
-use super::Pulled;
+use super::PulledFile;
 use crate::exclusions::name_some;
 use crate::input::Syntax;
 use crate::project::{Names, PROJECT_FILE, Project};
@@ -45,7 +45,7 @@ impl PulledRules {
         (is_anchored && rules.to_text() == text).then_some(rules)
     }
 
-    fn of_files(files: &[&Pulled]) -> Self {
+    fn of_files(files: &[&PulledFile]) -> Self {
         let mut rules = Self::default();
         for file in files {
             let pattern = format!("//{}", Pattern::escape(&file.file));
@@ -104,7 +104,7 @@ impl Destination {
     }
 
     /// Returns whether a push would leave a file out, or register it under the subjects that it came from.
-    fn keeps_subjects(&self, pulled: &Pulled) -> bool {
+    fn keeps_subjects(&self, pulled: &PulledFile) -> bool {
         let project = &self.project;
         let file = self.folder.join(&pulled.file);
         let root = project.roots().iter().filter(|root| file.starts_with(root)).max();
@@ -134,7 +134,7 @@ impl Destination {
     /// to its own folder, or refreshes an earlier pull. Other files are copies, such as those of another team.
     pub(super) fn plan_rules(
         &mut self,
-        files: &[&Pulled],
+        files: &[&PulledFile],
         may_create: bool,
     ) -> Result<Option<(PathBuf, String)>, Error> {
         let astray: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
@@ -164,7 +164,7 @@ impl Destination {
         Ok(Some((path, text)))
     }
 
-    fn extend_text(&self, mut astray: Vec<&Pulled>, below: &str) -> String {
+    fn extend_text(&self, mut astray: Vec<&PulledFile>, below: &str) -> String {
         if let Some(mut rules) = PulledRules::parse(self.project.text()) {
             rules.merge(PulledRules::of_files(&astray), below);
             return rules.to_text();
@@ -176,7 +176,7 @@ impl Destination {
         format!("{}{}", self.project.text(), rules.subject_tables())
     }
 
-    pub(super) fn warn_of_lost_subjects(&self, files: &[&Pulled], reporter: &dyn Reporter) {
+    pub(super) fn warn_of_lost_subjects(&self, files: &[&PulledFile], reporter: &dyn Reporter) {
         let mut built_in = Vec::new();
         for file in files.iter().filter(|file| !self.keeps_subjects(file)) {
             if file.subjects.is_empty() {

@@ -4,7 +4,7 @@
 //! a second document with one `$id`. So a schema that reaches `money.json` also as `../common/money.json` is valid only if it and
 //! its imports name that file by its URL. All other schemas keep the written names, which their producers look up.
 
-use super::graph::Graph;
+use super::graph::ImportGraph;
 use crate::text::SchemaText;
 use std::collections::HashSet;
 
@@ -16,7 +16,7 @@ pub(super) fn resolve_names(user: &SchemaText, imports: &mut Vec<(String, usize)
     imports.retain(|import| seen.insert(import.clone()));
 }
 
-impl Graph {
+impl ImportGraph {
     /// Renames the references of the units in `waiting`, of those that need it, and of all that these import.
     pub(super) fn name_references_by_url(&mut self, mut waiting: Vec<usize>) {
         let mut renamed = HashSet::new();

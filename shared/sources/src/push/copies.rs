@@ -1,15 +1,15 @@
 //! The files of other teams, of which a project has copies under `include`.
 
-use super::graph::Graph;
-use crate::search::Search;
+use super::graph::ImportGraph;
+use crate::search::FileSearch;
 use crate::tree::real_path;
 use registrar_client::Error;
 use std::path::PathBuf;
 
-impl Graph {
+impl ImportGraph {
     /// Takes the project's settings from the copies. A folder of `include` has copies if a file outside it imports from it, since
     /// `include` may also name where the project's own import paths begin. `imports` has those of files outside the graph.
-    pub(super) fn mark_copies(&mut self, search: &Search, mut imports: Vec<(PathBuf, usize)>) -> Result<(), Error> {
+    pub(super) fn mark_copies(&mut self, search: &FileSearch, mut imports: Vec<(PathBuf, usize)>) -> Result<(), Error> {
         for unit in &self.units {
             imports.extend(unit.imports.iter().map(|(_, to)| (unit.schema.own.path().to_owned(), *to)));
         }

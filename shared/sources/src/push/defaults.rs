@@ -1,12 +1,12 @@
 //! The Protobuf defaults that a registry stores with another meaning than `protoc` gives them.
 
-use super::graph::Unit;
+use super::graph::SchemaNode;
 use registrar_explain::tokens;
 use registrar_formats::review::{enums_with_moved_default, rounded_defaults};
 use registrar_model::SchemaType;
 
 /// Returns a warning for each.
-pub(super) fn changed_defaults(unit: &Unit) -> Vec<String> {
+pub(super) fn changed_defaults(unit: &SchemaNode) -> Vec<String> {
     let (own, mut all) = (&unit.schema.own, Vec::new());
     if own.schema_type != SchemaType::Protobuf
         || unit.normalized_text().is_some_and(|text| text.starts_with("syntax = \"proto3\""))

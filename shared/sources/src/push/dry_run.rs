@@ -3,14 +3,14 @@
 use super::defaults::changed_defaults;
 use super::{Action, FoundVersion, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport, SubjectCheck, Verdict, is_incompatible};
+use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, is_incompatible};
 use crate::settings::Settings;
 use http::StatusCode;
 use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
 use registrar_client::calls::{self, Setting, rules};
 use registrar_client::{Call, Error, Transport, is_unknown_route};
-use registrar_explain::{Advice, Advised, REGISTRY_FLAGS, SOURCE_FLAGS};
+use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions};
 use registrar_model::{Level, Mode};
 use registrar_text::Command;
 use serde::de::DeserializeOwned;
@@ -92,7 +92,7 @@ impl Push<'_> {
             return Ok(());
         }
         if verdict.as_ref().is_some_and(|verdict| !verdict.is_valid) {
-            let report = self.judge(step, verdict).await?;
+            let report = self.check_compatibility(step, verdict).await?;
             step.refuse(report);
             return Ok(());
         }
@@ -102,7 +102,7 @@ impl Push<'_> {
             self.ask(step, requests).await?;
         } else if step.is_forced() {
             let why = "this registry cannot force a break; give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule";
-            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new("CANNOT_FORCE", why)));
+            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, Finding::new("CANNOT_FORCE", why)));
         }
         Ok(())
     }
@@ -113,7 +113,7 @@ impl Push<'_> {
         }
         let unit = &self.graph.units[step.unit];
         if let Some(finding) = unit.missing_imports() {
-            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, finding));
+            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, finding));
             return Ok(());
         }
         for warning in changed_defaults(unit) {
@@ -146,8 +146,8 @@ impl Push<'_> {
         }
         self.check_mode(step, requests).await?;
         if step.action != Action::Refused {
-            let mut report = self.judge(step, verdict).await?;
-            if report.verdict == Verdict::Incompatible {
+            let mut report = self.check_compatibility(step, verdict).await?;
+            if report.verdict == SchemaResult::Incompatible {
                 self.name_way_out(step, &mut report).await?;
             }
             step.refuse(report);
@@ -195,12 +195,12 @@ impl Push<'_> {
             requests.modes.send(self, "modes", call).await?.and_then(|found| Mode::parse(found["mode"].as_str()?));
         if let Some(mode) = mode.filter(|mode| mode.is_read_only() || (step.version.is_none() && mode.takes_ids())) {
             let why = format!("the subject is in {} mode, and push needs READWRITE", mode.name());
-            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new("SUBJECT_MODE", why)));
+            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, Finding::new("SUBJECT_MODE", why)));
         }
         Ok(())
     }
 
-    async fn judge(&self, step: &Step, verdict: Option<Validation>) -> Result<SchemaReport, Error> {
+    async fn check_compatibility(&self, step: &Step, verdict: Option<Validation>) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
         // Where the subject has the settings already, the registry can give the verdict.
         let settings = Settings {
@@ -226,16 +226,16 @@ impl Push<'_> {
         if step.latest.is_none() {
             return Ok(SchemaReport::default());
         }
-        check.judge(&unit.schema, self.are_registered(&unit.imports).then(|| self.body(step))).await
+        check.check_compatibility(&unit.schema, self.are_registered(&unit.imports).then(|| self.body(step))).await
     }
 
     async fn name_way_out(&self, step: &Step, report: &mut SchemaReport) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let old = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
         if unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
-            report.advice = Advised {
+            report.advice = Suggestions {
                 ways_out: self.forcing_commands(step, report.level.unwrap_or("LEVEL")),
-                ..Advised::default()
+                ..Suggestions::default()
             };
         } else {
             report.offer_acceptance(&unit.settings, old.as_ref(), &unit.schema);

@@ -2,7 +2,7 @@
 
 use crate::imports::Reader;
 use crate::project::{Names, Project};
-use crate::review::{Finding, SchemaReport, Verdict, place_of_import};
+use crate::review::{Finding, SchemaReport, SchemaResult, place_of_import};
 use crate::settings::Settings;
 use crate::subjects::{ImportRoots, path_below, record_of};
 use crate::text::{Import, LinkedSchema, SchemaText};
@@ -17,7 +17,7 @@ use std::rc::Rc;
 pub(crate) const SUBJECT_TAKEN: &str = "SUBJECT_TAKEN";
 
 /// A schema of a file.
-pub(crate) struct Unit {
+pub(crate) struct SchemaNode {
     pub(crate) schema: LinkedSchema,
     /// The names of its references, with the places of their units.
     pub(crate) imports: Vec<(String, usize)>,
@@ -46,8 +46,8 @@ pub(crate) struct Unit {
     reader: usize,
 }
 
-pub(crate) struct Graph {
-    pub(crate) units: Vec<Unit>,
+pub(crate) struct ImportGraph {
+    pub(crate) units: Vec<SchemaNode>,
     pub(super) context: ContextName,
 }
 
@@ -55,7 +55,7 @@ fn qualified(context: &ContextName, name: &str) -> String {
     if name.starts_with(":.") { name.to_owned() } else { Subject::new(context.clone(), name).to_string() }
 }
 
-impl Graph {
+impl ImportGraph {
     /// Takes schemas, each with the place of its reader, and adds all that they import.
     pub(crate) fn new(
         readers: &mut [Reader<'_>],
@@ -65,9 +65,9 @@ impl Graph {
     ) -> Result<Self, Error> {
         let (mut graph, mut places, mut roots) =
             (Self { units: Vec::new(), context }, HashMap::new(), ImportRoots::default());
-        let mut place_of = |units: &mut Vec<Unit>, reader, own: Rc<SchemaText>| {
+        let mut place_of = |units: &mut Vec<SchemaNode>, reader, own: Rc<SchemaText>| {
             *places.entry(own.identity()).or_insert_with(|| {
-                units.push(Unit::new(reader, own));
+                units.push(SchemaNode::new(reader, own));
                 units.len() - 1
             })
         };
@@ -75,7 +75,7 @@ impl Graph {
             place_of(&mut graph.units, reader, readers[reader].resolve_copy(own)?);
         }
         let mut next = 0;
-        while let Some(Unit { schema, reader, .. }) = graph.units.get(next) {
+        while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(next) {
             let (own, reader) = (Rc::clone(&schema.own), *reader);
             let settings = project.settings(own.path(), &readers[reader].roots[0]);
             let is_inline = own.schema_type == SchemaType::Avro && settings.inline == Some(true);
@@ -101,8 +101,9 @@ impl Graph {
 
     fn order(&mut self) {
         for depth in 0.. {
-            let is_ready =
-                |unit: &Unit| unit.depth.is_none() && unit.prerequisites().all(|to| self.units[to].depth.is_some());
+            let is_ready = |unit: &SchemaNode| {
+                unit.depth.is_none() && unit.prerequisites().all(|to| self.units[to].depth.is_some())
+            };
             let ready: Vec<_> = (0..self.units.len()).filter(|&place| is_ready(&self.units[place])).collect();
             if ready.is_empty() {
                 break;
@@ -245,7 +246,7 @@ impl Graph {
         }
     }
 
-    fn unreachable_import(&self, unit: &Unit, user: &str) -> Option<&str> {
+    fn unreachable_import(&self, unit: &SchemaNode, user: &str) -> Option<&str> {
         let user = Subject::parse(user);
         unit.imports.iter().find_map(|(name, to)| {
             let target = self.subject_of(name, *to);
@@ -275,13 +276,13 @@ impl Graph {
     }
 
     /// Returns the places of the files before a version in its series, the newest first.
-    pub(crate) fn earlier_versions(&self, unit: &Unit) -> impl Iterator<Item = usize> {
+    pub(crate) fn earlier_versions(&self, unit: &SchemaNode) -> impl Iterator<Item = usize> {
         std::iter::successors(unit.previous, |&place| self.units[place].previous)
     }
 
     /// Returns the files that a version must be compatible with, the oldest first.
-    pub(crate) fn earlier_of_major(&self, unit: &Unit, takes_all: bool) -> Vec<LinkedSchema> {
-        let major = |unit: &Unit| unit.settings.version.as_ref().and_then(FileVersion::major);
+    pub(crate) fn earlier_of_major(&self, unit: &SchemaNode, takes_all: bool) -> Vec<LinkedSchema> {
+        let major = |unit: &SchemaNode| unit.settings.version.as_ref().and_then(FileVersion::major);
         let earlier = self.earlier_versions(unit).map(|place| &self.units[place]);
         let earlier = earlier.filter(|old| major(old) == major(unit) && old.schema.parsed().is_ok());
         let mut schemas: Vec<_> =
@@ -291,7 +292,7 @@ impl Graph {
     }
 }
 
-impl Unit {
+impl SchemaNode {
     /// Returns the places of the units that are registered before it.
     fn prerequisites(&self) -> impl Iterator<Item = usize> {
         self.imports.iter().map(|(_, to)| *to).chain(self.previous)
@@ -371,7 +372,7 @@ impl Unit {
         let own = &self.schema.own;
         match (&own.fault, self.fault.take()) {
             (Some(why), _) => Some(SchemaReport::invalid(own, why)),
-            (None, fault) => fault.map(|finding| SchemaReport::failed(&own.label, Verdict::Refused, finding)),
+            (None, fault) => fault.map(|finding| SchemaReport::failed(&own.label, SchemaResult::Refused, finding)),
         }
     }
 }

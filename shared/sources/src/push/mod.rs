@@ -24,10 +24,10 @@ pub use status::{FileStatus, FoundVersion, compare_spelling, has_java_strings};
 pub use step::{Action, Step};
 
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, Review, SchemaReport, Verdict, level_in};
-use crate::search::{Listing, Search};
+use crate::review::{Finding, Review, SchemaReport, SchemaResult, level_in};
+use crate::search::{FileSearch, Listing};
 use crate::tree::{FileTree, real_path};
-use graph::{Graph, Unit};
+use graph::{ImportGraph, SchemaNode};
 use http::StatusCode;
 use registrar_api::SchemaReference;
 use registrar_client::calls::{self, Setting};
@@ -42,7 +42,7 @@ use std::path::PathBuf;
 /// A tree on its way into a registry.
 pub struct Push<'a> {
     client: &'a RegistryClient,
-    graph: Graph,
+    graph: ImportGraph,
     /// The version of each registered schema, by the place of its unit and its subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
     /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
@@ -65,7 +65,11 @@ pub struct PushOptions {
 }
 
 /// Reads the schemas at `paths`, and all that they import.
-pub(crate) fn read_tree(search: &Search, paths: &[PathBuf], reporter: &'static dyn Reporter) -> Result<Graph, Error> {
+pub(crate) fn read_tree(
+    search: &FileSearch,
+    paths: &[PathBuf],
+    reporter: &'static dyn Reporter,
+) -> Result<ImportGraph, Error> {
     let (mut readers, mut all) = (Vec::new(), Vec::new());
     let real = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
     for (path, root) in paths.iter().zip(&real) {
@@ -85,7 +89,7 @@ pub(crate) fn read_tree(search: &Search, paths: &[PathBuf], reporter: &'static d
         all.extend(schemas.into_iter().map(|own| (readers.len(), own)));
         readers.push(reader);
     }
-    Graph::new(&mut readers, all, &search.project, search.project.context())
+    ImportGraph::new(&mut readers, all, &search.project, search.project.context())
 }
 
 /// Returns a reference as serializers write it: without the context that it shares with its user.
@@ -96,7 +100,7 @@ fn reference(user: &str, name: &str, target: &str, version: u32) -> SchemaRefere
 }
 
 /// Through an alias, two files can mean one subject.
-fn refuse_shared_aliases(steps: &mut [Step], units: &[Unit]) {
+fn refuse_shared_aliases(steps: &mut [Step], units: &[SchemaNode]) {
     let (aliased, direct): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| step.alias_of.is_some());
     let mut owners: HashMap<_, _> = direct.iter().map(|step| (Subject::parse(&step.subject), step.unit)).collect();
     for step in aliased {
@@ -108,7 +112,11 @@ fn refuse_shared_aliases(steps: &mut [Step], units: &[Unit]) {
                 "{} is an alias of {target}, which is also the subject of {first}; exclude one of the files",
                 step.subject
             );
-            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new(graph::SUBJECT_TAKEN, why)));
+            step.refuse(SchemaReport::failed(
+                &step.file,
+                SchemaResult::Refused,
+                Finding::new(graph::SUBJECT_TAKEN, why),
+            ));
         }
     }
 }
@@ -117,7 +125,7 @@ impl<'a> Push<'a> {
     /// Reads the files. Nothing is called yet.
     pub fn new(
         client: &'a RegistryClient,
-        search: &Search,
+        search: &FileSearch,
         paths: &[PathBuf],
         options: PushOptions,
     ) -> Result<Self, Error> {
@@ -128,7 +136,7 @@ impl<'a> Push<'a> {
         Ok(Self::of_graph(client, graph, options))
     }
 
-    fn of_graph(client: &'a RegistryClient, graph: Graph, options: PushOptions) -> Self {
+    fn of_graph(client: &'a RegistryClient, graph: ImportGraph, options: PushOptions) -> Self {
         Self {
             client,
             graph,
@@ -258,7 +266,12 @@ impl<'a> Push<'a> {
     }
 
     /// A project without a level sets none, and relies on BACKWARD. So a subject that checks less is reported.
-    fn level_to_set(&self, unit: &Unit, subject: &str, config: Result<Value, Error>) -> Result<Option<Level>, Error> {
+    fn level_to_set(
+        &self,
+        unit: &SchemaNode,
+        subject: &str,
+        config: Result<Value, Error>,
+    ) -> Result<Option<Level>, Error> {
         if let Some(wanted) = unit.settings.level {
             return Ok((level_in(&config?) != Some(wanted)).then_some(wanted));
         }
@@ -300,16 +313,16 @@ impl<'a> Push<'a> {
         let call = calls::register(subject, self.body(step))
             .flag("force", step.is_forced())
             .flag("normalize", unit.is_normalized());
-        let answer = match (self.client.typed().call(call.whole()).await, step.equivalent) {
+        let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {
             (Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }), Some(found)) => {
                 self.keep_equivalent(step, found, &message);
                 return Ok(());
             }
-            (answer, _) => answer.map_err(cause_first)?.json,
+            (response, _) => response.map_err(cause_first)?.json,
         };
         // A registrar gives a caller who may only read the version in another spelling.
         if let Some(found) = step.equivalent
-            && answer["id"] == found.id
+            && response["id"] == found.id
         {
             self.keep_equivalent(
                 step,
@@ -319,10 +332,10 @@ impl<'a> Push<'a> {
             return Ok(());
         }
         step.is_written = true;
-        for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+        for warning in response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             self.options.reporter.warn(&format!("{}: {warning}", step.file));
         }
-        let number = |name: &str| answer[name].as_u64().and_then(|number| u32::try_from(number).ok());
+        let number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
         let found = match number("version").zip(number("id")) {
             Some((version, id)) => FoundVersion::new(version, id),

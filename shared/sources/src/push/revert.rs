@@ -3,7 +3,7 @@
 use super::status::{FoundVersion, VERSION_PROPERTY};
 use super::{Action, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport, Verdict};
+use crate::review::{Finding, SchemaReport, SchemaResult};
 use registrar_client::{Error, Transport, calls};
 use registrar_text::date_time;
 
@@ -42,7 +42,7 @@ impl Push<'_> {
                 remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
                 ..Finding::new("OLDER_VERSION", why)
             };
-            step.refuse(SchemaReport::failed(&step.file, Verdict::Older, finding));
+            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Older, finding));
         }
         Ok(())
     }
@@ -57,7 +57,7 @@ impl Push<'_> {
             let why = format!(
                 "{VERSION_PROPERTY} is {given} in registrar.toml, but this would be version {version}; correct or remove it"
             );
-            step.refuse(SchemaReport::failed(&step.file, Verdict::Refused, Finding::new("VERSION_PROPERTY", why)));
+            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, Finding::new("VERSION_PROPERTY", why)));
         }
     }
 

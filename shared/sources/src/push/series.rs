@@ -6,8 +6,8 @@
 use super::status::compare_spelling;
 use super::warnings::effective_rules;
 use super::{Push, Step};
-use crate::registered::{self, Depth};
-use crate::review::{History, Review, SchemaReport, Verdict};
+use crate::registered::{self, HistoryDepth};
+use crate::review::{History, Review, SchemaReport, SchemaResult};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use crate::versions::FileVersion;
@@ -36,19 +36,23 @@ impl Push<'_> {
         self.plan().await?;
         let mut step = Step::new(0, subject, &self.graph.units[0].schema.own.label);
         if self.registered_version(0, subject).is_some() {
-            return Ok(SchemaReport { source: step.file, verdict: Verdict::Compatible, ..SchemaReport::default() });
+            return Ok(SchemaReport {
+                source: step.file,
+                verdict: SchemaResult::Compatible,
+                ..SchemaReport::default()
+            });
         }
-        self.judge_in_series(&mut step, review).await
+        self.check_in_series(&mut step, review).await
     }
 
     pub(super) async fn compare_in_series(&self, step: &mut Step) -> Result<(), Error> {
-        let report = self.judge_in_series(step, &self.review).await?;
+        let report = self.check_in_series(step, &self.review).await?;
         step.refuse(report);
         let later_files = &self.graph.units[step.unit].later_files;
         if !step.adds_version() || step.latest.is_none() || later_files.is_empty() {
             return Ok(());
         }
-        for latest in registered::versions(self.client, &step.subject, Depth::Latest).await? {
+        for latest in registered::versions(self.client, &step.subject, HistoryDepth::Latest).await? {
             if let Some(newer) = later_files.iter().find(|file| is_version_of(&latest, file)) {
                 self.options.reporter.warn(&format!(
                     "{} comes after the newer {} in {}, because a registry only appends versions",
@@ -60,24 +64,24 @@ impl Push<'_> {
     }
 
     /// Also marks the step if it must be forced.
-    async fn judge_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
+    async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
         let (level, policy) = effective_rules(self.client, &step.subject, &unit.settings).await?;
         let level = review.level.unwrap_or(level);
         let mut pending = self.pending_files_before(step);
         let mut stored = Vec::new();
         if level.is_transitive() {
-            stored = registered::versions(self.client, &step.subject, Depth::Live).await?;
+            stored = registered::versions(self.client, &step.subject, HistoryDepth::Live).await?;
         } else if pending.is_empty() {
-            stored = registered::versions(self.client, &step.subject, Depth::Latest).await?;
+            stored = registered::versions(self.client, &step.subject, HistoryDepth::Latest).await?;
         } else {
             pending.truncate(1);
         }
         let mut earlier = self.graph.earlier_of_major(unit, level.is_transitive());
         earlier.extend(self.versions_without_file(step, &stored));
         let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
-        let report = review.judge(&History { settings, ..History::new(unit.schema.clone(), earlier) })?;
-        if report.verdict == Verdict::Accepted {
+        let report = review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier) })?;
+        if report.verdict == SchemaResult::Accepted {
             step.accepted = unit.settings.acceptance(None, &unit.schema).map(str::to_owned);
         } else if report.findings.is_empty() {
             step.permitted_break =

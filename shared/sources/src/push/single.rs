@@ -2,20 +2,20 @@
 
 use super::by_url::resolve_names;
 use super::given::{GivenReference, numbered};
-use super::graph::{Graph, references_of};
+use super::graph::{ImportGraph, references_of};
 use super::status::{FileLookup, FileStatus, FoundVersion};
 use super::step::{Action, Step};
 use super::warnings::first_references_warning;
 use super::{Push, PushOptions};
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, Review, SchemaReport, Style, SubjectCheck, Verdict, find_subject_hazards};
-use crate::search::{Listing, Search, outermost};
+use crate::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, find_subject_hazards};
+use crate::search::{FileSearch, Listing, outermost};
 use crate::settings::Settings;
 use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::FileTree;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
 use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls};
-use registrar_explain::missing::Lookup;
+use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::{Value, json};
@@ -52,7 +52,7 @@ impl<'a> Submission<'a> {
     /// Reads a file, or stdin for `-`.
     pub async fn new(
         client: &'a RegistryClient,
-        search: &Search,
+        search: &FileSearch,
         (subject, path): (&str, &Path),
         given: &[GivenReference],
         reporter: &'static dyn Reporter,
@@ -82,7 +82,7 @@ impl<'a> Submission<'a> {
         let context = Subject::parse(subject).context().clone();
         let mut series = None;
         if settings.version.is_some() && given.is_empty() {
-            let graph = Graph::new(
+            let graph = ImportGraph::new(
                 std::slice::from_mut(&mut reader),
                 vec![(0, Rc::clone(&own))],
                 &search.project,
@@ -93,7 +93,7 @@ impl<'a> Submission<'a> {
             }
         }
         let tops = imports.iter().map(|one| (0, Rc::clone(&one.schema))).collect();
-        let mut graph = Graph::new(&mut [reader], tops, &search.project, context)?;
+        let mut graph = ImportGraph::new(&mut [reader], tops, &search.project, context)?;
         let place_of =
             |one: &Import| graph.units.iter().position(|unit| unit.schema.own.identity() == one.schema.identity());
         let mut local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
@@ -262,12 +262,12 @@ impl<'a> Submission<'a> {
             );
             let finding =
                 Finding { remedy: settings.how_to_accept(old.as_ref(), &schema), ..Finding::new("OLDER_VERSION", why) };
-            return Ok(SchemaReport::failed(&schema.own.label, Verdict::Older, finding));
+            return Ok(SchemaReport::failed(&schema.own.label, SchemaResult::Older, finding));
         }
         // The dry run of a known version compares nothing.
         let report = match verdict {
             Some(verdict) if known.is_none() => check.explain_dry_run(&schema, verdict).await,
-            _ => check.judge(&schema, self.body_for_reading().await?).await?,
+            _ => check.check_compatibility(&schema, self.body_for_reading().await?).await?,
         };
         Ok(report.excuse(&settings, old.as_ref(), &schema, review.reporter))
     }
@@ -322,7 +322,7 @@ impl<'a> Submission<'a> {
         })
     }
 
-    /// Returns the registry's answer about the version that has this schema.
+    /// Returns the registry's response about the version that has this schema.
     pub async fn look_up(&mut self, normalize: bool) -> Result<Value, Error> {
         self.check_converted()?;
         let Some(body) = self.body_for_reading().await? else {
@@ -344,14 +344,14 @@ impl<'a> Submission<'a> {
     }
 
     /// Returns the lookup of this schema, unless the registry lacks an import.
-    pub async fn as_lookup(&mut self, normalize: bool) -> Result<Option<Lookup>, Error> {
+    pub async fn as_lookup(&mut self, normalize: bool) -> Result<Option<FailedLookup>, Error> {
         let schema = self
             .body_for_reading()
             .await?
             .map(serde_json::from_value)
             .transpose()
             .map_err(|error| error.to_string())?;
-        Ok(schema.map(|schema| Lookup {
+        Ok(schema.map(|schema| FailedLookup {
             subject: Subject::parse(&self.subject),
             schema,
             normalize,
@@ -359,7 +359,7 @@ impl<'a> Submission<'a> {
         }))
     }
 
-    /// Registers the imports that are missing and then the schema, and returns the registry's answer.
+    /// Registers the imports that are missing and then the schema, and returns the registry's response.
     pub async fn register(&mut self, normalize: bool) -> Result<Value, Error> {
         self.check_converted()?;
         let (client, reporter) = (self.imports.client, self.imports.options.reporter);
@@ -403,7 +403,7 @@ impl<'a> Submission<'a> {
             self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
             let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
             check.dry_run = Some(self.validation(&check));
-            let report = check.judge(&self.schema, None).await?;
+            let report = check.check_compatibility(&self.schema, None).await?;
             if report.findings.is_empty() {
                 return Ok(());
             }

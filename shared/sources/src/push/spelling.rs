@@ -2,7 +2,7 @@
 
 use super::status::{FileLookup, FileStatus, FoundVersion, compare_spelling};
 use super::{Action, Push, Step};
-use crate::registered::{self, Depth};
+use crate::registered::{self, HistoryDepth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, calls};
@@ -124,7 +124,8 @@ impl Push<'_> {
         };
         let mut found = None::<LinkedSchema>;
         for _ in 0..MAX_READ {
-            let Some(earlier) = registered::versions_where(self.client, subject, Depth::Latest, is_unread).await?.pop()
+            let Some(earlier) =
+                registered::versions_where(self.client, subject, HistoryDepth::Latest, is_unread).await?.pop()
             else {
                 break;
             };

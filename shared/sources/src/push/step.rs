@@ -2,7 +2,7 @@
 
 use super::status::FoundVersion;
 use crate::review::{Finding, SchemaReport, Style, explained_lines, merge_causes};
-use registrar_explain::Advised;
+use registrar_explain::Suggestions;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -79,7 +79,7 @@ pub struct Step {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) warnings: Vec<Finding>,
     #[serde(flatten)]
-    advice: Advised,
+    advice: Suggestions,
 }
 
 impl Step {
@@ -107,7 +107,7 @@ impl Step {
             is_level_written: false,
             findings: Vec::new(),
             warnings: Vec::new(),
-            advice: Advised::default(),
+            advice: Suggestions::default(),
         }
     }
 
@@ -161,7 +161,7 @@ impl Step {
     pub(super) fn take_refusal(&mut self) -> Option<String> {
         let cause = std::mem::take(&mut self.findings).into_iter().next()?;
         self.warnings.clear();
-        self.advice = Advised::default();
+        self.advice = Suggestions::default();
         Some(cause.message)
     }
 

@@ -2,8 +2,8 @@
 
 use super::{Push, Step};
 use crate::exclusions::name_some;
-use crate::registered::{self, Depth};
-use crate::review::{Finding, SchemaReport, Verdict, find_losses, find_subject_hazards, level_in};
+use crate::registered::{self, HistoryDepth};
+use crate::review::{Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, level_in};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
@@ -41,7 +41,7 @@ impl Push<'_> {
         settings: &Settings,
     ) -> Result<Vec<Finding>, Error> {
         let (level, policy) = effective_rules(self.client, subject, settings).await?;
-        let depth = if level.is_transitive() { Depth::Live } else { Depth::Latest };
+        let depth = if level.is_transitive() { HistoryDepth::Live } else { HistoryDepth::Latest };
         let earlier = registered::versions(self.client, subject, depth).await?;
         find_losses(schema, &earlier, level, policy, &self.review)
     }
@@ -81,7 +81,7 @@ impl Push<'_> {
         }
         let mut report = SchemaReport {
             source: step.file.clone(),
-            verdict: Verdict::Refused,
+            verdict: SchemaResult::Refused,
             findings: ended,
             warnings: std::mem::take(&mut step.warnings),
             ..SchemaReport::default()

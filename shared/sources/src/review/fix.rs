@@ -1,9 +1,9 @@
 //! Writes a proven fix into the user's file.
 
-use super::{SchemaReport, Verdict};
+use super::{SchemaReport, SchemaResult};
 use crate::input::Syntax;
 use crate::text::SourceFile;
-use registrar_explain::{Fix, Objection};
+use registrar_explain::{Fix, FixCaveat};
 use std::io::{self, Write};
 use std::{fmt, fs};
 
@@ -11,13 +11,13 @@ use std::{fmt, fs};
 #[derive(Debug)]
 pub enum FixError {
     /// The check has not compared it, or refuses it for more than its compatibility.
-    NotCompared(Verdict),
+    NotCompared(SchemaResult),
     /// No edit passes.
     NoEdit,
     /// The search for an edit has reached its limit.
     TooLarge,
     /// The edit is only offered.
-    Offered(Objection),
+    Offered(FixCaveat),
     /// It is IDL, a protocol, YAML or a saved response.
     Translated,
     /// It has changed since it was read.
@@ -60,7 +60,7 @@ impl SchemaReport {
                 _ if self.findings.is_empty() && self.warnings.iter().all(|warning| warning.hazard.is_some()) => {
                     Ok(None)
                 }
-                Verdict::Compatible | Verdict::Incompatible => Err(FixError::NoEdit),
+                SchemaResult::Compatible | SchemaResult::Incompatible => Err(FixError::NoEdit),
                 other => Err(FixError::NotCompared(other)),
             };
         };

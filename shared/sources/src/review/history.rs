@@ -8,8 +8,8 @@
 
 use super::pairing::{FormerKeys, Pairs, pair};
 use super::repair::remove_invalid_versions;
-use super::{Finding, SchemaReport, Verdict};
-use crate::search::{Entry, Key, SchemaSet};
+use super::{Finding, SchemaReport, SchemaResult};
+use crate::search::{Entry, SchemaKey, SchemaSet};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, Reporter};
@@ -96,7 +96,7 @@ pub fn against_sets(
 /// The histories of a set of schemas, to which earlier sets are added, the newest first.
 pub(super) struct Comparison {
     pub(super) new: SchemaSet,
-    pub(super) histories: BTreeMap<Key, History>,
+    pub(super) histories: BTreeMap<SchemaKey, History>,
     pub(super) former: FormerKeys,
     pub(super) purpose: Purpose,
     has_base: bool,
@@ -153,7 +153,7 @@ impl History {
 }
 
 /// Returns the files in the folder of a subject, by their version numbers.
-fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'a Key> {
+fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'a SchemaKey> {
     let versions = set.entries.iter().filter_map(|(key, entry)| Some((entry.version.as_ref()?, key)));
     versions.filter(|(version, _)| version.subject == subject).map(|(version, key)| (version.number, key)).collect()
 }
@@ -258,5 +258,5 @@ impl Comparison {
 }
 
 fn not_checked(label: &str, why: String) -> SchemaReport {
-    SchemaReport::failed(label, Verdict::NotChecked, Finding::new("NOT_CHECKED", why))
+    SchemaReport::failed(label, SchemaResult::NotChecked, Finding::new("NOT_CHECKED", why))
 }

@@ -8,10 +8,10 @@ use super::hazards::{find_file_hazards, find_subject_hazards};
 use super::history::{Histories, History};
 use super::losses::find_losses;
 use super::moved_types::{TypeMove, find_type_moves};
-use super::report::{SchemaReport, Verdict};
+use super::report::{SchemaReport, SchemaResult};
 use super::subject::level_in;
 use super::verdict::Review;
-use crate::registered::{self, Depth};
+use crate::registered::{self, HistoryDepth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
@@ -72,7 +72,7 @@ impl Linter<'_> {
         new: LinkedSchema,
         mut settings: Settings,
     ) -> Result<SchemaReport, Error> {
-        let earlier = registered::versions(client, subject, Depth::WithDeleted).await?;
+        let earlier = registered::versions(client, subject, HistoryDepth::WithDeleted).await?;
         let config = registered::config(client, subject).await?;
         settings.level = settings.level.or(level_in(&config));
         settings.policy = settings.policy.or(config["compatibilityPolicy"].as_str().and_then(Policy::parse));
@@ -109,7 +109,7 @@ impl Linter<'_> {
         }
         let mut report = SchemaReport {
             source: new.own.label.clone(),
-            verdict: if findings.is_empty() { Verdict::Clean } else { Verdict::Flawed },
+            verdict: if findings.is_empty() { SchemaResult::Clean } else { SchemaResult::Flawed },
             findings,
             warnings,
             is_unedited: history.is_unchanged,

@@ -1,18 +1,18 @@
 //! Which schema of an earlier set is an earlier version of which new one, also after a file has moved.
 
 use crate::input::json;
-use crate::search::{Entry, Key, SchemaSet};
+use crate::search::{Entry, SchemaKey, SchemaSet};
 use registrar_formats::json_text::{KeyOrder, Value};
 use registrar_model::SchemaType;
 use std::collections::{BTreeMap, BTreeSet};
 
-type Marks = BTreeSet<String>;
+type IdentifyingNames = BTreeSet<String>;
 
 /// The keys of the earlier schemas, by the key of the new one.
-pub(super) type Pairs<'a> = BTreeMap<&'a Key, Vec<&'a Key>>;
+pub(super) type Pairs<'a> = BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>>;
 
 /// The other keys that schemas are known to have had, by their new keys. An empty set says that a file is no rename.
-pub(super) type FormerKeys = BTreeMap<Key, BTreeSet<Key>>;
+pub(super) type FormerKeys = BTreeMap<SchemaKey, BTreeSet<SchemaKey>>;
 
 /// Pairs by configured subject, by former key, by path, by the names of types, and with `guesses` by similar fields or keywords, or the title.
 pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys, guesses: bool) -> Pairs<'a> {
@@ -68,8 +68,8 @@ fn is_another_type(entry: &Entry, before: &Entry) -> bool {
     is_renamed && names(entry).is_disjoint(&names(before)) && fields(entry) != fields(before)
 }
 
-fn fields(entry: &Entry) -> Marks {
-    let Ok(json) = json::read(&entry.schema.own.text) else { return Marks::new() };
+fn fields(entry: &Entry) -> IdentifyingNames {
+    let Ok(json) = json::read(&entry.schema.own.text) else { return IdentifyingNames::new() };
     let root = json.root();
     let keys =
         ["properties", "definitions", "$defs"].into_iter().filter_map(|key| root.get(key)).flat_map(Value::members);
@@ -77,7 +77,7 @@ fn fields(entry: &Entry) -> Marks {
     keys.map(|(key, _)| key).chain(fields).map(str::to_owned).collect()
 }
 
-fn unpaired<'a>(pairs: &Pairs<'a>, old: &'a SchemaSet) -> Vec<(&'a Key, &'a Entry)> {
+fn unpaired<'a>(pairs: &Pairs<'a>, old: &'a SchemaSet) -> Vec<(&'a SchemaKey, &'a Entry)> {
     let taken: BTreeSet<_> = pairs.values().flatten().collect();
     old.entries.iter().filter(|(key, _)| !taken.contains(key)).collect()
 }
@@ -87,7 +87,7 @@ fn by_marks<'a>(
     pairs: &mut Pairs<'a>,
     new: &'a SchemaSet,
     old: &'a SchemaSet,
-    marks: fn(&Entry) -> Marks,
+    marks: fn(&Entry) -> IdentifyingNames,
     is_enough: fn(usize, usize) -> bool,
 ) {
     let olds: Vec<_> = unpaired(pairs, old).into_iter().map(|(key, entry)| (key, entry, marks(entry))).collect();
@@ -136,9 +136,9 @@ fn add_merged<'a>(pairs: &mut Pairs<'a>, new: &'a SchemaSet, old: &'a SchemaSet)
 }
 
 /// Returns the full names of the messages and enums, the name of the record with its aliases, or the `$id`.
-fn names(entry: &Entry) -> Marks {
+fn names(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
-    let mut marks: Marks = own.links.defined.first().cloned().into_iter().collect();
+    let mut marks: IdentifyingNames = own.links.defined.first().cloned().into_iter().collect();
     if own.schema_type != SchemaType::Json
         && let Ok(outline) = entry.schema.outline()
     {
@@ -155,9 +155,9 @@ fn names(entry: &Entry) -> Marks {
 }
 
 /// Returns what is left to know a schema by that has no names, or new ones.
-fn features(entry: &Entry) -> Marks {
+fn features(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
-    let Ok(json) = json::read(&own.text) else { return Marks::new() };
+    let Ok(json) = json::read(&own.text) else { return IdentifyingNames::new() };
     let root = json.root();
     let title = root.get("title").or(root.get("name")).and_then(Value::as_str).and_then(|name| name.rsplit('.').next());
     let file = own.path().file_stem().and_then(|stem| stem.to_str()).filter(|_| own.member.is_none());
@@ -166,8 +166,8 @@ fn features(entry: &Entry) -> Marks {
 }
 
 /// Returns the paths of the values of a JSON Schema, each alone and with its value, without those that most schemas have.
-fn keywords(entry: &Entry) -> Marks {
-    let (own, mut marks) = (&entry.schema.own, Marks::new());
+fn keywords(entry: &Entry) -> IdentifyingNames {
+    let (own, mut marks) = (&entry.schema.own, IdentifyingNames::new());
     let Some(json) = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json) else { return marks };
     let mut open = vec![(String::new(), json.root())];
     while let Some((path, value)) = open.pop() {
@@ -183,7 +183,7 @@ fn keywords(entry: &Entry) -> Marks {
     marks
 }
 
-fn title(entry: &Entry) -> Marks {
+fn title(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
     let json = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json);
     json.and_then(|json| Some(json.root().get("title")?.as_str()?.to_owned())).into_iter().collect()

@@ -5,7 +5,7 @@
 
 use super::finding::{Finding, Place};
 use registrar_client::Reporter;
-use registrar_explain::Advised;
+use registrar_explain::Suggestions;
 use registrar_formats::review::{Cause, Direction, LossKind};
 use registrar_text::printable_line;
 use std::collections::{HashMap, HashSet};
@@ -65,7 +65,7 @@ struct Paragraph<'a> {
 }
 
 impl<'a> Paragraph<'a> {
-    fn new(finding: &'a Finding, has_example: bool, advice: &Advised) -> Self {
+    fn new(finding: &'a Finding, has_example: bool, advice: &Suggestions) -> Self {
         let mut sentence = finding.message.clone();
         let mut details = Vec::new();
         if let Some(explanation) = &finding.explanation {
@@ -163,7 +163,7 @@ enum CommonCause<'a> {
 }
 
 impl<'a> CommonCause<'a> {
-    fn of(finding: &'a Finding, advice: &Advised) -> Option<Self> {
+    fn of(finding: &'a Finding, advice: &Suggestions) -> Option<Self> {
         if let Some(name) = &finding.renumbered_type {
             return Some(Self::Renumbering(name));
         }
@@ -172,7 +172,7 @@ impl<'a> CommonCause<'a> {
 }
 
 /// Puts the findings with a common cause together, and each other one into a group of its own.
-fn group_findings<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Vec<&'a Finding>> {
+fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions) -> Vec<Vec<&'a Finding>> {
     let mut groups = Vec::<Vec<&Finding>>::new();
     let mut positions = HashMap::new();
     for &finding in findings {
@@ -189,7 +189,7 @@ fn group_findings<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Vec<&'a
 }
 
 /// Returns one paragraph for a group, which is never empty.
-fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Advised) -> Paragraph<'a> {
+fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggestions) -> Paragraph<'a> {
     let is_move = |finding: &Finding| finding.cause().and_then(Cause::loss_kind) == Some(LossKind::NumberChanged);
     // A field that has moved shows a renumbering best, unless that would turn an error into a warning.
     let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
@@ -211,7 +211,7 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Advised
     paragraph
 }
 
-fn paragraphs<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Paragraph<'a>> {
+fn paragraphs<'a>(findings: &[&'a Finding], advice: &Suggestions) -> Vec<Paragraph<'a>> {
     let mut kinds = HashSet::new();
     let mut paragraphs = Vec::new();
     for group in group_findings(findings, advice) {
@@ -221,12 +221,12 @@ fn paragraphs<'a>(findings: &[&'a Finding], advice: &Advised) -> Vec<Paragraph<'
     paragraphs
 }
 
-fn advice_lines(findings: &[&Finding], advice: &Advised) -> Vec<String> {
+fn advice_lines(findings: &[&Finding], advice: &Suggestions) -> Vec<String> {
     let mut lines = advice.lines();
     let entries: Vec<_> = findings.iter().flat_map(|finding| finding.accept_entries.clone()).collect();
     let shown = if advice.is_verbose || entries.len() <= MAX_FILES { entries.len() } else { 1 };
     if shown > 0 {
-        lines.push(Advised::acceptance_line(&entries[..shown]));
+        lines.push(Suggestions::acceptance_line(&entries[..shown]));
     }
     if shown < entries.len() {
         lines.push(format!("{} files that import it need an entry too; --verbose prints them.", entries.len() - shown));
@@ -239,7 +239,7 @@ fn advice_lines(findings: &[&Finding], advice: &Advised) -> Vec<String> {
 pub(crate) fn explained_lines<'a>(
     source: &str,
     findings: impl Iterator<Item = &'a Finding>,
-    advice: &Advised,
+    advice: &Suggestions,
     style: Style,
 ) -> Vec<String> {
     let findings: Vec<_> = findings.filter(|finding| !finding.is_repeat).collect();

@@ -1,9 +1,9 @@
 //! What `push` would refuse in a tree whatever the registry has, such as two files for one subject.
 
 use super::history::History;
-use super::report::{SchemaReport, Verdict};
-use crate::push::graph::{Graph, SUBJECT_TAKEN, Unit};
-use crate::search::{Listing, Search};
+use super::report::{SchemaReport, SchemaResult};
+use crate::push::graph::{ImportGraph, SUBJECT_TAKEN, SchemaNode};
+use crate::search::{FileSearch, Listing};
 use crate::text::LinkedSchema;
 use crate::tree::FileTree;
 use registrar_client::{Error, Reporter};
@@ -13,14 +13,14 @@ use std::path::PathBuf;
 /// Returns the reports of the files at `paths` that `push` would refuse. A tree without a `registrar.toml` may be registered in
 /// another way, so there a fault that the earlier versions have too is only a warning.
 pub fn refusals(
-    search: &Search,
+    search: &FileSearch,
     paths: &[PathBuf],
     histories: &[History],
     reporter: &'static dyn Reporter,
 ) -> Result<Vec<SchemaReport>, Error> {
     let mut units = units_at(search, &FileTree::Disk, "", paths)?;
     let histories: HashMap<_, _> = histories.iter().map(|one| (one.new.own.identity(), one)).collect();
-    let differs = |unit: &Unit, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
+    let differs = |unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
         let history = histories.get(&unit.schema.own.identity());
         history.is_some_and(|one| !one.earlier.back().is_some_and(|old| is_same(old, &one.new)))
     };
@@ -40,7 +40,7 @@ pub fn refusals(
         };
         if let Some(finding) = unit.missing_imports() {
             if is_edited && search.project.exists() && unit.schema.validated().is_ok() {
-                reports.push(SchemaReport::failed(&unit.schema.own.label, Verdict::Refused, finding));
+                reports.push(SchemaReport::failed(&unit.schema.own.label, SchemaResult::Refused, finding));
                 continue;
             }
             warn(format!("push would refuse a new version of {}: {}", unit.schema.own.label, finding.message));
@@ -53,7 +53,7 @@ pub fn refusals(
         };
         let label = &unit.schema.own.label;
         if is_new || search.project.exists() {
-            reports.push(SchemaReport::failed(label, Verdict::Refused, finding));
+            reports.push(SchemaReport::failed(label, SchemaResult::Refused, finding));
         } else {
             warn(format!("push would refuse {label}: {}", finding.message));
         }
@@ -70,11 +70,11 @@ pub fn refusals(
 
 /// The versions in the layout of `apply` are left out, since they share their subject on purpose.
 pub(super) fn units_at(
-    search: &Search,
+    search: &FileSearch,
     tree: &FileTree<'_>,
     origin: &str,
     paths: &[PathBuf],
-) -> Result<Vec<Unit>, Error> {
+) -> Result<Vec<SchemaNode>, Error> {
     let (mut readers, mut all) = (Vec::new(), Vec::new());
     for path in paths {
         let Listing { reader, layout, mut schemas, .. } = search.list(tree, origin, path)?;
@@ -82,7 +82,7 @@ pub(super) fn units_at(
         all.extend(schemas.into_iter().map(|own| (readers.len(), own)));
         readers.push(reader);
     }
-    let mut graph = Graph::new(&mut readers, all, &search.project, search.project.context())?;
+    let mut graph = ImportGraph::new(&mut readers, all, &search.project, search.project.context())?;
     graph.refuse_shared_subjects();
     graph.refuse_unreachable_imports();
     Ok(graph.units)

@@ -5,7 +5,7 @@ use super::locate::{locate, place_of_fault};
 use super::printing::{GREEN, RED, Style, explained_lines};
 use crate::{InvalidText, LinkedSchema, SchemaText, Settings};
 use registrar_client::Reporter;
-use registrar_explain::{Advised, UpgradeOrder};
+use registrar_explain::{Suggestions, UpgradeOrder};
 use registrar_text::printable_line;
 use serde::Serialize;
 
@@ -17,7 +17,7 @@ pub struct SchemaReport {
     /// The label of the schema.
     pub source: String,
     /// The result in a word.
-    pub verdict: Verdict,
+    pub verdict: SchemaResult,
     /// The level that it was judged by.
     pub level: Option<&'static str>,
     /// Who must be upgraded first.
@@ -29,7 +29,7 @@ pub struct SchemaReport {
     pub warnings: Vec<Finding>,
     /// A fix, or other steps.
     #[serde(flatten)]
-    pub advice: Advised,
+    pub advice: Suggestions,
     /// Sentences on who depends on the subject.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub affected: Vec<String>,
@@ -45,7 +45,7 @@ pub struct SchemaReport {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, strum::Display, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 #[serde(into = "&'static str")]
-pub enum Verdict {
+pub enum SchemaResult {
     /// It has no earlier version.
     #[default]
     New,
@@ -76,10 +76,10 @@ impl SchemaReport {
     /// Returns the report of a schema that no registry would take.
     pub fn invalid(schema: &SchemaText, why: &InvalidText) -> Self {
         let finding = Finding { place: place_of_fault(schema, why), ..Finding::new("INVALID_SCHEMA", why.to_string()) };
-        Self::failed(&schema.label, Verdict::Invalid, finding)
+        Self::failed(&schema.label, SchemaResult::Invalid, finding)
     }
 
-    pub(crate) fn failed(source: &str, verdict: Verdict, finding: Finding) -> Self {
+    pub(crate) fn failed(source: &str, verdict: SchemaResult, finding: Finding) -> Self {
         Self { source: source.to_owned(), verdict, findings: vec![finding], ..Self::default() }
     }
 
@@ -117,7 +117,7 @@ impl SchemaReport {
         new: &LinkedSchema,
         reporter: &dyn Reporter,
     ) -> Self {
-        if self.verdict != Verdict::Incompatible {
+        if self.verdict != SchemaResult::Incompatible {
             return self;
         }
         let Some(reason) = settings.acceptance(old, new) else {
@@ -125,7 +125,7 @@ impl SchemaReport {
             return self;
         };
         reporter.warn(&format!("{} is incompatible, which is accepted: {reason}", self.source));
-        Self { verdict: Verdict::Accepted, findings: Vec::new(), advice: Advised::default(), ..self }
+        Self { verdict: SchemaResult::Accepted, findings: Vec::new(), advice: Suggestions::default(), ..self }
     }
 
     /// Makes the reports print each cause once.
@@ -138,7 +138,7 @@ impl SchemaReport {
     /// Returns whether nobody has edited the schema, and no import has changed anything that matters to it.
     pub fn is_unaffected(&self) -> bool {
         self.is_unedited
-            && matches!(self.verdict, Verdict::Compatible | Verdict::Clean)
+            && matches!(self.verdict, SchemaResult::Compatible | SchemaResult::Clean)
             && self.warnings.is_empty()
             && self.upgrade.is_none_or(|order| order == UpgradeOrder::Any)
     }

@@ -1,11 +1,11 @@
 //! The earlier versions that a git revision has: it is read, its files are paired with the new ones, and then their history is read.
 
 use super::history::{Comparison, Histories, Purpose};
+use super::history_reader::HistoryReader;
 use super::pairing::FormerKeys;
-use super::past::HistoryReader;
-use super::succession::{Change, Succession, successions};
+use super::subject_match::{Change, SubjectMatch, successions};
 use crate::git::Repository;
-use crate::search::{Entry, Key, SchemaSet, Search};
+use crate::search::{Entry, FileSearch, SchemaKey, SchemaSet};
 use crate::subjects::record_of;
 use crate::text::LinkedSchema;
 use crate::tree::real_path;
@@ -28,7 +28,7 @@ impl Revision<'_> {
     /// `new` must be what [`SchemaSet::absorb`] has made of the paths.
     pub fn histories(
         &self,
-        search: &Search,
+        search: &FileSearch,
         mut new: SchemaSet,
         purpose: Purpose,
         reporter: &'static dyn Reporter,
@@ -54,7 +54,7 @@ impl Revision<'_> {
     /// An edit of `registrar.toml` alone can end a field's encryption, so the revision's own tags and rules are needed.
     fn add_earlier_settings(
         &self,
-        search: &Search,
+        search: &FileSearch,
         repository: &Repository,
         comparison: &mut Comparison,
     ) -> Result<(), Error> {
@@ -101,7 +101,12 @@ impl Revision<'_> {
         Ok(repository)
     }
 
-    fn read(&self, search: &Search, repository: &Repository, new: &SchemaSet) -> Result<(SchemaSet, Change), Error> {
+    fn read(
+        &self,
+        search: &FileSearch,
+        repository: &Repository,
+        new: &SchemaSet,
+    ) -> Result<(SchemaSet, Change), Error> {
         let mut old = search.all_at(repository, self.name, self.paths, None)?;
         new.asked().try_for_each(|((file, _), _)| repository.check_fetched(file))?;
         let change = change_between(&old, new);
@@ -129,7 +134,7 @@ fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
     let names = |one: &LinkedSchema| {
         (record_of(one), one.own.links.needed.clone(), one.outline().ok().map(|all| all.namespace))
     };
-    let reaches_further = |(key, Entry { schema: new, .. }): (&Key, &Entry)| {
+    let reaches_further = |(key, Entry { schema: new, .. }): (&SchemaKey, &Entry)| {
         let old = &old.entries[key].schema;
         (imports_from_outside && old.imports != new.imports)
             || (old.own.text != new.own.text && names(old) != names(new))
@@ -145,8 +150,8 @@ fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
 
 /// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked if it
 /// has changed, but it is not linted.
-fn follow(succession: Succession, [new, old]: [&mut SchemaSet; 2], former: &mut FormerKeys, purpose: Purpose) {
-    let Succession { new: after, old: before, settings } = succession;
+fn follow(succession: SubjectMatch, [new, old]: [&mut SchemaSet; 2], former: &mut FormerKeys, purpose: Purpose) {
+    let SubjectMatch { new: after, old: before, settings } = succession;
     let key = new.key_of(&after);
     let old_key = old.key_of(&before);
     if !new.entries.contains_key(&key) {

@@ -3,15 +3,15 @@
 
 use super::history::History;
 use super::verdict::{CheckRules, Review};
-use super::{Finding, SchemaReport, Verdict};
-use crate::registered::{self, Depth, cause_first};
+use super::{Finding, SchemaReport, SchemaResult};
+use crate::registered::{self, HistoryDepth, cause_first};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use http::StatusCode;
 use registrar_api::{ErrorCode, SchemaString, Validation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
-use registrar_explain::missing::Lookup;
-use registrar_explain::{Advised, REGISTRY_FLAGS, for_caller};
+use registrar_explain::missing::FailedLookup;
+use registrar_explain::{REGISTRY_FLAGS, Suggestions, for_caller};
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
@@ -77,14 +77,19 @@ impl<'a> SubjectCheck<'a> {
                 cause_first(verdict.message.unwrap_or_else(|| verdict.errors.join(", "))).message,
             ));
         }
-        SchemaReport { source: new.own.label.clone(), verdict: Verdict::Refused, findings, ..SchemaReport::default() }
-            .located_in(new)
+        SchemaReport {
+            source: new.own.label.clone(),
+            verdict: SchemaResult::Refused,
+            findings,
+            ..SchemaReport::default()
+        }
+        .located_in(new)
     }
 
     /// Judges a schema. Without the `body` of a request, or with a level or policy, the verdict is made here.
-    pub async fn judge(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Error> {
+    pub async fn check_compatibility(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Error> {
         let (Some(body), None, None) = (body, self.level(), self.policy()) else {
-            return self.judge_here(new).await;
+            return self.check_locally(new).await;
         };
         let call = calls::check_compatibility(self.subject, body);
         let response = self.client.typed().respond(&call).await?;
@@ -93,9 +98,9 @@ impl<'a> SubjectCheck<'a> {
                 self.review
                     .reporter
                     .note("the registry cannot check against a whole subject, so the verdict is made here");
-                return self.judge_here(new).await;
+                return self.check_locally(new).await;
             }
-            Err(failure) if failure.is_not_found() => return self.judge_here(new).await,
+            Err(failure) if failure.is_not_found() => return self.check_locally(new).await,
             Err(failure) if response.status() == StatusCode::UNPROCESSABLE_ENTITY => {
                 let why = new.validated().err().unwrap_or_else(|| cause_first(failure).message.into());
                 return Ok(SchemaReport::invalid(&new.own, &why));
@@ -107,14 +112,14 @@ impl<'a> SubjectCheck<'a> {
             .await
             .is_ok_and(|config| config["compatibilityGroup"].is_string())
         {
-            return self.judge_here(new).await;
+            return self.check_locally(new).await;
         }
         let messages: Vec<_> = answer.messages.iter().flatten().map(ToString::to_string).collect();
         Ok(self.explain(new, answer.is_compatible, &messages).await)
     }
 
     async fn explain(&self, new: &LinkedSchema, is_compatible: bool, messages: &[String]) -> SchemaReport {
-        match self.judge_here(new).await {
+        match self.check_locally(new).await {
             Ok(own) if own.findings.is_empty() == is_compatible => return own,
             Ok(own) => {
                 self.review
@@ -126,17 +131,17 @@ impl<'a> SubjectCheck<'a> {
         if is_compatible {
             return SchemaReport {
                 source: new.own.label.clone(),
-                verdict: Verdict::Compatible,
+                verdict: SchemaResult::Compatible,
                 ..SchemaReport::default()
             };
         }
         let causes = messages.iter().filter(|message| !message.starts_with("{oldSchema:"));
         let causes: Vec<_> = causes.map(|message| cause_first(message.clone()).message).collect();
         let finding = Finding::new(REFUSED, causes.join(", "));
-        SchemaReport::failed(&new.own.label, Verdict::Incompatible, finding).located_in(new)
+        SchemaReport::failed(&new.own.label, SchemaResult::Incompatible, finding).located_in(new)
     }
 
-    async fn judge_here(&self, new: &LinkedSchema) -> Result<SchemaReport, Error> {
+    async fn check_locally(&self, new: &LinkedSchema) -> Result<SchemaReport, Error> {
         let mut config = registered::config(self.client, self.subject).await?;
         // The configuration of an alias decides nothing.
         let target = registered::alias_in(&config, self.subject).map(|target| target.to_string());
@@ -148,7 +153,7 @@ impl<'a> SubjectCheck<'a> {
             self.policy().or(config["compatibilityPolicy"].as_str().and_then(Policy::parse)).unwrap_or(Policy::Strict);
         let rules =
             CheckRules { level, policy, subject: target.as_deref().or(Some(self.subject)), review: self.review };
-        let depth = if level.is_transitive() { Depth::Live } else { Depth::Latest };
+        let depth = if level.is_transitive() { HistoryDepth::Live } else { HistoryDepth::Latest };
         let group = self.group(&config).await?;
         let is_in_group = |version: &Value| {
             group.as_ref().is_none_or(|(name, value)| version["metadata"]["properties"][name] == *value)
@@ -156,16 +161,16 @@ impl<'a> SubjectCheck<'a> {
         let earlier = registered::versions_where(self.client, self.subject, depth, is_in_group).await?;
         let mut history = History { settings: self.settings.clone(), ..History::new(new.clone(), earlier) };
         if self.review.reads_all_versions
-            && depth == Depth::Latest
+            && depth == HistoryDepth::Latest
             && let Some(latest) = history.earlier.back()
         {
-            let live = registered::versions_where(self.client, self.subject, Depth::Live, is_in_group).await?;
+            let live = registered::versions_where(self.client, self.subject, HistoryDepth::Live, is_in_group).await?;
             history.older = live.into_iter().take_while(|old| old.own.label != latest.own.label).collect();
         }
-        let mut report = rules.judge(&history)?;
+        let mut report = rules.check_compatibility(&history)?;
         if let Err(failure) = self.confirm_advice(new, &mut report).await {
             self.review.reporter.note(&format!("no advice is given, since it could not be confirmed: {failure}"));
-            report.advice = Advised::default();
+            report.advice = Suggestions::default();
             report.name_remedies();
         }
         Ok(report)
@@ -180,13 +185,14 @@ impl<'a> SubjectCheck<'a> {
         });
         report.advice.confirm(&self.client.typed(), &dry_run).await?;
         report.name_remedies();
-        if report.verdict == Verdict::Incompatible {
+        if report.verdict == SchemaResult::Incompatible {
             let schema = SchemaString {
                 schema_type: new.own.schema_type.name().into(),
                 schema: new.own.text.clone().into(),
                 ..SchemaString::default()
             };
-            let sent = Lookup { subject: Subject::parse(self.subject), schema, normalize: false, had_contract: false };
+            let sent =
+                FailedLookup { subject: Subject::parse(self.subject), schema, normalize: false, had_contract: false };
             if let Some(mistake) = sent.usual_mistake(&self.client.typed()).await? {
                 report.advice.ways_out.insert(0, mistake);
             }

@@ -3,14 +3,14 @@
 use super::hazards::find_file_hazards;
 use super::history::History;
 use super::losses::LossSearch;
-use super::{Finding, SchemaReport, Verdict};
+use super::{Finding, SchemaReport, SchemaResult};
 use crate::LinkedSchema;
 use std::path::Path;
 
 use registrar_client::{Error, Reporter};
 use registrar_explain::{
-    ExampleSearch, Explainer, Question, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, Safety, SettingPlace, Situation,
-    UpgradeOrder, Version,
+    AdviceRequest, ExampleSearch, Explainer, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace, SettingSources,
+    UpgradeOrder, UpgradeSafety, Version,
 };
 use registrar_formats::review::Direction;
 use registrar_formats::{Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, compatibility_with};
@@ -59,14 +59,14 @@ impl Review {
     }
 
     /// Judges a schema without a registry.
-    pub fn judge(&self, history: &History) -> Result<SchemaReport, Error> {
+    pub fn check_compatibility(&self, history: &History) -> Result<SchemaReport, Error> {
         let rules = CheckRules {
             level: self.level_for(history),
             policy: self.policy_for(history),
             subject: None,
             review: self,
         };
-        let mut report = rules.judge(history)?;
+        let mut report = rules.check_compatibility(history)?;
         report.warnings.extend(find_file_hazards(history)?);
         report.is_unedited = history.earlier.back().is_some_and(|old| {
             old.own.text == history.new.own.text && old.own.path().file_name() == history.new.own.path().file_name()
@@ -87,7 +87,7 @@ pub(super) struct CheckRules<'a> {
 
 impl CheckRules<'_> {
     /// Compares in both directions at every level, since the order of upgrades depends on both.
-    pub(super) fn judge(self, history: &History) -> Result<SchemaReport, Error> {
+    pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
         let own = &history.new.own;
         let source = own.label.clone();
         let level = Some(self.level.name());
@@ -96,7 +96,7 @@ impl CheckRules<'_> {
             let upgrade = Some(UpgradeOrder::Any);
             return Ok(SchemaReport {
                 source,
-                verdict: Verdict::Compatible,
+                verdict: SchemaResult::Compatible,
                 level,
                 upgrade,
                 ..SchemaReport::default()
@@ -107,7 +107,7 @@ impl CheckRules<'_> {
             Err(error) => return Ok(SchemaReport::invalid(own, &error)),
         };
         if history.earlier.is_empty() {
-            return Ok(SchemaReport { source, verdict: Verdict::New, ..SchemaReport::default() });
+            return Ok(SchemaReport { source, verdict: SchemaResult::New, ..SchemaReport::default() });
         }
         let new = history.new.version(new);
         let version = |old: &LinkedSchema| Ok(old.version(old.parsed()?));
@@ -117,7 +117,7 @@ impl CheckRules<'_> {
             rules: self,
             new: &new,
             explainer: Explainer::new(&self.review.examples),
-            safety: Safety::default(),
+            safety: UpgradeSafety::default(),
             report,
         };
         comparer.explainer.set_policy(self.policy);
@@ -130,7 +130,7 @@ impl CheckRules<'_> {
         }
         comparer.add_drift(history)?;
         let mut report = SchemaReport { upgrade: comparer.safety.order(), ..comparer.report }.located_in(&history.new);
-        report.verdict = if report.findings.is_empty() { Verdict::Compatible } else { Verdict::Incompatible };
+        report.verdict = if report.findings.is_empty() { SchemaResult::Compatible } else { SchemaResult::Incompatible };
         let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
         if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
             report.advice = self.advice(history, &new, &earlier, &report.findings);
@@ -148,9 +148,9 @@ impl CheckRules<'_> {
         new: &Version,
         earlier: &[Version],
         findings: &[Finding],
-    ) -> registrar_explain::Advised {
+    ) -> registrar_explain::Suggestions {
         let own = &history.new.own;
-        let question = Question {
+        let question = AdviceRequest {
             new,
             text: &own.text,
             is_as_written: !own.is_converted(),
@@ -176,14 +176,14 @@ impl CheckRules<'_> {
         })
     }
 
-    fn situation(self, History { new, settings, .. }: &History) -> Situation {
+    fn situation(self, History { new, settings, .. }: &History) -> SettingSources {
         let place = |has_flag: bool, configured: Option<&SettingPlace>| match (configured, self.subject) {
             _ if has_flag => SettingPlace::Flag,
             (None | Some(SettingPlace::Project(_, None)), Some(subject)) => SettingPlace::Subject(subject.to_owned()),
             (Some(place), _) => place.clone(),
             (None, None) => SettingPlace::Flag,
         };
-        Situation {
+        SettingSources {
             level: place(self.review.level.is_some(), settings.level_place.as_ref()),
             policy: place(self.review.policy.is_some(), settings.policy_place.as_ref()),
             subject: self.subject.map(str::to_owned),
@@ -202,7 +202,7 @@ struct Comparer<'a> {
     rules: CheckRules<'a>,
     new: &'a Version,
     explainer: Explainer,
-    safety: Safety,
+    safety: UpgradeSafety,
     report: SchemaReport,
 }
 

@@ -6,7 +6,7 @@ use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::REVISION;
 use crate::table::attributes::{Attributes, binary, number};
-use crate::table::{Change, Item, Range, Test};
+use crate::table::{Change, Condition, Item, Range};
 use crate::versions::row::BODY;
 use crate::{PlanName, Store, StoreError};
 use futures_util::future::try_join;
@@ -100,7 +100,7 @@ fn change_key(id: KeyId, revision: u64, change: &Change) -> Plan {
     plan.push(
         Key::ListedKey(id),
         change.clone(),
-        vec![Guard::new(GuardName::KeyRevision, Test::Counts(REVISION, revision))],
+        vec![Guard::new(GuardName::KeyRevision, Condition::Counts(REVISION, revision))],
     );
     (0..KEY_COPIES).for_each(|copy| plan.push(Key::KeyCopy(id, copy), change.clone(), Vec::new()));
     plan

@@ -5,7 +5,7 @@ use super::key::KEYS_PK;
 use super::keys::KEY_COPIES;
 use super::{Epoch, KeyId, KeyItem, PolicyItem};
 use crate::response_cache::{Moment, ReadAt};
-use crate::table::{Address, Consistency, Found, Item, Range};
+use crate::table::{Consistency, Item, PrimaryKey, Range, ReadOutcome};
 use crate::{COPIES, Key, ProtocolStep, ReadSet, Store, StoreError};
 use futures_util::future::{join, try_join};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -23,7 +23,7 @@ pub struct AccessItems {
     pub key: Option<KeyItem>,
     id: Option<KeyId>,
     /// The item of the epoch, and then the item of the key. They are equal for all copies.
-    found: Vec<Found>,
+    found: Vec<ReadOutcome>,
     /// When they were last known to be current.
     pub(crate) read: ReadAt,
     /// The read that found the key. `None` if the table has no outage watch.
@@ -68,11 +68,11 @@ impl AccessItems {
 
     fn decode(
         id: Option<KeyId>,
-        found: Vec<Found>,
+        found: Vec<ReadOutcome>,
         moment: Moment,
         read_set: Option<Arc<ReadSet>>,
     ) -> Result<Self, StoreError> {
-        let mut items = found.iter().cloned().map(Found::into_item);
+        let mut items = found.iter().cloned().map(ReadOutcome::into_item);
         let epoch = Epoch::decode(items.next().flatten().as_ref())?;
         let key = items.next().flatten().as_ref().map(KeyItem::decode).transpose()?;
         Ok(Self {
@@ -98,7 +98,7 @@ pub(crate) struct PendingAuthorization {
 }
 
 impl PendingAuthorization {
-    fn settle(&self, found: &[Found]) -> bool {
+    fn settle(&self, found: &[ReadOutcome]) -> bool {
         let is_unchanged = found == self.expected.found;
         if is_unchanged {
             self.expected.read.renew(self.began);
@@ -131,16 +131,16 @@ impl Store {
                 Vec::new()
             }
         };
-        let epoch = Found::from((policy.epoch.number > 0).then(|| Item::new("#", policy.epoch.attributes())));
+        let epoch = ReadOutcome::from((policy.epoch.number > 0).then(|| Item::new("#", policy.epoch.attributes())));
         let mut guesses = vec![self.guess(None, vec![epoch.clone()])?];
         for key in listed {
-            let copy = Found::Item(Item::new("#", key.attributes()));
+            let copy = ReadOutcome::Item(Item::new("#", key.attributes()));
             guesses.push(self.guess(Some(KeyItem::decode(&key)?.id), vec![epoch.clone(), copy])?);
         }
         Ok((policy, guesses))
     }
 
-    fn guess(&self, id: Option<KeyId>, found: Vec<Found>) -> Result<AccessItems, StoreError> {
+    fn guess(&self, id: Option<KeyId>, found: Vec<ReadOutcome>) -> Result<AccessItems, StoreError> {
         let (store, read_set) = self.clone().recording(ReadSet::of_caller());
         let addresses = self.any_copies(id);
         store.before_reading(addresses.iter().map(|address| &address.pk));
@@ -210,8 +210,8 @@ impl Store {
     pub(crate) async fn read_with(
         &self,
         pending_authorization: &PendingAuthorization,
-        addresses: &[Address],
-    ) -> Result<Vec<Found>, StoreError> {
+        addresses: &[PrimaryKey],
+    ) -> Result<Vec<ReadOutcome>, StoreError> {
         let mut all = self.any_copies(pending_authorization.expected.id);
         let own = all.len();
         all.extend_from_slice(addresses);
@@ -226,7 +226,7 @@ impl Store {
         go_on_if(holds).map(|()| items)
     }
 
-    fn any_copies(&self, id: Option<KeyId>) -> Vec<Address> {
+    fn any_copies(&self, id: Option<KeyId>) -> Vec<PrimaryKey> {
         let [first, second, ..] = self.runtime().entropy.next().to_le_bytes();
         let key = id.map(|id| Key::KeyCopy(id, second % KEY_COPIES));
         [Key::Epoch(first % COPIES)].iter().chain(&key).map(Key::address).collect()

@@ -4,7 +4,7 @@ use crate::audit::fingerprint;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::REVISION;
 use crate::table::attributes::{Attributes, binary, number, text};
-use crate::table::{Change, Item, Test};
+use crate::table::{Change, Condition, Item};
 use crate::{COPIES, Key, PlanName, Store, StoreError};
 use registrar_model::Sha256Hash;
 use std::fmt;
@@ -63,7 +63,7 @@ pub fn set_policy(policy: &PolicyItem) -> Plan {
     let mut item = policy.epoch.attributes();
     (0..COPIES).for_each(|copy| plan.push(Key::Epoch(copy), Change::Put(item.clone()), Vec::new()));
     item.extend(texts(&policy.grants, &policy.cedar));
-    let guard = Guard::new(GuardName::PolicyEpoch, Test::Counts(REVISION, policy.epoch.number.saturating_sub(1)));
+    let guard = Guard::new(GuardName::PolicyEpoch, Condition::Counts(REVISION, policy.epoch.number.saturating_sub(1)));
     plan.push(Key::Policy, Change::Put(item), vec![guard]);
     plan
 }
@@ -74,7 +74,7 @@ impl PolicyItem {
         let mut plan = set_policy(self);
         let guards = plan.actions.iter_mut().flat_map(|action| &mut action.guards);
         for guard in guards.filter(|guard| guard.name == GuardName::PolicyEpoch) {
-            guard.test = Test::Counts(REVISION, old);
+            guard.test = Condition::Counts(REVISION, old);
         }
         plan
     }

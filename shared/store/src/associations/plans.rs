@@ -5,13 +5,13 @@ use super::item::{BODY, ResourceItem};
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
-use crate::response_cache::epochs::Raise;
+use crate::response_cache::epochs::EpochUpdate;
 use crate::subjects::delete::{purge, unreferenced};
 use crate::subjects::directory;
 use crate::subjects::head::{ASSOCIATIONS, STRONG};
-use crate::subjects::seen::Seen;
+use crate::subjects::snapshot::SubjectSnapshot;
 use crate::table::attributes::{binary, number};
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Association, Lifecycle, Resource, Subject};
 
 /// A change of a resource's associations that has been decided.
@@ -31,7 +31,7 @@ pub struct AssociationChange<'a> {
 #[derive(Clone, Copy, Debug)]
 pub struct AssociatedSubject<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// Whether the subject is deleted permanently, with all its versions; a sweep removes the rows.
     pub goes: bool,
 }
@@ -40,7 +40,7 @@ pub struct AssociatedSubject<'a> {
 pub fn change_associations(change: &AssociationChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Associate);
     if change.subjects.iter().any(|subject| subject.goes) {
-        plan.raise = Raise::Subjects;
+        plan.raise = EpochUpdate::Subjects;
     }
     write_resource(&mut plan, change);
     write_associations(&mut plan, change);
@@ -59,9 +59,9 @@ impl AssociationChange<'_> {
 
 /// The condition compares the bytes that were read, so that it notices a resource that was deleted and created again.
 fn write_resource(plan: &mut Plan, change: &AssociationChange<'_>) {
-    let seen = change
-        .before
-        .map_or(Test::Absent, |item| Test::Is(BODY, binary(encode_resource(&item.resource, &item.associations))));
+    let seen = change.before.map_or(Condition::Absent, |item| {
+        Condition::Is(BODY, binary(encode_resource(&item.resource, &item.associations)))
+    });
     let guard = Guard::new(GuardName::ResourceSeen, seen);
     let new = || item(change.resource, change.after);
     let write = || if change.after.is_empty() { Change::Delete } else { Change::Put(new()) };

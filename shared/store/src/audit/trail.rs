@@ -5,7 +5,7 @@ use super::key::{EVENT_PREFIX, events_pk};
 use super::{AuditEvent, Author, EventId};
 use crate::subjects::key::subject_pk;
 use crate::table::attributes::{Attributes, text};
-use crate::table::{Change, Outcome, Range};
+use crate::table::{Change, Range, TransactionOutcome};
 use crate::{Key, Plan, PlanName, Store, StoreError};
 use futures_util::future::try_join_all;
 use registrar_model::Subject;
@@ -93,7 +93,7 @@ impl Store {
                 .iter()
                 .flat_map(AuditEvent::keys)
                 .for_each(|key| plan.push(key, Change::Delete, Vec::new()));
-            if expired == 0 || self.commit(plan).await? == Outcome::Overtaken {
+            if expired == 0 || self.commit(plan).await? == TransactionOutcome::Conflict {
                 return Ok(removed);
             }
             removed += expired;

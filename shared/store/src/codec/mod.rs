@@ -7,7 +7,7 @@ pub(crate) mod sealing;
 mod writer;
 
 pub(crate) use reader::Reader;
-pub(crate) use sealing::Vault;
+pub(crate) use sealing::MetadataCipher;
 pub(crate) use writer::Writer;
 
 /// The format of values without a seal. Readers refuse a format that they do not know; a new member needs a new number.

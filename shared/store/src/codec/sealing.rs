@@ -2,7 +2,7 @@
 
 use super::{Reader, Writer};
 use crate::StoreError;
-use crate::keyring::{Keyring, SealPlace, Sealed, Slot};
+use crate::keyring::{EncryptedValue, Keyring, SealPlace, Slot};
 use registrar_model::{JavaString, Metadata};
 use std::collections::BTreeMap;
 
@@ -13,22 +13,22 @@ const AES_256_GCM: u8 = 1;
 
 /// The keys, and the place whose values are written or read.
 #[derive(Clone, Copy)]
-pub(crate) struct Vault<'a> {
+pub(crate) struct MetadataCipher<'a> {
     pub(crate) keys: &'a Keyring,
     pub(crate) place: SealPlace<'a>,
 }
 
 /// Sealed values by property.
-pub(crate) type Seals<'a> = BTreeMap<&'a JavaString, Sealed>;
+pub(crate) type EncryptedValues<'a> = BTreeMap<&'a JavaString, EncryptedValue>;
 
-impl Vault<'_> {
+impl MetadataCipher<'_> {
     /// Seals the sensitive values; none without a key.
     pub(crate) fn seal<'a>(
         &self,
         member: &'static str,
         metadata: Option<&'a Metadata>,
-    ) -> Result<Seals<'a>, StoreError> {
-        let mut seals = Seals::new();
+    ) -> Result<EncryptedValues<'a>, StoreError> {
+        let mut seals = EncryptedValues::new();
         let Some(metadata) = metadata else { return Ok(seals) };
         for (property, value) in metadata.properties.iter().filter(|(name, _)| metadata.sensitive.contains(*name)) {
             let slot = Slot { place: self.place, member, property: property.as_str() };
@@ -39,11 +39,11 @@ impl Vault<'_> {
 }
 
 /// A writer for a value with these seals. Without any, the bytes are those of versions that know no seals.
-pub(crate) fn writer_for(seals: &[&Seals<'_>]) -> Writer {
+pub(crate) fn writer_for(seals: &[&EncryptedValues<'_>]) -> Writer {
     if seals.iter().all(|seals| seals.is_empty()) { Writer::new() } else { Writer::sealed() }
 }
 
-pub(crate) fn write_metadata(w: &mut Writer, metadata: &Metadata, seals: &Seals<'_>) {
+pub(crate) fn write_metadata(w: &mut Writer, metadata: &Metadata, seals: &EncryptedValues<'_>) {
     w.list(metadata.tags.iter(), |w, (path, tags)| {
         w.text(path.as_str());
         w.list(tags.iter(), |w, tag| w.text(tag.as_str()));
@@ -65,7 +65,7 @@ pub(crate) fn write_metadata(w: &mut Writer, metadata: &Metadata, seals: &Seals<
 
 pub(crate) fn read_metadata(
     r: &mut Reader<'_>,
-    vault: &Vault<'_>,
+    vault: &MetadataCipher<'_>,
     member: &'static str,
 ) -> Result<Metadata, StoreError> {
     Ok(Metadata {
@@ -81,14 +81,14 @@ pub(crate) fn read_metadata(
 
 fn read_value(
     r: &mut Reader<'_>,
-    vault: &Vault<'_>,
+    vault: &MetadataCipher<'_>,
     member: &'static str,
     property: &str,
 ) -> Result<String, StoreError> {
     match if r.is_sealed() { r.byte()? } else { CLEAR } {
         CLEAR => r.text(),
         AES_256_GCM => {
-            let sealed = Sealed { key: r.text()?, bytes: r.bytes()?.to_vec() };
+            let sealed = EncryptedValue { key: r.text()?, bytes: r.bytes()?.to_vec() };
             vault.keys.open(&sealed, &Slot { place: vault.place, member, property })
         }
         other => {

@@ -6,7 +6,7 @@ use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::REVISION;
 use crate::table::attributes::text;
-use crate::table::{Change, Edit, Test};
+use crate::table::{Change, Condition, Edit};
 use registrar_model::{ContextName, Update};
 
 /// The transaction that creates a context, or changes the description of an existing one.
@@ -26,7 +26,7 @@ pub fn describe_context(context: &ContextName, description: &Update<String>) -> 
 /// `revision`. A registration that commits later has read them since, and noted that in the record first.
 pub fn remove_context(context: &ContextName, revision: u64) -> Plan {
     let mut plan = Plan::new(PlanName::RemoveContext);
-    let guards = vec![Guard::new(GuardName::ContextUnused, Test::Below(REVISION, revision))];
+    let guards = vec![Guard::new(GuardName::ContextUnused, Condition::Below(REVISION, revision))];
     plan.push(Key::Context(context.clone()), Change::Delete, guards);
     plan
 }

@@ -1,13 +1,13 @@
 //! The counts: they agree with the items, unless they say that they need a recount.
 
-use super::{TableCounts, Tally};
+use super::{RunningCounts, TableCounts};
 use crate::verify::Items;
 use crate::verify::report::{Report, address};
 use crate::{StoreError, counts};
 
 /// Counts that claim to be exact are exact.
 pub(crate) fn check_counts(found: &Items, report: &mut Report) -> Result<(), StoreError> {
-    let mut tally = Tally::default();
+    let mut tally = RunningCounts::default();
     found.iter().try_for_each(|((pk, _), item)| tally.note(pk, item))?;
     let TableCounts { counts, needs_recount, .. } =
         TableCounts::of(counts::keys().filter_map(|key| found.get(&address(&key))))?;

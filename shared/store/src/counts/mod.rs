@@ -2,7 +2,7 @@
 //!
 //! A transaction that changes a number adds its change to one of 256 counters, chosen by its subject. So the numbers are exact after
 //! any death of a process, and writers of different subjects rarely meet. The base item has what the counters lack: the numbers of
-//! data that are older than they are. No answer about a schema depends on any of them.
+//! data that are older than they are. No response about a schema depends on any of them.
 
 mod gauges;
 pub(crate) mod invariants;
@@ -11,7 +11,7 @@ mod recount;
 mod tally;
 
 pub use gauges::{Counts, Gauge};
-pub(crate) use tally::Tally;
+pub(crate) use tally::RunningCounts;
 
 use crate::protocol::key::{Key, SHARDS};
 use crate::protocol::plan::{Action, Plan};

@@ -3,13 +3,13 @@
 //! A scan is of no single moment. But each commit that changes a number also changes a counter. So if the counters are the same before
 //! and after a scan, it has seen the numbers of one moment. The base item then gets the difference, which later commits keep true.
 
-use super::tally::{Tally, UntypedId};
+use super::tally::{RunningCounts, UntypedId};
 use super::{Counts, EXACT, Gauge, counts_in, is_old_shard};
 use crate::protocol::key::Key;
 use crate::protocol::scan::SIDE_BY_SIDE;
 use crate::schemas::fingerprint::TYPE;
 use crate::table::attributes::{Attributes, number, text};
-use crate::table::{Change, Edit, Item, Outcome, Test, Value, Write};
+use crate::table::{Change, Condition, Edit, Item, TransactionOutcome, Value, Write};
 use crate::versions::row::{ID, WRITTEN};
 use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
@@ -28,7 +28,7 @@ impl Store {
             let counted = self.count_items().await?;
             let store = self.for_step();
             if store.counts_partitions().await? == before
-                && store.send_writes(store.correction(&before, counted)?).await? == Outcome::Committed
+                && store.send_writes(store.correction(&before, counted)?).await? == TransactionOutcome::Committed
             {
                 return Ok(());
             }
@@ -39,7 +39,7 @@ impl Store {
     }
 
     async fn count_items(&self) -> Result<Counts, StoreError> {
-        let mut tally = Tally::default();
+        let mut tally = RunningCounts::default();
         self.scan_each(|address, item| tally.note(&address.pk, &item)).await?;
         for group in tally.untyped.chunks(SIDE_BY_SIDE) {
             for gauge in try_join_all(group.iter().map(|id| self.add_type(id))).await?.into_iter().flatten() {
@@ -55,7 +55,11 @@ impl Store {
         let Some(schema_type) = store.schema_type(context, *id).await? else { return Ok(None) };
         let change = Change::Update(vec![Edit::Set(TYPE, text(schema_type.name()))]);
         store
-            .write_each(vec![Write { address: address.clone(), change, tests: vec![Test::Is(ID, number(id.get()))] }])
+            .write_each(vec![Write {
+                address: address.clone(),
+                change,
+                tests: vec![Condition::Is(ID, number(id.get()))],
+            }])
             .await?;
         Ok(Some(Gauge::of(schema_type)))
     }
@@ -66,7 +70,7 @@ impl Store {
         for (partition, shard) in partitions.iter().zip(0..) {
             for item in partition.iter().filter(|item| item.sort_key() != Key::CountsBase.sk()) {
                 if is_old_shard(item) {
-                    let tests = vec![Test::Counts(WRITTEN, Attributes::of(item).count(WRITTEN)?)];
+                    let tests = vec![Condition::Counts(WRITTEN, Attributes::of(item).count(WRITTEN)?)];
                     writes.push(Write { address: Key::OldCounts(shard).address(), change: Change::Delete, tests });
                 } else {
                     counted -= counts_in(item)?;

@@ -4,13 +4,13 @@ use super::{Counts, Gauge};
 use crate::schemas::fingerprint::Fingerprint;
 use crate::subjects::head::{LIVE, PURGE_REVISION, TOTAL};
 use crate::table::attributes::Attributes;
-use crate::table::{Address, Item};
+use crate::table::{Item, PrimaryKey};
 use crate::{Key, StoreError};
 use registrar_model::{ContextName, SchemaId};
 
 /// The count so far.
 #[derive(Debug, Default)]
-pub(crate) struct Tally {
+pub(crate) struct RunningCounts {
     pub(crate) counts: Counts,
     /// The ids that are not counted, since their items do not name a language.
     pub(crate) untyped: Vec<UntypedId>,
@@ -19,12 +19,12 @@ pub(crate) struct Tally {
 /// A fingerprint, or the item of another id, of layout 1.
 #[derive(Debug)]
 pub(crate) struct UntypedId {
-    pub(super) address: Address,
+    pub(super) address: PrimaryKey,
     pub(super) context: ContextName,
     pub(super) id: SchemaId,
 }
 
-impl Tally {
+impl RunningCounts {
     /// Counts subjects and versions by the heads. Each id has one item in the partition of its fingerprint.
     pub(crate) fn note(&mut self, pk: &str, item: &Item) -> Result<(), StoreError> {
         match Key::parse(pk, item.sort_key()) {
@@ -38,7 +38,7 @@ impl Tally {
                 if let Some(schema_type) = schema_type {
                     self.counts[Gauge::of(schema_type)] += 1;
                 } else {
-                    let address = Address { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
+                    let address = PrimaryKey { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
                     self.untyped.push(UntypedId { address, context, id });
                 }
             }

@@ -5,7 +5,7 @@
 use super::items::DRAFTS_REVISION;
 use super::key::DRAFT_INDEX_PK;
 use crate::table::attributes::{Attributes, text};
-use crate::table::{Change, Edit, Item, Outcome, Range, Test, Value, Write};
+use crate::table::{Change, Condition, Edit, Item, Range, TransactionOutcome, Value, Write};
 use crate::verify::report::Address;
 use crate::{DraftList, Items, Key, Store, StoreError, layout};
 use registrar_model::Subject;
@@ -90,7 +90,7 @@ impl Store {
         let mut budget = self.retry_budget();
         loop {
             let list = self.drafts(subject).await?;
-            let unchanged = vec![Test::Counts(DRAFTS_REVISION, list.revision)];
+            let unchanged = vec![Condition::Counts(DRAFTS_REVISION, list.revision)];
             let writes = vec![
                 Write { address: Key::Drafts(subject.clone()).address(), change: Change::Check, tests: unchanged },
                 Write {
@@ -99,7 +99,7 @@ impl Store {
                     tests: Vec::new(),
                 },
             ];
-            if self.send_writes(writes).await? == Outcome::Committed {
+            if self.send_writes(writes).await? == TransactionOutcome::Committed {
                 return Ok(());
             }
             budget.conflict("index the drafts").await?;

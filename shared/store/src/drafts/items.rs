@@ -7,7 +7,7 @@ use crate::schemas::body::CHUNK_BYTES;
 use crate::table::attributes::{Attributes, binary, number};
 use crate::table::{Change, Item};
 use crate::versions::row::BODY;
-use crate::{Fetched, Key, Store, StoreError};
+use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{SchemaContent, SchemaType, Sha256Hash, Subject};
 use std::fmt;
 
@@ -91,7 +91,7 @@ impl DraftList {
     }
 }
 
-impl Fetched {
+impl FetchedItems {
     /// The list of the drafts of a subject.
     pub fn drafts(&self, subject: &Subject) -> Result<DraftList, StoreError> {
         DraftList::decode(self.item(&Key::Drafts(subject.clone())))
@@ -108,7 +108,12 @@ impl Store {
     ///
     /// # Errors
     /// [`StoreError::Locked`] if the store lacks the key of a sensitive value.
-    pub fn draft(&self, fetched: &Fetched, subject: &Subject, entry: &DraftEntry) -> Result<Option<Draft>, StoreError> {
+    pub fn draft(
+        &self,
+        fetched: &FetchedItems,
+        subject: &Subject,
+        entry: &DraftEntry,
+    ) -> Result<Option<Draft>, StoreError> {
         let Some(item) = fetched.item(&Key::Draft(subject.clone(), entry.number)) else { return Ok(None) };
         let content = self.content(Attributes::of(item).binary(BODY)?, entry.hash)?;
         Ok(Some(Draft { entry: entry.clone(), content }))

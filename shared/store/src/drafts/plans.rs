@@ -6,15 +6,15 @@ use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::REVISION;
-use crate::subjects::seen::Seen;
+use crate::subjects::snapshot::SubjectSnapshot;
 use crate::table::attributes::binary;
-use crate::table::{Change, Test};
+use crate::table::{Change, Condition};
 use crate::versions::row::BODY;
 use crate::{Body, DraftEntry, DraftList, DraftNumber};
 use registrar_model::Subject;
 
 /// The transaction that adds a draft to the list that was read.
-pub fn add_draft(seen: Seen<'_>, read: &DraftList, entry: &DraftEntry, body: &Body) -> Plan {
+pub fn add_draft(seen: SubjectSnapshot<'_>, read: &DraftList, entry: &DraftEntry, body: &Body) -> Plan {
     let mut plan = beside(seen);
     let mut list = DraftList { last: entry.number, ..read.clone() };
     list.entries.push(entry.clone());
@@ -25,7 +25,7 @@ pub fn add_draft(seen: Seen<'_>, read: &DraftList, entry: &DraftEntry, body: &Bo
 }
 
 /// The transaction that removes a draft and makes no version.
-pub fn remove_draft(seen: Seen<'_>, read: &DraftList, number: DraftNumber) -> Plan {
+pub fn remove_draft(seen: SubjectSnapshot<'_>, read: &DraftList, number: DraftNumber) -> Plan {
     let mut plan = beside(seen);
     take_draft(&mut plan, seen.subject, read, number);
     plan
@@ -40,9 +40,9 @@ pub fn take_draft(plan: &mut Plan, subject: &Subject, read: &DraftList, number: 
 }
 
 /// The head is checked and not written, so that a draft makes no registration start again.
-fn beside(seen: Seen<'_>) -> Plan {
+fn beside(seen: SubjectSnapshot<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::SetDrafts);
-    let guard = Guard::new(GuardName::HeadRevision, Test::Counts(REVISION, seen.head.revision));
+    let guard = Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, seen.head.revision));
     plan.push(Key::Head(seen.subject.clone()), Change::Check, vec![guard]);
     seen.settings.iter().for_each(|settings| settings.check(&mut plan));
     plan
@@ -50,7 +50,7 @@ fn beside(seen: Seen<'_>) -> Plan {
 
 /// `list` still has the revision that was read.
 fn write_list(plan: &mut Plan, subject: &Subject, mut list: DraftList) {
-    let guard = Guard::new(GuardName::DraftsRevision, Test::Counts(DRAFTS_REVISION, list.revision));
+    let guard = Guard::new(GuardName::DraftsRevision, Condition::Counts(DRAFTS_REVISION, list.revision));
     list.revision += 1;
     plan.push(Key::Drafts(subject.clone()), list.put(), vec![guard]);
     plan.push(Key::drafted(subject), entry_for(subject, &list), Vec::new());

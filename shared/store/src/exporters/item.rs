@@ -2,11 +2,11 @@
 
 use super::key::{EXPORTER_PREFIX, EXPORTERS_PK};
 use crate::codec::{Reader, Writer};
-use crate::keyring::{SealPlace, Sealed, Slot};
+use crate::keyring::{EncryptedValue, SealPlace, Slot};
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::REVISION;
 use crate::table::attributes::{Attributes, binary, number};
-use crate::table::{Change, Item, Range, Test};
+use crate::table::{Change, Condition, Item, Range};
 use crate::versions::row::BODY;
 use crate::{Key, PlanName, Store, StoreError};
 use std::collections::BTreeMap;
@@ -53,7 +53,7 @@ pub enum ExporterValue {
 
 /// A sealed secret.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ExporterSecret(Sealed);
+pub struct ExporterSecret(EncryptedValue);
 
 impl ExporterItem {
     /// The settings that only registrar has. Each is `true` or `false`.
@@ -130,7 +130,7 @@ fn read_value(reader: &mut Reader<'_>) -> Result<ExporterValue, StoreError> {
     if !reader.flag()? {
         return reader.text().map(ExporterValue::Plain);
     }
-    Ok(ExporterValue::Secret(ExporterSecret(Sealed { key: reader.text()?, bytes: reader.bytes()?.to_vec() })))
+    Ok(ExporterValue::Secret(ExporterSecret(EncryptedValue { key: reader.text()?, bytes: reader.bytes()?.to_vec() })))
 }
 
 /// The transaction that creates an exporter, or replaces its previous revision.
@@ -151,7 +151,7 @@ pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
 /// An exporter is guarded as a key is. Its name can be used again, so the revision counts only together with the instance.
 fn change(exporter: &ExporterItem, revision: u64, change: Change) -> Plan {
     let instance = if revision == 0 { 0 } else { exporter.instance };
-    let tests = [Test::Counts(REVISION, revision), Test::Counts(INSTANCE, instance)];
+    let tests = [Condition::Counts(REVISION, revision), Condition::Counts(INSTANCE, instance)];
     let mut plan = Plan::new(PlanName::SetKey);
     let guards = tests.map(|test| Guard::new(GuardName::KeyRevision, test));
     plan.push(Key::Exporter(exporter.name.clone()), change, guards.into());

@@ -5,7 +5,7 @@ use crate::codec::{Reader, Writer};
 use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::subjects::key::subject_hash;
 use crate::table::attributes::{Attributes, binary, text};
-use crate::table::{Change, Item, Outcome, Range};
+use crate::table::{Change, Item, Range, TransactionOutcome};
 use crate::versions::row::BODY;
 use crate::{Key, Plan, PlanName, Store, StoreError};
 use registrar_model::Subject;
@@ -112,7 +112,7 @@ impl Store {
         let mut plan = Plan::new(PlanName::Clear);
         keys.into_iter().for_each(|key| plan.push(key, Change::Delete, Vec::new()));
         let mut budget = self.retry_budget();
-        while self.commit(plan.clone()).await? == Outcome::Overtaken {
+        while self.commit(plan.clone()).await? == TransactionOutcome::Conflict {
             budget.conflict("remove the marks of an exporter").await?;
         }
         Ok(())

@@ -6,7 +6,7 @@ use super::key::{EXPORTERS_PK, PROGRESS_PREFIX};
 use crate::codec::{Reader, Writer};
 use crate::subjects::head::REVISION;
 use crate::table::attributes::{Attributes, binary, number, text};
-use crate::table::{Change, Item, Range, Test};
+use crate::table::{Change, Condition, Item, Range};
 use crate::versions::row::BODY;
 use crate::{Key, Store, StoreError};
 
@@ -146,7 +146,7 @@ impl Store {
 
     /// Stores a progress under its next revision. Returns `false` if another process has written since it was read.
     pub async fn save_exporter_progress(&self, progress: &mut ExporterProgress) -> Result<bool, StoreError> {
-        let test = Test::Counts(REVISION, progress.revision);
+        let test = Condition::Counts(REVISION, progress.revision);
         progress.revision += 1;
         let item = vec![
             (BODY, binary(progress.encode())),

@@ -14,9 +14,9 @@ const LETTERS: &str = "DEAD/";
 
 /// The changes of one subject or scope, which the feed keeps in order. It is a hash, since a name may fill a whole key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Lane(u128);
+pub struct OrderingKey(u128);
 
-impl Lane {
+impl OrderingKey {
     pub(crate) fn of(subject: &Subject) -> Self {
         let hash = fingerprint(subject.to_string().as_bytes()).0;
         Self(hash[..16].iter().fold(0, |number, &byte| number << 8 | u128::from(byte)))

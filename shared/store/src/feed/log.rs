@@ -5,7 +5,7 @@ use super::key::{LOG_PK, position_sk};
 use super::switch::FeedHead;
 use crate::audit::EXPIRES;
 use crate::table::attributes::{Attributes, number, text};
-use crate::table::{Change, Item, Outcome, Range, Test};
+use crate::table::{Change, Condition, Item, Range, TransactionOutcome};
 use crate::{Action, Guard, GuardName, Key, Plan, PlanName, SETTLING, Store, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use std::fmt;
@@ -52,12 +52,12 @@ pub struct FeedPage {
 }
 
 /// An item of the log.
-struct Logged {
+struct LogItem {
     before: FeedCursor,
     entry: FeedEntry,
 }
 
-impl Logged {
+impl LogItem {
     fn decode(item: &Item) -> Result<Self, StoreError> {
         let entry = FeedEntry::decode(item)?;
         let stamp = Attributes::of(item).number(PREVIOUS_STAMP)?;
@@ -85,7 +85,8 @@ impl Store {
             for change in pending {
                 let cursor = FeedCursor { position: last.position + 1, stamp: self.runtime().entropy.next() };
                 // The outbox may still show a change that the previous transaction has moved.
-                let guards = vec![Guard::new(GuardName::FeedSeen, Test::Is(EVENT, text(change.event.id.to_string())))];
+                let guards =
+                    vec![Guard::new(GuardName::FeedSeen, Condition::Is(EVENT, text(change.event.id.to_string())))];
                 let mut item = FeedEntry { cursor, event: change.event }.attributes();
                 item.extend([(PREVIOUS_STAMP, number(last.stamp)), (EXPIRES, number(expires))]);
                 plan.push(Key::Logged(cursor.position), Change::Put(item), Vec::new());
@@ -98,7 +99,7 @@ impl Store {
             }
             let numbered_at = self.runtime().now_millis();
             FeedHead { last, numbered_at, numbered_after: head.last.position, ..head }.replace(head, &mut plan);
-            if last != head.last && self.commit(plan).await? == Outcome::Committed {
+            if last != head.last && self.commit(plan).await? == TransactionOutcome::Committed {
                 self.notifier().notify();
                 if !has_more {
                     return Ok(true);
@@ -143,7 +144,7 @@ impl Store {
         }
         let logged = self.settled(head, cursor.position, limit).await?;
         let is_late = !continues(&logged, cursor.position) && self.is_in_flight(head, cursor.position);
-        for Logged { before, entry } in logged {
+        for LogItem { before, entry } in logged {
             if before != page.cursor {
                 break;
             }
@@ -160,7 +161,7 @@ impl Store {
     }
 
     /// Reads the log, and waits for the next change if the head has it and the log does not show it yet.
-    async fn settled(&self, head: FeedHead, after: u64, limit: usize) -> Result<Vec<Logged>, StoreError> {
+    async fn settled(&self, head: FeedHead, after: u64, limit: usize) -> Result<Vec<LogItem>, StoreError> {
         let mut logged = self.logged(head, after, limit).await?;
         // An embedded table shows a transaction at once.
         if after >= head.last.position || self.shared.table.quiet().is_some() {
@@ -192,7 +193,7 @@ impl Store {
                 plan.push(Key::Logged(entry.cursor.position), Change::Delete, Vec::new());
             }
             let expired = plan.actions.len();
-            if expired == 0 || self.commit(plan).await? == Outcome::Overtaken {
+            if expired == 0 || self.commit(plan).await? == TransactionOutcome::Conflict {
                 return Ok(removed);
             }
             removed += expired;
@@ -219,16 +220,16 @@ impl Store {
         }
     }
 
-    async fn logged(&self, head: FeedHead, after: u64, limit: usize) -> Result<Vec<Logged>, StoreError> {
+    async fn logged(&self, head: FeedHead, after: u64, limit: usize) -> Result<Vec<LogItem>, StoreError> {
         let all = Range::all(LOG_PK.to_owned(), "");
         let items = self.query(Range { after: Some(position_sk(after)), limit: Some(limit), ..all }).await?;
-        let mut logged = items.iter().take(limit).map(Logged::decode).collect::<Result<Vec<_>, _>>()?;
+        let mut logged = items.iter().take(limit).map(LogItem::decode).collect::<Result<Vec<_>, _>>()?;
         logged.retain(|logged| logged.entry.cursor.position <= head.last.position);
         Ok(logged)
     }
 }
 
-fn continues(logged: &[Logged], after: u64) -> bool {
+fn continues(logged: &[LogItem], after: u64) -> bool {
     logged.first().is_some_and(|next| next.before.position == after)
 }
 

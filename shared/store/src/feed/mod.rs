@@ -3,17 +3,17 @@
 //! While the switch is on, each change leaves an item in the `outbox`, in its own transaction. Any process later moves these items
 //! to the `log`, which numbers them without gaps. The order needs no clock, and a late commit just gets a later number.
 
+mod dead_letters;
 mod entry;
 pub(crate) mod key;
-mod letters;
 mod log;
 mod notifier;
 mod outbox;
 mod progress;
 pub(crate) mod switch;
 
+pub use dead_letters::DeadLetter;
 pub use entry::{FeedCursor, FeedEntry};
-pub use letters::DeadLetter;
 pub use log::{FeedError, FeedPage};
 pub use notifier::{FeedNotifier, Notified};
 pub(crate) use outbox::{MOST_ACTIONS, TURN};
@@ -23,7 +23,7 @@ pub use switch::{FeedHead, switch_feed};
 use futures_util::lock::Mutex;
 use std::sync::atomic::AtomicBool;
 
-/// What a process remembers of the feed. No answer depends on it.
+/// What a process remembers of the feed. No response depends on it.
 #[derive(Debug, Default)]
 pub(crate) struct FeedMemory {
     /// The switch as it was seen last. A transaction that relies on this has it as a condition.

@@ -3,12 +3,12 @@
 //! Each lane counts its changes in a *turn* item, so their order needs no clock, and writers of different subjects share no item.
 
 use super::entry::{decode_event, event_attributes};
-use super::key::{Lane, outbox_pk};
+use super::key::{OrderingKey, outbox_pk};
 use crate::protocol::key::SHARDS;
 use crate::protocol::parse_key::{FeedPartition, unexpected_key};
 use crate::protocol::plan::{Action, Guard, GuardName};
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Change, Item, Range, Test};
+use crate::table::{Change, Condition, Item, Range};
 use crate::{AuditEvent, Key, Plan, Store, StoreError};
 use futures_util::future::try_join_all;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,13 +18,13 @@ pub(crate) const MOST_ACTIONS: usize = 3;
 pub(crate) const TURN: &str = "n";
 
 /// A change in the outbox.
-pub(super) struct Pending {
-    pub(super) lane: Lane,
+pub(super) struct OutboxEntry {
+    pub(super) lane: OrderingKey,
     pub(super) turn: u64,
     pub(super) event: AuditEvent,
 }
 
-impl Pending {
+impl OutboxEntry {
     fn decode(item: &Item) -> Result<Self, StoreError> {
         let key = item.sort_key();
         let Some(Key::Outbox(lane, turn)) = FeedPartition::Outbox.key(key) else {
@@ -49,9 +49,9 @@ impl Store {
 
     /// Adds the events of a plan to it, each under the next turn of its lane.
     pub(crate) async fn add_to_outbox(&self, plan: &mut Plan, events: &[AuditEvent]) -> Result<(), StoreError> {
-        let mut lanes: BTreeMap<Lane, Vec<&AuditEvent>> = BTreeMap::new();
+        let mut lanes: BTreeMap<OrderingKey, Vec<&AuditEvent>> = BTreeMap::new();
         for event in events {
-            lanes.entry(Lane::of(&event.effect.subject)).or_default().push(event);
+            lanes.entry(OrderingKey::of(&event.effect.subject)).or_default().push(event);
         }
         let turns = self.fetch(lanes.keys().copied().map(Key::Turn)).await?;
         for (lane, events) in lanes {
@@ -61,7 +61,7 @@ impl Store {
                 turn += 1;
                 plan.push(Key::Outbox(lane, turn), Change::Put(event_attributes(event)), Vec::new());
             }
-            let guards = vec![Guard::new(GuardName::TurnSeen, Test::Counts(TURN, seen))];
+            let guards = vec![Guard::new(GuardName::TurnSeen, Condition::Counts(TURN, seen))];
             plan.actions.push(Action { key: Key::Turn(lane), change: Change::Put(vec![(TURN, number(turn))]), guards });
         }
         Ok(())
@@ -74,10 +74,10 @@ impl Store {
     }
 
     /// Up to `most` changes that may get numbers in this order, and whether the outbox had more.
-    pub(super) async fn pending(&self, most: usize) -> Result<(Vec<Pending>, bool), StoreError> {
+    pub(super) async fn pending(&self, most: usize) -> Result<(Vec<OutboxEntry>, bool), StoreError> {
         let read = |shard| self.query(Range { limit: Some(most + 1), ..Range::all(outbox_pk(shard), "") });
         let items = try_join_all((0..SHARDS).map(read)).await?.concat();
-        let found = items.iter().map(Pending::decode).collect::<Result<Vec<_>, _>>()?;
+        let found = items.iter().map(OutboxEntry::decode).collect::<Result<Vec<_>, _>>()?;
         let mut ready = by_time(self.without_overtakers(found).await?);
         ready.truncate(most);
         let has_more = ready.len() < items.len();
@@ -86,9 +86,9 @@ impl Store {
 
     /// A range is no snapshot: it may have passed the place of a change before its commit, and still hold the next one of that lane.
     /// A second read finds the earlier change, and the later ones then wait for the next round.
-    async fn without_overtakers(&self, mut found: Vec<Pending>) -> Result<Vec<Pending>, StoreError> {
+    async fn without_overtakers(&self, mut found: Vec<OutboxEntry>) -> Result<Vec<OutboxEntry>, StoreError> {
         let seen: BTreeSet<Key> = found.iter().map(|change| Key::Outbox(change.lane, change.turn)).collect();
-        let unseen = found.iter().filter(|change| change.turn > 1).map(Pending::predecessor);
+        let unseen = found.iter().filter(|change| change.turn > 1).map(OutboxEntry::predecessor);
         let missed = self.fetch(unseen.filter(|key| !seen.contains(key)).collect::<Vec<_>>()).await?;
         let mut waiting = BTreeSet::new();
         found.retain(|change| {
@@ -102,7 +102,7 @@ impl Store {
 }
 
 /// Merges the lanes by the writers' clocks, which is the order that people expect. Each lane keeps its own order.
-fn by_time(found: Vec<Pending>) -> Vec<Pending> {
+fn by_time(found: Vec<OutboxEntry>) -> Vec<OutboxEntry> {
     let mut latest = BTreeMap::new();
     let timed = found.into_iter().map(|change| {
         let time: &mut u64 = latest.entry(change.lane).or_default();

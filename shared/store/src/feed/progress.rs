@@ -3,7 +3,7 @@
 use super::key::progress_pk;
 use crate::subjects::head::REVISION;
 use crate::table::attributes::{Attributes, number, text};
-use crate::table::{Change, Edit, Item, Outcome, Range, Test};
+use crate::table::{Change, Condition, Edit, Item, Range, TransactionOutcome};
 use crate::{Key, Plan, PlanName, Store, StoreError};
 
 const ASKED: &str = "ak";
@@ -82,7 +82,7 @@ impl Store {
             Edit::Set(OWNER, number(progress.owner)),
             Edit::Set(UNTIL, number(progress.until)),
         ];
-        let test = Some(Test::Counts(REVISION, progress.revision));
+        let test = Some(Condition::Counts(REVISION, progress.revision));
         let saved = self.update(Key::Progress(kind.to_owned(), name.to_owned()), Change::Update(edits), test).await?;
         let Some(item) = saved else { return Ok(false) };
         *progress = Progress::decode(&item)?;
@@ -93,7 +93,7 @@ impl Store {
     /// Removes the item of a consumer, without an event.
     pub async fn remove_progress(&self, kind: &'static str, name: &str) -> Result<(), StoreError> {
         let mut budget = self.retry_budget();
-        while self.commit(forget_consumer(kind, name)).await? == Outcome::Overtaken {
+        while self.commit(forget_consumer(kind, name)).await? == TransactionOutcome::Conflict {
             budget.conflict("remove a consumer of the feed").await?;
         }
         Ok(())

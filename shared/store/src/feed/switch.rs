@@ -6,7 +6,7 @@
 use super::entry::{FeedCursor, STAMP};
 use crate::protocol::plan::{Guard, GuardName};
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Change, Edit, Item, Test, Value};
+use crate::table::{Change, Condition, Edit, Item, Value};
 use crate::{Key, Plan, Scope, SettingsChange, SettingsItem, Store, StoreError, set_scope};
 use std::sync::atomic::Ordering;
 
@@ -68,7 +68,7 @@ impl FeedHead {
 
     /// Replaces the head that was read as `seen`. Every write draws a new stamp.
     pub(crate) fn replace(self, seen: Self, plan: &mut Plan) {
-        let guard = Guard::new(GuardName::FeedSeen, Test::Counts(STAMP, seen.last.stamp));
+        let guard = Guard::new(GuardName::FeedSeen, Condition::Counts(STAMP, seen.last.stamp));
         plan.actions.push(crate::Action { key: Key::Feed, change: self.put(), guards: vec![guard] });
     }
 }
@@ -83,7 +83,7 @@ pub(crate) fn is_on_in(item: &Attributes<'_>) -> Result<bool, StoreError> {
 
 /// The condition on the guard item of a transaction that has not read the switch.
 pub(crate) fn guard(is_on: bool) -> Guard {
-    Guard::new(GuardName::SwitchSeen, Test::Counts(SWITCH, is_on.into()))
+    Guard::new(GuardName::SwitchSeen, Condition::Counts(SWITCH, is_on.into()))
 }
 
 /// The transaction that turns the switch to the other side. `shared` are the settings of the top level, whose revision it raises.

@@ -5,7 +5,7 @@ use super::items::{DekItem, KekItem, LIVE, TOTAL};
 use crate::audit::fingerprint;
 use crate::subjects::head::REVISION;
 use crate::table::attributes::{binary, number};
-use crate::table::{Change, Edit, Test};
+use crate::table::{Change, Condition, Edit};
 use crate::versions::row::{BODY, HASH, WRITTEN};
 use crate::{Guard, GuardName, Key, Plan, PlanName};
 use registrar_model::Kek;
@@ -13,7 +13,7 @@ use registrar_model::Kek;
 /// The transaction that creates a KEK, or replaces the one that was read. With `needs_no_live_dek` it is a soft delete.
 pub fn set_kek(seen: Option<&Kek>, kek: &Kek, written: u64, needs_no_live_dek: bool) -> Plan {
     let mut guards = vec![kek_seen(seen)];
-    guards.extend(needs_no_live_dek.then(|| Guard::new(GuardName::KekUnused, Test::Counts(LIVE, 0))));
+    guards.extend(needs_no_live_dek.then(|| Guard::new(GuardName::KekUnused, Condition::Counts(LIVE, 0))));
     let edits = vec![
         Edit::Set(BODY, binary(encode_kek(kek))),
         Edit::Set(HASH, binary(KekItem::hash_of(kek).0)),
@@ -27,7 +27,7 @@ pub fn set_kek(seen: Option<&Kek>, kek: &Kek, written: u64, needs_no_live_dek: b
 
 /// The transaction that removes a KEK as it was read, if it has no DEK.
 pub fn remove_kek(seen: &Kek) -> Plan {
-    let guards = vec![kek_seen(Some(seen)), Guard::new(GuardName::KekUnused, Test::Counts(TOTAL, 0))];
+    let guards = vec![kek_seen(Some(seen)), Guard::new(GuardName::KekUnused, Condition::Counts(TOTAL, 0))];
     let mut plan = Plan::new(PlanName::RemoveKek);
     plan.push(Key::Kek(seen.name.clone()), Change::Delete, guards);
     plan
@@ -51,14 +51,17 @@ pub fn set_deks(kek: &Kek, seen: &DekItem, changed: &DekItem) -> Plan {
             (WRITTEN, binary(encode_dek_times(versions))),
         ]),
     };
-    let test = if seen.versions.is_empty() { Test::Absent } else { Test::Is(HASH, hash(seen)) };
+    let test = if seen.versions.is_empty() { Condition::Absent } else { Condition::Is(HASH, hash(seen)) };
     plan.push(Key::Dek(seen.name.clone()), change, vec![Guard::new(GuardName::DekSeen, test)]);
     plan
 }
 
 /// A hash, and not the revision, which begins again when a removed KEK is created again.
 fn kek_seen(seen: Option<&Kek>) -> Guard {
-    Guard::new(GuardName::KekSeen, seen.map_or(Test::Absent, |kek| Test::Is(HASH, binary(KekItem::hash_of(kek).0))))
+    Guard::new(
+        GuardName::KekSeen,
+        seen.map_or(Condition::Absent, |kek| Condition::Is(HASH, binary(KekItem::hash_of(kek).0))),
+    )
 }
 
 /// An item holds far fewer versions than an `i64` counts.

@@ -3,10 +3,10 @@
 use super::key::{KEKS_PK, deks_pk};
 use super::{DekItem, KekItem};
 use crate::table::Range;
-use crate::{Fetched, Key, Store, StoreError};
+use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{DekName, KekName};
 
-impl Fetched {
+impl FetchedItems {
     /// A KEK, live or soft-deleted.
     pub fn kek(&self, name: &KekName) -> Result<Option<KekItem>, StoreError> {
         self.item(&Key::Kek(name.clone())).map(KekItem::decode).transpose()

@@ -73,7 +73,7 @@ fn a_changed_byte_opens_nothing() {
         let mut changed = sealed.clone();
         changed.bytes[at] ^= 1;
         locked(keys.open(&changed, &here()));
-        let cut = Sealed { bytes: sealed.bytes[..at].to_vec(), ..sealed.clone() };
+        let cut = EncryptedValue { bytes: sealed.bytes[..at].to_vec(), ..sealed.clone() };
         locked(keys.open(&cut, &here()));
     }
 }
@@ -103,7 +103,7 @@ fn a_seal_opens_in_its_place_alone() {
     // The name of the key is part of it: a row cannot be made to name another key with the same bits.
     let both = ring([key("a", 1), key("b", 1)]);
     let sealed = both.seal("x", &here()).unwrap().unwrap();
-    locked(both.open(&Sealed { key: "b".into(), ..sealed }, &here()));
+    locked(both.open(&EncryptedValue { key: "b".into(), ..sealed }, &here()));
 }
 
 #[test]

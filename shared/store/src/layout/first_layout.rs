@@ -11,13 +11,13 @@ use crate::schemas::item::CHUNKS;
 use crate::schemas::key::USAGE_PREFIX;
 use crate::settings::item::GLOBAL_CONFIG;
 use crate::settings::key::CONFIG_SK;
-use crate::settings::large::Placed;
+use crate::settings::large::ConfigPlacement;
 use crate::subjects::directory;
 use crate::subjects::directory::ALIAS;
 use crate::subjects::head::{ASSOCIATIONS, CONFIG, INCOMING_REFERENCES_REVISION, REVISION, TOTAL};
 use crate::subjects::key::HEAD;
 use crate::table::attributes::{Attributes, binary, number, text};
-use crate::table::{Address, Change, Edit, Item, Write};
+use crate::table::{Change, Edit, Item, PrimaryKey, Write};
 use crate::versions::key::VERSION_PREFIX;
 use crate::versions::row::{BODY, ID, VersionRow, WRITTEN};
 use crate::{Store, StoreError};
@@ -28,8 +28,8 @@ const COUNTS: [&str; 2] = ["rf", "ir"];
 const CHUNK_PREFIX: &str = "C#";
 
 /// An item, and the writes that it needs.
-struct Old<'a> {
-    address: &'a Address,
+struct LegacyItem<'a> {
+    address: &'a PrimaryKey,
     item: &'a Item,
     others: Vec<Write>,
     edits: Vec<Edit>,
@@ -38,8 +38,8 @@ struct Old<'a> {
 
 impl Store {
     /// The writes that upgrade an item. Made for an item of layout 2, they change nothing.
-    pub(super) async fn upgraded(&self, address: &Address, item: &Item) -> Result<Vec<Write>, StoreError> {
-        let mut old = Old { address, item, others: Vec::new(), edits: Vec::new(), goes: false };
+    pub(super) async fn upgrade_writes(&self, address: &PrimaryKey, item: &Item) -> Result<Vec<Write>, StoreError> {
+        let mut old = LegacyItem { address, item, others: Vec::new(), edits: Vec::new(), goes: false };
         match Partition::parse(&address.pk) {
             Some(Partition::Subject(subject)) => self.of_subject(&mut old, &subject).await?,
             Some(Partition::Schema(context, id)) => self.of_id(&mut old, &context, id).await?,
@@ -52,7 +52,7 @@ impl Store {
         Ok(old.writes())
     }
 
-    async fn of_subject(&self, old: &mut Old<'_>, subject: &Subject) -> Result<(), StoreError> {
+    async fn of_subject(&self, old: &mut LegacyItem<'_>, subject: &Subject) -> Result<(), StoreError> {
         let sk = &old.address.sk;
         old.edits.extend(COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));
         // A hint of a referrer. The row of the referrer makes a pin.
@@ -80,7 +80,7 @@ impl Store {
         Ok(())
     }
 
-    async fn of_id(&self, old: &mut Old<'_>, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
+    async fn of_id(&self, old: &mut LegacyItem<'_>, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
         let sk = &old.address.sk;
         old.name_chunks(context, id.get());
         if let Some(usage) = sk.strip_prefix(USAGE_PREFIX).filter(|usage| !usage.contains(NAME_END)) {
@@ -101,7 +101,7 @@ impl Store {
     }
 }
 
-impl<'a> Old<'a> {
+impl<'a> LegacyItem<'a> {
     fn attributes(&self) -> Attributes<'a> {
         Attributes::of(self.item)
     }
@@ -154,7 +154,7 @@ impl<'a> Old<'a> {
         for name in [CONFIG, GLOBAL_CONFIG] {
             configs.extend(self.attributes().optional_binary(name)?.map(|bytes| (name, bytes.to_vec())));
         }
-        let Placed { inline, apart } = Placed::of(configs, self.attributes().count(REVISION)?);
+        let ConfigPlacement { inline, apart } = ConfigPlacement::of(configs, self.attributes().count(REVISION)?);
         let Some(apart) = apart else { return Ok(false) };
         self.write(to, apart);
         self.edits.extend([CONFIG, GLOBAL_CONFIG].map(Edit::Remove));

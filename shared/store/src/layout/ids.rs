@@ -5,7 +5,7 @@
 
 use crate::table::Item;
 use crate::table::attributes::Attributes;
-use crate::{Fetched, Key, RefusalCause, Store, StoreError};
+use crate::{FetchedItems, Key, RefusalCause, Store, StoreError};
 use registrar_model::{IdRange, SchemaId};
 use std::sync::{MutexGuard, PoisonError};
 
@@ -79,7 +79,7 @@ impl Store {
     }
 
     /// Refuses a new version unless the layout item, which is among the fetched ones, allows it.
-    pub fn check_ids(&self, fetched: &Fetched) -> Result<(), StoreError> {
+    pub fn check_ids(&self, fetched: &FetchedItems) -> Result<(), StoreError> {
         let Some(layout) = fetched.item(&Key::Layout) else {
             return if self.has_seen_layout() { Err(self.note_lost_layout()) } else { Ok(()) };
         };

@@ -7,7 +7,7 @@ mod upgrade;
 use crate::protocol::key::{COPIES, Key, Scope};
 use crate::search::coverage;
 use crate::table::attributes::{Attributes, number};
-use crate::table::{Change, Item, Outcome, Test, Value, Write};
+use crate::table::{Change, Condition, Item, TransactionOutcome, Value, Write};
 use crate::{RefusalCause, Store, StoreError, StoredIds, counts, drafts};
 use registrar_model::ContextName;
 use std::sync::atomic::Ordering;
@@ -28,7 +28,7 @@ const SAMPLE_ITEMS: usize = 1_000;
 pub enum Layout {
     /// It has the layout of this version, or is empty.
     Current,
-    /// It has layout 2, so processes of earlier releases may write to it. It has no epochs, and no answers are kept.
+    /// It has layout 2, so processes of earlier releases may write to it. It has no epochs, and no responses are kept.
     Previous,
     /// It has layout 1, or its upgrade has not ended.
     Outdated,
@@ -48,8 +48,8 @@ impl Layout {
     }
 
     /// The condition on a guard item.
-    pub(crate) fn test(self) -> Test {
-        Test::Is(NUMBER, self.number())
+    pub(crate) fn test(self) -> Condition {
+        Condition::Is(NUMBER, self.number())
     }
 }
 
@@ -107,7 +107,7 @@ impl Store {
             return Err(self.note_lost_layout());
         }
         let is_new = !self.has_counters().await? && self.sample_schema_items().await?.is_empty();
-        if is_new && self.create_layout().await? == Outcome::Committed {
+        if is_new && self.create_layout().await? == TransactionOutcome::Committed {
             return Ok(Layout::Current);
         }
         let remains = self.layout_of_remains().await?;
@@ -138,11 +138,11 @@ impl Store {
         decode(item)
     }
 
-    async fn create_layout(&self) -> Result<Outcome, StoreError> {
+    async fn create_layout(&self) -> Result<TransactionOutcome, StoreError> {
         let identity = Some(self.runtime().entropy.next() >> 16);
         let outcome =
             self.send_writes([first_items(Layout::Current, identity), self.new_epochs(0..COPIES)].concat()).await?;
-        if outcome == Outcome::Committed {
+        if outcome == TransactionOutcome::Committed {
             self.note_ids(StoredIds { identity, ..StoredIds::default() });
         }
         Ok(outcome)
@@ -211,7 +211,7 @@ fn is_of_schema(key: &Key) -> bool {
 }
 
 fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {
-    let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Test::Absent] };
+    let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Condition::Absent] };
     let mut attributes = vec![layout.attribute(), coverage::complete(), drafts::index::BUILT];
     attributes.extend(identity.map(|identity| (ids::IDENTITY, number(identity))));
     let item = absent(Key::Layout, Change::Put(attributes));
@@ -227,8 +227,8 @@ pub(crate) fn guard_items() -> impl Iterator<Item = Key> {
 }
 
 /// The condition that the layout item names no later layout.
-pub(crate) fn is_known() -> Test {
-    Test::Below(NUMBER, LAYOUT + 1)
+pub(crate) fn is_known() -> Condition {
+    Condition::Below(NUMBER, LAYOUT + 1)
 }
 
 /// The layout that a guard item names. One that this version cannot use is an error.

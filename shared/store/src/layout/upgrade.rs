@@ -7,7 +7,7 @@ use super::{LAYOUT, Layout, NUMBER, PREVIOUS, UPGRADED};
 use crate::protocol::key::Key;
 use crate::settings::item::HELD_UNTIL;
 use crate::table::attributes::{Attributes, number, text};
-use crate::table::{Address, Change, Edit, Item, Outcome, Test, Write, limits};
+use crate::table::{Change, Condition, Edit, Item, PrimaryKey, TransactionOutcome, Write, limits};
 use crate::{COPIES, Store, StoreError, layout};
 
 /// The address after which the scan goes on.
@@ -55,28 +55,28 @@ impl Store {
     async fn begin_upgrade(&self) -> Result<(), StoreError> {
         let begun = Change::Put(vec![Layout::Previous.attribute(), (UPGRADED, number(0))]);
         let mut writes = number_guards(0);
-        writes.push(layout_item(begun, Test::NotReached(NUMBER, PREVIOUS)));
+        writes.push(layout_item(begun, Condition::NotReached(NUMBER, PREVIOUS)));
         self.send_writes(writes).await.map(drop)
     }
 
     /// Every transaction checks that no other upgrade has ended this part.
     async fn upgrade_part(&self, state: &Item, part: usize) -> Result<usize, StoreError> {
         let (done, after) = position(state)?;
-        let still_here = |change| layout_item(change, Test::Is(UPGRADED, number(done)));
+        let still_here = |change| layout_item(change, Condition::Is(UPGRADED, number(done)));
         let scanned = self.retry_call(|| self.shared.table.scan(after.as_ref(), part)).await?;
         let mut writes = Vec::new();
         for (address, item) in &scanned.items {
-            writes.extend(self.upgraded(address, item).await?);
+            writes.extend(self.upgrade_writes(address, item).await?);
         }
         for mut group in groups(writes) {
             group.push(still_here(Change::Check));
-            if self.send_writes(group).await? == Outcome::Overtaken {
+            if self.send_writes(group).await? == TransactionOutcome::Conflict {
                 return Ok(0);
             }
         }
         let (mut state, mut writes) = (vec![Layout::Previous.attribute()], Vec::new());
         match scanned.next {
-            Some(Address { pk, sk }) => {
+            Some(PrimaryKey { pk, sk }) => {
                 state.extend([(UPGRADED, number(done + 1)), (AFTER_PK, text(pk)), (AFTER_SK, text(sk))]);
             }
             None => writes = number_guards(PREVIOUS),
@@ -87,13 +87,13 @@ impl Store {
     }
 }
 
-fn position(state: &Item) -> Result<(u64, Option<Address>), StoreError> {
+fn position(state: &Item) -> Result<(u64, Option<PrimaryKey>), StoreError> {
     let state = Attributes::of(state);
     let after = state.optional_text(AFTER_PK)?.zip(state.optional_text(AFTER_SK)?);
-    Ok((state.number(UPGRADED)?, after.map(|(pk, sk)| Address { pk: pk.to_owned(), sk: sk.to_owned() })))
+    Ok((state.number(UPGRADED)?, after.map(|(pk, sk)| PrimaryKey { pk: pk.to_owned(), sk: sk.to_owned() })))
 }
 
-fn layout_item(change: Change, test: Test) -> Write {
+fn layout_item(change: Change, test: Condition) -> Write {
     Write { address: Key::Layout.address(), change, tests: vec![test] }
 }
 

@@ -26,7 +26,7 @@
 //! may be serving other processes, and the probes can continue for 25 `OVERLOAD_STEPS`, or 6 seconds.
 
 use super::{Concurrency, lock};
-use crate::table::{Consistency, Fault, Found, Table};
+use crate::table::{AttemptError, Consistency, ReadOutcome, Table};
 use crate::{COPIES, Key, RefusalCause, Runtime, Scope, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::FutureExt;
@@ -131,16 +131,16 @@ impl CircuitBreaker {
     }
 
     /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access counts as a response.
-    pub(super) fn record_result(&self, fault: Option<&Fault>) -> bool {
+    pub(super) fn record_result(&self, fault: Option<&AttemptError>) -> bool {
         let mut state = lock(&self.state);
         if let Some(
-            Fault::Busy(why)
-            | Fault::Lost(why)
-            | Fault::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)),
+            AttemptError::Busy(why)
+            | AttemptError::Lost(why)
+            | AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)),
         ) = fault
         {
             state.failures = state.failures.saturating_add(1);
-            state.throttled = state.throttled.saturating_add(matches!(fault, Some(Fault::Busy(_))).into());
+            state.throttled = state.throttled.saturating_add(matches!(fault, Some(AttemptError::Busy(_))).into());
             state.last_failure = Some((self.runtime.now_millis(), why.clone()));
             return false;
         }
@@ -302,8 +302,8 @@ impl CircuitBreaker {
     /// Each guard item has a partition of its own.
     async fn probe(&self, copy: u8) -> bool {
         match self.table.read(&[Key::Settings(Scope::Shared, copy).address()], Consistency::Strong).await {
-            Ok(found) if found.contains(&Found::Unread) => {
-                self.record_result(Some(&Fault::Busy("keys left unprocessed".to_owned())))
+            Ok(found) if found.contains(&ReadOutcome::Unread) => {
+                self.record_result(Some(&AttemptError::Busy("keys left unprocessed".to_owned())))
             }
             read => self.record_result(read.as_ref().err()),
         }

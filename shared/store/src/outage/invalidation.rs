@@ -10,13 +10,13 @@
 //!    the change has [`ChangeScope::Whole`], and neither response is served.
 
 use super::change_counters::{ChangeCounters, ChangeScope, Dependency, ReadSet};
-use crate::codec::Vault;
+use crate::codec::MetadataCipher;
 use crate::keyring::SealPlace;
 use crate::protocol::parse_key::Partition;
 use crate::subjects::directory::{ALIAS, STATE, state_of};
 use crate::subjects::head::{DELETED_THROUGH, PURGE_REVISION, REVISION};
 use crate::table::attributes::{Attributes, schema_id, text, version};
-use crate::table::{Address, Change, Edit, Found, Item, Range, Test, Write};
+use crate::table::{Change, Condition, Edit, Item, PrimaryKey, Range, ReadOutcome, Write};
 use crate::versions::row::{CREATED_AT_REVISION, DELETED, GUID, ID, NUMBER};
 use crate::{Head, Key, Store, StoreError};
 use registrar_model::{Guid, Subject};
@@ -117,13 +117,13 @@ impl Store {
         }
     }
 
-    pub(crate) fn record_reads(&self, addresses: &[Address], found: &[Found]) -> Result<(), StoreError> {
+    pub(crate) fn record_reads(&self, addresses: &[PrimaryKey], found: &[ReadOutcome]) -> Result<(), StoreError> {
         let Some(counters) = self.change_counters() else { return Ok(()) };
         for (address, found) in addresses.iter().zip(found) {
             match found {
-                Found::Item(item) => self.record_read(counters, &address.pk, item)?,
-                Found::Absent => self.record_absence(counters, address),
-                Found::Unread => {}
+                ReadOutcome::Item(item) => self.record_read(counters, &address.pk, item)?,
+                ReadOutcome::Absent => self.record_absence(counters, address),
+                ReadOutcome::Unread => {}
             }
         }
         Ok(())
@@ -151,7 +151,7 @@ impl Store {
         Ok(())
     }
 
-    fn record_absence(&self, counters: &ChangeCounters, address: &Address) {
+    fn record_absence(&self, counters: &ChangeCounters, address: &PrimaryKey) {
         match Key::parse(&address.pk, &address.sk) {
             Some(Key::Head(subject)) => self.record_head(counters, subject, None),
             Some(Key::Version(subject, version)) => counters.note_missing(&Dependency::Version(subject, version)),
@@ -191,7 +191,7 @@ impl Store {
     }
 
     fn record_head(&self, counters: &ChangeCounters, subject: Subject, item: Option<&Item>) {
-        let head = Head::decode(item, &Vault { keys: self.keys(), place: SealPlace::Subject(&subject) });
+        let head = Head::decode(item, &MetadataCipher { keys: self.keys(), place: SealPlace::Subject(&subject) });
         let dependency = Dependency::Subject(subject);
         // The operation reports a head that it cannot read, if it needs that head.
         let Ok(head) = head else { return counters.note_missing(&dependency) };
@@ -266,7 +266,7 @@ impl RecordedCommit<'_> {
         self.count_changes();
         for (subject, write) in &self.heads_and_versions {
             for test in &write.tests {
-                if let Test::Counts(REVISION, before) = test {
+                if let Condition::Counts(REVISION, before) = test {
                     self.counters
                         .change(&Dependency::Subject(subject.clone()), |counter| counter.note_own_revision(before + 1));
                 }

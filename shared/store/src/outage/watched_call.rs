@@ -2,7 +2,7 @@
 
 use super::OutageWatch;
 use super::circuit_breaker::MAX_FAILURES;
-use crate::table::Fault;
+use crate::table::AttemptError;
 use crate::{RefusalCause, Runtime, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::future::{Either, select};
@@ -26,8 +26,8 @@ impl OutageWatch {
         runtime: &Runtime,
         is_retry: bool,
         lost: u32,
-        call: Pin<&mut impl Future<Output = (Result<T, Fault>, S)>>,
-    ) -> Result<(Result<T, Fault>, S), AbandonedCall> {
+        call: Pin<&mut impl Future<Output = (Result<T, AttemptError>, S)>>,
+    ) -> Result<(Result<T, AttemptError>, S), AbandonedCall> {
         // A call beside this one may be making the last attempt.
         if lost + 1 >= MAX_FAILURES || !self.breaker.admits(is_retry).await {
             return Err(AbandonedCall { was_sent: false });
@@ -65,9 +65,9 @@ impl OutageWatch {
 }
 
 /// The call is repeated until the credentials are renewed or the table counts as down.
-fn retry_expired_credentials(fault: Fault) -> Fault {
+fn retry_expired_credentials(fault: AttemptError) -> AttemptError {
     match fault {
-        Fault::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)) => Fault::Busy(why),
+        AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)) => AttemptError::Busy(why),
         other => other,
     }
 }

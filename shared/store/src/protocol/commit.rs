@@ -4,16 +4,16 @@ use super::guards::{PlanName, ProtocolGuard, ProtocolStep};
 use super::key::{Key, Scope};
 use super::plan::{Action, Guard, Plan};
 use super::retry_budget::NoResponse;
-use crate::response_cache::epochs::Raise;
+use crate::response_cache::epochs::EpochUpdate;
 use crate::table::attributes::number;
-use crate::table::{Change, Fault, Outcome, Transaction, Write, limits};
+use crate::table::{AttemptError, Change, Transaction, TransactionOutcome, Write, limits};
 use crate::versions::row::WRITTEN;
 use crate::{AuditEvent, COPIES, Layout, Store, StoreError};
 use futures_util::future::BoxFuture;
 use std::sync::Arc;
 
 /// A transaction, and what its earlier sends have shown.
-struct Sending {
+struct CommitAttempts {
     transaction: Arc<Transaction>,
     /// For each write, whether a conflict on its item means that the plan is probably outdated.
     decisive: Vec<bool>,
@@ -27,12 +27,12 @@ struct Sending {
 }
 
 impl Store {
-    /// Commits a plan, or learns that another writer was first. After throttling it is sent again. If an answer is lost, it is
+    /// Commits a plan, or learns that another writer was first. After throttling it is sent again. If a response is lost, it is
     /// sent again with the same token, so the plan takes effect at most once. Pins that it gives back are removed afterwards.
     ///
     /// # Errors
     /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect.
-    pub fn commit(&self, mut plan: Plan) -> BoxFuture<'_, Result<Outcome, StoreError>> {
+    pub fn commit(&self, mut plan: Plan) -> BoxFuture<'_, Result<TransactionOutcome, StoreError>> {
         Box::pin(async move {
             let released = std::mem::take(&mut plan.released);
             for action in &mut plan.actions {
@@ -49,14 +49,14 @@ impl Store {
             plan.count(self.runtime().now_millis());
             let counts = plan.counts;
             let outcome = self.send_plan(plan).await?;
-            if outcome == Outcome::Committed {
+            if outcome == TransactionOutcome::Committed {
                 self.count_commit(counts);
                 if is_fed {
                     self.note_fed();
                 }
                 events.iter().for_each(AuditEvent::log);
                 for intent in &released {
-                    // The change is complete without this, so the client gets its answer.
+                    // The change is complete without this, so the client gets its response.
                     if let Err(error) = Box::pin(self.remove_intent(intent)).await {
                         tracing::warn!(%error, "pins are left for a later registration to clear");
                     }
@@ -67,7 +67,7 @@ impl Store {
     }
 
     /// Sends a plan under the condition that the table has the layout that the plan was made for.
-    pub(crate) async fn send_plan(&self, plan: Plan) -> Result<Outcome, StoreError> {
+    pub(crate) async fn send_plan(&self, plan: Plan) -> Result<TransactionOutcome, StoreError> {
         if self.has_lost_layout() {
             // This fails until a restore has replaced the item.
             Box::pin(self.check_layout(true)).await?;
@@ -79,7 +79,7 @@ impl Store {
         let decisive = actions.iter().map(is_decisive).collect();
         let scope = actions.iter().find_map(changed_scope);
         let raises = if layout == Layout::Current { self.raises(raise, &actions) } else { Vec::new() };
-        let everywhere_from = (raise == Raise::All).then_some(actions.len());
+        let everywhere_from = (raise == EpochUpdate::All).then_some(actions.len());
         for action in &mut actions {
             if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
                 item.push(layout.attribute());
@@ -89,13 +89,13 @@ impl Store {
         writes[guard].tests.push(layout.test());
         self.yield_until(held_until).await;
         let recorded = self.record_commit(&writes).map(Box::new);
-        let outcome = self.send(Sending { decisive, scope, everywhere_from, ..self.sending(writes)? }).await?;
-        if outcome == Outcome::Committed
+        let outcome = self.send(CommitAttempts { decisive, scope, everywhere_from, ..self.sending(writes)? }).await?;
+        if outcome == TransactionOutcome::Committed
             && let Some(recorded) = recorded
         {
             recorded.committed()?;
         }
-        if outcome == Outcome::Overtaken && read.is_none() {
+        if outcome == TransactionOutcome::Conflict && read.is_none() {
             // The next attempt would not notice another layout by its own reads.
             Box::pin(self.check_layout(true)).await?;
         }
@@ -103,13 +103,13 @@ impl Store {
     }
 
     /// Sends writes that make or change the layout.
-    pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<Outcome, StoreError> {
+    pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
         self.send(self.sending(writes)?).await
     }
 
     /// The same for writes to all guard items, to which other writers yield.
-    pub(crate) async fn send_to_all_guards(&self, writes: Vec<Write>) -> Result<Outcome, StoreError> {
-        self.send(Sending { everywhere_from: Some(0), ..self.sending(writes)? }).await
+    pub(crate) async fn send_to_all_guards(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
+        self.send(CommitAttempts { everywhere_from: Some(0), ..self.sending(writes)? }).await
     }
 
     /// The position of a guard item among the actions. A plan that consults no settings gets a check of any copy.
@@ -121,10 +121,10 @@ impl Store {
         })
     }
 
-    fn sending(&self, writes: Vec<Write>) -> Result<Sending, StoreError> {
+    fn sending(&self, writes: Vec<Write>) -> Result<CommitAttempts, StoreError> {
         limits::check_writes(&writes)?;
         let transaction = Arc::new(Transaction { writes, token: self.runtime().token() });
-        Ok(Sending {
+        Ok(CommitAttempts {
             transaction,
             decisive: Vec::new(),
             scope: None,
@@ -134,27 +134,27 @@ impl Store {
         })
     }
 
-    async fn send(&self, sending: Sending) -> Result<Outcome, StoreError> {
+    async fn send(&self, sending: CommitAttempts) -> Result<TransactionOutcome, StoreError> {
         self.before_write().await?;
         let sent =
             self.retry_call_with(sending, |mut sending| async move { (self.send_once(&mut sending).await, sending) });
         let outcome = sent.await.map_err(NoResponse::of_change)?;
-        if outcome == Outcome::Committed {
+        if outcome == TransactionOutcome::Committed {
             self.deadline.renew(self.runtime().now());
         }
         Ok(outcome)
     }
 
-    async fn send_once(&self, sending: &mut Sending) -> Result<Outcome, Fault> {
+    async fn send_once(&self, sending: &mut CommitAttempts) -> Result<TransactionOutcome, AttemptError> {
         if !self.enabled(ProtocolStep::SameToken) {
             Arc::make_mut(&mut sending.transaction).token = self.runtime().token();
         }
         let answer = self.shared.table.commit(&sending.transaction).await;
-        sending.is_undecided |= matches!(answer, Err(Fault::Lost(_)));
-        let Err(Fault::Conflict(busy)) = &answer else { return answer };
+        sending.is_undecided |= matches!(answer, Err(AttemptError::Lost(_)));
+        let Err(AttemptError::Conflict(busy)) = &answer else { return answer };
         // A cancelled transaction costs as much as one that commits, and a read much less.
         if !sending.is_undecided && busy.iter().any(|&at| sending.decisive.get(at) == Some(&true)) {
-            return Ok(Outcome::Overtaken);
+            return Ok(TransactionOutcome::Conflict);
         }
         sending.conflicts += 1;
         if let Some(scope) = sending.scope.as_ref()

@@ -38,7 +38,7 @@ struct RequestClock {
     computed: Duration,
     /// How many calls the request waits for. While there are none, it computes.
     waits: usize,
-    /// The attempts without an answer of the calls that are still being tried.
+    /// The attempts without a response of the calls that are still being tried.
     lost: u32,
     /// The time until this moment is in one of the sums, or does not count.
     counted_until: SystemTime,
@@ -81,8 +81,8 @@ impl Deadline {
     }
 
     /// Counts the lost attempts of one call until the returned value is dropped.
-    pub(crate) fn losses(&self) -> Losses<'_> {
-        Losses { deadline: self, of_call: 0 }
+    pub(crate) fn losses(&self) -> FailedAttempts<'_> {
+        FailedAttempts { deadline: self, of_call: 0 }
     }
 
     /// A commit took effect.
@@ -117,12 +117,12 @@ impl Deadline {
 }
 
 /// The attempts at a call that ended in a server error or in silence.
-pub(crate) struct Losses<'a> {
+pub(crate) struct FailedAttempts<'a> {
     deadline: &'a Deadline,
     of_call: u32,
 }
 
-impl Losses<'_> {
+impl FailedAttempts<'_> {
     pub(crate) fn add(&mut self) {
         self.of_call += 1;
         self.deadline.with(|clock| clock.lost += 1);
@@ -138,7 +138,7 @@ impl Losses<'_> {
     }
 }
 
-impl Drop for Losses<'_> {
+impl Drop for FailedAttempts<'_> {
     fn drop(&mut self) {
         if self.any() {
             self.deadline.with(|clock| clock.lost -= self.of_call);

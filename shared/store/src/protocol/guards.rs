@@ -112,7 +112,7 @@ impl PlanName {
     }
 }
 
-/// Steps that are no conditions of a transaction: second reads before an answer, and notes that are written before a
+/// Steps that are no conditions of a transaction: second reads before a response, and notes that are written before a
 /// change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, VariantArray)]
 pub enum ProtocolStep {
@@ -192,7 +192,7 @@ pub enum ProtocolStep {
     DraftAgain,
     /// A refusal to register reads the lookup row again.
     RefusalLookup,
-    /// An answer about a reference to the latest version finds its subject unchanged.
+    /// A response about a reference to the latest version finds its subject unchanged.
     LatestAgain,
     /// References to the schema's own subject agree with the head.
     OwnTarget,
@@ -200,7 +200,7 @@ pub enum ProtocolStep {
     KekAgain,
     /// Key and epoch are confirmed before the first write of a request.
     AccessBeforeWrite,
-    /// They are confirmed before its answer.
+    /// They are confirmed before its response.
     AccessBeforeAnswer,
     /// A compiled policy is used only under its epoch.
     PolicyByEpoch,

@@ -14,7 +14,7 @@ use crate::contexts::key::CONTEXTS_PK;
 use crate::counts::key::{BASE_SK, counts_pk, counts_sk};
 use crate::drafts::key::{DRAFT_INDEX_PK, DRAFTS, draft_sk, drafted_sk};
 use crate::exporters::key::{EXPORTERS_PK, exporter_sk, marks_pk, marks_prefix, progress_sk};
-use crate::feed::key::{FEED_PK, LOG_PK, Lane, letters_pk, position_sk, progress_pk};
+use crate::feed::key::{FEED_PK, LOG_PK, OrderingKey, letters_pk, position_sk, progress_pk};
 use crate::fetches::{FetchKind, FetchedSchema, fetches_pk};
 use crate::key_registry::key::{KEKS_PK, dek_sk, deks_pk};
 use crate::references::intent::IntentId;
@@ -27,7 +27,7 @@ use crate::schemas::key::{
 use crate::search::key::{search_hint_sk, search_hints_pk};
 use crate::settings::key::{CONFIG_SK, settings_pk};
 use crate::subjects::key::{HEAD, directory_pk, directory_prefix, namesake_pk, shard_of, subject_pk};
-use crate::table::{Address, limits};
+use crate::table::{PrimaryKey, limits};
 use crate::versions::key::{VERSION_PREFIX, lookup_sk};
 use crate::{DraftNumber, EventId, KeyId};
 use registrar_model::{
@@ -140,7 +140,7 @@ pub enum Key {
     Policy,
     /// One copy of the policy's epoch.
     Epoch(u8),
-    /// The epoch of the answers about the subjects of one copy ([`Scope::copy_for`]).
+    /// The epoch of the responses about the subjects of one copy ([`Scope::copy_for`]).
     ResponseEpoch(u8),
     /// An audit event beside its subject.
     Event(Subject, EventId),
@@ -151,9 +151,9 @@ pub enum Key {
     /// The head of the feed.
     Feed,
     /// How many changes of a subject have entered the outbox.
-    Turn(Lane),
+    Turn(OrderingKey),
     /// One of them that has no number yet.
-    Outbox(Lane, u64),
+    Outbox(OrderingKey, u64),
     /// A change in the log, by its number.
     Logged(u64),
     /// How far a consumer of the feed has come, by its kind and name.
@@ -245,12 +245,12 @@ impl Key {
     }
 
     /// Both keys.
-    pub fn address(&self) -> Address {
-        Address { pk: self.pk(), sk: self.sk() }
+    pub fn address(&self) -> PrimaryKey {
+        PrimaryKey { pk: self.pk(), sk: self.sk() }
     }
 
     /// The address, if an item can have it: a longer name than the table takes names nothing.
-    pub(crate) fn possible_address(&self) -> Option<Address> {
+    pub(crate) fn possible_address(&self) -> Option<PrimaryKey> {
         Some(self.address()).filter(|address| limits::fits(&address.pk, &address.sk))
     }
 

@@ -3,7 +3,7 @@
 //! A table sorts by UTF-8, and Java by UTF-16. The two differ only between characters from U+E000 on. So keys that are equal
 //! up to such a character are read together, and sorted here.
 
-use crate::table::{Address, Found, Item, Range, limits};
+use crate::table::{Item, PrimaryKey, Range, ReadOutcome, limits};
 use crate::{Store, StoreError};
 use registrar_model::{NamePattern, java_order};
 use std::collections::VecDeque;
@@ -15,7 +15,7 @@ const LONGEST_READ: usize = 16_384;
 
 /// The items of some ranges of one partition that are not taken yet.
 #[derive(Debug)]
-pub(crate) struct Names {
+pub(crate) struct RangeReader {
     pk: String,
     /// The next read of the current range; `None` after its last one.
     unread: Option<Range>,
@@ -31,7 +31,7 @@ pub(crate) struct Names {
     held: Vec<Item>,
 }
 
-impl Names {
+impl RangeReader {
     /// The items after a key. `keys` are in order and do not overlap. The first read of each range is for `expected` items, and
     /// each further one for twice as many.
     pub(crate) fn new(
@@ -83,9 +83,9 @@ impl Names {
 
     async fn read_single_keys(&mut self, store: &Store) -> Result<(), StoreError> {
         let keys = std::iter::from_fn(|| self.later.pop_front_if(|keys| matches!(keys, NamePattern::Exactly(_))));
-        let address = |key: NamePattern| Address { pk: self.pk.clone(), sk: key.stem().to_owned() };
-        let addresses: Vec<Address> = keys.take(self.first_limit.min(limits::MAX_READS)).map(address).collect();
-        self.held.extend(store.read_batch(&addresses).await?.into_iter().filter_map(Found::into_item));
+        let address = |key: NamePattern| PrimaryKey { pk: self.pk.clone(), sk: key.stem().to_owned() };
+        let addresses: Vec<PrimaryKey> = keys.take(self.first_limit.min(limits::MAX_READS)).map(address).collect();
+        self.held.extend(store.read_batch(&addresses).await?.into_iter().filter_map(ReadOutcome::into_item));
         Ok(())
     }
 

@@ -11,7 +11,7 @@ use crate::contexts::key::CONTEXTS_PK;
 use crate::counts::key::BASE_SK;
 use crate::drafts::key::DRAFTS;
 use crate::exporters::key::{EXPORTER_PREFIX, EXPORTERS_PK, PROGRESS_PREFIX};
-use crate::feed::key::{FEED_PK, LOG_PK, Lane};
+use crate::feed::key::{FEED_PK, LOG_PK, OrderingKey};
 use crate::key_registry::key::KEKS_PK;
 use crate::references::key::PIN_PREFIX;
 use crate::schemas::key::{COUNTER_PREFIX, USAGE_PREFIX};
@@ -83,7 +83,7 @@ pub(crate) enum NotePartition {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum FeedPartition {
     Head,
-    Turn(Lane),
+    Turn(OrderingKey),
     Outbox,
     Log,
     Progress(String),
@@ -164,7 +164,7 @@ impl Partition {
             ["USE", ref rest @ ..] => Self::Notes(NotePartition::parse(rest).unwrap_or(NotePartition::Unknown)),
             ["EV", _] => Self::Events,
             [FEED_PK] => Self::Feed(FeedPartition::Head),
-            ["TURN", lane] => Self::Feed(FeedPartition::Turn(Lane::parse(lane)?)),
+            ["TURN", lane] => Self::Feed(FeedPartition::Turn(OrderingKey::parse(lane)?)),
             ["OUT", _] => Self::Feed(FeedPartition::Outbox),
             [LOG_PK] => Self::Feed(FeedPartition::Log),
             ["CON", kind] => Self::Feed(FeedPartition::Progress(kind.to_owned())),
@@ -275,7 +275,7 @@ impl FeedPartition {
             Self::Turn(lane) => (sk == MAIN).then_some(Key::Turn(lane)),
             Self::Outbox => {
                 let (lane, turn) = sk.split_once('#')?;
-                Some(Key::Outbox(Lane::parse(lane)?, turn.parse().ok()?))
+                Some(Key::Outbox(OrderingKey::parse(lane)?, turn.parse().ok()?))
             }
             Self::Log => Some(Key::Logged(sk.parse().ok()?)),
             Self::Progress(kind) => Some(Key::Progress(kind, sk.to_owned())),

@@ -3,8 +3,8 @@
 use super::guards::PlanName;
 use super::key::Key;
 use crate::references::intent::Intent;
-use crate::response_cache::epochs::Raise;
-use crate::table::{Change, Test};
+use crate::response_cache::epochs::EpochUpdate;
+use crate::table::{Change, Condition};
 use crate::{Counts, Effect, Layout, StoreError};
 use std::fmt;
 
@@ -22,7 +22,7 @@ pub struct Plan {
     /// The layout in a guard item that was read for it.
     pub(crate) layout: Option<Layout>,
     /// The epochs that it raises.
-    pub(crate) raise: Raise,
+    pub(crate) raise: EpochUpdate,
     /// Until when the settings that it checks are held, in milliseconds since the epoch.
     pub(crate) held_until: u64,
     /// The switch of the feed, if a guard item was read for it.
@@ -77,7 +77,7 @@ pub struct Guard {
     /// Its purpose.
     pub name: GuardName,
     /// Its test.
-    pub test: Test,
+    pub test: Condition,
 }
 
 /// The conditions of the protocol. Each is necessary: a schedule goes wrong without it (`docs/internals/storage.md`).
@@ -172,7 +172,7 @@ impl Plan {
 }
 
 impl Guard {
-    pub(crate) fn new(name: GuardName, test: Test) -> Self {
+    pub(crate) fn new(name: GuardName, test: Condition) -> Self {
         Self { name, test }
     }
 }

@@ -1,6 +1,6 @@
 //! Strongly consistent reads of ranges.
 
-use crate::table::{Fault, Item, Range, limits};
+use crate::table::{AttemptError, Item, Range, limits};
 use crate::{Store, StoreError};
 use futures_util::future::Either;
 
@@ -28,7 +28,7 @@ impl Store {
     }
 
     /// Reads page after page, until a call fails or there are enough items. `range` is left at the next page.
-    async fn read_pages(&self, range: &mut Range, items: &mut Vec<Item>) -> Result<(), Fault> {
+    async fn read_pages(&self, range: &mut Range, items: &mut Vec<Item>) -> Result<(), AttemptError> {
         loop {
             let page = self.shared.table.range(range, self.consistency()).await?;
             limits::check_page(range, &page)?;
@@ -43,7 +43,7 @@ impl Store {
             }
             // An empty page need not be the last one. But a page that repeats its start key would loop for ever.
             if page.next == range.after {
-                return Err(Fault::Busy("a range goes on where it was".to_owned()));
+                return Err(AttemptError::Busy("a range goes on where it was".to_owned()));
             }
             range.after = page.next;
         }

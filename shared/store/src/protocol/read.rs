@@ -2,7 +2,7 @@
 
 use super::key::Key;
 use crate::keyring::Keyring;
-use crate::table::{Address, Consistency, Fault, Found, Item, limits};
+use crate::table::{AttemptError, Consistency, Item, PrimaryKey, ReadOutcome, limits};
 use crate::{ProtocolStep, Store, StoreError};
 use futures_util::future::{Either, try_join_all};
 
@@ -11,13 +11,13 @@ const PARALLEL_BATCHES: usize = 16;
 
 /// Items as read, by their key. Each was current at some moment of the call, not all at the same one.
 #[derive(Debug, Default)]
-pub struct Fetched {
+pub struct FetchedItems {
     /// Sorted by key.
     pub(crate) items: Vec<(Key, Option<Item>)>,
     pub(crate) keys: Keyring,
 }
 
-impl Fetched {
+impl FetchedItems {
     pub(crate) fn item(&self, key: &Key) -> Option<&Item> {
         let at = self.items.binary_search_by(|(other, _)| other.cmp(key)).ok()?;
         self.items[at].1.as_ref()
@@ -27,7 +27,7 @@ impl Fetched {
 impl Store {
     /// Reads items by key, in any order, each strongly consistent. One round trip up to 1,600 small items. Keys that
     /// are too long for DynamoDB count as absent.
-    pub async fn fetch(&self, keys: impl IntoIterator<Item = Key>) -> Result<Fetched, StoreError> {
+    pub async fn fetch(&self, keys: impl IntoIterator<Item = Key>) -> Result<FetchedItems, StoreError> {
         let mut items: Vec<(Key, Option<Item>)> = keys.into_iter().map(|key| (key, None)).collect();
         items.sort_unstable_by(|a, b| a.0.cmp(&b.0));
         items.dedup_by(|a, b| a.0 == b.0);
@@ -41,10 +41,10 @@ impl Store {
         for (found, (_, item)) in found.into_iter().zip(&mut items) {
             *item = found.into_item();
         }
-        Ok(Fetched { items, keys: self.keys().clone() })
+        Ok(FetchedItems { items, keys: self.keys().clone() })
     }
 
-    async fn read_batches(&self, addresses: &[Address]) -> Result<Vec<Found>, StoreError> {
+    async fn read_batches(&self, addresses: &[PrimaryKey]) -> Result<Vec<ReadOutcome>, StoreError> {
         let mut found = Vec::with_capacity(addresses.len());
         for group in addresses.chunks(PARALLEL_BATCHES * limits::MAX_READS) {
             let reads: Vec<_> = group.chunks(limits::MAX_READS).map(|batch| self.read_batch(batch)).collect();
@@ -53,7 +53,10 @@ impl Store {
         Ok(found)
     }
 
-    pub(crate) fn read_batch(&self, addresses: &[Address]) -> impl Future<Output = Result<Vec<Found>, StoreError>> {
+    pub(crate) fn read_batch(
+        &self,
+        addresses: &[PrimaryKey],
+    ) -> impl Future<Output = Result<Vec<ReadOutcome>, StoreError>> {
         match &self.trace {
             Some(trace) => Either::Left(Box::pin(self.read_traced(trace, addresses))),
             None => Either::Right(self.read_with_authorization(addresses)),
@@ -63,8 +66,8 @@ impl Store {
     /// The first read of a request takes the items of its pending authorization along.
     pub(crate) fn read_with_authorization(
         &self,
-        addresses: &[Address],
-    ) -> impl Future<Output = Result<Vec<Found>, StoreError>> {
+        addresses: &[PrimaryKey],
+    ) -> impl Future<Output = Result<Vec<ReadOutcome>, StoreError>> {
         let has_room = addresses.len() + 2 <= limits::MAX_READS;
         match has_room.then(|| self.unread_authorization()).flatten() {
             Some(pending_authorization) => Either::Left(Box::pin(self.read_with(pending_authorization, addresses))),
@@ -75,9 +78,9 @@ impl Store {
     /// Reads until no address is left unread.
     pub(crate) async fn read_addresses(
         &self,
-        addresses: &[Address],
+        addresses: &[PrimaryKey],
         consistency: Consistency,
-    ) -> Result<Vec<Found>, StoreError> {
+    ) -> Result<Vec<ReadOutcome>, StoreError> {
         self.before_reading(addresses.iter().map(|address| &address.pk));
         let read = self.retry_call_with(Vec::new(), |mut found| async move {
             let outcome = self.read_rest(addresses, consistency, &mut found).await;
@@ -91,32 +94,32 @@ impl Store {
     /// One call for the addresses that earlier calls have not `found`.
     async fn read_rest(
         &self,
-        addresses: &[Address],
+        addresses: &[PrimaryKey],
         consistency: Consistency,
-        found: &mut Vec<Found>,
-    ) -> Result<(), Fault> {
-        let count_read = |found: &[Found]| found.iter().filter(|found| **found != Found::Unread).count();
+        found: &mut Vec<ReadOutcome>,
+    ) -> Result<(), AttemptError> {
+        let count_read = |found: &[ReadOutcome]| found.iter().filter(|found| **found != ReadOutcome::Unread).count();
         let read_before = count_read(found);
         if found.is_empty() {
             *found = self.shared.table.read(addresses, consistency).await?;
         } else {
-            let unread = addresses.iter().cloned().zip(&mut *found).filter(|(_, found)| **found == Found::Unread);
+            let unread = addresses.iter().cloned().zip(&mut *found).filter(|(_, found)| **found == ReadOutcome::Unread);
             let (rest, places): (Vec<_>, Vec<_>) = unread.unzip();
             let more = self.shared.table.read(&rest, consistency).await?;
             places.into_iter().zip(more).for_each(|(place, found)| *place = found);
         }
-        if !found.contains(&Found::Unread) {
+        if !found.contains(&ReadOutcome::Unread) {
             return Ok(());
         }
         if count_read(found) > read_before {
             self.record_partial_response();
         }
-        Err(Fault::Busy("keys left unprocessed".to_owned()))
+        Err(AttemptError::Busy("keys left unprocessed".to_owned()))
     }
 
     pub(crate) async fn get(&self, key: &Key) -> Result<Option<Item>, StoreError> {
         let Some(address) = key.possible_address() else { return Ok(None) };
-        Ok(self.read_batch(&[address]).await?.pop().and_then(Found::into_item))
+        Ok(self.read_batch(&[address]).await?.pop().and_then(ReadOutcome::into_item))
     }
 
     pub(crate) fn consistency(&self) -> Consistency {

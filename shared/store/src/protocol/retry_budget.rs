@@ -1,7 +1,7 @@
 //! How long, and how often, an operation or a call is tried again.
 
 use super::deadline::Deadline;
-use crate::table::Fault;
+use crate::table::AttemptError;
 use crate::{Runtime, Store, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::FutureExt;
@@ -57,7 +57,7 @@ impl RetryBudget<'_> {
         Ok(self.cut_off(doing, pin!(work)).await?)
     }
 
-    async fn cut_off<T>(&self, doing: &str, work: Pin<&mut impl Future<Output = T>>) -> Result<T, Spent> {
+    async fn cut_off<T>(&self, doing: &str, work: Pin<&mut impl Future<Output = T>>) -> Result<T, RetriesExhausted> {
         // The timer is made only if the work has to wait. An embedded table answers most calls at once.
         let time_is_over = async {
             let _wait = self.deadline.wait(self.runtime);
@@ -69,20 +69,20 @@ impl RetryBudget<'_> {
         }
     }
 
-    fn spent(&self, why: &str) -> Spent {
+    fn spent(&self, why: &str) -> RetriesExhausted {
         Metric::Deadlines.count(&[]);
         let elapsed = self.runtime.now().duration_since(self.started).unwrap_or_default();
-        Spent(format!("{why}, after {} attempts in {elapsed:?}", self.attempts))
+        RetriesExhausted(format!("{why}, after {} attempts in {elapsed:?}", self.attempts))
     }
 
     /// Fails if the time or the attempts are used up.
-    fn check(&self, why: &str, left: Duration) -> Result<(), Spent> {
+    fn check(&self, why: &str, left: Duration) -> Result<(), RetriesExhausted> {
         let is_spent = self.attempts >= MAX_ATTEMPTS || left.is_zero();
         if is_spent { Err(self.spent(why)) } else { Ok(()) }
     }
 
     /// Counts a failed call. Fails if the budget is spent, else waits.
-    async fn next_call(&mut self, why: &str) -> Result<(), Spent> {
+    async fn next_call(&mut self, why: &str) -> Result<(), RetriesExhausted> {
         self.attempts += 1;
         self.check(why, self.deadline.left(self.runtime.now()))?;
         Metric::Retries.count(&[]);
@@ -100,15 +100,15 @@ impl RetryBudget<'_> {
 }
 
 /// The budget is spent; the text says why the last attempt failed.
-struct Spent(String);
+struct RetriesExhausted(String);
 
-impl From<Spent> for StoreError {
-    fn from(Spent(why): Spent) -> Self {
+impl From<RetriesExhausted> for StoreError {
+    fn from(RetriesExhausted(why): RetriesExhausted) -> Self {
         Self::Exhausted(why)
     }
 }
 
-/// Why a call has no answer.
+/// Why a call has no response.
 pub(crate) enum NoResponse {
     /// Another attempt would fail as well.
     Failed(StoreError),
@@ -154,7 +154,7 @@ impl Store {
     /// Sends a call until it is answered, cannot succeed, or the budget is spent.
     pub(crate) async fn retry_call<T, F>(&self, mut call: impl FnMut() -> F) -> Result<T, NoResponse>
     where
-        F: Future<Output = Result<T, Fault>> + Send,
+        F: Future<Output = Result<T, AttemptError>> + Send,
     {
         self.retry_call_with((), |()| call().map(|outcome| (outcome, ()))).await
     }
@@ -166,7 +166,7 @@ impl Store {
         mut call: impl FnMut(S) -> F,
     ) -> Result<T, NoResponse>
     where
-        F: Future<Output = (Result<T, Fault>, S)> + Send,
+        F: Future<Output = (Result<T, AttemptError>, S)> + Send,
     {
         let mut budget = self.retry_budget();
         let left = self.deadline.left(budget.started);
@@ -179,7 +179,10 @@ impl Store {
             let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);
             let attempt = pin!(call(state));
             let (outcome, left) = match &self.shared.outage_watch {
-                None => budget.cut_off(NO_RESPONSE, attempt).await.map_err(|Spent(why)| NoResponse::Unknown(why))?,
+                None => budget
+                    .cut_off(NO_RESPONSE, attempt)
+                    .await
+                    .map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?,
                 Some(watch) => {
                     let mut watched =
                         Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost.counted(), attempt));
@@ -188,22 +191,25 @@ impl Store {
                         Ok(Err(given_up)) => {
                             return Err(NoResponse::Unavailable(watch.error(lost.any() || given_up.was_sent, cause)));
                         }
-                        Err(Spent(_)) if lost.any() => return Err(NoResponse::Unavailable(watch.error(true, cause))),
-                        Err(Spent(why)) => return Err(NoResponse::Unknown(why)),
+                        Err(RetriesExhausted(_)) if lost.any() => {
+                            return Err(NoResponse::Unavailable(watch.error(true, cause)));
+                        }
+                        Err(RetriesExhausted(why)) => return Err(NoResponse::Unknown(why)),
                     }
                 }
             };
             let why = match outcome {
-                Ok(answer) => return Ok(answer),
-                Err(Fault::Permanent(error)) => return Err(NoResponse::Failed(error)),
-                Err(Fault::Busy(why)) => why,
-                Err(Fault::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
-                Err(Fault::Lost(why)) => {
+                Ok(response) => return Ok(response),
+                Err(AttemptError::Permanent(error)) => return Err(NoResponse::Failed(error)),
+                Err(AttemptError::Busy(why)) => why,
+                Err(AttemptError::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
+                Err(AttemptError::Lost(why)) => {
                     lost.add();
                     why
                 }
             };
-            let spent = |Spent(why)| if lost.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
+            let spent =
+                |RetriesExhausted(why)| if lost.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
             Box::pin(budget.next_call(&why)).await.map_err(spent)?;
             last_failure = Some(why);
             state = left;

@@ -1,6 +1,6 @@
 //! Work over the whole table. It may take any time, so each of its steps has a deadline of its own.
 
-use crate::table::{Address, Item};
+use crate::table::{Item, PrimaryKey};
 use crate::{Deadline, Store, StoreError, TimeLimit};
 use std::time::Duration;
 
@@ -25,7 +25,7 @@ impl Store {
     /// Shows each item of the table, and holds only one page of them.
     pub(crate) async fn scan_each(
         &self,
-        mut visit: impl FnMut(Address, Item) -> Result<(), StoreError>,
+        mut visit: impl FnMut(PrimaryKey, Item) -> Result<(), StoreError>,
     ) -> Result<(), StoreError> {
         let mut after = None;
         loop {

@@ -3,7 +3,7 @@
 use super::key::Key;
 use super::retry_budget::NoResponse;
 use crate::table::attributes::number;
-use crate::table::{Change, Edit, Item, Test, Write, limits};
+use crate::table::{Change, Condition, Edit, Item, Write, limits};
 use crate::{ProtocolStep, Store, StoreError};
 use futures_util::future::try_join_all;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ impl Store {
         &self,
         key: Key,
         change: Change,
-        test: Option<Test>,
+        test: Option<Condition>,
     ) -> Result<Option<Item>, NoResponse> {
         self.write_alone(Write { address: key.address(), change, tests: test.into_iter().collect() }).await
     }
@@ -47,7 +47,7 @@ impl Store {
 
     /// Sets a number to at least `least`. An absent item is created.
     pub(crate) async fn raise(&self, key: Key, attribute: &'static str, least: u64) -> Result<(), StoreError> {
-        let test = self.enabled(ProtocolStep::OnlyUp).then_some(Test::NotReached(attribute, least));
+        let test = self.enabled(ProtocolStep::OnlyUp).then_some(Condition::NotReached(attribute, least));
         // If the test does not hold, the number is high enough already.
         self.update(key, Change::Update(vec![Edit::Set(attribute, number(least))]), test).await?;
         Ok(())

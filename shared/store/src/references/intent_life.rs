@@ -11,7 +11,7 @@ use crate::schemas::body::Body;
 use crate::schemas::item::SchemaHead;
 use crate::subjects::key::shard_of;
 use crate::table::attributes::{Attributes, binary, number};
-use crate::table::{Change, Edit, Outcome, Range, Test, Value, Write};
+use crate::table::{Change, Condition, Edit, Range, TransactionOutcome, Value, Write};
 use crate::versions::row::{BODY, Target, WRITTEN};
 use crate::{PlanName, ProtocolStep, Store, StoreError};
 use futures_util::future::{join, try_join_all};
@@ -34,7 +34,7 @@ impl Store {
         body: Option<&Body>,
     ) -> Result<bool, StoreError> {
         // The test fails only for a repeated call, which must not open the intent again.
-        let open = self.update(intent.key(), intent.put(false), Some(Test::Absent));
+        let open = self.update(intent.key(), intent.put(false), Some(Condition::Absent));
         let (opened, cleared) =
             join(open, self.clear_older(shard_of(&intent.subject), INTENT_LIFETIME, Some(CLEARED_AT_ONCE))).await;
         opened?;
@@ -108,7 +108,10 @@ impl Store {
             }
             // Makes it young again, so that others who have found it leave it alone.
             let touch = Change::Update(vec![Edit::Set(WRITTEN, number(now))]);
-            if self.update(intent.key(), touch, Some(Test::Below(WRITTEN, touched.saturating_add(1)))).await?.is_some()
+            if self
+                .update(intent.key(), touch, Some(Condition::Below(WRITTEN, touched.saturating_add(1))))
+                .await?
+                .is_some()
             {
                 Box::pin(self.clear_intent(&intent)).await?;
                 cleared += 1;
@@ -130,7 +133,7 @@ impl Store {
                 plan.push(key.clone(), Change::Delete, Vec::new());
             }
             let mut budget = self.retry_budget();
-            while self.send_plan(plan.clone()).await? == Outcome::Overtaken {
+            while self.send_plan(plan.clone()).await? == TransactionOutcome::Conflict {
                 budget.conflict("remove pins and chunks").await?;
             }
         }
@@ -140,7 +143,7 @@ impl Store {
     /// If the test fails, the intent is closed already, or gone.
     async fn close(&self, subject: &Subject, intent: IntentId) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(CLOSED, Value::Flag(true))]);
-        self.update(Key::intent(subject, intent), change, Some(Test::Unset(CLOSED))).await?;
+        self.update(Key::intent(subject, intent), change, Some(Condition::Unset(CLOSED))).await?;
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::{DELETED_THROUGH, INCOMING_REFERENCES_REVISION, LATEST, STRONG};
 use crate::table::attributes::number;
 use crate::table::limits::MAX_ACTIONS;
-use crate::table::{Change, Edit, Test};
+use crate::table::{Change, Condition, Edit};
 use crate::versions::row::{CREATED_AT_REVISION, DELETED, REFS_REVISION, Target, VersionRow};
 use registrar_model::Subject;
 use std::collections::BTreeMap;
@@ -34,17 +34,17 @@ pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
     let mut heads = BTreeMap::new();
     for required in targets {
         let Target { subject, version } = &required.target;
-        let same = Test::Is(CREATED_AT_REVISION, number(required.created_at_revision));
-        let tests = [Some(same), required.must_be_live.then_some(Test::Unset(DELETED))];
+        let same = Condition::Is(CREATED_AT_REVISION, number(required.created_at_revision));
+        let tests = [Some(same), required.must_be_live.then_some(Condition::Unset(DELETED))];
         let guards = tests.into_iter().flatten().map(|test| Guard::new(GuardName::TargetLive, test)).collect();
         plan.push(Key::Version(subject.clone(), *version), Change::Update(vec![Edit::Add(REFS_REVISION, 1)]), guards);
         heads.insert(subject, required.deleted_through);
     }
     for (subject, deleted_through) in heads {
         let guards = vec![
-            Guard::new(GuardName::TargetSubjectKept, Test::Counts(DELETED_THROUGH, deleted_through)),
+            Guard::new(GuardName::TargetSubjectKept, Condition::Counts(DELETED_THROUGH, deleted_through)),
             // rest-api.md §6.1 C7
-            Guard::new(GuardName::TargetNotStrong, Test::Counts(STRONG, 0)),
+            Guard::new(GuardName::TargetNotStrong, Condition::Counts(STRONG, 0)),
         ];
         plan.push(Key::Head(subject.clone()), Change::Update(vec![Edit::Add(INCOMING_REFERENCES_REVISION, 1)]), guards);
     }
@@ -56,7 +56,7 @@ pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
 pub(crate) fn check_latest(plan: &mut Plan, own: &Subject, targets: &[ReferenceTarget]) {
     let latest = targets.iter().filter(|required| required.must_be_latest).map(|required| &required.target);
     for Target { subject, version } in latest.filter(|target| target.subject != *own) {
-        let guard = Guard::new(GuardName::TargetLatest, Test::Is(LATEST, number(version.get())));
+        let guard = Guard::new(GuardName::TargetLatest, Condition::Is(LATEST, number(version.get())));
         plan.push(Key::Head(subject.clone()), Change::Check, vec![guard]);
     }
 }

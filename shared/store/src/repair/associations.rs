@@ -1,6 +1,6 @@
 //! Associations: the item of a resource decides, and its copies and the counts of the heads follow.
 
-use super::mending::Mending;
+use super::table_repair::TableRepair;
 use crate::associations::codec::encode_resource;
 use crate::associations::item::BODY;
 use crate::subjects::directory;
@@ -10,7 +10,7 @@ use crate::{Key, ResourceItem, StoreError};
 use registrar_model::{Association, Lifecycle, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
-impl Mending {
+impl TableRepair {
     pub(super) fn derive_associations(&mut self) -> Result<(), StoreError> {
         let mut live = BTreeSet::new();
         for (subject, row) in self.rows()? {

@@ -1,6 +1,6 @@
 //! The schema of each id, from any item that still has its text.
 
-use super::mending::Mending;
+use super::table_repair::TableRepair;
 use crate::schemas::item::SchemaHead;
 use crate::table::Item;
 use crate::table::attributes::{Attributes, binary};
@@ -22,7 +22,7 @@ pub(super) struct Content {
     pub(super) schema_type: SchemaType,
 }
 
-impl Mending {
+impl TableRepair {
     /// The schema item decides what an id means. Without one, the version that was written last does.
     pub(super) fn surviving_contents(&self) -> Result<Contents, StoreError> {
         let mut contents = Contents::new();

@@ -1,6 +1,6 @@
 //! The items that do not depend on versions, and are written in several parts: settings, keys, the policy, events, drafts and KEKs.
 
-use super::mending::{Mending, count_in};
+use super::table_repair::{TableRepair, count_in};
 use crate::access::policy::SECRET;
 use crate::subjects::head::{APART, LIVE, REVISION, TOTAL};
 use crate::table::Item;
@@ -9,8 +9,8 @@ use crate::{AuditEvent, COPIES, DekItem, DraftList, KEY_COPIES, Key, KeyItem, La
 use registrar_model::{ChangeKind, KekName};
 use std::collections::{BTreeMap, BTreeSet};
 
-impl Mending {
-    pub(super) fn mend_copies(&mut self) -> Result<(), StoreError> {
+impl TableRepair {
+    pub(super) fn repair_copies(&mut self) -> Result<(), StoreError> {
         let mut scopes = BTreeSet::from([Scope::Shared]);
         let mut subjects = BTreeSet::new();
         for (key, _) in self.known_items() {
@@ -21,7 +21,7 @@ impl Mending {
             }
         }
         for scope in scopes {
-            self.mend_settings(&scope);
+            self.repair_settings(&scope);
         }
         for subject in subjects {
             self.match_config(&Key::Head(subject.clone()), &Key::SubjectConfig(subject.clone()), &subject.to_string());
@@ -33,15 +33,15 @@ impl Mending {
                 }
             }
         }
-        self.mend_keys()?;
-        self.mend_policy();
-        self.mend_events()?;
-        self.mend_drafts()?;
-        self.mend_keks()
+        self.repair_keys()?;
+        self.repair_policy();
+        self.repair_events()?;
+        self.repair_drafts()?;
+        self.repair_keks()
     }
 
     /// The newest copy whose large configuration is there decides.
-    fn mend_settings(&mut self, scope: &Scope) {
+    fn repair_settings(&mut self, scope: &Scope) {
         let keys: Vec<_> = (0..COPIES).map(|copy| Key::Settings(scope.clone(), copy)).collect();
         let config_key = Key::ScopeConfig(scope.clone());
         let config = self.get(&config_key);
@@ -49,8 +49,8 @@ impl Mending {
         let is_whole = |item: &Item| {
             item.get(APART).is_none() || item.get(APART) == config.as_ref().and_then(|config| config.get(APART))
         };
-        let without_hold = |mending: &Self, key| {
-            mending.get(key).map(|item| item.with("hu", None)).filter(|item| !item.packed().is_empty())
+        let without_hold = |table_repair: &Self, key| {
+            table_repair.get(key).map(|item| item.with("hu", None)).filter(|item| !item.packed().is_empty())
         };
         let copies: Vec<_> = keys.iter().map(|key| without_hold(self, key)).collect();
         if copies.iter().any(|copy| *copy != copies[0]) {
@@ -91,7 +91,7 @@ impl Mending {
     }
 
     /// A missing copy may be the only sign of a revocation, so it revokes the key.
-    fn mend_keys(&mut self) -> Result<(), StoreError> {
+    fn repair_keys(&mut self) -> Result<(), StoreError> {
         let mut copies: BTreeMap<_, Vec<(KeyItem, Item)>> = BTreeMap::new();
         for (_, item) in self.known_items().filter(|(key, _)| matches!(key, Key::ListedKey(_) | Key::KeyCopy(..))) {
             let key = KeyItem::decode(item)?;
@@ -126,7 +126,7 @@ impl Mending {
     }
 
     /// The epoch is what keeps authentication required, so it gets an empty policy rather than being removed.
-    fn mend_policy(&mut self) {
+    fn repair_policy(&mut self) {
         let keys: Vec<_> = (0..COPIES).map(Key::Epoch).collect();
         let newest = keys.iter().filter_map(|key| self.get(key)).max_by_key(|item| count_in(item, REVISION));
         if let Some(epoch) = newest.filter(|epoch| count_in(epoch, REVISION) > self.count(&Key::Policy, REVISION)) {
@@ -146,7 +146,7 @@ impl Mending {
         items.map(|(_, item)| Ok((AuditEvent::decode(item)?, item.clone()))).collect()
     }
 
-    fn mend_events(&mut self) -> Result<(), StoreError> {
+    fn repair_events(&mut self) -> Result<(), StoreError> {
         for (event, item) in self.events()? {
             self.put(&Key::EventByTime(event.id), item.attributes());
             self.put(&Key::Event(event.effect.subject, event.id), item.attributes());
@@ -154,7 +154,7 @@ impl Mending {
         Ok(())
     }
 
-    fn mend_drafts(&mut self) -> Result<(), StoreError> {
+    fn repair_drafts(&mut self) -> Result<(), StoreError> {
         for (subject, item) in self.select(|key| if let Key::Drafts(subject) = key { Some(subject) } else { None }) {
             let mut list = DraftList::decode(Some(&item))?;
             let key = |number| Key::Draft(subject.clone(), number);
@@ -171,7 +171,7 @@ impl Mending {
     }
 
     /// A DEK without its KEK stays, since records may need it. Creating the KEK and repairing again mends that.
-    fn mend_keks(&mut self) -> Result<(), StoreError> {
+    fn repair_keks(&mut self) -> Result<(), StoreError> {
         let mut counts: BTreeMap<KekName, (u64, u64)> = BTreeMap::new();
         for (key, item) in self.known_items() {
             if let Key::Kek(name) = key {

@@ -1,11 +1,11 @@
 //! The feed: its switch is the same everywhere, and no later change overwrites one that has survived.
 
-use super::mending::Mending;
+use super::table_repair::TableRepair;
 use crate::feed::switch::SWITCH;
 use crate::{FeedEntry, FeedHead, Key, Scope, StoreError};
 
-impl Mending {
-    pub(super) fn mend_feed(&mut self) -> Result<(), StoreError> {
+impl TableRepair {
+    pub(super) fn repair_feed(&mut self) -> Result<(), StoreError> {
         let pending = self.select(|key| if let Key::Outbox(lane, turn) = key { Some((lane, turn)) } else { None });
         for ((lane, turn), _) in pending {
             self.raise(&Key::Turn(lane), crate::feed::TURN, turn);

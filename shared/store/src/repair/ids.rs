@@ -1,7 +1,7 @@
 //! What follows from the versions that have an id: its schema item, guid, fingerprint, shares and counter.
 
 use super::contents::{Content, Contents, Id};
-use super::mending::{Mending, count_in};
+use super::table_repair::{TableRepair, count_in};
 use crate::references::intent::{CLOSED, INTENT};
 use crate::schemas::counter::LAST;
 use crate::schemas::fingerprint::{OPEN_SHARES, TYPE, USES};
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// An id that is further ahead of a counter was not drawn from it: it was imported, or is of another region's range.
 const MOST_LAG: u64 = 100_000;
 
-impl Mending {
+impl TableRepair {
     /// Each id that an item of a schema or a version names.
     pub(super) fn traces_of_ids(&self) -> BTreeSet<Id> {
         let stored_id = |item| SchemaId::new(count_in(item, ID).try_into().ok()?);

@@ -8,20 +8,20 @@ mod contents;
 mod copies;
 mod feed;
 mod ids;
-mod mending;
 mod numbers;
 mod rows;
 mod subjects;
+mod table_repair;
 
 use crate::protocol::parse_key::Partition;
 use crate::subjects::head::LOST_THROUGH;
-use crate::table::{Address, Change, Edit, Item, Value, Write};
+use crate::table::{Change, Edit, Item, PrimaryKey, Value, Write};
 use crate::{ContentKeys, Items, Key, Store, StoreError, Target};
 use futures_util::future::BoxFuture;
-use mending::Mending;
 use registrar_model::{ContextName, SchemaContent, SchemaId};
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
+use table_repair::TableRepair;
 
 /// The subject that keeps a schema readable when nothing tells whose version it was.
 pub const LOST_AND_FOUND: &str = "lost-and-found";
@@ -38,7 +38,7 @@ pub trait RowDescriber: Sync {
 
 /// The result of [`Store::repair`].
 #[derive(Clone, Debug, Default)]
-pub struct Repair {
+pub struct RepairReport {
     /// The number of items that are written or removed.
     pub changed: usize,
     /// Each decision that a user can notice.
@@ -56,15 +56,15 @@ impl Store {
     ///
     /// # Errors
     /// [`StoreError::Refused`] if another process writes meanwhile. Nothing is written then.
-    pub async fn repair(&self, describer: &dyn RowDescriber, is_dry_run: bool) -> Result<Repair, StoreError> {
+    pub async fn repair(&self, describer: &dyn RowDescriber, is_dry_run: bool) -> Result<RepairReport, StoreError> {
         self.for_step().check_layout(false).await?;
         let before = self.scan_all().await?;
-        let mut mending = Mending::new(self.for_step().with_body_cache(0), before.clone());
+        let mut table_repair = TableRepair::new(self.for_step().with_body_cache(0), before.clone());
         if !before.is_empty() {
-            mending.get(&Key::Layout).ok_or_else(crate::layout::ids::lost_layout)?;
-            mending.mend(describer).await?;
+            table_repair.get(&Key::Layout).ok_or_else(crate::layout::ids::lost_layout)?;
+            table_repair.repair_all(describer).await?;
         }
-        let Mending { items, mut report, .. } = mending;
+        let TableRepair { items, mut report, .. } = table_repair;
         let writes = difference(&before, &items);
         report.changed = writes.len();
         report.remaining = self.verify_items(items).await?.violations;
@@ -89,10 +89,10 @@ impl Store {
     }
 }
 
-impl Mending {
-    async fn mend(&mut self, describer: &dyn RowDescriber) -> Result<(), StoreError> {
-        self.mend_copies()?;
-        self.mend_feed()?;
+impl TableRepair {
+    async fn repair_all(&mut self, describer: &dyn RowDescriber) -> Result<(), StoreError> {
+        self.repair_copies()?;
+        self.repair_feed()?;
         let traces = self.traces_of_ids();
         let contents = self.surviving_contents()?;
         let versions = self.traces_of_versions()?;
@@ -118,7 +118,7 @@ fn essential(items: &Items) -> impl Iterator<Item = (&(String, String), &Item)> 
 /// Removals come last, so that an interruption takes away nothing that the next run would build on.
 fn difference(before: &Items, after: &Items) -> Vec<Write> {
     let write = |(pk, sk): &(String, String), change| Write {
-        address: Address { pk: pk.clone(), sk: sk.clone() },
+        address: PrimaryKey { pk: pk.clone(), sk: sk.clone() },
         change,
         tests: Vec::new(),
     };

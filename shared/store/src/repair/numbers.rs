@@ -1,6 +1,6 @@
 //! The numbers of lost versions, which no other schema may get: a reference or a client may still name them.
 
-use super::mending::Mending;
+use super::table_repair::TableRepair;
 use crate::subjects::head::{LOST_THROUGH, REVISION};
 use crate::{Key, StoreError};
 use registrar_model::{Subject, Version};
@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 type Numbers = BTreeSet<(Subject, Version)>;
 
-impl Mending {
+impl TableRepair {
     /// The versions that any item tells of, except those of a permanent delete that is under way.
     pub(super) fn traces_of_versions(&self) -> Result<Numbers, StoreError> {
-        let mut traces: Numbers = self.witnesses()?.into_iter().map(|one| (one.subject, one.version)).collect();
+        let mut traces: Numbers = self.version_clues()?.into_iter().map(|one| (one.subject, one.version)).collect();
         for (key, _) in self.known_items() {
             if let Key::Pin(pin) = key {
                 traces.insert((pin.target, pin.version));

@@ -1,7 +1,7 @@
 //! Which versions exist. A version stays if its text has survived, and comes back if another item tells of it.
 
 use super::contents::{Content, Contents, Id};
-use super::mending::Mending;
+use super::table_repair::TableRepair;
 use super::{LOST_AND_FOUND, RowDescriber};
 use crate::references::codec::encode_targets;
 use crate::subjects::head::{PURGE_REVISION, PURGED};
@@ -15,14 +15,14 @@ use registrar_model::{SchemaId, SchemaType, Subject, Version};
 use std::collections::BTreeSet;
 
 /// What a lookup row or a usage tells of a version.
-pub(super) struct Witness {
+pub(super) struct VersionClue {
     pub(super) subject: Subject,
     pub(super) version: Version,
     id: SchemaId,
     lookup: Option<Lookup>,
 }
 
-impl Mending {
+impl TableRepair {
     /// Returns the ids that a permanent delete of their subject has given up.
     pub(super) async fn settle_rows(
         &mut self,
@@ -30,17 +30,17 @@ impl Mending {
         describer: &dyn RowDescriber,
     ) -> Result<BTreeSet<Id>, StoreError> {
         let mut deleted = self.drop_rows(contents)?;
-        for witness in self.witnesses()? {
-            let id = (witness.subject.context().clone(), witness.id);
-            if self.get(&Key::Version(witness.subject.clone(), witness.version)).is_some() {
+        for clue in self.version_clues()? {
+            let id = (clue.subject.context().clone(), clue.id);
+            if self.get(&Key::Version(clue.subject.clone(), clue.version)).is_some() {
                 continue;
             }
-            if self.head(&witness.subject)?.purge_revision.is_some() {
+            if self.head(&clue.subject)?.purge_revision.is_some() {
                 deleted.insert(id);
             } else if let Some(content) = contents.get(&id)
-                && witness.lookup.as_ref().is_none_or(|lookup| lookup.hash == content.hash)
+                && clue.lookup.as_ref().is_none_or(|lookup| lookup.hash == content.hash)
             {
-                self.rebuild_row(&witness, content, describer).await?;
+                self.rebuild_row(&clue, content, describer).await?;
             }
         }
         let used: BTreeSet<Id> =
@@ -50,7 +50,7 @@ impl Mending {
             let mut numbers = std::iter::successors(Some(Version::FIRST), |version| version.next());
             let free = numbers.find(|&version| self.get(&Key::Version(subject.clone(), version)).is_none());
             let version = free.ok_or_else(|| StoreError::Broken(format!("{subject} has no free version")))?;
-            self.rebuild_row(&Witness { subject, version, id: *id, lookup: None }, content, describer).await?;
+            self.rebuild_row(&VersionClue { subject, version, id: *id, lookup: None }, content, describer).await?;
         }
         for subject in self.subjects() {
             self.set(&Key::Head(subject.clone()), PURGE_REVISION, None);
@@ -78,28 +78,28 @@ impl Mending {
     }
 
     /// Lookup rows come first, since they know more.
-    pub(super) fn witnesses(&self) -> Result<Vec<Witness>, StoreError> {
-        let mut witnesses = Vec::new();
+    pub(super) fn version_clues(&self) -> Result<Vec<VersionClue>, StoreError> {
+        let mut clues = Vec::new();
         for (key, item) in self.known_items() {
             let Key::Lookup(subject, _) = key else { continue };
             let lookup = Lookup::decode(item)?;
-            witnesses.push(Witness { subject, version: lookup.version, id: lookup.id, lookup: Some(lookup) });
+            clues.push(VersionClue { subject, version: lookup.version, id: lookup.id, lookup: Some(lookup) });
         }
         for (key, _) in self.known_items() {
             let Key::Usage(subject, id, version) = key else { continue };
-            witnesses.push(Witness { subject, version, id, lookup: None });
+            clues.push(VersionClue { subject, version, id, lookup: None });
         }
-        Ok(witnesses)
+        Ok(clues)
     }
 
     /// Unless an item shows that the version was live, it is soft-deleted: consumers can read its id, and producers do not get it.
     async fn rebuild_row(
         &mut self,
-        witness: &Witness,
+        clue: &VersionClue,
         content: &Content,
         describer: &dyn RowDescriber,
     ) -> Result<(), StoreError> {
-        let Witness { subject, version, id, lookup } = witness;
+        let VersionClue { subject, version, id, lookup } = clue;
         let Some(schema) = self.content_of(&content.item)? else { return Ok(()) };
         let (keys, targets) = describer.describe(subject.context(), &schema).await?;
         let head = self.head(subject)?;

@@ -1,6 +1,6 @@
 //! What follows from the versions of a subject: pins, head, lookup rows, usages and the entries of lists.
 
-use super::mending::Mending;
+use super::table_repair::TableRepair;
 use crate::protocol::parse_key::Partition;
 use crate::references::codec::encode_targets;
 use crate::references::intent::INTENT;
@@ -16,7 +16,7 @@ use crate::{Head, Intent, IntentId, Key, Lookup, Pin, StoreError, Target, Versio
 use registrar_model::{Subject, Version};
 use std::collections::BTreeMap;
 
-impl Mending {
+impl TableRepair {
     pub(super) fn derive_references(&mut self) -> Result<(), StoreError> {
         // No writer runs, so no intent can still commit.
         self.items.retain(|(pk, _), _| !matches!(Partition::parse(pk), Some(Partition::Intents(_))));

@@ -19,7 +19,7 @@ pub(crate) fn response_epoch_pk(shard: u8) -> String {
 
 /// Which epochs a transaction raises.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Raise {
+pub(crate) enum EpochUpdate {
     None,
     /// Those of the subjects whose heads it writes.
     Subjects,
@@ -28,7 +28,7 @@ pub(crate) enum Raise {
 
 impl PlanName {
     /// A registration over a version and a change of associations that deletes a subject raise more than this.
-    pub(crate) const fn raises(self) -> Raise {
+    pub(crate) const fn raises(self) -> EpochUpdate {
         match self {
             Self::DeleteVersion
             | Self::PurgeVersion
@@ -37,8 +37,8 @@ impl PlanName {
             | Self::DeleteSubject
             | Self::PurgeSubject
             | Self::ClearSubject
-            | Self::SetSubject => Raise::Subjects,
-            Self::SetScope | Self::SetKey | Self::SetPolicy => Raise::All,
+            | Self::SetSubject => EpochUpdate::Subjects,
+            Self::SetScope | Self::SetKey | Self::SetPolicy => EpochUpdate::All,
             Self::Register
             | Self::Pin
             | Self::Clear
@@ -51,22 +51,22 @@ impl PlanName {
             | Self::DescribeContext
             | Self::SetKek
             | Self::RemoveKek
-            | Self::SetDeks => Raise::None,
+            | Self::SetDeks => EpochUpdate::None,
         }
     }
 }
 
 impl Store {
     /// The writes that raise the epochs for a transaction with these actions.
-    pub(crate) fn raises(&self, raise: Raise, actions: &[Action]) -> Vec<Write> {
+    pub(crate) fn raises(&self, raise: EpochUpdate, actions: &[Action]) -> Vec<Write> {
         let of_subject = |action: &Action| match (&action.key, &action.change) {
             (Key::Head(subject), change) if !matches!(change, Change::Check) => Some(Scope::copy_for(subject)),
             _ => None,
         };
         match raise {
-            Raise::Subjects => self.new_epochs(actions.iter().filter_map(of_subject).collect::<BTreeSet<_>>()),
-            Raise::All => self.new_epochs(0..COPIES),
-            Raise::None => Vec::new(),
+            EpochUpdate::Subjects => self.new_epochs(actions.iter().filter_map(of_subject).collect::<BTreeSet<_>>()),
+            EpochUpdate::All => self.new_epochs(0..COPIES),
+            EpochUpdate::None => Vec::new(),
         }
     }
 

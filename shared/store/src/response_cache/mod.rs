@@ -11,8 +11,8 @@ mod trace;
 
 pub use dependencies::CacheDependencies;
 pub(crate) use observed_epochs::{Moment, ReadAt};
+pub(crate) use trace::ReadTracker;
 pub use trace::ResponseKind;
-pub(crate) use trace::Trace;
 
 use crate::{ByteCache, Store};
 use observed_epochs::ObservedEpochs;

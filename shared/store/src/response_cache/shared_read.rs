@@ -8,7 +8,7 @@ use super::{CacheRule, CacheValidator, lock};
 use crate::protocol::retry_budget::NO_RESPONSE;
 use crate::subjects::head::REVISION;
 use crate::table::attributes::Attributes;
-use crate::table::{Address, limits};
+use crate::table::{PrimaryKey, limits};
 use crate::{Deadline, Key, Store, StoreError, TimeLimit};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::FutureExt;
@@ -24,11 +24,11 @@ const PATIENCE: Duration = Duration::from_millis(50);
 /// Longer than any request waits. Each leaves at its own deadline, and the read ends with the last.
 const LIMIT: TimeLimit = TimeLimit::Within(Duration::from_hours(1));
 
-type Read = BoxFuture<'static, Result<Arc<Seen>, StoreError>>;
+type Read = BoxFuture<'static, Result<Arc<ValidationSnapshot>, StoreError>>;
 
 /// What one read has found.
 #[derive(Debug)]
-pub(super) struct Seen {
+pub(super) struct ValidationSnapshot {
     /// As they were right after it, so those that it has read have its values.
     pub(super) epochs: ObservedEpochs,
     pub(super) heads: BTreeMap<Subject, u64>,
@@ -51,7 +51,7 @@ impl Store {
         &self,
         cache_validator: &Arc<CacheValidator>,
         dependencies: &CacheDependencies,
-    ) -> Result<Arc<Seen>, StoreError> {
+    ) -> Result<Arc<ValidationSnapshot>, StoreError> {
         let read = self.join_read(cache_validator, dependencies);
         self.retry_budget().within(NO_RESPONSE, read).await.map_err(|error| self.add_recent_failure(error))?
     }
@@ -79,7 +79,7 @@ impl Store {
         self,
         previous: Option<Shared<Read>>,
         cache_validator: Arc<CacheValidator>,
-    ) -> Result<Arc<Seen>, StoreError> {
+    ) -> Result<Arc<ValidationSnapshot>, StoreError> {
         if let Some(previous) = previous {
             select(previous, pin!(async { self.runtime().sleep.sleep(PATIENCE).await })).await;
         }
@@ -90,7 +90,7 @@ impl Store {
             std::mem::replace(&mut *queue, Queue { last, ..Queue::default() })
         };
         let keys = shards.iter().map(Key::ResponseEpoch).chain(heads.iter().cloned().map(Key::Head));
-        let addresses: Vec<Address> = keys.map(|key| key.address()).collect();
+        let addresses: Vec<PrimaryKey> = keys.map(|key| key.address()).collect();
         let began = self.runtime().now_millis();
         let batches: Vec<_> =
             addresses.chunks(limits::MAX_READS).map(|batch| self.read_addresses(batch, self.consistency())).collect();
@@ -99,7 +99,7 @@ impl Store {
         for (shard, epoch) in shards.iter().zip(&mut found) {
             epochs.note(shard, epoch.into_item().as_ref(), began, ended)?;
         }
-        let mut seen = Seen { epochs: epochs.clone(), heads: BTreeMap::new() };
+        let mut seen = ValidationSnapshot { epochs: epochs.clone(), heads: BTreeMap::new() };
         drop(epochs);
         for (subject, head) in heads.into_iter().zip(found) {
             let revision = head.into_item().map_or(Ok(0), |head| Attributes::of(&head).count(REVISION))?;

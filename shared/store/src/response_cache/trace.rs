@@ -11,7 +11,7 @@ use crate::protocol::parse_key::Partition;
 use crate::subjects::head::{PURGE_REVISION, REVISION};
 use crate::subjects::key::HEAD;
 use crate::table::attributes::Attributes;
-use crate::table::{Address, Found, Range, limits};
+use crate::table::{PrimaryKey, Range, ReadOutcome, limits};
 use crate::{Store, StoreError};
 use registrar_model::Subject;
 use std::collections::BTreeMap;
@@ -36,7 +36,7 @@ pub enum ResponseKind {
 }
 
 #[derive(Debug)]
-pub(crate) struct Trace {
+pub(crate) struct ReadTracker {
     cache_validator: Arc<CacheValidator>,
     began: Moment,
     reads: Mutex<Reads>,
@@ -74,9 +74,14 @@ impl TracedPartition {
 }
 
 impl Reads {
-    fn note_item(&mut self, partition: TracedPartition, address: &Address, found: &Found) -> Result<(), StoreError> {
+    fn note_item(
+        &mut self,
+        partition: TracedPartition,
+        address: &PrimaryKey,
+        found: &ReadOutcome,
+    ) -> Result<(), StoreError> {
         match (partition, found) {
-            (TracedPartition::Subject(subject), Found::Item(head)) if address.sk == HEAD => {
+            (TracedPartition::Subject(subject), ReadOutcome::Item(head)) if address.sk == HEAD => {
                 let head = Attributes::of(head);
                 let revision = head.count(REVISION)?;
                 let first = *self.subjects.entry(subject).or_default().get_or_insert(revision);
@@ -86,14 +91,14 @@ impl Reads {
             (TracedPartition::Subject(subject), _) if address.sk != HEAD => {
                 self.subjects.entry(subject).or_default();
             }
-            (TracedPartition::Settings, _) | (TracedPartition::Id, Found::Item(_)) => {}
+            (TracedPartition::Settings, _) | (TracedPartition::Id, ReadOutcome::Item(_)) => {}
             _ => self.has_others = true,
         }
         Ok(())
     }
 }
 
-impl Trace {
+impl ReadTracker {
     pub(crate) fn note_range(&self, range: &Range) {
         let mut reads = lock(&self.reads);
         match TracedPartition::of(&range.pk) {
@@ -140,7 +145,7 @@ impl Store {
     #[must_use]
     pub fn traced(self) -> Self {
         let trace =
-            |cache_validator| Arc::new(Trace { cache_validator, began: self.moment(), reads: Mutex::default() });
+            |cache_validator| Arc::new(ReadTracker { cache_validator, began: self.moment(), reads: Mutex::default() });
         Self { trace: self.shared.cache_validator.clone().map(trace), ..self }
     }
 
@@ -152,7 +157,11 @@ impl Store {
     }
 
     /// Reads a batch, and with it the epochs that the process needs to keep such a response later.
-    pub(crate) async fn read_traced(&self, trace: &Trace, addresses: &[Address]) -> Result<Vec<Found>, StoreError> {
+    pub(crate) async fn read_traced(
+        &self,
+        trace: &ReadTracker,
+        addresses: &[PrimaryKey],
+    ) -> Result<Vec<ReadOutcome>, StoreError> {
         let partitions: Vec<TracedPartition> =
             addresses.iter().map(|address| TracedPartition::of(&address.pk)).collect();
         // Key and policy may join the batch as well.
@@ -180,7 +189,7 @@ impl Store {
     /// What the response of a traced request depends on; `None` if it cannot be cached.
     pub fn dependencies(&self) -> Option<CacheDependencies> {
         let trace = self.trace.as_deref()?;
-        let (reads, Trace { cache_validator, began, .. }) = (std::mem::take(&mut *lock(&trace.reads)), trace);
+        let (reads, ReadTracker { cache_validator, began, .. }) = (std::mem::take(&mut *lock(&trace.reads)), trace);
         let kind = reads.kind.filter(|_| !reads.has_written)?;
         let mut dependencies = CacheDependencies {
             read: ReadAt::new(*began),

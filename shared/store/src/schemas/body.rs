@@ -1,7 +1,7 @@
 //! Schema bodies: compressed, and cut into chunks where one item could not hold them.
 
 use super::codec::{decode_content, decode_schema_type, encode_content};
-use crate::codec::Vault;
+use crate::codec::MetadataCipher;
 use crate::keyring::{Keyring, SealPlace};
 use crate::{ByteCache, Store, StoreError};
 use registrar_model::{SchemaContent, SchemaType, Sha256Hash};
@@ -34,7 +34,7 @@ impl Body {
     /// Seals and compresses; a body that no transaction could hold is [`StoreError::TooLarge`]. `hash` is that of the
     /// exact content.
     pub fn encode(content: &SchemaContent, hash: Sha256Hash, keys: &Keyring) -> Result<Self, StoreError> {
-        let plain = encode_content(content, &Vault { keys, place: SealPlace::Content(hash) })?;
+        let plain = encode_content(content, &MetadataCipher { keys, place: SealPlace::Content(hash) })?;
         if let Some(header) = plain_header(plain.len()) {
             return Ok(Self([&header, &plain[..]].concat()));
         }
@@ -64,14 +64,14 @@ impl Body {
 impl Store {
     /// The content in a stored body. `hash` is that of the exact content.
     pub(crate) fn content(&self, body: &[u8], hash: Sha256Hash) -> Result<SchemaContent, StoreError> {
-        let vault = Vault { keys: self.keys(), place: SealPlace::Content(hash) };
+        let vault = MetadataCipher { keys: self.keys(), place: SealPlace::Content(hash) };
         if let Some(plain) = as_plain(body) {
             return decode_content(plain, &vault);
         }
         if let Some(plain) = self.shared.bodies.get(&hash) {
             return decode_content(&plain, &vault);
         }
-        let plain = expanded(body)?;
+        let plain = decompress(body)?;
         let content = decode_content(&plain, &vault)?;
         // The bodies of a content with sensitive values differ: each is sealed with the key of its time.
         if plain.len() <= KEPT_BYTES && content.metadata.as_ref().is_none_or(|metadata| metadata.sensitive.is_empty()) {
@@ -83,10 +83,10 @@ impl Store {
 
 /// The language of the content in a stored body.
 pub(crate) fn type_in_body(body: &[u8]) -> Result<SchemaType, StoreError> {
-    as_plain(body).map_or_else(|| decode_schema_type(&expanded(body)?), decode_schema_type)
+    as_plain(body).map_or_else(|| decode_schema_type(&decompress(body)?), decode_schema_type)
 }
 
-fn expanded(body: &[u8]) -> Result<Vec<u8>, StoreError> {
+fn decompress(body: &[u8]) -> Result<Vec<u8>, StoreError> {
     zstd::bulk::decompress(body, expanded_bytes(body))
         .map_err(|error| StoreError::Broken(format!("a body cannot be expanded: {error}")))
 }

@@ -3,7 +3,7 @@
 use crate::StoreError;
 use crate::codec::rules::{index, read_rule_set, write_rule_set};
 use crate::codec::sealing::{read_metadata, write_metadata, writer_for};
-use crate::codec::{Reader, Vault};
+use crate::codec::{MetadataCipher, Reader};
 use registrar_model::{Reference, SchemaContent, SchemaType};
 
 /// What seals of its metadata are bound to.
@@ -12,7 +12,7 @@ const METADATA: &str = "metadata";
 /// Order of the stored type byte; never to be reordered.
 pub(crate) const TYPES: [SchemaType; 3] = [SchemaType::Avro, SchemaType::Json, SchemaType::Protobuf];
 
-pub(crate) fn encode_content(content: &SchemaContent, vault: &Vault<'_>) -> Result<Vec<u8>, StoreError> {
+pub(crate) fn encode_content(content: &SchemaContent, vault: &MetadataCipher<'_>) -> Result<Vec<u8>, StoreError> {
     let seals = vault.seal(METADATA, content.metadata.as_ref())?;
     let mut w = writer_for(&[&seals]);
     w.byte(index(&TYPES, &content.schema_type));
@@ -27,7 +27,7 @@ pub(crate) fn encode_content(content: &SchemaContent, vault: &Vault<'_>) -> Resu
     Ok(w.finish())
 }
 
-pub(crate) fn decode_content(bytes: &[u8], vault: &Vault<'_>) -> Result<SchemaContent, StoreError> {
+pub(crate) fn decode_content(bytes: &[u8], vault: &MetadataCipher<'_>) -> Result<SchemaContent, StoreError> {
     let mut r = Reader::new(bytes)?;
     Ok(SchemaContent {
         schema_type: r.choice(&TYPES)?,
@@ -48,8 +48,8 @@ mod tests {
     use crate::keyring::{DataKey, Keyring, SealPlace};
     use registrar_model::{EnableAt, JavaString, Metadata, Rule, RuleSet, Sha256Hash};
 
-    fn vault(keys: &Keyring) -> Vault<'_> {
-        Vault { keys, place: SealPlace::Content(Sha256Hash([0; 32])) }
+    fn vault(keys: &Keyring) -> MetadataCipher<'_> {
+        MetadataCipher { keys, place: SealPlace::Content(Sha256Hash([0; 32])) }
     }
 
     fn encode(content: &SchemaContent, keys: &Keyring) -> Vec<u8> {

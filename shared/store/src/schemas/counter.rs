@@ -7,7 +7,7 @@ use super::key::{COUNTER_PREFIX, counter_pk};
 use crate::protocol::key::Key;
 use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::Attributes;
-use crate::table::{Change, Edit, Item, Range, Test};
+use crate::table::{Change, Condition, Edit, Item, Range};
 use crate::{ProtocolStep, Store, StoreError};
 use registrar_model::{ContextName, IdRange, SchemaId};
 
@@ -41,7 +41,7 @@ impl Counter {
 
 impl Store {
     /// A fresh id of this process' range. Called once the registration is known to be accepted; a crash after it only leaves
-    /// a gap. Atomic by itself: an answer that is lost costs a gap, never a repeat. `None` when the ids of the range are used
+    /// a gap. Atomic by itself: a response that is lost costs a gap, never a repeat. `None` when the ids of the range are used
     /// up in the context. One round trip, except for the first id of a range that is not all ids.
     pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         self.check_range()?;
@@ -56,8 +56,11 @@ impl Store {
     /// Returns the next id. `None` at the end of the range, and if the range has no counter yet.
     async fn count(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         let end = self.id_range().last().get().into();
-        let has_room =
-            if self.id_range() == IdRange::ALL { Test::NotReached(LAST, end) } else { Test::Below(LAST, end) };
+        let has_room = if self.id_range() == IdRange::ALL {
+            Condition::NotReached(LAST, end)
+        } else {
+            Condition::Below(LAST, end)
+        };
         let updated = self.update(self.counter(context), Change::Update(vec![Edit::Add(LAST, 1)]), Some(has_room));
         let Some(item) = updated.await? else { return Ok(None) };
         let last: u64 = Attributes::of(&item).number(LAST)?;

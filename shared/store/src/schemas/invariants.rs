@@ -2,7 +2,7 @@
 //! it; the counter is at least the highest id.
 
 use crate::verify::report::{Invariants, Report};
-use crate::{Fetched, Key, Scope, StoreError, VersionRow};
+use crate::{FetchedItems, Key, Scope, StoreError, VersionRow};
 use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,7 +68,7 @@ fn check_shares(
     context: &ContextName,
     hash: Sha256Hash,
     shares: &Shares<'_>,
-    fetched: &Fetched,
+    fetched: &FetchedItems,
     report: &mut Report,
 ) -> Result<(), StoreError> {
     let (current, mut open) = (fetched.fingerprint(context, hash)?, 0);
@@ -100,7 +100,7 @@ fn check_uses(
     context: &ContextName,
     hash: Sha256Hash,
     ids: &BTreeMap<SchemaId, u64>,
-    fetched: &Fetched,
+    fetched: &FetchedItems,
     report: &mut Report,
 ) -> Result<(), StoreError> {
     report.require(ids.len() == 1, || format!("content {hash}{SECOND_ID}{:?}", ids.keys()));

@@ -7,14 +7,14 @@ use super::key::{USAGE_PREFIX, guid_pk, schema_pk, usage_prefix, usages_of};
 use super::usage::Usage;
 use crate::protocol::parse_key::{Partition, unexpected_key};
 use crate::table::attributes::{Attributes, wrong};
-use crate::table::{Address, Consistency, Item, Range};
+use crate::table::{Consistency, Item, PrimaryKey, Range};
 use crate::versions::row::{BODY, HASH};
-use crate::{Fetched, Key, Store, StoreError};
+use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{ContextName, Guid, NamePattern, SchemaContent, SchemaId, SchemaType, Sha256Hash, Subject};
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
-impl Fetched {
+impl FetchedItems {
     /// The id of a content.
     pub fn fingerprint(&self, context: &ContextName, hash: Sha256Hash) -> Result<Option<Fingerprint>, StoreError> {
         self.item(&Key::Fingerprint(context.clone(), hash)).map(Fingerprint::decode).transpose()
@@ -67,7 +67,7 @@ impl Store {
         let Some(item) = self.get(&Key::Schema(context.clone(), id)).await? else { return Ok(None) };
         let SchemaHead { hash, chunks, body, .. } = SchemaHead::decode(&item)?;
         let Some(chunks) = chunks else { return type_in_body(body.ok_or_else(|| wrong(BODY, None))?).map(Some) };
-        let addresses: Vec<Address> = chunks.keys(hash).iter().map(Key::address).collect();
+        let addresses: Vec<PrimaryKey> = chunks.keys(hash).iter().map(Key::address).collect();
         self.joined(&addresses, Consistency::Strong).await?.map(|body| type_in_body(&body)).transpose()
     }
 
@@ -83,7 +83,7 @@ impl Store {
     /// An eventual read costs half. It counts if it gives the content that the schema item names. Chunks are deleted with their
     /// schema, so if a strong read misses some, the schema was deleted during this read.
     async fn chunked(&self, chunks: Chunks, hash: Sha256Hash) -> Result<Option<SchemaContent>, StoreError> {
-        let addresses: Vec<Address> = chunks.keys(hash).iter().map(Key::address).collect();
+        let addresses: Vec<PrimaryKey> = chunks.keys(hash).iter().map(Key::address).collect();
         if let Some(exact_hash) = self.shared.exact_hash
             && let Some(body) = self.joined(&addresses, Consistency::Eventual).await?
             && let Ok(content) = self.content(&body, hash)
@@ -94,7 +94,7 @@ impl Store {
         self.joined(&addresses, self.consistency()).await?.map(|body| self.content(&body, hash)).transpose()
     }
 
-    async fn joined(&self, chunks: &[Address], consistency: Consistency) -> Result<Option<Vec<u8>>, StoreError> {
+    async fn joined(&self, chunks: &[PrimaryKey], consistency: Consistency) -> Result<Option<Vec<u8>>, StoreError> {
         let mut body = Vec::new();
         for found in self.read_addresses(chunks, consistency).await? {
             let Some(item) = found.into_item() else { return Ok(None) };

@@ -5,7 +5,7 @@ use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
 use crate::references::intent::CLOSED;
 use crate::table::attributes::number;
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use crate::versions::row::ID;
 use registrar_model::SchemaId;
 
@@ -55,19 +55,19 @@ impl ShareChange {
         let mut tests = Vec::new();
         let change = match (self.before, self.after) {
             (Some(before), after) if self.is_used => {
-                tests.push(Test::Is(ID, number(before.id.get())));
-                tests.extend((!before.closed).then_some(Test::Unset(CLOSED)));
+                tests.push(Condition::Is(ID, number(before.id.get())));
+                tests.extend((!before.closed).then_some(Condition::Unset(CLOSED)));
                 if let Some(after) = after {
-                    tests.push(Test::Above(USES, before.uses.saturating_sub(after.uses)));
+                    tests.push(Condition::Above(USES, before.uses.saturating_sub(after.uses)));
                     edits.push(Edit::Add(USES, after.uses.wrapping_sub(before.uses).cast_signed()));
                     Change::Update(edits)
                 } else {
-                    tests.push(Test::Counts(USES, before.uses));
+                    tests.push(Condition::Counts(USES, before.uses));
                     Change::Delete
                 }
             }
             (None, Some(new)) => {
-                tests.push(Test::Absent);
+                tests.push(Condition::Absent);
                 Change::Put(vec![(ID, number(new.id.get())), (USES, number(new.uses))])
             }
             _ if closes => Change::Update(edits),

@@ -3,18 +3,18 @@
 use super::key::{schema_pk, usage_prefix, usages_of};
 use super::usage::Usage;
 use crate::protocol::key::Key;
-use crate::protocol::names::Names;
+use crate::protocol::names::RangeReader;
 use crate::{Store, StoreError};
 use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
 
 /// The users of an id that are not taken yet.
 #[derive(Debug)]
-pub struct Users {
+pub struct UsageReader {
     context: ContextName,
-    names: Names,
+    names: RangeReader,
 }
 
-impl Users {
+impl UsageReader {
     /// The users `among` some names and after one, of which `expected` will probably be taken. Reads nothing yet.
     pub fn new(
         context: &ContextName,
@@ -25,7 +25,7 @@ impl Users {
     ) -> Self {
         let after = after.map(|after| Key::Usage(after.clone(), id, Version::MAX).sk());
         let keys = among.iter().map(|names| NamePattern::Prefix(usages_of(names)));
-        Self { context: context.clone(), names: Names::new(schema_pk(context, id), keys, after, expected) }
+        Self { context: context.clone(), names: RangeReader::new(schema_pk(context, id), keys, after, expected) }
     }
 
     /// The next `count` subjects, each with the version of the id that was written last. There are no more if they are fewer.

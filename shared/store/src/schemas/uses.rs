@@ -7,9 +7,9 @@ use crate::protocol::key::{COPIES, Key, Scope};
 use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
 use crate::references::intent::INTENT;
 use crate::table::attributes::{binary, number, text};
-use crate::table::{Change, Edit, Test};
+use crate::table::{Change, Condition, Edit};
 use crate::versions::row::{GUID, ID, VersionRow};
-use crate::{Fetched, Gauge, StoreError};
+use crate::{FetchedItems, Gauge, StoreError};
 use registrar_model::{ContextName, Guid, SchemaId, SchemaType, Sha256Hash, Subject};
 use std::collections::BTreeMap;
 
@@ -35,7 +35,7 @@ impl ContentIds {
 
     /// Puts together what was fetched.
     pub fn read(
-        fetched: &Fetched,
+        fetched: &FetchedItems,
         subject: &Subject,
         hash: Sha256Hash,
         id: Option<SchemaId>,
@@ -91,7 +91,7 @@ impl DeletedRow {
     }
 
     /// Puts together what was fetched after the row.
-    pub fn read(fetched: &Fetched, subject: &Subject, row: VersionRow) -> Result<Self, StoreError> {
+    pub fn read(fetched: &FetchedItems, subject: &Subject, row: VersionRow) -> Result<Self, StoreError> {
         Ok(Self { ids: ContentIds::read(fetched, subject, row.hash, Some(row.id))?, row })
     }
 }
@@ -192,14 +192,17 @@ impl Content {
         let after = after.and_then(|id| self.ids.get(&id).map(|uses| (id, uses)));
         let Some(before) = &self.before else {
             if let Some((id, uses)) = after {
-                plan.push(key, uses.put(id), vec![Guard::new(GuardName::FingerprintAbsent, Test::Absent)]);
+                plan.push(key, uses.put(id), vec![Guard::new(GuardName::FingerprintAbsent, Condition::Absent)]);
             }
             return;
         };
-        let mut guards = vec![Guard::new(GuardName::FingerprintSeen, Test::Is(ID, number(before.id.get())))];
+        let mut guards = vec![Guard::new(GuardName::FingerprintSeen, Condition::Is(ID, number(before.id.get())))];
         let Some((_, uses)) = after.filter(|(id, _)| *id == before.id) else {
             guards.extend(IdUses::of(before).exactly());
-            guards.push(Guard::new(GuardName::FingerprintUses, Test::Counts(OPEN_SHARES, before.open_shares.into())));
+            guards.push(Guard::new(
+                GuardName::FingerprintUses,
+                Condition::Counts(OPEN_SHARES, before.open_shares.into()),
+            ));
             return plan.push(key, after.map_or(Change::Delete, |(id, uses)| uses.put(id)), guards);
         };
         let changes =
@@ -207,7 +210,7 @@ impl Content {
         let edits: Vec<Edit> =
             changes.into_iter().filter(|(_, more)| *more != 0).map(|(name, more)| Edit::Add(name, more)).collect();
         if uses.after < uses.before {
-            guards.push(Guard::new(GuardName::FingerprintUses, Test::Above(USES, uses.before - uses.after)));
+            guards.push(Guard::new(GuardName::FingerprintUses, Condition::Above(USES, uses.before - uses.after)));
         }
         if !edits.is_empty() {
             plan.push(key, Change::Update(edits), guards);
@@ -240,8 +243,8 @@ impl IdUses {
 
     /// The item is as it was read. An id that was deleted and imported again has other chunks.
     fn exactly(&self) -> Vec<Guard> {
-        let chunks = self.chunks.map(|chunks| Test::Is(INTENT, chunks.intent.value()));
-        let tests = chunks.into_iter().chain([Test::Counts(USES, self.before)]);
+        let chunks = self.chunks.map(|chunks| Condition::Is(INTENT, chunks.intent.value()));
+        let tests = chunks.into_iter().chain([Condition::Counts(USES, self.before)]);
         tests.map(|test| Guard::new(GuardName::FingerprintUses, test)).collect()
     }
 }

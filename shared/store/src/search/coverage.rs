@@ -5,7 +5,7 @@
 use super::hints::GapFinder;
 use crate::protocol::key::Key;
 use crate::table::attributes::{Attributes, number, text};
-use crate::table::{Change, Edit, Item, Test, Value};
+use crate::table::{Change, Condition, Edit, Item, Value};
 use crate::{HintMaker, ProtocolStep, Store, StoreError, layout};
 
 /// One of the two texts, or the random number of a repair that has begun.
@@ -51,11 +51,11 @@ impl Store {
         })
         .await?;
         let changed = self.reindex_each(finder.subjects_with_gaps(), hint_of).await?;
-        self.for_step().set_coverage(text(COMPLETE), Test::Is(COVERAGE, repair)).await?;
+        self.for_step().set_coverage(text(COMPLETE), Condition::Is(COVERAGE, repair)).await?;
         Ok(changed)
     }
 
-    async fn set_coverage(&self, coverage: Value<'static>, test: Test) -> Result<(), StoreError> {
+    async fn set_coverage(&self, coverage: Value<'static>, test: Condition) -> Result<(), StoreError> {
         let change = Change::Update(vec![Edit::Set(COVERAGE, coverage), Edit::Remove(BEGUN_EMPTY)]);
         self.update(Key::Layout, change, Some(test)).await?;
         Ok(())

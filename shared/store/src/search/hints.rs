@@ -11,7 +11,7 @@ use crate::protocol::scan::SIDE_BY_SIDE;
 use crate::subjects::head::{PURGE_REVISION, REVISION};
 use crate::subjects::key::shard_of;
 use crate::table::attributes::{Attributes, binary, number};
-use crate::table::{Change, Edit, Item, Outcome, Range, Test};
+use crate::table::{Change, Condition, Edit, Item, Range, TransactionOutcome};
 use crate::{Items, PlanName, ProtocolStep, Store, StoreError, VersionRow};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, SchemaContent, Sha256Hash, Subject};
@@ -127,13 +127,13 @@ impl Store {
             let repairs = self.repairs(subject, hint_of).await?;
             for (group, revision) in repairs.chunks(GROUP).zip(revision..) {
                 let mut plan = Plan::new(PlanName::Reindex);
-                let seen = Guard::new(GuardName::HeadRevision, Test::Counts(REVISION, revision));
+                let seen = Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, revision));
                 let raised = Change::Update(vec![Edit::Set(REVISION, number(revision + 1))]);
                 plan.push(Key::Head(subject.clone()), raised, vec![seen]);
                 for (equality, change) in group {
                     plan.push(Key::SearchHint(subject.clone(), *equality), change.clone(), Vec::new());
                 }
-                if self.commit(plan).await? == Outcome::Overtaken {
+                if self.commit(plan).await? == TransactionOutcome::Conflict {
                     budget.conflict("repair search hints").await?;
                     continue 'attempt;
                 }

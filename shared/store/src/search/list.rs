@@ -3,7 +3,7 @@
 use super::hints::{decode_key, tokens_of};
 use super::key::{search_hints_of, search_hints_pk};
 use crate::protocol::key::{Key, SHARDS};
-use crate::protocol::names::Names;
+use crate::protocol::names::RangeReader;
 use crate::subjects::key::{directory_prefix, shard_of};
 use crate::subjects::list::{Directory, Listing};
 use crate::{Store, StoreError};
@@ -23,7 +23,7 @@ pub struct SearchHints {
 
 #[derive(Debug)]
 enum Source {
-    Hints(Vec<Names>),
+    Hints(Vec<RangeReader>),
     /// The subject at which the search goes on, and then the directory after it.
     Directory(Option<Subject>, Directory),
 }
@@ -62,7 +62,7 @@ impl SearchHints {
                 }
             });
             let (pk, after) = (search_hints_pk(context, shard), from.map(search_hints_of));
-            Names::new(pk, keys.map(NamePattern::Prefix), after, FIRST_HINTS)
+            RangeReader::new(pk, keys.map(NamePattern::Prefix), after, FIRST_HINTS)
         };
         Self { context: context.clone(), source: Source::Hints((0..SHARDS).map(names).collect()) }
     }
@@ -91,7 +91,7 @@ impl SearchHints {
                 return Ok(subject.map(|subject| HintedSubject { subject, hints: 1, passed: None }));
             }
         };
-        if partitions.iter().any(Names::needs_read) {
+        if partitions.iter().any(RangeReader::needs_read) {
             try_join_all(partitions.iter_mut().map(|names| names.fill(store))).await?;
         }
         let ready = partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());

@@ -3,14 +3,14 @@
 use crate::StoreError;
 use crate::codec::rules::{index, read_rule_set, write_rule_set};
 use crate::codec::sealing::{read_metadata, write_metadata, writer_for};
-use crate::codec::{Reader, Vault, Writer};
+use crate::codec::{MetadataCipher, Reader, Writer};
 use registrar_model::{Config, Level, Policy};
 
 /// What seals of each metadata are bound to.
 const DEFAULT_METADATA: &str = "defaultMetadata";
 const OVERRIDE_METADATA: &str = "overrideMetadata";
 
-pub(crate) fn encode_config(config: &Config, vault: &Vault<'_>) -> Result<Vec<u8>, StoreError> {
+pub(crate) fn encode_config(config: &Config, vault: &MetadataCipher<'_>) -> Result<Vec<u8>, StoreError> {
     let (default, above) = (config.default_metadata.as_ref(), config.override_metadata.as_ref());
     let default_seals = vault.seal(DEFAULT_METADATA, default)?;
     let above_seals = vault.seal(OVERRIDE_METADATA, above)?;
@@ -32,7 +32,7 @@ pub(crate) fn encode_config(config: &Config, vault: &Vault<'_>) -> Result<Vec<u8
     Ok(w.finish())
 }
 
-pub(crate) fn decode_config(bytes: &[u8], vault: &Vault<'_>) -> Result<Config, StoreError> {
+pub(crate) fn decode_config(bytes: &[u8], vault: &MetadataCipher<'_>) -> Result<Config, StoreError> {
     let mut r = Reader::new(bytes)?;
     // Members are read in the order written above.
     Ok(Config {
@@ -59,8 +59,8 @@ mod tests {
     use crate::keyring::{DataKey, Keyring, Part, SealPlace};
     use registrar_model::{Metadata, RuleSet};
 
-    fn vault(keys: &Keyring) -> Vault<'_> {
-        Vault { keys, place: SealPlace::Scope(&Scope::Shared, Part::Own) }
+    fn vault(keys: &Keyring) -> MetadataCipher<'_> {
+        MetadataCipher { keys, place: SealPlace::Scope(&Scope::Shared, Part::Own) }
     }
 
     fn secret(value: &str) -> Metadata {

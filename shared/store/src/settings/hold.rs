@@ -1,7 +1,7 @@
 //! Writers yield to a change of settings.
 //!
 //! Such a change needs all guard items of its scope at one moment. Under load one of them is always in a transaction. So after
-//! some conflicts the change asks writers to wait. No answer depends on this, nor on the clocks.
+//! some conflicts the change asks writers to wait. No response depends on this, nor on the clocks.
 
 use super::item::HELD_UNTIL;
 use crate::Store;

@@ -1,7 +1,7 @@
 //! Settings of a scope.
 
 use super::codec::decode_config;
-use crate::codec::Vault;
+use crate::codec::MetadataCipher;
 use crate::content_rules::item::{CONTENT_RULES, PackedRules};
 use crate::keyring::{Keyring, Part, SealPlace};
 use crate::protocol::key::Scope;
@@ -49,7 +49,7 @@ impl SettingsItem {
     pub(crate) fn decode(item: Option<&Item>, scope: &Scope, keys: &Keyring) -> Result<Self, StoreError> {
         let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
         let part = |part, config, mode| {
-            let vault = Vault { keys, place: SealPlace::Scope(scope, part) };
+            let vault = MetadataCipher { keys, place: SealPlace::Scope(scope, part) };
             Ok::<_, StoreError>(SettingsPart {
                 config: item
                     .optional_binary(config)?

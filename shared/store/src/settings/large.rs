@@ -5,23 +5,23 @@ use crate::protocol::key::{Key, fnv1a};
 use crate::subjects::head::APART;
 use crate::table::attributes::{Attributes, binary, text};
 use crate::table::{Change, Item, Value};
-use crate::{ByteCache, Fetched, ProtocolStep, Store, StoreError};
+use crate::{ByteCache, FetchedItems, ProtocolStep, Store, StoreError};
 
 /// With this many bytes, a head or guard item with a usual name still costs one write unit.
 const INLINE_BYTES: usize = 512;
 
 /// Items of configurations by their key. A reader compares the stamp, so an old one is never used.
-pub(crate) type Configs = ByteCache<Key, Item>;
+pub(crate) type ConfigCache = ByteCache<Key, Item>;
 
 /// Where encoded configurations go.
-pub(crate) struct Placed {
+pub(crate) struct ConfigPlacement {
     /// The attributes of the head or guard item.
     pub(crate) inline: Vec<(&'static str, Value<'static>)>,
     /// The item beside it.
     pub(crate) apart: Option<Change>,
 }
 
-impl Placed {
+impl ConfigPlacement {
     /// `revision` is that of the head or guard item after the change.
     pub(crate) fn of(configs: Vec<(&'static str, Vec<u8>)>, revision: u64) -> Self {
         let all: Vec<u8> = configs.iter().flat_map(|(_, bytes)| bytes).copied().collect();
@@ -39,7 +39,7 @@ impl Placed {
 impl Store {
     /// As [`Store::fetch`], and heads and settings come with their configurations also where these lie apart. Each such
     /// configuration costs a round trip the first time that a process needs it.
-    pub async fn fetch_with_configs(&self, keys: impl IntoIterator<Item = Key>) -> Result<Fetched, StoreError> {
+    pub async fn fetch_with_configs(&self, keys: impl IntoIterator<Item = Key>) -> Result<FetchedItems, StoreError> {
         let mut fetched = self.fetch(keys).await?;
         if fetched.items.iter().any(|(_, item)| stamp(item.as_ref()).is_some()) {
             let mut budget = self.retry_budget();
@@ -53,7 +53,7 @@ impl Store {
     }
 
     /// Returns false if a configuration has changed since its stamp was read.
-    async fn add_configs(&self, fetched: &mut Fetched) -> Result<bool, StoreError> {
+    async fn add_configs(&self, fetched: &mut FetchedItems) -> Result<bool, StoreError> {
         for (key, item) in &mut fetched.items {
             let (Some(key), Some(item)) = (config_key(key), item) else { continue };
             let Some(wanted) = stamp(Some(item)) else { continue };

@@ -2,10 +2,10 @@
 
 use super::codec::encode_config;
 use super::item::{GLOBAL_CONFIG, GLOBAL_MODE, SettingsItem};
-use super::large::Placed;
+use super::large::ConfigPlacement;
 use crate::StoreError;
 use crate::audit::fingerprint;
-use crate::codec::Vault;
+use crate::codec::MetadataCipher;
 use crate::content_rules::item::CONTENT_RULES;
 use crate::keyring::{Keyring, Part, SealPlace};
 use crate::protocol::guards::PlanName;
@@ -13,16 +13,16 @@ use crate::protocol::key::{COPIES, Key, Scope};
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::directory::{ALIAS, HAS_MODE};
 use crate::subjects::head::{APART, CONFIG, MODE, REVISION};
-use crate::subjects::seen::{Seen, SettingsSeen};
+use crate::subjects::snapshot::{SettingsSeen, SubjectSnapshot};
 use crate::table::attributes::{number, text};
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Config, Mode, Sha256Hash};
 
 /// A subject's own settings after a change.
 #[derive(Debug)]
 pub struct SubjectSettings<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// The configuration.
     pub config: Option<&'a Config>,
     /// The mode.
@@ -35,10 +35,10 @@ pub struct SubjectSettings<'a> {
 pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetSubject);
     let seen = change.seen;
-    let vault = Vault { keys: change.data_keys, place: SealPlace::Subject(seen.subject) };
+    let vault = MetadataCipher { keys: change.data_keys, place: SealPlace::Subject(seen.subject) };
     let config = change.config.map(|config| encode_config(config, &vault)).transpose()?;
-    let Placed { mut inline, apart } =
-        Placed::of(Vec::from_iter(config.map(|bytes| (CONFIG, bytes))), seen.next_revision());
+    let ConfigPlacement { mut inline, apart } =
+        ConfigPlacement::of(Vec::from_iter(config.map(|bytes| (CONFIG, bytes))), seen.next_revision());
     let alias = change.config.and_then(Config::alias);
     inline.extend(alias.filter(|_| apart.is_some()).map(|alias| (ALIAS, text(alias.to_owned()))));
     inline.extend(change.mode.map(|mode| (MODE, mode_value(mode))));
@@ -63,7 +63,7 @@ fn write_apart(plan: &mut Plan, key: Key, apart: Option<Change>, was_apart: bool
 }
 
 /// The directory knows which subjects have a mode, for recursive deletes of modes, and which are aliases, for lists.
-fn list_settings(plan: &mut Plan, seen: Seen<'_>, has_mode: bool, alias: Option<&str>) {
+fn list_settings(plan: &mut Plan, seen: SubjectSnapshot<'_>, has_mode: bool, alias: Option<&str>) {
     if !has_mode && alias.is_none() && seen.head.total == 0 {
         seen.unlist(plan);
         return;
@@ -102,17 +102,17 @@ pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
         (Part::Global, &change.after.global, GLOBAL_CONFIG, GLOBAL_MODE),
     ];
     for (which, part, config, mode) in parts {
-        let vault = Vault { keys: change.data_keys, place: SealPlace::Scope(change.scope, which) };
+        let vault = MetadataCipher { keys: change.data_keys, place: SealPlace::Scope(change.scope, which) };
         let value = part.config.as_ref().map(|value| encode_config(value, &vault)).transpose()?;
         configs.extend(value.map(|bytes| (config, bytes)));
         item.extend(part.mode.map(|value| (mode, mode_value(value))));
     }
     configs.extend(change.after.content_rules.0.as_deref().map(|bytes| (CONTENT_RULES, bytes.to_vec())));
-    let Placed { inline, apart } = Placed::of(configs, change.revision + 1);
+    let ConfigPlacement { inline, apart } = ConfigPlacement::of(configs, change.revision + 1);
     item.extend(inline);
     plan.layout = change.after.layout;
     for copy in 0..COPIES {
-        let guard = Guard::new(GuardName::ScopeRevision, Test::Counts(REVISION, change.revision));
+        let guard = Guard::new(GuardName::ScopeRevision, Condition::Counts(REVISION, change.revision));
         plan.push(Key::Settings(change.scope.clone(), copy), Change::Put(item.clone()), vec![guard]);
     }
     write_apart(&mut plan, Key::ScopeConfig(change.scope.clone()), apart, change.after.config_apart);
@@ -133,7 +133,7 @@ pub fn config_fingerprint(config: &Config) -> Sha256Hash {
 }
 
 fn unsealed(config: &Config) -> Vec<u8> {
-    let vault = Vault { keys: &Keyring::default(), place: SealPlace::Scope(&Scope::Shared, Part::Own) };
+    let vault = MetadataCipher { keys: &Keyring::default(), place: SealPlace::Scope(&Scope::Shared, Part::Own) };
     // Only sealing can fail, and nothing is sealed without a key.
     encode_config(config, &vault).unwrap_or_default()
 }

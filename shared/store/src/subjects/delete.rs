@@ -6,17 +6,17 @@ use super::head::{
     DELETED_THROUGH, HAS_REFERENCES, HIGHEST, INCOMING_REFERENCES_REVISION, LATEST, LIVE, MODE, PURGE_REVISION, PURGED,
     TOTAL,
 };
-use super::seen::Seen;
+use super::snapshot::SubjectSnapshot;
 use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::settings::plans::mode_value;
 use crate::table::attributes::{binary, number};
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Mode, Version};
 
 /// The transaction of a soft delete: rows created up to now are dead.
-pub fn soft_delete_subject(seen: Seen<'_>) -> Plan {
+pub fn soft_delete_subject(seen: SubjectSnapshot<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::DeleteSubject);
     seen.write_head(&mut plan, dead_rows(seen), unreferenced(seen));
     seen.list_as(&mut plan, 0, None);
@@ -25,7 +25,7 @@ pub fn soft_delete_subject(seen: Seen<'_>) -> Plan {
 
 /// The transaction that commits a permanent delete. A sweep then removes the rows, as the purge revision demands.
 /// Until it ends, the head keeps the deleted `versions`, for a client that repeats the request.
-pub fn purge_subject(seen: Seen<'_>, versions: &[Version]) -> Plan {
+pub fn purge_subject(seen: SubjectSnapshot<'_>, versions: &[Version]) -> Plan {
     let mut plan = Plan::new(PlanName::PurgeSubject);
     let mut edits = purge(&mut plan, seen);
     edits.push(Edit::Set(PURGED, binary(encode_versions(versions))));
@@ -35,7 +35,7 @@ pub fn purge_subject(seen: Seen<'_>, versions: &[Version]) -> Plan {
 }
 
 /// The transaction that clears a subject for an import: a permanent delete that keeps the settings and sets the mode.
-pub fn clear_subject(seen: Seen<'_>, mode: Mode) -> Plan {
+pub fn clear_subject(seen: SubjectSnapshot<'_>, mode: Mode) -> Plan {
     let mut plan = Plan::new(PlanName::ClearSubject);
     let mut edits = no_rows(seen);
     edits.push(Edit::Set(MODE, mode_value(mode)));
@@ -46,13 +46,13 @@ pub fn clear_subject(seen: Seen<'_>, mode: Mode) -> Plan {
 }
 
 /// The changes of the head by a permanent delete.
-pub(crate) fn purge(plan: &mut Plan, seen: Seen<'_>) -> Vec<Edit> {
+pub(crate) fn purge(plan: &mut Plan, seen: SubjectSnapshot<'_>) -> Vec<Edit> {
     let mut edits = no_rows(seen);
     edits.extend(seen.drop_settings(plan));
     edits
 }
 
-fn no_rows(seen: Seen<'_>) -> Vec<Edit> {
+fn no_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
     let mut edits = dead_rows(seen);
     edits.extend([
         Edit::Set(TOTAL, number(0)),
@@ -63,14 +63,14 @@ fn no_rows(seen: Seen<'_>) -> Vec<Edit> {
     edits
 }
 
-fn dead_rows(seen: Seen<'_>) -> Vec<Edit> {
+fn dead_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
     vec![Edit::Set(DELETED_THROUGH, number(seen.next_revision())), Edit::Set(LIVE, number(0)), Edit::Remove(LATEST)]
 }
 
 /// Pins come without a new revision of the head, so they have a revision of their own.
-pub(crate) fn unreferenced(seen: Seen<'_>) -> Vec<Guard> {
+pub(crate) fn unreferenced(seen: SubjectSnapshot<'_>) -> Vec<Guard> {
     vec![Guard::new(
         GuardName::SubjectRefs,
-        Test::Counts(INCOMING_REFERENCES_REVISION, seen.head.incoming_references_revision),
+        Condition::Counts(INCOMING_REFERENCES_REVISION, seen.head.incoming_references_revision),
     )]
 }

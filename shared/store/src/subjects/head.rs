@@ -2,7 +2,7 @@
 
 use super::directory::ALIAS;
 use crate::StoreError;
-use crate::codec::Vault;
+use crate::codec::MetadataCipher;
 use crate::settings::codec::decode_config;
 use crate::table::Item;
 use crate::table::attributes::{Attributes, optional_version};
@@ -73,7 +73,7 @@ impl Head {
         self.config.as_deref().and_then(Config::alias).or(self.alias.as_deref())
     }
 
-    pub(crate) fn decode(item: Option<&Item>, vault: &Vault<'_>) -> Result<Self, StoreError> {
+    pub(crate) fn decode(item: Option<&Item>, vault: &MetadataCipher<'_>) -> Result<Self, StoreError> {
         let Some(item) = item.map(Attributes::of) else { return Ok(Self::default()) };
         // In the order of the stored names.
         Ok(Self {

@@ -4,7 +4,7 @@ use super::directory::DirectoryEntry;
 use super::key::{directory_pk, directory_prefix};
 use crate::associations::key::associated_pk;
 use crate::protocol::key::{Key, SHARDS};
-use crate::protocol::names::Names;
+use crate::protocol::names::RangeReader;
 use crate::{Store, StoreError};
 use futures_util::future::try_join_all;
 use registrar_model::{ContextName, NamePattern, Subject, java_order};
@@ -31,7 +31,7 @@ pub struct Listing<'a> {
 #[derive(Debug)]
 pub struct Directory {
     context: ContextName,
-    partitions: Vec<Names>,
+    partitions: Vec<RangeReader>,
 }
 
 impl Directory {
@@ -52,14 +52,14 @@ impl Directory {
                 NamePattern::Prefix(prefix) => Some(NamePattern::Prefix(directory_prefix(&prefix))),
                 NamePattern::Exactly(name) => is_here(&name).then(|| NamePattern::Exactly(directory_prefix(&name))),
             });
-            Names::new(pk.clone(), keys, listing.after.map(directory_prefix), expected)
+            RangeReader::new(pk.clone(), keys, listing.after.map(directory_prefix), expected)
         };
         Self { context: context.clone(), partitions: pks.into_iter().map(names).collect() }
     }
 
     /// Reads what the next entry needs, all partitions side by side.
     pub async fn fill(&mut self, store: &Store) -> Result<(), StoreError> {
-        if self.partitions.iter().any(Names::needs_read) {
+        if self.partitions.iter().any(RangeReader::needs_read) {
             try_join_all(self.partitions.iter_mut().map(|names| names.fill(store))).await?;
         }
         Ok(())

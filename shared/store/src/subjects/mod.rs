@@ -8,5 +8,5 @@ mod invariants;
 pub(crate) mod key;
 pub(crate) mod list;
 mod reads;
-pub(crate) mod seen;
+pub(crate) mod snapshot;
 pub(crate) mod sweep;

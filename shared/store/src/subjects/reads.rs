@@ -3,22 +3,22 @@
 use super::codec::decode_versions;
 use super::head::{Head, PURGED};
 use super::key::namesake_pk;
-use crate::codec::Vault;
+use crate::codec::MetadataCipher;
 use crate::contexts::reads::context_name;
 use crate::keyring::SealPlace;
 use crate::table::Range;
 use crate::table::attributes::Attributes;
-use crate::{Fetched, Key, Store, StoreError};
+use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{Subject, Version};
 
-impl Fetched {
+impl FetchedItems {
     /// A subject's head; all zero where absent.
     pub fn head(&self, subject: &Subject) -> Result<Head, StoreError> {
-        let vault = Vault { keys: &self.keys, place: SealPlace::Subject(subject) };
+        let vault = MetadataCipher { keys: &self.keys, place: SealPlace::Subject(subject) };
         Head::decode(self.item(&Key::Head(subject.clone())), &vault)
     }
 
-    /// The answer of a permanent delete of the subject whose sweep has not ended.
+    /// The response of a permanent delete of the subject whose sweep has not ended.
     pub fn purged(&self, subject: &Subject) -> Result<Option<Vec<Version>>, StoreError> {
         let Some(head) = self.item(&Key::Head(subject.clone())) else { return Ok(None) };
         Attributes::of(head).optional_binary(PURGED)?.map(decode_versions).transpose()
@@ -29,7 +29,7 @@ impl Store {
     /// A subject's head; all zero if it is absent. One round trip, as the other reads of a single item.
     pub async fn head(&self, subject: &Subject) -> Result<Head, StoreError> {
         let item = self.get(&Key::Head(subject.clone())).await?;
-        Head::decode(item.as_ref(), &Vault { keys: self.keys(), place: SealPlace::Subject(subject) })
+        Head::decode(item.as_ref(), &MetadataCipher { keys: self.keys(), place: SealPlace::Subject(subject) })
     }
 
     /// The subjects of this name that have had a version, sorted by context; not the one of the default context.

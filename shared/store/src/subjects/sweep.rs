@@ -7,7 +7,7 @@ use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
 use crate::references::plans::release;
 use crate::schemas::uses::{DeletedRow, UseLedger};
 use crate::table::attributes::number;
-use crate::table::{Change, Edit, Test};
+use crate::table::{Change, Condition, Edit};
 use crate::versions::row::CREATED_AT_REVISION;
 use crate::{Gauge, Store, StoreError};
 use registrar_model::{Sha256Hash, Subject};
@@ -22,7 +22,7 @@ pub fn sweep_rows(subject: &Subject, rows: &[DeletedRow], pins_per_commit: usize
         let row = &swept.row;
         // Stops two sweepers from releasing one use twice.
         let same =
-            Guard::new(GuardName::VersionRevision, Test::Is(CREATED_AT_REVISION, number(row.created_at_revision)));
+            Guard::new(GuardName::VersionRevision, Condition::Is(CREATED_AT_REVISION, number(row.created_at_revision)));
         plan.push(Key::Version(subject.clone(), row.version), Change::Delete, vec![same]);
         plan.push(Key::Usage(subject.clone(), row.id, row.version), Change::Delete, Vec::new());
         uses.release(swept)?;
@@ -41,7 +41,7 @@ pub fn sweep_rows(subject: &Subject, rows: &[DeletedRow], pins_per_commit: usize
 pub fn end_purge(subject: &Subject, purge_revision: u64) -> Plan {
     let mut plan = Plan::new(PlanName::EndSweep);
     plan.counts[Gauge::UnsweptSubjects] -= 1;
-    let guard = Guard::new(GuardName::PurgeRevision, Test::Is(PURGE_REVISION, number(purge_revision)));
+    let guard = Guard::new(GuardName::PurgeRevision, Condition::Is(PURGE_REVISION, number(purge_revision)));
     plan.push(
         Key::Head(subject.clone()),
         Change::Update(vec![Edit::Remove(PURGE_REVISION), Edit::Remove(PURGED)]),

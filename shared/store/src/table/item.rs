@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 /// The keys of an item. Items of a partition are ordered by the bytes of their sort keys.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct Address {
+pub struct PrimaryKey {
     /// The partition key.
     pub pk: String,
     /// The sort key.

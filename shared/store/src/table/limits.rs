@@ -1,6 +1,6 @@
 //! The limits of DynamoDB. [`Store`](crate::Store) holds every kind of table to them, so what works on a laptop works on AWS.
 
-use super::{Address, Change, Edit, Item, Page, Range, Value, Write};
+use super::{Change, Edit, Item, Page, PrimaryKey, Range, Value, Write};
 use crate::StoreError;
 
 /// Most items of one read.
@@ -40,7 +40,7 @@ pub(crate) fn check_writes(writes: &[Write]) -> Result<(), StoreError> {
 }
 
 pub(super) fn check_item<'a>(
-    address: &Address,
+    address: &PrimaryKey,
     attributes: impl Iterator<Item = (&'a str, Value<'a>)>,
 ) -> Result<(), StoreError> {
     at_most(bytes(&address.pk, &address.sk, attributes), MAX_ITEM_BYTES, "bytes in an item").map(drop)
@@ -56,7 +56,7 @@ pub(crate) fn check_page(range: &Range, page: &Page) -> Result<(), StoreError> {
 
 /// The bytes that a write brings, as DynamoDB counts them.
 pub fn write_bytes(write: &Write) -> usize {
-    let Address { pk, sk } = &write.address;
+    let PrimaryKey { pk, sk } = &write.address;
     match &write.change {
         Change::Check | Change::Delete => bytes(pk, sk, std::iter::empty()),
         Change::Put(attributes) => bytes(pk, sk, attributes.iter().map(|(name, value)| (*name, value.borrowed()))),

@@ -13,10 +13,10 @@ mod write;
 
 pub use counted::counted;
 pub(crate) use item::find;
-pub use item::{Address, Item, Value};
-pub use observed::{Observed, Observer, Operation};
-pub use range::{Page, Range, Scanned};
-pub use write::{Change, Edit, Outcome, Test, Transaction, Write};
+pub use item::{Item, PrimaryKey, Value};
+pub use observed::{ObservedTable, Observer, Operation};
+pub use range::{Page, Range, ScanPage};
+pub use write::{Change, Condition, Edit, Transaction, TransactionOutcome, Write};
 
 use crate::{RefusalCause, StoreError};
 use futures_util::future::BoxFuture;
@@ -24,26 +24,26 @@ use std::fmt;
 use std::sync::Arc;
 
 /// One attempt at a call, which begins when it is polled. A write that has begun may take effect although this is dropped.
-pub type Call<'a, T> = BoxFuture<'a, Result<T, Fault>>;
+pub type TableCall<'a, T> = BoxFuture<'a, Result<T, AttemptError>>;
 
 /// Items by partition key and sort key, changed by conditional writes.
 pub trait Table: Send + Sync + fmt::Debug {
     /// Reads 1 to [`limits::MAX_READS`] different items, and answers in their order. Each was current at some moment of the
     /// call, not all at the same one.
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>>;
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>>;
 
     /// Reads the first page of a range.
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page>;
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page>;
 
     /// Makes all writes, or none of them if a test fails.
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome>;
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome>;
 
     /// Puts or updates one item, and returns it as it is afterwards; `None` if a test fails.
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>>;
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>>;
 
     /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only the
     /// first start, an upgrade, a verification and the inventory of an export do this.
-    fn scan<'a>(&'a self, _after: Option<&'a Address>, _limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, _after: Option<&'a PrimaryKey>, _limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(async {
             Err(StoreError::Refused(RefusalCause::Denied, "this table cannot be scanned".to_owned()).into())
         })
@@ -59,12 +59,12 @@ pub trait Table: Send + Sync + fmt::Debug {
     fn reconnect(&self) {}
 
     /// Begins to make the table, unless it exists. An embedded table exists once it is open.
-    fn create(&self) -> Call<'_, ()> {
+    fn create(&self) -> TableCall<'_, ()> {
         Box::pin(async { Ok(()) })
     }
 
-    /// Succeeds if the table can be used; [`Fault::Busy`] while it is being made.
-    fn ready(&self) -> Call<'_, ()> {
+    /// Succeeds if the table can be used; [`AttemptError::Busy`] while it is being made.
+    fn ready(&self) -> TableCall<'_, ()> {
         Box::pin(async { Ok(()) })
     }
 }
@@ -80,7 +80,7 @@ pub enum Consistency {
 
 /// What a read tells of one address.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Found {
+pub enum ReadOutcome {
     /// The item.
     Item(Item),
     /// There is no such item.
@@ -89,14 +89,14 @@ pub enum Found {
     Unread,
 }
 
-impl Found {
+impl ReadOutcome {
     /// The item, if one was found.
     pub fn into_item(self) -> Option<Item> {
         if let Self::Item(item) = self { Some(item) } else { None }
     }
 }
 
-impl From<Option<Item>> for Found {
+impl From<Option<Item>> for ReadOutcome {
     fn from(item: Option<Item>) -> Self {
         item.map_or(Self::Absent, Self::Item)
     }
@@ -104,18 +104,18 @@ impl From<Option<Item>> for Found {
 
 /// Why one attempt at a call failed, and whether it is worth another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum AttemptError {
     /// The table is throttled or busy, or answers in part. The call had no effect, and is sent again.
     Busy(String),
     /// Other transactions were at work on the items of these writes, counted from 0. The transaction had no effect.
     Conflict(Vec<usize>),
-    /// The answer was lost, so the call may have had its effect. The same call is sent again.
+    /// The response was lost, so the call may have had its effect. The same call is sent again.
     Lost(String),
     /// Another attempt would fail as well.
     Permanent(StoreError),
 }
 
-impl From<StoreError> for Fault {
+impl From<StoreError> for AttemptError {
     fn from(error: StoreError) -> Self {
         Self::Permanent(error)
     }

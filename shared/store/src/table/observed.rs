@@ -1,6 +1,9 @@
 //! A table with something around each call: a trace, or the counts and faults of tests.
 
-use super::{Address, Call, Consistency, Found, Item, Outcome, Page, Range, Scanned, Table, Transaction, Write};
+use super::{
+    Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
+};
 use std::fmt;
 use std::sync::Arc;
 
@@ -31,7 +34,7 @@ impl Operation {
     }
 
     /// The kind of a read of these items.
-    pub const fn reading(addresses: &[Address]) -> Self {
+    pub const fn reading(addresses: &[PrimaryKey]) -> Self {
         if addresses.len() == 1 { Self::Get } else { Self::Batch }
     }
 }
@@ -39,36 +42,36 @@ impl Operation {
 /// What is around each call.
 pub trait Observer: Send + Sync + fmt::Debug {
     /// Makes a call, which begins when it is polled.
-    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T>;
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T>;
 }
 
 /// A table whose calls pass an observer.
 #[derive(Debug)]
-pub struct Observed<O> {
+pub struct ObservedTable<O> {
     /// The table.
     pub table: Arc<dyn Table>,
     /// The observer.
     pub observer: O,
 }
 
-impl<O: Observer> Table for Observed<O> {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+impl<O: Observer> Table for ObservedTable<O> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         self.observer.around(Operation::reading(addresses), self.table.read(addresses, consistency))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         self.observer.around(Operation::Range, self.table.range(range, consistency))
     }
 
-    fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
         self.observer.around(Operation::Range, self.table.scan(after, limit))
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         self.observer.around(Operation::Commit, self.table.commit(transaction))
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         self.observer.around(Operation::Update, self.table.update(write))
     }
 
@@ -80,11 +83,11 @@ impl<O: Observer> Table for Observed<O> {
         self.table.reconnect();
     }
 
-    fn create(&self) -> Call<'_, ()> {
+    fn create(&self) -> TableCall<'_, ()> {
         self.observer.around(Operation::Create, self.table.create())
     }
 
-    fn ready(&self) -> Call<'_, ()> {
+    fn ready(&self) -> TableCall<'_, ()> {
         self.observer.around(Operation::Ready, self.table.ready())
     }
 }

@@ -1,6 +1,6 @@
 //! Ranges of a partition, and their pages.
 
-use super::{Address, Item};
+use super::{Item, PrimaryKey};
 
 /// The items of one partition whose sort keys start with a prefix.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,9 +40,9 @@ pub struct Page {
 
 /// A part of the whole table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Scanned {
+pub struct ScanPage {
     /// The items.
-    pub items: Vec<(Address, Item)>,
+    pub items: Vec<(PrimaryKey, Item)>,
     /// The address after which the table may have more items.
-    pub next: Option<Address>,
+    pub next: Option<PrimaryKey>,
 }

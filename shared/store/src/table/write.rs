@@ -1,6 +1,6 @@
 //! Conditional writes, and what each does to an item.
 
-use super::{Address, Item, Value, limits};
+use super::{Item, PrimaryKey, Value, limits};
 use crate::StoreError;
 
 /// Writes that take effect together.
@@ -8,28 +8,28 @@ use crate::StoreError;
 pub struct Transaction {
     /// At most one write an item.
     pub writes: Vec<Write>,
-    /// The same in every attempt. A table that can lose an answer knows a repeated transaction by it.
+    /// The same in every attempt. A table that can lose a response knows a repeated transaction by it.
     pub token: u128,
 }
 
 /// What became of a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum TransactionOutcome {
     /// All of it happened.
     Committed,
     /// None of it happened: another writer was first, so the operation starts again from its first read.
-    Overtaken,
+    Conflict,
 }
 
 /// A change of one item, under tests that must all hold.
 #[derive(Clone, Debug)]
 pub struct Write {
     /// Which item.
-    pub address: Address,
+    pub address: PrimaryKey,
     /// How it changes.
     pub change: Change,
     /// What must hold of it before.
-    pub tests: Vec<Test>,
+    pub tests: Vec<Condition>,
 }
 
 /// How an item changes.
@@ -58,7 +58,7 @@ pub enum Edit {
 
 /// The test of a condition.
 #[derive(Clone, Debug)]
-pub enum Test {
+pub enum Condition {
     /// The item does not exist.
     Absent,
     /// An attribute has this value.
@@ -75,7 +75,7 @@ pub enum Test {
     Unset(&'static str),
 }
 
-impl Test {
+impl Condition {
     /// Whether the test holds of an item, or of its absence.
     pub fn holds(&self, item: Option<&Item>) -> bool {
         let value = |name| item.and_then(|item| item.get(name));
@@ -104,14 +104,14 @@ impl Write {
             Change::Check => return Ok(before.cloned()),
             Change::Delete => return Ok(None),
             Change::Put(attributes) => attributes.iter().map(|(name, value)| (*name, value.borrowed())).collect(),
-            Change::Update(edits) => edited(before, edits)?,
+            Change::Update(edits) => apply_edits(before, edits)?,
         };
         limits::check_item(&self.address, attributes.iter().cloned())?;
         Ok(Some(Item::new(&self.address.sk, attributes)))
     }
 }
 
-fn edited<'a>(before: Option<&'a Item>, edits: &'a [Edit]) -> Result<Vec<(&'a str, Value<'a>)>, StoreError> {
+fn apply_edits<'a>(before: Option<&'a Item>, edits: &'a [Edit]) -> Result<Vec<(&'a str, Value<'a>)>, StoreError> {
     let is_kept = |name: &str| edits.iter().all(|edit| edit.name() != name);
     let mut attributes = Vec::with_capacity(edits.len());
     attributes.extend(before.into_iter().flat_map(Item::attributes).filter(|(name, _)| is_kept(name)));

@@ -24,7 +24,7 @@ pub struct Verification {
     pub items: usize,
     /// Each broken rule. A sound table has none.
     pub violations: Vec<String>,
-    /// Work that a process has not finished. It changes no answer, and later writers finish it.
+    /// Work that a process has not finished. It changes no response, and later writers finish it.
     pub unfinished: Vec<String>,
     /// The numbers that the items give. They may be too low if there are violations.
     pub counted: Counts,

@@ -2,7 +2,9 @@
 
 use super::Items;
 use crate::StoreError;
-use crate::table::{Address, Call, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Write};
+use crate::table::{
+    Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction, TransactionOutcome, Write,
+};
 use std::future::ready;
 use std::sync::Arc;
 
@@ -10,12 +12,12 @@ use std::sync::Arc;
 pub(super) struct ScannedTable(pub(super) Items);
 
 impl Table for ScannedTable {
-    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
-        let found = addresses.iter().cloned().map(|Address { pk, sk }| self.0.get(&(pk, sk)).cloned().into());
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], _: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
+        let found = addresses.iter().cloned().map(|PrimaryKey { pk, sk }| self.0.get(&(pk, sk)).cloned().into());
         Box::pin(ready(Ok(found.collect())))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> TableCall<'a, Page> {
         let Range { pk, prefix, after, backward, limit } = range;
         let is_ahead = |sk| after.as_ref().is_none_or(|after| if *backward { sk < after } else { sk > after });
         let from = self.0.range((pk.clone(), prefix.clone())..);
@@ -29,15 +31,15 @@ impl Table for ScannedTable {
         Box::pin(ready(Ok(Page { items, next })))
     }
 
-    fn commit<'a>(&'a self, _: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, _: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         refused()
     }
 
-    fn update<'a>(&'a self, _: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, _: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         refused()
     }
 }
 
-fn refused<'a, T>() -> Call<'a, T> {
+fn refused<'a, T>() -> TableCall<'a, T> {
     Box::pin(async { Err(StoreError::refused("a verification only reads".to_owned()).into()) })
 }

@@ -8,16 +8,16 @@ use crate::protocol::guards::PlanName;
 use crate::protocol::key::Key;
 use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::subjects::head::{HAS_DISABLED, LATEST};
-use crate::subjects::seen::{Seen, set_version};
+use crate::subjects::snapshot::{SubjectSnapshot, set_version};
 use crate::table::attributes::number;
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{DatedState, Version};
 
 /// A change of a state that has been decided.
 #[derive(Debug)]
 pub struct StateChange<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// The live row.
     pub row: &'a VersionRow,
     /// The lookup row of its content, as read.
@@ -40,7 +40,7 @@ pub fn set_state(change: &StateChange<'_>) -> Plan {
     (row.state, row.created_at_revision) = (change.state, seen.next_revision());
     let mut edits = Vec::from(state::edits(row.state));
     edits.push(Edit::Set(CREATED_AT_REVISION, number(row.created_at_revision)));
-    let no_new_pin = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, row.refs_revision));
+    let no_new_pin = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
     let guards = Vec::from_iter(row.state.is_disabled().then_some(no_new_pin));
     plan.push(Key::Version(seen.subject.clone(), row.version), Change::Update(edits), guards);
     if let Some(lookup) = change.lookup.filter(|lookup| lookup.version == row.version) {

@@ -12,9 +12,9 @@ use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
 use crate::references::plans::release;
 use crate::schemas::uses::{DeletedRow, UseLedger};
 use crate::subjects::head::{HAS_REFERENCES, HIGHEST, LATEST, LIVE, TOTAL};
-use crate::subjects::seen::{Seen, set_version};
+use crate::subjects::snapshot::{SubjectSnapshot, set_version};
 use crate::table::attributes::{binary, number, text};
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{Sha256Hash, Subject, Version};
 
 /// The change of the lookup row of a content when one of its versions is deleted.
@@ -34,7 +34,7 @@ pub enum LookupAfter {
 #[derive(Debug)]
 pub struct SoftDeleteVersion<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// The live row.
     pub row: &'a VersionRow,
     /// The latest version afterwards.
@@ -53,7 +53,7 @@ pub fn soft_delete_version(delete: &SoftDeleteVersion<'_>) -> Plan {
     seen.write_head(&mut plan, vec![Edit::Set(LIVE, number(live)), set_version(LATEST, delete.latest)], Vec::new());
     seen.list_as(&mut plan, live, delete.latest);
     let edits = vec![Edit::Set(DELETED, Value::Flag(true)), Edit::Set(WRITTEN, number(delete.written))];
-    let unreferenced = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, delete.row.refs_revision));
+    let unreferenced = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, delete.row.refs_revision));
     plan.push(Key::Version(seen.subject.clone(), delete.row.version), Change::Update(edits), vec![unreferenced]);
     let usage = Key::Usage(seen.subject.clone(), delete.row.id, delete.row.version);
     plan.push(usage, Change::Put(vec![(WRITTEN, number(delete.written))]), Vec::new());
@@ -65,7 +65,7 @@ pub fn soft_delete_version(delete: &SoftDeleteVersion<'_>) -> Plan {
 #[derive(Debug)]
 pub struct PurgeVersion<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// The soft-deleted row.
     pub row: &'a DeletedRow,
     /// The highest version afterwards.
@@ -95,7 +95,7 @@ pub fn purge_version(delete: &PurgeVersion<'_>) -> Result<Plan, PlanError> {
         }
     }
     seen.write_head(&mut plan, edits, Vec::new());
-    let unreferenced = Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, row.refs_revision));
+    let unreferenced = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
     plan.push(Key::Version(seen.subject.clone(), row.version), Change::Delete, vec![unreferenced]);
     plan.push(Key::Usage(seen.subject.clone(), row.id, row.version), Change::Delete, Vec::new());
     delete.lookup.write(&mut plan, seen.subject, row.equality);

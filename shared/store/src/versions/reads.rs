@@ -7,13 +7,13 @@ use crate::schemas::key::{schema_pk, usage_prefix};
 use crate::schemas::usage::Usage;
 use crate::subjects::key::subject_pk;
 use crate::table::Range;
-use crate::{Fetched, Key, Store, StoreError};
+use crate::{FetchedItems, Key, Store, StoreError};
 use registrar_model::{SchemaId, Sha256Hash, Subject, Version};
 
 /// How many rows a search from the newest reads at first. Mostly the first row is the wanted one.
 const FIRST_ROWS: usize = 10;
 
-impl Fetched {
+impl FetchedItems {
     /// One version of a subject.
     pub fn version(&self, subject: &Subject, version: Version) -> Result<Option<VersionRow>, StoreError> {
         self.item(&Key::Version(subject.clone(), version)).map(VersionRow::decode).transpose()

@@ -14,14 +14,14 @@ use crate::protocol::plan::{Guard, GuardName, Plan, PlanError};
 use crate::references::codec::encode_targets;
 use crate::references::intent::{CLOSED, INTENT, Intent};
 use crate::references::plans::{ReferenceTarget, check_latest, release};
-use crate::response_cache::epochs::Raise;
+use crate::response_cache::epochs::EpochUpdate;
 use crate::schemas::body::Body;
 use crate::schemas::item::Chunks;
 use crate::schemas::uses::{ContentIds, DeletedRow, UseLedger};
 use crate::subjects::head::{HAS_REFERENCES, HIGHEST, LATEST, LIVE, TOTAL};
-use crate::subjects::seen::{Seen, set_version};
+use crate::subjects::snapshot::{SubjectSnapshot, set_version};
 use crate::table::attributes::{binary, number, text};
-use crate::table::{Change, Edit, Test, Value};
+use crate::table::{Change, Condition, Edit, Value};
 use registrar_model::{DatedState, Guid, MetadataDiscriminator, SchemaId, SchemaType, Sha256Hash, Version};
 
 /// The hashes of a content.
@@ -43,7 +43,7 @@ pub struct ContentKeys {
 #[derive(Debug)]
 pub struct NewVersion<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// The number the version gets.
     pub version: Version,
     /// The id it gets.
@@ -89,7 +89,7 @@ pub struct Overwritten {
 pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::Register);
     if new.overwritten.is_some() {
-        plan.raise = Raise::Subjects;
+        plan.raise = EpochUpdate::Subjects;
     }
     write_head(&mut plan, new);
     let in_share = count_uses(&mut plan, new)?;
@@ -103,7 +103,7 @@ pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
         plan.push(Key::Usage(new.seen.subject.clone(), old.row.row.id, new.version), Change::Delete, Vec::new());
     }
     if let Some(intent) = new.intent {
-        plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Test::Unset(CLOSED))]);
+        plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Condition::Unset(CLOSED))]);
     }
     check_latest(&mut plan, new.seen.subject, new.targets);
     release(&mut plan, new.seen.subject, new.gone().map(|gone| &gone.row), new.pins_per_commit);
@@ -215,13 +215,13 @@ fn create_schema(plan: &mut Plan, new: &NewVersion<'_>) {
     plan.push(
         Key::Schema(context.clone(), new.id),
         Change::Put(item),
-        vec![Guard::new(GuardName::IdAbsent, Test::Absent)],
+        vec![Guard::new(GuardName::IdAbsent, Condition::Absent)],
     );
     plan.push(Key::Guid(new.keys.guid, context.clone(), new.id), Change::Put(Vec::new()), Vec::new());
 }
 
 fn no_new_pin(gone: &DeletedRow) -> Vec<Guard> {
-    vec![Guard::new(GuardName::VersionRefs, Test::Counts(REFS_REVISION, gone.row.refs_revision))]
+    vec![Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, gone.row.refs_revision))]
 }
 
 impl NewVersion<'_> {

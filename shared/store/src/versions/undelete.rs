@@ -9,15 +9,15 @@ use crate::protocol::plan::{Guard, GuardName, Plan};
 use crate::references::intent::{CLOSED, INTENT, Intent};
 use crate::references::plans::release;
 use crate::subjects::head::{LATEST, LIVE};
-use crate::subjects::seen::{Seen, set_version};
+use crate::subjects::snapshot::{SubjectSnapshot, set_version};
 use crate::table::attributes::number;
-use crate::table::{Change, Edit, Test};
+use crate::table::{Change, Condition, Edit};
 
 /// An undelete that has been decided.
 #[derive(Debug)]
 pub struct Undelete<'a> {
     /// The subject as it was read.
-    pub seen: Seen<'a>,
+    pub seen: SubjectSnapshot<'a>,
     /// The soft-deleted row.
     pub row: &'a VersionRow,
     /// The lookup row of its content, as read.
@@ -57,7 +57,7 @@ pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
         plan.push(Key::Lookup(subject.clone(), row.equality), Change::Put(item), Vec::new());
     }
     if let Some(intent) = intent {
-        plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Test::Unset(CLOSED))]);
+        plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Condition::Unset(CLOSED))]);
         release(&mut plan, subject, [undelete.row], undelete.pins_per_commit);
     }
     plan

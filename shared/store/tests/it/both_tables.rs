@@ -9,10 +9,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use fastrand::Rng;
-use registrar_embedded::{Cached, Folder, ItemCache};
+use registrar_embedded::{CachedTable, FolderTable, ItemCache};
 use registrar_harness::{TestTable, instant_runtime};
 use registrar_store::table::Consistency::Strong;
-use registrar_store::table::{Address, Change, Edit, Fault, Item, Range, Table, Test, Transaction, Value, Write};
+use registrar_store::table::{
+    AttemptError, Change, Condition, Edit, Item, PrimaryKey, Range, Table, Transaction, Value, Write,
+};
 use registrar_store::{Key, Plan, PlanName, StoreError};
 
 const PARTITIONS: [&str; 2] = ["p", "p#"];
@@ -27,19 +29,19 @@ async fn tables(test: &str) -> [Arc<dyn Table>; 4] {
     let folder = |name: &str| {
         let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(test).join(name);
         let _ = std::fs::remove_dir_all(&dir);
-        Arc::new(Folder::open(&dir).unwrap())
+        Arc::new(FolderTable::open(&dir).unwrap())
     };
     [
         TestTable::DynamoDb.registry(instant_runtime(1)).await.table(),
         TestTable::Embedded.registry(instant_runtime(1)).await.table(),
         folder("plain"),
-        Arc::new(Cached { table: folder("cached"), cache: Arc::new(ItemCache::new(4_000)) }),
+        Arc::new(CachedTable { table: folder("cached"), cache: Arc::new(ItemCache::new(4_000)) }),
     ]
 }
 
 #[derive(Debug)]
 enum Ask {
-    Read(Vec<Address>),
+    Read(Vec<PrimaryKey>),
     Range(Range),
     Commit(Arc<Transaction>),
     Update(Arc<Write>),
@@ -72,7 +74,7 @@ impl Ask {
             }
         };
         answer.unwrap_or_else(|fault| match fault {
-            Fault::Permanent(error) => format!("error {:?}", discriminant(&error)),
+            AttemptError::Permanent(error) => format!("error {:?}", discriminant(&error)),
             other => panic!("{other:?}"),
         })
     }
@@ -90,22 +92,22 @@ async fn pages(table: &dyn Table, mut range: Range) -> Vec<Vec<Item>> {
     }
 }
 
-fn addresses(random: &mut Rng) -> Vec<Address> {
-    let mut all = PARTITIONS.map(|pk| SORT_KEYS.map(|sk| Address { pk: pk.into(), sk: sk.into() })).concat();
+fn addresses(random: &mut Rng) -> Vec<PrimaryKey> {
+    let mut all = PARTITIONS.map(|pk| SORT_KEYS.map(|sk| PrimaryKey { pk: pk.into(), sk: sk.into() })).concat();
     random.shuffle(&mut all);
     all.truncate(random.usize(1..5));
     all
 }
 
 fn range(random: &mut Rng) -> Range {
-    let Address { pk, sk } = addresses(random).remove(0);
+    let PrimaryKey { pk, sk } = addresses(random).remove(0);
     let prefix: String = sk.chars().take(random.usize(..5)).collect();
     let limit = random.choice([None, Some(1), Some(1), Some(3)]).unwrap();
     Range { pk, prefix, after: (random.u8(..3) == 0).then_some(sk), backward: random.bool(), limit }
 }
 
 /// The first three kinds are puts and updates.
-fn write(random: &mut Rng, address: Address, kinds: u8) -> Write {
+fn write(random: &mut Rng, address: PrimaryKey, kinds: u8) -> Write {
     let count = random.usize(1..=NAMES.len());
     let names = random.choose_multiple(NAMES, count).into_iter();
     let change = match random.u8(..kinds) {
@@ -136,16 +138,16 @@ fn edit(random: &mut Rng, name: &'static str) -> Edit {
     }
 }
 
-fn test(random: &mut Rng) -> Test {
+fn test(random: &mut Rng) -> Condition {
     let (name, number) = (random.choice(NAMES).unwrap(), random.u64(..3));
     match random.u8(..7) {
-        0 => Test::Absent,
-        1 => Test::Is(name, value(random)),
-        2 => Test::Counts(name, number),
-        3 => Test::Below(name, number),
-        4 => Test::NotReached(name, number),
-        5 => Test::Above(name, number),
-        _ => Test::Unset(name),
+        0 => Condition::Absent,
+        1 => Condition::Is(name, value(random)),
+        2 => Condition::Counts(name, number),
+        3 => Condition::Below(name, number),
+        4 => Condition::NotReached(name, number),
+        5 => Condition::Above(name, number),
+        _ => Condition::Unset(name),
     }
 }
 
@@ -176,7 +178,7 @@ fn bytes(count: usize) -> Value<'static> {
 async fn a_page_ends_near_a_megabyte() {
     for table in tables("pages").await {
         for number in 10..35 {
-            let address = Address { pk: "p".into(), sk: number.to_string() };
+            let address = PrimaryKey { pk: "p".into(), sk: number.to_string() };
             let write = Write { address, change: Change::Put(vec![("bd", bytes(100_000))]), tests: vec![] };
             table.update(&Arc::new(write)).await.unwrap();
         }

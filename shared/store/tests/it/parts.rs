@@ -7,7 +7,7 @@
 use registrar_harness::schemas::{record, register, subject};
 use registrar_harness::{Fault, InMemory, TestTable, Usage, instant_runtime};
 use registrar_model::{ContextName, Version};
-use registrar_store::{Fetched, Key, StoreError};
+use registrar_store::{FetchedItems, Key, StoreError};
 
 /// Enough versions that their keys take two batches.
 const VERSIONS: i64 = 120;
@@ -35,7 +35,7 @@ fn absent() -> Key {
     Key::Head(subject("nobody"))
 }
 
-fn found(fetched: &Fetched) -> usize {
+fn found(fetched: &FetchedItems) -> usize {
     let numbers = (1..=VERSIONS).filter_map(Version::new);
     numbers.filter(|number| fetched.version(&subject("s"), *number).unwrap().is_some()).count()
 }
@@ -110,10 +110,11 @@ async fn ranges(at: &InMemory) -> Vec<String> {
     seen.extend(directory.iter().map(|entry| entry.subject.to_string()));
     let rows = at.store.versions(&s).await.unwrap();
     seen.extend(rows.iter().map(|row| format!("version {} id {}", row.version.get(), row.id.get())));
-    let usages = registrar_store::Users::new(&context, first, &[registrar_model::NamePattern::ALL], None, usize::MAX)
-        .take(&at.store, usize::MAX)
-        .await
-        .unwrap();
+    let usages =
+        registrar_store::UsageReader::new(&context, first, &[registrar_model::NamePattern::ALL], None, usize::MAX)
+            .take(&at.store, usize::MAX)
+            .await
+            .unwrap();
     seen.extend(usages.iter().map(|usage| format!("used by {} {}", usage.subject, usage.version.get())));
     let highest = at.store.highest_version(&s).await.unwrap().unwrap();
     seen.push(format!("highest {}", highest.version.get()));

@@ -193,7 +193,7 @@ pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<Str
         }
         let call =
             key_registry::dek(name, shown(&key.scope), &dek["version"]).with("algorithm", text(&dek["algorithm"]));
-        if api.find(call.read_as::<Value>()).await?.is_some_and(|answer| answer["keyMaterial"].is_null()) {
+        if api.find(call.read_as::<Value>()).await?.is_some_and(|response| response["keyMaterial"].is_null()) {
             warnings.push(format!(
                 "warning: the KEK {name} is shared, but the target does not unwrap its DEKs for this caller; check its KMS settings before clients switch"
             ));

@@ -28,7 +28,7 @@ impl Part {
 
 /// What a change in the feed says has ended in its subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum DeleteEvent {
     /// This version was deleted permanently. The last one takes the configuration with it.
     Version(u32),
     /// An import has written this version, over whatever had its number.
@@ -41,7 +41,7 @@ pub enum Ending {
     Association,
 }
 
-impl Ending {
+impl DeleteEvent {
     /// Reads the kind of a change and its version; `None` if it ends nothing.
     pub fn of(outcome: &str, version: Option<u32>) -> Option<Self> {
         use registrar_model::ChangeKind as Kind;
@@ -113,7 +113,7 @@ impl Ending {
 
 /// All grounds for deletes, by the names on the target.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Evidence {
+pub(super) struct DeleteEvidence {
     /// What the source has said that it deleted or replaced.
     pub(super) ended: BTreeSet<(Subject, Part)>,
     /// Whether the user has ordered the delete of whatever the source lacks.
@@ -122,7 +122,7 @@ pub(super) struct Evidence {
 
 /// What becomes of a copy that the source does not show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum CopyDecision {
     Delete,
     /// It is deleted once the version that takes over its id is written.
     Wait,
@@ -131,13 +131,13 @@ pub(super) enum Verdict {
 }
 
 /// Decides on a copy. Only the caller knows whether it is this copier's own.
-pub(super) fn verdict(
-    evidence: &Evidence,
+pub(super) fn decide_on_copy(
+    evidence: &DeleteEvidence,
     subject: &Subject,
     part: Part,
     source: &Inventory,
     target: &Inventory,
-) -> Verdict {
+) -> CopyDecision {
     // Registering a soft-deleted schema again moves it to a new version (rest-api.md §6.1 C15), and its id stays readable.
     if let Part::Version { number, .. } = part
         && let key = VersionKey::new(subject, number)
@@ -148,13 +148,13 @@ pub(super) fn verdict(
             |(other, version): &(&VersionKey, &StoredVersion)| other.number > number && version.is_same_schema(copy);
         if let Some((heir, _)) = source.versions_of(subject).find(is_heir) {
             let is_written = target.versions.get(heir).is_some_and(|found| found.is_same_schema(copy));
-            return if is_written { Verdict::Delete } else { Verdict::Wait };
+            return if is_written { CopyDecision::Delete } else { CopyDecision::Wait };
         }
     }
     if evidence.is_ordered || evidence.ended.contains(&(subject.clone(), part)) {
-        Verdict::Delete
+        CopyDecision::Delete
     } else {
-        Verdict::Keep
+        CopyDecision::Keep
     }
 }
 
@@ -175,21 +175,21 @@ mod tests {
     #[test]
     fn a_copy_is_deleted_only_on_evidence_about_itself() {
         let part = |number, id| Part::Version { number, id };
-        let ended = |name, part| Evidence { ended: [(Subject::parse(name), part)].into(), is_ordered: false };
-        let ordered = Evidence { is_ordered: true, ..Evidence::default() };
+        let ended = |name, part| DeleteEvidence { ended: [(Subject::parse(name), part)].into(), is_ordered: false };
+        let ordered = DeleteEvidence { is_ordered: true, ..DeleteEvidence::default() };
         for (case, evidence, source, target, expected) in [
-            ("absent", Evidence::default(), &[][..], &[(1, 7)][..], Verdict::Keep),
-            ("replaced", Evidence::default(), &[(1, 8)], &[(1, 7)], Verdict::Keep),
-            ("deleted", ended("s", part(1, 7)), &[], &[(1, 7)], Verdict::Delete),
-            ("another id", ended("s", part(1, 8)), &[], &[(1, 7)], Verdict::Keep),
-            ("another version", ended("s", part(2, 7)), &[], &[(1, 7)], Verdict::Keep),
-            ("another subject", ended("t", part(1, 7)), &[], &[(1, 7)], Verdict::Keep),
-            ("ordered", ordered, &[], &[(1, 7)], Verdict::Delete),
-            ("moving", Evidence::default(), &[(2, 7)], &[(1, 7)], Verdict::Wait),
-            ("moved", Evidence::default(), &[(2, 7)], &[(1, 7), (2, 7)], Verdict::Delete),
+            ("absent", DeleteEvidence::default(), &[][..], &[(1, 7)][..], CopyDecision::Keep),
+            ("replaced", DeleteEvidence::default(), &[(1, 8)], &[(1, 7)], CopyDecision::Keep),
+            ("deleted", ended("s", part(1, 7)), &[], &[(1, 7)], CopyDecision::Delete),
+            ("another id", ended("s", part(1, 8)), &[], &[(1, 7)], CopyDecision::Keep),
+            ("another version", ended("s", part(2, 7)), &[], &[(1, 7)], CopyDecision::Keep),
+            ("another subject", ended("t", part(1, 7)), &[], &[(1, 7)], CopyDecision::Keep),
+            ("ordered", ordered, &[], &[(1, 7)], CopyDecision::Delete),
+            ("moving", DeleteEvidence::default(), &[(2, 7)], &[(1, 7)], CopyDecision::Wait),
+            ("moved", DeleteEvidence::default(), &[(2, 7)], &[(1, 7), (2, 7)], CopyDecision::Delete),
         ] {
             assert_eq!(
-                verdict(&evidence, &Subject::parse("s"), part(1, 7), &inventory(source), &inventory(target)),
+                decide_on_copy(&evidence, &Subject::parse("s"), part(1, 7), &inventory(source), &inventory(target)),
                 expected,
                 "{case}"
             );
@@ -215,7 +215,7 @@ mod tests {
             ("configDeleted", None, [false, false, true, false]),
             ("associationsDeleted", None, [false, false, false, true]),
         ] {
-            let ending = Ending::of(outcome, version);
+            let ending = DeleteEvent::of(outcome, version);
             assert_eq!(
                 parts.each_ref().map(|part| ending.is_some_and(|ending| ending.covers(part))),
                 expected,

@@ -16,13 +16,13 @@ const IGNORED: [&str; 6] = ["kek", "dek", "draft", "key", "exporter", "webhook"]
 
 /// Both registries as they were read. It is empty unless the import is a watch and its source has a feed.
 #[derive(Default)]
-pub(super) struct Following {
+pub(super) struct WatchState {
     lacks_feed: bool,
     source: Option<CachedSource>,
     target: Option<CachedTarget>,
 }
 
-impl Following {
+impl WatchState {
     /// Reads what has changed on the source. Returns whether nothing has, and the last round has left nothing to do.
     pub(super) async fn catch_up(&mut self, api: &Api, mapping: &Mapping) -> Result<bool, Error> {
         let Some(source) = &mut self.source else { return Ok(false) };

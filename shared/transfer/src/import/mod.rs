@@ -23,11 +23,11 @@ mod source_history;
 mod texts;
 mod writer;
 
-pub use evidence::Ending;
+pub use evidence::DeleteEvent;
 pub use key_copy::copy_keys;
 pub use mapping::Mapping;
 pub use report::{Comparison, Count};
-pub use some_subjects::{MarkStore, Marks, NotCopied, SubjectCopy, note_ending};
+pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_ending};
 pub use source::{Origin, Source};
 
 use crate::{Api, Finding, Note};
@@ -75,7 +75,7 @@ impl ImportOptions {
 
 /// How an import has ended.
 #[derive(Debug)]
-pub enum Outcome {
+pub enum ImportOutcome {
     /// Nothing is written: it was a dry run, or there are conflicts.
     Planned(PlanSummary),
     /// The source is copied, and compared with the target.
@@ -130,7 +130,7 @@ impl Import {
         self,
         source: Source,
         listen: impl FnOnce() -> Result<S, Error>,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<ImportOutcome, Error> {
         let Self { options, api, file, mut journal } = self;
         source.api().into_iter().chain([&api]).try_for_each(Api::require_whole)?;
         journal.begin(&format!("{} {:?}", source.name(), options.mapping));
@@ -154,7 +154,7 @@ async fn copy<S: AsyncFnMut()>(
     session: &mut Session<'_>,
     options: &ImportOptions,
     listen: impl FnOnce() -> Result<S, Error>,
-) -> Result<Outcome, Error> {
+) -> Result<ImportOutcome, Error> {
     let mut round = session.read(true).await?;
     session.check_target(&round).await?;
     session.check_range(&round).await?;
@@ -163,7 +163,7 @@ async fn copy<S: AsyncFnMut()>(
     let writes = !options.dry_run && (is_resumed_watch || !round.plan.is_blocked());
     session.reserve_ids(&mut round, writes).await?;
     if !writes {
-        return Ok(Outcome::Planned(session.summary(round)));
+        return Ok(ImportOutcome::Planned(session.summary(round)));
     }
     if let Some(pause) = options.watch {
         round = Box::pin(watch(session, round, pause, listen()?, options.note)).await?;
@@ -173,7 +173,7 @@ async fn copy<S: AsyncFnMut()>(
         }
         return Err(failure);
     }
-    session.finish(round).await.map(Outcome::Copied)
+    session.finish(round).await.map(ImportOutcome::Copied)
 }
 
 /// Returns the round that begins after the request to stop. A second request ends the import at once.

@@ -71,8 +71,9 @@ pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) 
 
 /// Fails if a target has no call that sets a mode. The mode that it asks for is not valid, so nothing changes.
 pub(super) async fn check_support(api: &Api) -> Result<(), Error> {
-    let answer = api.respond(&calls::set(Setting::Mode, reservation::SUBJECT, json!({ "mode": "PROBE" }))).await?;
-    if matches!(answer.status(), StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED) {
+    let response = api.respond(&calls::set(Setting::Mode, reservation::SUBJECT, json!({ "mode": "PROBE" }))).await?;
+    if matches!(response.status(), StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED)
+    {
         return Err(api.fault("this registry has no IMPORT mode, so it cannot take schemas with their ids"));
     }
     Ok(())

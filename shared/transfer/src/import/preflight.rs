@@ -2,11 +2,11 @@
 
 mod settings;
 
-use super::evidence::{Evidence, Part, Verdict, verdict};
+use super::evidence::{CopyDecision, DeleteEvidence, Part, decide_on_copy};
 use super::journal::{Journal, Mark};
 use super::mapping::Mapping;
 use crate::config;
-use crate::finding::{Finding, Reach};
+use crate::finding::{ConflictScope, Finding};
 use crate::inventory::{IMPORT, Inventory, LEVEL, SettingKey, SettingKind, scope_of};
 use crate::order::waves;
 use crate::version::{StoredVersion, VersionKey};
@@ -67,7 +67,7 @@ impl ImportPlan {
     /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or whose references do not resolve,
     /// stops only its subject and referrers.
     pub(super) fn is_blocked(&self) -> bool {
-        self.conflicts.iter().any(|conflict| conflict.reach == Reach::Import)
+        self.conflicts.iter().any(|conflict| conflict.reach == ConflictScope::Import)
     }
 
     /// Returns a version for each write that it gets, the removals left aside.
@@ -83,7 +83,7 @@ pub(super) struct Preflight<'a> {
     pub(super) journal: &'a mut Journal,
     /// Whether permanent deletes of the source are repeated.
     pub(super) follows: bool,
-    pub(super) evidence: &'a Evidence,
+    pub(super) evidence: &'a DeleteEvidence,
     /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in between.
     pub(super) can_undelete: bool,
 }
@@ -151,8 +151,8 @@ impl Preflight<'_> {
         Ok(())
     }
 
-    fn verdict(&self, subject: &Subject, part: Part) -> Verdict {
-        verdict(self.evidence, subject, part, self.source, self.target)
+    fn decide_on_copy(&self, subject: &Subject, part: Part) -> CopyDecision {
+        decide_on_copy(self.evidence, subject, part, self.source, self.target)
     }
 
     /// Plans a copy of this import that the source lacks, or has another schema for.
@@ -163,14 +163,14 @@ impl Preflight<'_> {
             })
         };
         match (
-            self.verdict(&key.subject, Part::Version { number: key.number, id: found.id }),
+            self.decide_on_copy(&key.subject, Part::Version { number: key.number, id: found.id }),
             self.source.versions.get(key),
         ) {
             // Writing over it keeps its referrers. An id that is to get another schema must be freed first.
-            (Verdict::Delete, Some(wanted)) if !is_reused() => plan.write(key, wanted),
-            (Verdict::Delete, _) => plan.removals.extend([key.clone()]),
-            (Verdict::Wait, _) => plan.moving.extend([key.clone()]),
-            (Verdict::Keep, wanted) => {
+            (CopyDecision::Delete, Some(wanted)) if !is_reused() => plan.write(key, wanted),
+            (CopyDecision::Delete, _) => plan.removals.extend([key.clone()]),
+            (CopyDecision::Wait, _) => plan.moving.extend([key.clone()]),
+            (CopyDecision::Keep, wanted) => {
                 plan.missing.push(Finding::new(
                     "missing",
                     &key.subject,
@@ -189,7 +189,9 @@ impl Preflight<'_> {
                 continue;
             }
             // Another association in its place says that it has ended.
-            if !wanted.contains_key(&place) && self.verdict(subject, Part::association(one)) != Verdict::Delete {
+            if !wanted.contains_key(&place)
+                && self.decide_on_copy(subject, Part::association(one)) != CopyDecision::Delete
+            {
                 plan.missing.push(Finding::new(
                     "missing",
                     subject,

@@ -1,18 +1,18 @@
 //! The steps of an import: read and plan, write, finish. A watch repeats the first two.
 
 use super::entry_plan::{self, EntryPlan};
-use super::following::Following;
+use super::following::WatchState;
 use super::journal::{Journal, JournalFile, Mark};
 use super::preflight::{ImportPlan, Preflight, scopes_around};
 use super::report::Comparison;
-use super::source::{Source, Wanted};
+use super::source::{DesiredState, Source};
 use super::{ImportOptions, PlanSummary, id_table, modes, reservation, selection, texts, writer};
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind};
 use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, SettingKind};
 use crate::origins::catalog::Catalog;
-use crate::origins::server::Reading;
+use crate::origins::server::ReadOptions;
 use crate::origins::{glue, server, server_entries};
 use crate::{files, soundness};
 use registrar_client::{Error, ErrorKind};
@@ -21,7 +21,7 @@ use std::collections::BTreeSet;
 
 /// The source at one time, the target as last read, and what is left to write.
 pub(super) struct Round {
-    wanted: Wanted,
+    wanted: DesiredState,
     target: Inventory,
     pub(super) plan: ImportPlan,
     entries: EntryPlan,
@@ -45,7 +45,7 @@ pub(super) struct Session<'a> {
     unsettled: BTreeSet<Subject>,
     /// The KEKs and DEKs that the source has had in any round.
     keys: BTreeSet<EntryKey>,
-    following: Following,
+    following: WatchState,
     /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
     is_between: bool,
     /// What the last scan of the target has found.
@@ -73,7 +73,7 @@ impl<'a> Session<'a> {
             refused: Vec::new(),
             unsettled: BTreeSet::new(),
             keys: BTreeSet::new(),
-            following: Following::default(),
+            following: WatchState::default(),
             is_between: false,
             catalog: None,
         }
@@ -116,11 +116,11 @@ impl<'a> Session<'a> {
     async fn read_target(&mut self, source: &Inventory) -> Result<Inventory, Error> {
         let (api, complete) = (&self.api, self.options.complete);
         let access = if complete { server_entries::read_access(api).await? } else { Vec::new() };
-        let reading = Reading {
+        let reading = ReadOptions {
             with_history: complete,
             skips_catalog: self.is_between,
             like: Some(source),
-            ..Reading::default()
+            ..ReadOptions::default()
         };
         let mut target = Box::pin(server::read_without(api, &self.scopes, &|_| false, reading)).await?;
         Box::pin(server_entries::read_target(api, &mut target, source, complete)).await?;
@@ -232,7 +232,7 @@ impl<'a> Session<'a> {
         // A consumer that finds a schema must find its DEK, and an alias of the settings would lead a DEK elsewhere.
         let source = &round.wanted.inventory;
         self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
-        let writer::Refused { versions, settings } =
+        let writer::RejectedWrites { versions, settings } =
             Box::pin(writer::write(&self.api, &round.plan, source, &round.target)).await?;
         self.written += round.plan.writes.len() + round.plan.undeletes.len() - versions.len();
         self.unsettled = scopes_around(settings.iter().map(|finding| &finding.subject).collect());
@@ -394,7 +394,7 @@ impl<'a> Session<'a> {
             .collect()
     }
 
-    fn write_id_table(&mut self, wanted: &Wanted, target: &Inventory) -> Result<(), Error> {
+    fn write_id_table(&mut self, wanted: &DesiredState, target: &Inventory) -> Result<(), Error> {
         let (Some(path), Some(uuids)) = (&self.source.id_table, &wanted.uuids) else { return Ok(()) };
         let (mut table, mut notes) = id_table::rows(uuids, &self.options.mapping, &wanted.inventory, target);
         if path.is_file() {

@@ -1,6 +1,6 @@
 //! The import of some subjects, for exporters. It plans and writes as a watch does, and reads nothing else of either registry.
 
-use super::evidence::{Ending, Evidence, Part};
+use super::evidence::{DeleteEvent, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};
 use super::mapping::{Mapping, alias_targets};
 use super::preflight::{ImportPlan, Preflight};
@@ -24,7 +24,7 @@ const ROUNDS: usize = 4;
 const CONFIG: u32 = 0;
 
 /// By version of a subject, the checksums of the values that a copy may have left on the target.
-pub type Marks = BTreeMap<u32, BTreeSet<String>>;
+pub type CopyChecksums = BTreeMap<u32, BTreeSet<String>>;
 
 /// Stands among the checksums once the source has said that this version or configuration has ended.
 const ENDED: &str = "ended";
@@ -32,7 +32,7 @@ const ENDED: &str = "ended";
 const FOUND: &str = "found";
 
 /// Notes in the marks of a subject what a change of the feed says. Only then may a copy be deleted or replaced.
-pub fn note_ending(marks: &mut Marks, ending: Ending) {
+pub fn note_ending(marks: &mut CopyChecksums, ending: DeleteEvent) {
     for (&number, checksums) in marks {
         if ending.covers(&part(number, 0)) && !checksums.contains(FOUND) {
             checksums.insert(ENDED.to_owned());
@@ -56,10 +56,15 @@ pub struct NotCopied {
 /// Where the marks are kept, by the subject's name on the source.
 pub trait MarkStore {
     /// Reads the marks of a subject.
-    fn load(&self, subject: &Subject) -> impl Future<Output = Result<Marks, Error>>;
+    fn load(&self, subject: &Subject) -> impl Future<Output = Result<CopyChecksums, Error>>;
 
     /// Replaces them, durably.
-    fn save(&self, subject: &Subject, old: &Marks, new: &Marks) -> impl Future<Output = Result<(), Error>>;
+    fn save(
+        &self,
+        subject: &Subject,
+        old: &CopyChecksums,
+        new: &CopyChecksums,
+    ) -> impl Future<Output = Result<(), Error>>;
 }
 
 /// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes only what it has written or
@@ -78,10 +83,10 @@ pub struct SubjectCopy<'a, M> {
 }
 
 /// One subject of a copy.
-struct Copied {
+struct CopiedSubject {
     source: Subject,
     target: Subject,
-    marks: Marks,
+    marks: CopyChecksums,
 }
 
 impl<M: MarkStore> SubjectCopy<'_, M> {
@@ -89,7 +94,11 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
     pub async fn run(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
         let (source, subjects) = self.read_source(subjects).await?;
         let load = async |subject: Subject| {
-            Ok(Copied { marks: self.marks.load(&subject).await?, target: (self.rename)(&subject), source: subject })
+            Ok(CopiedSubject {
+                marks: self.marks.load(&subject).await?,
+                target: (self.rename)(&subject),
+                source: subject,
+            })
         };
         let mut copied = self.source.workers.each("reading", subjects, load).await?;
         // A subject that has neither versions nor copies is none of this copy's business, whatever the target has under its name.
@@ -112,7 +121,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             } else if round == ROUNDS {
                 break;
             } else if plan.removals.is_empty() {
-                let writer::Refused { versions, settings } =
+                let writer::RejectedWrites { versions, settings } =
                     Box::pin(writer::write(self.target, &plan, &source, &target)).await?;
                 refused.extend(versions.into_iter().chain(settings));
             } else {
@@ -141,7 +150,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         Ok((Inventory { settings, ..source }, read))
     }
 
-    async fn read_target(&self, copied: &[Copied]) -> Result<Inventory, Error> {
+    async fn read_target(&self, copied: &[CopiedSubject]) -> Result<Inventory, Error> {
         let read = async |subject| Ok((subject, one_subject::read_with_mode(self.target, subject).await?));
         let mut target = Inventory::default();
         for (subject, part) in self.target.workers.each("reading", copied.iter().map(|one| &one.target), read).await? {
@@ -155,7 +164,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         &self,
         source: &mut Inventory,
         target: &Inventory,
-        copied: &[Copied],
+        copied: &[CopiedSubject],
         mapping: &Mapping,
         refused: &[Finding],
     ) -> Result<(ImportPlan, Journal), Error> {
@@ -199,11 +208,16 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
     }
 
     /// The marks are written before the calls that they describe.
-    async fn save_marks(&self, copied: &mut [Copied], journal: &Journal, sides: [&Inventory; 2]) -> Result<(), Error> {
-        let save = async |one: &mut Copied| {
+    async fn save_marks(
+        &self,
+        copied: &mut [CopiedSubject],
+        journal: &Journal,
+        sides: [&Inventory; 2],
+    ) -> Result<(), Error> {
+        let save = async |one: &mut CopiedSubject| {
             let numbers = sides.iter().flat_map(|side| side.versions_of(&one.target)).map(|(key, _)| key.number);
             let marks = numbers.chain([CONFIG]).map(|number| (number, journal.checksums(&mark(&one.target, number))));
-            let mut marks: Marks = marks.filter(|(_, checksums)| !checksums.is_empty()).collect();
+            let mut marks: CopyChecksums = marks.filter(|(_, checksums)| !checksums.is_empty()).collect();
             for (number, checksums) in &mut marks {
                 let is_there = sides[1].versions.contains_key(&VersionKey::new(&one.target, *number));
                 if is_there && one.marks.get(number).is_none_or(|before| before.contains(FOUND)) {
@@ -228,9 +242,9 @@ fn mark(subject: &Subject, number: u32) -> Mark {
 }
 
 /// What the target lacks has no mark, so it is written again: that overwrites nothing.
-fn restored(copied: &[Copied], target: &Inventory) -> Journal {
+fn restored(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     let mut journal = Journal::default();
-    for Copied { target: subject, marks, .. } in copied {
+    for CopiedSubject { target: subject, marks, .. } in copied {
         let is_there = |number| match number {
             CONFIG => target.setting(SettingKind::Config, subject).is_some(),
             number => target.versions.contains_key(&VersionKey::new(subject, number)),
@@ -244,7 +258,7 @@ fn restored(copied: &[Copied], target: &Inventory) -> Journal {
 
 /// The mark of an ending lasts until source and target agree on that version again. `deletes_missing` is a standing setting, so unlike a
 /// command's order it reaches neither what the target had before nor a subject that has left IMPORT.
-fn evidence(copied: &[Copied], target: &Inventory, deletes_missing: bool) -> Evidence {
+fn evidence(copied: &[CopiedSubject], target: &Inventory, deletes_missing: bool) -> DeleteEvidence {
     let has_ended =
         |checksums: &BTreeSet<String>| checksums.contains(ENDED) || (deletes_missing && !checksums.contains(FOUND));
     let mut ended = BTreeSet::new();
@@ -254,11 +268,11 @@ fn evidence(copied: &[Copied], target: &Inventory, deletes_missing: bool) -> Evi
             ended.insert((one.target.clone(), part(number, id)));
         }
     }
-    Evidence { ended, is_ordered: false }
+    DeleteEvidence { ended, is_ordered: false }
 }
 
-fn first_of_each(findings: &[Finding], copied: &[Copied]) -> BTreeMap<Subject, String> {
-    let first = |one: &Copied| {
+fn first_of_each(findings: &[Finding], copied: &[CopiedSubject]) -> BTreeMap<Subject, String> {
+    let first = |one: &CopiedSubject| {
         let conflict = findings.iter().find(|conflict| conflict.subject == one.target)?;
         Some((one.source.clone(), conflict.to_string()))
     };

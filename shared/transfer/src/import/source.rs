@@ -1,8 +1,8 @@
 //! The source of an import, read and put into the form that the target stores.
 
-use super::evidence::Evidence;
+use super::evidence::DeleteEvidence;
 use super::floor::GivenIds;
-use super::following::Following;
+use super::following::WatchState;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::texts::{self, Texts};
 use super::{ImportOptions, selection};
@@ -13,7 +13,7 @@ use crate::finding::Finding;
 use crate::inventory::{IMPORT, Inventory, SettingKind, shown};
 use crate::origins::folder::{self, FolderIds};
 use crate::origins::glue::{self, Uuids};
-use crate::origins::server::Reading;
+use crate::origins::server::ReadOptions;
 use crate::origins::{bundle, server, server_entries, topic_dump};
 use registrar_client::{AwsReader, Error, Workers};
 use registrar_model::Subject;
@@ -33,7 +33,7 @@ enum Kind {
         says_karapace: Option<bool>,
     },
     /// It is read once, so the import takes the inventory.
-    File(PathBuf, Box<Inventory>, Author),
+    File(PathBuf, Box<Inventory>, SourceProduct),
     Glue {
         registry: String,
         suffix: String,
@@ -44,7 +44,7 @@ enum Kind {
 
 /// Who has written the texts of a source.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Author {
+enum SourceProduct {
     Registry,
     Person,
 }
@@ -60,7 +60,7 @@ impl Origin {
         Ok(Self(Kind::File(
             path.into(),
             topic_dump::read(&files::read_or_stdin(path)?).map_err(at(path))?.into(),
-            Author::Registry,
+            SourceProduct::Registry,
         )))
     }
 
@@ -69,13 +69,13 @@ impl Origin {
         Ok(Self(Kind::File(
             path.into(),
             bundle::read(&files::read_or_stdin(path)?, public_key).map_err(at(path))?.into(),
-            Author::Registry,
+            SourceProduct::Registry,
         )))
     }
 
     /// A folder of an export.
     pub fn folder(path: &Path) -> Result<Self, Error> {
-        Ok(Self(Kind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), Author::Person)))
+        Ok(Self(Kind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), SourceProduct::Person)))
     }
 
     /// A registry of AWS Glue. A subject is the name of a schema, followed by `suffix`.
@@ -95,7 +95,7 @@ pub struct Source {
 }
 
 /// The source at one time, with the names and texts that the target is to have.
-pub(super) struct Wanted {
+pub(super) struct DesiredState {
     pub(super) inventory: Inventory,
     /// The texts that cannot be imported.
     pub(super) faults: Vec<Finding>,
@@ -103,12 +103,12 @@ pub(super) struct Wanted {
     pub(super) uuids: Option<Uuids>,
     /// The subjects that `--only` has not chosen, but that chosen ones refer to.
     pub(super) referred: BTreeSet<Subject>,
-    pub(super) evidence: Evidence,
+    pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
     texts: Texts,
 }
 
-impl Wanted {
+impl DesiredState {
     /// Gives all texts their canonical form, for a target that can store no other.
     pub(super) fn give_up_verbatim_texts(&mut self) {
         if !self.inventory.verbatim.is_empty() {
@@ -138,9 +138,9 @@ impl Source {
         &mut self,
         options: &ImportOptions,
         with_entries: bool,
-        following: &mut Following,
+        following: &mut WatchState,
         history: &mut SourceHistory,
-    ) -> Result<Wanted, Error> {
+    ) -> Result<DesiredState, Error> {
         let ImportOptions { mapping, complete, only, .. } = options;
         let (mut inventory, uuids, author) = match &mut self.origin.0 {
             Kind::Server { api, also, says_karapace } => {
@@ -158,12 +158,12 @@ impl Source {
                 inventory.is_karapace = says_karapace.filter(|&says| says);
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
                 also.extend(inventory.scopes());
-                (inventory, None, Author::Registry)
+                (inventory, None, SourceProduct::Registry)
             }
             Kind::File(_, inventory, author) => (std::mem::take(&mut **inventory), None, *author),
             Kind::Glue { registry, suffix, reader, workers } => {
                 let (inventory, uuids) = glue::read(reader, registry, suffix, *workers).await?;
-                (inventory, Some(uuids), Author::Person)
+                (inventory, Some(uuids), SourceProduct::Person)
             }
         };
         if !complete {
@@ -191,12 +191,12 @@ impl Source {
         } else if is_doubtful {
             texts::note_doubt(&mut inventory);
         }
-        let may_be_normalized = author == Author::Registry && !sorts_keys;
+        let may_be_normalized = author == SourceProduct::Registry && !sorts_keys;
         let texts = Texts { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };
         let faults = texts.settle(&mut inventory);
         let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
-        Ok(Wanted { inventory, faults, uuids, referred, evidence, given, texts })
+        Ok(DesiredState { inventory, faults, uuids, referred, evidence, given, texts })
     }
 }
 
@@ -229,7 +229,7 @@ async fn read_server(
     let access = if *complete { server_entries::read_access(api).await? } else { Vec::new() };
     let (skips, reading) = (
         |subject: &Subject| mapping.skips(subject),
-        Reading { with_history: *complete, skips_catalog: !with_entries, ..Reading::default() },
+        ReadOptions { with_history: *complete, skips_catalog: !with_entries, ..ReadOptions::default() },
     );
     let mut inventory = server::read_without(api, also, &skips, reading).await?;
     if with_entries {

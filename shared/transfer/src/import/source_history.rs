@@ -1,6 +1,6 @@
 //! What a watch has seen of its source, and what the source has said became of it. It is part of the state file.
 
-use super::evidence::{Ending, Evidence, Part};
+use super::evidence::{DeleteEvent, DeleteEvidence, Part};
 use super::following::read_feed;
 use super::mapping::Mapping;
 use super::preflight::scopes_around;
@@ -54,9 +54,9 @@ impl SourceHistory {
         *self == Self::default()
     }
 
-    pub(super) fn evidence(&self, mapping: &Mapping, is_ordered: bool) -> Evidence {
+    pub(super) fn evidence(&self, mapping: &Mapping, is_ordered: bool) -> DeleteEvidence {
         let ended = self.ended.iter().map(|one| (mapping.subject(&Subject::parse(&one.subject)), one.part.clone()));
-        Evidence { ended: ended.collect(), is_ordered }
+        DeleteEvidence { ended: ended.collect(), is_ordered }
     }
 
     /// Takes the source as it is from now on.
@@ -110,9 +110,9 @@ impl SourceHistory {
             self.note_break();
             return Ok(());
         };
-        let mut endings: BTreeMap<String, Vec<Ending>> = BTreeMap::new();
+        let mut endings: BTreeMap<String, Vec<DeleteEvent>> = BTreeMap::new();
         for change in changes {
-            let ending = Ending::of(change.kind.trim_start_matches("registrar."), change.data.version);
+            let ending = DeleteEvent::of(change.kind.trim_start_matches("registrar."), change.data.version);
             let subject = Subject::parse(change.subject.as_deref().unwrap_or_default());
             // Whether the top level shows a configuration of its own depends on `:.__GLOBAL:` too.
             let top = subject.context().is_global().then(String::new);

@@ -42,7 +42,7 @@ fn inventory(entries: &str) -> Inventory {
 fn plan(source: &str, target: &str) -> ImportPlan {
     let source = &inventory(source);
     let preflight = Preflight {
-        evidence: &super::evidence::Evidence::default(),
+        evidence: &super::evidence::DeleteEvidence::default(),
         source,
         target: &inventory(target),
         mapping: &Mapping::default(),

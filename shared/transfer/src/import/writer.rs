@@ -53,7 +53,7 @@ pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Er
 }
 
 /// What a target has refused, with one finding for each version or setting.
-pub(super) struct Refused {
+pub(super) struct RejectedWrites {
     pub(super) versions: Vec<Finding>,
     pub(super) settings: Vec<Finding>,
 }
@@ -68,7 +68,7 @@ pub(super) async fn write(
     plan: &ImportPlan,
     source: &Inventory,
     target: &Inventory,
-) -> Result<Refused, Error> {
+) -> Result<RejectedWrites, Error> {
     api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
     let to = Target { api, plan, read: target, is_switched: true };
     let live = source.versions.iter().filter(|(_, version)| !version.deleted);
@@ -112,7 +112,7 @@ pub(super) async fn write(
         Ok(write_setting(to, key, source).await?.map(|why| Finding::new(key.0.name(), &key.1, why)))
     };
     let settings = api.workers.in_waves("configuring", by_kind, configure).await?;
-    Ok(Refused {
+    Ok(RejectedWrites {
         versions: refused.into_iter().flatten().collect(),
         settings: settings.into_iter().flatten().collect(),
     })
@@ -160,11 +160,11 @@ async fn write_version(to: Target<'_>, source: &Inventory, key: &VersionKey) -> 
         return api.attempt(to.if_id(key, replaced, restore("version", key, history, &body)), is_odd_schema).await;
     }
     let call = to.if_id(key, replaced, calls::register(shown(&key.subject), body)).read_as::<Registered>();
-    let answer = api.respond(&call).await?;
-    if !answer.status().is_success() && is_odd_schema(&answer) {
-        return Ok(Some(api.refused(&call.method, &call.path, &answer).message));
+    let response = api.respond(&call).await?;
+    if !response.status().is_success() && is_odd_schema(&response) {
+        return Ok(Some(api.refused(&call.method, &call.path, &response).message));
     }
-    let Registered { id } = api.read(&call, &answer)?;
+    let Registered { id } = api.read(&call, &response)?;
     if id != version.id {
         return Err(api.fault(&format!("{key} got id {id} instead of {}", version.id)));
     }

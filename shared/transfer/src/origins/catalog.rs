@@ -29,12 +29,12 @@ impl Catalog {
     pub(crate) async fn read(api: &Api, with_history: bool) -> Result<Option<Self>, Error> {
         let (mut call, mut catalog) = (calls::inventory().flag("history", with_history), None);
         loop {
-            let answer = api.respond(&call).await?;
-            if catalog.is_none() && is_unsupported(&answer) {
+            let response = api.respond(&call).await?;
+            if catalog.is_none() && is_unsupported(&response) {
                 return Ok(None);
             }
-            catalog.get_or_insert_with(Self::default).add(api.read(&call, &answer)?);
-            let Some(query) = next_query(answer.headers()) else { return Ok(catalog) };
+            catalog.get_or_insert_with(Self::default).add(api.read(&call, &response)?);
+            let Some(query) = next_query(response.headers()) else { return Ok(catalog) };
             call = Call::new(Method::GET, format!("{}?{query}", calls::inventory().path), None);
         }
     }

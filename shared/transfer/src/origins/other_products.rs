@@ -1,6 +1,6 @@
 //! What other products show differently from Confluent's server, put into the usual form.
 
-use super::server::{Reading, read_without};
+use super::server::{ReadOptions, read_without};
 use crate::api::{Api, by_id};
 use crate::inventory::{Inventory, SettingKind};
 use crate::version::{Content, VersionKey};
@@ -27,7 +27,7 @@ pub(super) async fn read_contexts_by_path(
             continue;
         }
         let moved = |subject: &Subject| Subject::new(context.clone(), subject.name());
-        let reading = Reading { skips_catalog: true, is_one_context: true, ..Reading::default() };
+        let reading = ReadOptions { skips_catalog: true, is_one_context: true, ..ReadOptions::default() };
         let mut part =
             Box::pin(read_without(&inner, &BTreeSet::new(), &|subject| skips(&moved(subject)), reading)).await?;
         for (key, version) in part.versions {

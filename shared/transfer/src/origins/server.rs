@@ -22,7 +22,7 @@ const FEW_SCOPES: usize = 200;
 /// How a registry is read.
 #[derive(Clone, Copy, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-pub(crate) struct Reading<'a> {
+pub(crate) struct ReadOptions<'a> {
     /// Whether the registry is read below the path of a context.
     pub(crate) is_one_context: bool,
     /// Whether a subject that the registry fails to show is noted as damaged, instead of ending the read.
@@ -37,7 +37,7 @@ pub(crate) struct Reading<'a> {
 
 /// Reads all versions and settings. Only a registrar lists the scopes that have only settings, so `also` may name some.
 pub(crate) async fn read(api: &Api, also: &BTreeSet<Subject>) -> Result<Inventory, Error> {
-    Box::pin(read_without(api, also, &|_| false, Reading::default())).await
+    Box::pin(read_without(api, also, &|_| false, ReadOptions::default())).await
 }
 
 /// Reads everything but the skipped scopes, which the registry may fail to answer.
@@ -45,7 +45,7 @@ pub(crate) async fn read_without(
     api: &Api,
     also: &BTreeSet<Subject>,
     skips: &dyn Fn(&Subject) -> bool,
-    reading: Reading<'_>,
+    reading: ReadOptions<'_>,
 ) -> Result<Inventory, Error> {
     let names = api.list(calls::subjects().flag("deleted", true)).await?;
     let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
@@ -66,7 +66,7 @@ pub(crate) async fn read_without(
     scopes.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().chain(catalog.versions.keys()).cloned()));
     scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<BTreeSet<_>>());
     inventory.skipped = scopes.extract_if(.., |scope| skips(scope)).collect();
-    let known = Known {
+    let known = ListedFacts {
         subjects: &subjects,
         listed: &listed,
         has_guids: has_guids(&listed),
@@ -188,16 +188,16 @@ pub(crate) async fn read_some_contexts(
 }
 
 /// What the lists have told before the scopes are read.
-struct Known<'a> {
+struct ListedFacts<'a> {
     subjects: &'a BTreeSet<Subject>,
     listed: &'a Inventory,
     has_guids: bool,
-    /// Saves the calls whose answers it foretells.
+    /// Saves the calls whose responses it foretells.
     catalog: Option<&'a Catalog>,
 }
 
 /// What one scope has. It is small, since the parts of all scopes are held at once.
-struct Part {
+struct ScopeContents {
     settings: Vec<(SettingKey, Value)>,
     versions: Vec<(VersionKey, StoredVersion)>,
     note: Option<String>,
@@ -206,8 +206,8 @@ struct Part {
 
 /// Reads one subject, of which `listed` has what `GET /schemas` shows.
 pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &Inventory) -> Result<Inventory, Error> {
-    let known = Known { subjects: &BTreeSet::new(), listed, has_guids: has_guids(listed), catalog: None };
-    let Part { settings, versions, unknown_members, .. } = read_scope(api, subject, &known).await?;
+    let known = ListedFacts { subjects: &BTreeSet::new(), listed, has_guids: has_guids(listed), catalog: None };
+    let ScopeContents { settings, versions, unknown_members, .. } = read_scope(api, subject, &known).await?;
     Ok(Inventory {
         settings: settings.into_iter().collect(),
         versions: versions.into_iter().collect(),
@@ -216,12 +216,12 @@ pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &Inventor
     })
 }
 
-async fn read_scope(api: &Api, scope: &Subject, known: &Known<'_>) -> Result<Part, Error> {
+async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Result<ScopeContents, Error> {
     let mut part = Inventory::default();
     let may_have_settings = scope.is_context() || known.catalog.is_none_or(|all| all.configured.contains(scope));
     if may_have_settings && !scope.context().is_global() && *scope != Subject::parse("") {
         for kind in [SettingKind::Config, SettingKind::Mode] {
-            if let Some(Answered { value, unknown_members }) = setting(api, kind, scope, false).await? {
+            if let Some(FetchedSetting { value, unknown_members }) = setting(api, kind, scope, false).await? {
                 part.set(kind, scope.clone(), value).map_err(|why| api.inconsistency(&why))?;
                 part.unknown_members.extend(of_scope(scope, unknown_members));
             }
@@ -229,13 +229,13 @@ async fn read_scope(api: &Api, scope: &Subject, known: &Known<'_>) -> Result<Par
     }
     Box::pin(read_versions_of_scope(api, scope, known, &mut part)).await?;
     let (settings, versions) = (part.settings.into_iter().collect(), part.versions.into_iter().collect());
-    Ok(Part { settings, versions, note: part.notes.pop_first(), unknown_members: part.unknown_members })
+    Ok(ScopeContents { settings, versions, note: part.notes.pop_first(), unknown_members: part.unknown_members })
 }
 
 async fn read_versions_of_scope(
     api: &Api,
     scope: &Subject,
-    known: &Known<'_>,
+    known: &ListedFacts<'_>,
     part: &mut Inventory,
 ) -> Result<(), Error> {
     let is_listed = known.subjects.contains(scope);
@@ -321,7 +321,7 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionK
 }
 
 /// A mode, or a configuration in its tidy form with the names of the members that this lacks.
-struct Answered {
+struct FetchedSetting {
     value: Value,
     unknown_members: Vec<String>,
 }
@@ -331,17 +331,23 @@ fn of_scope(scope: &Subject, names: Vec<String>) -> Option<(Subject, Vec<String>
 }
 
 /// Reads a configuration or a mode. With `in_force`, a scope without its own answers what it inherits.
-async fn setting(api: &Api, kind: SettingKind, scope: &Subject, in_force: bool) -> Result<Option<Answered>, Error> {
+async fn setting(
+    api: &Api,
+    kind: SettingKind,
+    scope: &Subject,
+    in_force: bool,
+) -> Result<Option<FetchedSetting>, Error> {
     let call = |setting| calls::setting(setting, scope).flag("defaultToGlobal", in_force);
     if kind == SettingKind::Mode {
-        let mode = api.find_if_supported(call(Setting::Mode)).await?.and_then(|answer| answer.get("mode").cloned());
-        return Ok(mode.map(|value| Answered { value, unknown_members: Vec::new() }));
+        let mode = api.find_if_supported(call(Setting::Mode)).await?.and_then(|response| response.get("mode").cloned());
+        return Ok(mode.map(|value| FetchedSetting { value, unknown_members: Vec::new() }));
     }
-    let answer = api.find(call(Setting::Config)).await?;
-    Ok(answer.map(|whole| Answered { value: config::tidy(&whole), unknown_members: config::unknown_members(&whole) }))
+    let response = api.find(call(Setting::Config)).await?;
+    Ok(response
+        .map(|whole| FetchedSetting { value: config::tidy(&whole), unknown_members: config::unknown_members(&whole) }))
 }
 
-/// The top level and `:.__GLOBAL:` answer a default if nothing is set. An answer counts as set if it changes what holds.
+/// The top level and `:.__GLOBAL:` answer a default if nothing is set. A response counts as set if it changes what holds.
 async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Error> {
     let (top, global) = (Subject::parse(""), scope_of(&ContextName::global()));
     for (kind, default) in
@@ -349,11 +355,12 @@ async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> R
     {
         let inherited = if has_contexts { setting(api, kind, &global, false).await? } else { None };
         let own = setting(api, kind, &top, false).await?;
-        let unknown = [(&global, &inherited), (&top, &own)]
-            .map(|(scope, answer)| answer.as_ref().and_then(|answer| of_scope(scope, answer.unknown_members.clone())));
-        let inherited = inherited.map_or_else(|| default.clone(), |answer| answer.value);
-        let own = own.map(|answer| answer.value);
-        let in_force = setting(api, kind, &top, true).await?.map(|answer| answer.value);
+        let unknown = [(&global, &inherited), (&top, &own)].map(|(scope, response)| {
+            response.as_ref().and_then(|response| of_scope(scope, response.unknown_members.clone()))
+        });
+        let inherited = inherited.map_or_else(|| default.clone(), |response| response.value);
+        let own = own.map(|response| response.value);
+        let in_force = setting(api, kind, &top, true).await?.map(|response| response.value);
         // Where each option is inherited by itself, what holds is a blend of both.
         let counts = |own: &Value| in_force.as_ref().is_some_and(|in_force| in_force == own || *in_force != inherited);
         if let Some(own) = own.filter(|own| counts(own) && (*own != default || inherited != default)) {
@@ -417,8 +424,8 @@ async fn read_highest_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Er
         inventory.notes.insert(note);
     }
     for (context, id) in inventory.highest_ids.clone() {
-        let answer = api.find_if_supported(by_id(&context, id, true).whole()).await?;
-        match answer.and_then(|answer| answer.typed.max_id) {
+        let response = api.find_if_supported(by_id(&context, id, true).whole()).await?;
+        match response.and_then(|response| response.typed.max_id) {
             Some(highest) => { inventory.raise(&context, highest); inventory.counted.insert(context); }
             None => inventory.notes.extend([format!(
                 "the registry does not say whether context {} ever had an id above {id}; REGISTRAR_ID_RANGE keeps a copy from giving one out again",

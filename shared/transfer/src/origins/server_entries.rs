@@ -125,13 +125,13 @@ fn sorted(key: EntryKey, mut value: Value) -> (EntryKey, Value) {
 }
 
 /// Takes only the named members, so a key in clear never gets into an entry.
-fn entry(key: EntryKey, answer: &Value, names: &[&str], with_history: bool) -> (EntryKey, Value) {
-    let mut value = members(answer, names);
-    if answer["deleted"] == true {
+fn entry(key: EntryKey, response: &Value, names: &[&str], with_history: bool) -> (EntryKey, Value) {
+    let mut value = members(response, names);
+    if response["deleted"] == true {
         value["deleted"] = true.into();
     }
     if with_history {
-        value[HISTORY] = members(answer, &["ts", "createdBy"]);
+        value[HISTORY] = members(response, &["ts", "createdBy"]);
     }
     sorted(key, value)
 }
@@ -144,10 +144,10 @@ pub(crate) async fn read_key_registry(
 ) -> Result<(), Error> {
     let names = api.list(calls::keks().flag("deleted", true)).await?.unwrap_or_default();
     let read = async |name: &String| {
-        let answer: Value = api.call(key_registry::kek(name).flag("deleted", true).read_as()).await?;
+        let response: Value = api.call(key_registry::kek(name).flag("deleted", true).read_as()).await?;
         let subjects = api.list(key_registry::dek_subjects(name).flag("deleted", true)).await?;
         let key = EntryKey::of_registry(EntryKind::Kek, name);
-        let kek = entry(key, &answer, &["name", "kmsType", "kmsKeyId", "kmsProps", "doc", "shared"], with_history);
+        let kek = entry(key, &response, &["name", "kmsType", "kmsKeyId", "kmsProps", "doc", "shared"], with_history);
         Ok((kek, subjects.unwrap_or_default()))
     };
     let mut deks = Vec::new();
@@ -175,10 +175,10 @@ async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> R
         let versions = key_registry::dek_versions(kek, subject).with("algorithm", algorithm).flag("deleted", true);
         for number in api.numbers(versions).await? {
             let call = key_registry::dek(kek, subject, number).with("algorithm", algorithm).flag("deleted", true);
-            let answer: Value = api.call(call.read_as()).await?;
-            if Subject::parse(text(&answer["subject"])) == scope {
+            let response: Value = api.call(call.read_as()).await?;
+            if Subject::parse(text(&response["subject"])) == scope {
                 let key = EntryKey::new(EntryKind::Dek, &scope, format!("version {number} of {algorithm} under {kek}"));
-                entries.push(entry(key, &answer, &KEPT, with_history));
+                entries.push(entry(key, &response, &KEPT, with_history));
             }
         }
     }
@@ -207,10 +207,10 @@ async fn read_drafts(
         for listed in api.find_if_supported(call.clone()).await?.unwrap_or_default() {
             let one = Call::<Value>::new(Method::GET, format!("{}/{}", call.path, listed.draft), None);
             if Subject::parse(&listed.subject) == *subject
-                && let Some(answer) = api.find(one).await?
+                && let Some(response) = api.find(one).await?
             {
                 let key = EntryKey::new(EntryKind::Draft, subject, listed.draft.to_string());
-                drafts.push(entry(key, &answer, &KEPT, with_history));
+                drafts.push(entry(key, &response, &KEPT, with_history));
             }
         }
         Ok((subject.clone(), drafts))

@@ -103,20 +103,20 @@ fn chunks(stream: &mut impl BufRead) -> Result<Vec<u8>> {
 mod tests {
     use super::*;
 
-    fn answer(text: &str) -> Result<Reply> {
+    fn respond(text: &str) -> Result<Reply> {
         read(&mut text.as_bytes(), "GET")
     }
 
     #[test]
     fn bodies_by_length_and_in_chunks() {
-        let by_length = answer("HTTP/1.1 404 Not Found\r\nA: b\r\nContent-Length: 2\r\n\r\nhi").unwrap();
+        let by_length = respond("HTTP/1.1 404 Not Found\r\nA: b\r\nContent-Length: 2\r\n\r\nhi").unwrap();
         assert_eq!((by_length.status, by_length.text()), (404, "hi".to_owned()));
         assert_eq!(by_length.header("a"), ["b"]);
         let chunked =
-            answer("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\nhi\r\n1\r\n!\r\n0\r\n\r\n").unwrap();
+            respond("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n2\r\nhi\r\n1\r\n!\r\n0\r\n\r\n").unwrap();
         assert_eq!(chunked.text(), "hi!");
         for broken in ["", "HTTP/1.1 200", "nonsense\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhi"] {
-            assert!(answer(broken).is_err(), "{broken}");
+            assert!(respond(broken).is_err(), "{broken}");
         }
     }
 }

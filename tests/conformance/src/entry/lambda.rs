@@ -7,7 +7,7 @@ use crate::Result;
 use crate::case::Environment;
 use crate::exchange::{Reply, Request};
 use registrar_harness::TestTable;
-use registrar_http::{Access, AccessMode, HttpOptions, HttpService, service};
+use registrar_http::{AccessMode, HttpOptions, HttpService, RouteSet, service};
 use registrar_lambda::{EventConfig, handle};
 use registrar_registry::Registry;
 use registrar_store::{DataKey, Keyring, Runtime};
@@ -105,7 +105,7 @@ impl<E: Fn(&Request) -> Value + 'static> Functions<E> {
             let registry = Registry::new(store.clone(), settings.registry.clone());
             service(registry, HttpOptions { access, ..settings.http.clone() })
         };
-        let (read, write) = (function(Access::ReadsOnly), function(Access::All));
+        let (read, write) = (function(RouteSet::ReadsOnly), function(RouteSet::All));
         // The size limits of Lambda are tested in `shared/lambda`. Here every answer must be that of the service.
         let config = EventConfig {
             max_answer_bytes: usize::MAX,

@@ -41,7 +41,7 @@ struct Opened {
 impl Session for Opened {
     fn send(&mut self, request: &Request) -> Result<Reply> {
         let request = to_http(request)?;
-        from_http(&self.runtime.block_on(self.service.answer(request)))
+        from_http(&self.runtime.block_on(self.service.respond(request)))
     }
 
     fn items(&self) -> Option<Items> {

@@ -89,7 +89,7 @@ impl Transcripts {
         for (at, call) in sequence.calls.iter().enumerate() {
             let name = format!("{}/{}", sequence.seed, at + 1);
             let exception = self.exceptions.reason(&name);
-            match (answer(call, &mut *session).map_err(|error| format!("{name} {error}"))?, exception) {
+            match (respond(call, &mut *session).map_err(|error| format!("{name} {error}"))?, exception) {
                 (None, None) => count.equal += 1,
                 (None, Some(reason)) => return Err(format!("{name} is equal, and was to differ: {reason}")),
                 (Some(Difference { text, .. }), None) => return Err(format!("{name} {text}")),
@@ -119,7 +119,7 @@ fn request(call: &Call) -> Request {
 }
 
 /// Sends a call; `None` if the answer is that of the reference.
-fn answer(call: &Call, session: &mut dyn Session) -> Result<Option<Difference>> {
+fn respond(call: &Call, session: &mut dyn Session) -> Result<Option<Difference>> {
     let request = request(call);
     let reply = session.send(&request)?;
     invariants::check(&request, &reply)?;

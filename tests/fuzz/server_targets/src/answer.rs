@@ -26,7 +26,7 @@ impl Answer {
 /// Sends a request and checks the answer.
 pub(crate) fn ask(service: &HttpService, request: Request<Bytes>) -> Answer {
     let (method, target) = (request.method().clone(), request.uri().clone());
-    let (parts, body) = block_on(service.answer(request)).into_parts();
+    let (parts, body) = block_on(service.respond(request)).into_parts();
     let answer = Answer { status: parts.status, headers: parts.headers, body };
     if let Err(wrong) = check(&method, &answer) {
         panic!("{method} {target}: {wrong}: {answer:?}");

@@ -46,7 +46,7 @@ pub fn pages(data: &[u8]) {
     for page in PAGES.into_iter().chain([&*check, &*address]) {
         let Ok(uri) = Uri::try_from(format!("/ui/{page}")) else { continue };
         let Ok(request) = Request::get(uri).header(HOST, "localhost").body(Bytes::new()) else { continue };
-        let response = block_on(server.service.answer(request));
+        let response = block_on(server.service.respond(request));
         let text = String::from_utf8_lossy(response.body());
         assert!(!response.status().is_server_error(), "{page}: {text}");
         assert!(text.len() <= MAX_PAGE_BYTES && !text.contains("This page would have more than"), "{page} is too long");

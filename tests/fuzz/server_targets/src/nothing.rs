@@ -5,7 +5,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use registrar_harness::instant_runtime;
 use registrar_store::table::{
-    self, Address, Consistency, Found, Item, Operation, Outcome, Page, Range, Table, Transaction, Write,
+    self, Consistency, Item, Operation, Page, PrimaryKey, Range, ReadOutcome, Table, Transaction, TransactionOutcome,
+    Write,
 };
 use registrar_store::{Entropy, Key, LAYOUT, Runtime, Store};
 
@@ -37,50 +38,50 @@ impl Nothing {
         std::mem::take(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    fn answer<'a, T: Send + 'a>(
+    fn respond<'a, T: Send + 'a>(
         &self,
         operation: Operation,
         keys: impl IntoIterator<Item = &'a String>,
         answer: T,
-    ) -> table::Call<'a, T> {
+    ) -> table::TableCall<'a, T> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).push((operation, keys.into_iter().cloned().collect()));
         Box::pin(async { Ok(answer) })
     }
 }
 
 /// Without that item, no id is drawn.
-fn found_at(address: &Address) -> Found {
+fn found_at(address: &PrimaryKey) -> ReadOutcome {
     (*address == Key::Layout.address())
         .then(|| Item::new(&address.sk, [("layout", table::Value::Number(LAYOUT.into()))]))
         .into()
 }
 
-fn keys(address: &Address) -> [&String; 2] {
+fn keys(address: &PrimaryKey) -> [&String; 2] {
     [&address.pk, &address.sk]
 }
 
 impl Table for Nothing {
-    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> table::Call<'a, Vec<Found>> {
-        self.answer(
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], _: Consistency) -> table::TableCall<'a, Vec<ReadOutcome>> {
+        self.respond(
             Operation::reading(addresses),
             addresses.iter().flat_map(keys),
             addresses.iter().map(found_at).collect(),
         )
     }
 
-    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> table::Call<'a, Page> {
-        self.answer(Operation::Range, [&range.pk, &range.prefix], Page::default())
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> table::TableCall<'a, Page> {
+        self.respond(Operation::Range, [&range.pk, &range.prefix], Page::default())
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> table::Call<'a, Outcome> {
-        self.answer(
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> table::TableCall<'a, TransactionOutcome> {
+        self.respond(
             Operation::Commit,
             transaction.writes.iter().flat_map(|write| keys(&write.address)),
-            Outcome::Committed,
+            TransactionOutcome::Committed,
         )
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> table::Call<'a, Option<Item>> {
-        self.answer(Operation::Update, keys(&write.address), write.applied_to(None).ok().flatten())
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> table::TableCall<'a, Option<Item>> {
+        self.respond(Operation::Update, keys(&write.address), write.applied_to(None).ok().flatten())
     }
 }

@@ -89,19 +89,19 @@ fn request_of(server: &Server, data: &[u8]) {
         return;
     }
     let target = RequestTarget { path: uri.path().to_owned(), query: uri.query().map(str::to_owned) };
-    let expected = answer(server, &server.plain, &asked, &target);
+    let expected = respond(server, &server.plain, &asked, &target);
     let under_base = RequestTarget { path: format!("{BASE}{}", target.path), query: target.query.clone() };
-    same(&expected, &answer(server, &server.based, &asked, &under_base), &under_base);
+    same(&expected, &respond(server, &server.based, &asked, &under_base), &under_base);
     for spelling in target.spellings() {
-        same(&expected, &answer(server, &server.plain, &asked, &spelling), &spelling);
+        same(&expected, &respond(server, &server.plain, &asked, &spelling), &spelling);
     }
     if let Some([before, named]) = target.in_a_context() {
-        let expected = answer(server, &server.plain, &asked, &named);
-        same(&expected, &answer(server, &server.plain, &asked, &before), &before);
+        let expected = respond(server, &server.plain, &asked, &named);
+        same(&expected, &respond(server, &server.plain, &asked, &before), &before);
     }
     if asked.method == Method::GET {
         let head = Asked { method: Method::HEAD, ..asked };
-        same_head(&expected.0, &answer(server, &server.plain, &head, &target).0);
+        same_head(&expected.0, &respond(server, &server.plain, &head, &target).0);
     }
 }
 
@@ -133,7 +133,7 @@ impl Asked {
     }
 }
 
-fn answer(server: &Server, service: &HttpService, asked: &Asked, target: &RequestTarget) -> (Answer, Vec<Call>) {
+fn respond(server: &Server, service: &HttpService, asked: &Asked, target: &RequestTarget) -> (Answer, Vec<Call>) {
     let Ok(uri) = Uri::try_from(target.text()) else { panic!("{target:?} is no target") };
     server.table.take();
     let mut answer = ask(service, asked.at(uri));

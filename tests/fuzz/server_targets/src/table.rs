@@ -12,9 +12,9 @@ use registrar_model::{
     SchemaType, Sha256Hash, Subject, SubjectPrefix, Version, VersionSpec,
 };
 use registrar_registry::{Registry, Settings};
-use registrar_store::table::{Outcome, Value};
+use registrar_store::table::{TransactionOutcome, Value};
 use registrar_store::{
-    Body, ContentIds, ContentKeys, DataKey, Head, Key, Keyring, NewVersion, Scope, Seen, Store, new_version,
+    Body, ContentIds, ContentKeys, DataKey, Head, Key, Keyring, NewVersion, Scope, Store, SubjectSnapshot, new_version,
 };
 
 use crate::bodies::{empty_table, give_back};
@@ -147,7 +147,7 @@ async fn written_and_read(store: &Store, content: &SchemaContent) {
     let plan = new_version(&NewVersion {
         schema_type: content.schema_type,
         created_by: Some("key:fuzz"),
-        seen: Seen { subject: &subject, head: &Head::default(), settings: &[] },
+        seen: SubjectSnapshot { subject: &subject, head: &Head::default(), settings: &[] },
         version,
         id,
         body: &body,
@@ -163,7 +163,7 @@ async fn written_and_read(store: &Store, content: &SchemaContent) {
     });
     let Ok(plan) = plan else { panic!("{plan:?}") };
     let outcome = store.commit(plan).await;
-    assert!(matches!(outcome, Ok(Outcome::Committed)), "{outcome:?}");
+    assert!(matches!(outcome, Ok(TransactionOutcome::Committed)), "{outcome:?}");
     let found = store.schema(subject.context(), id).await;
     assert_eq!(found.map(|found| found.map(|found| found.content)), Ok(Some(content.clone())));
     let Ok(fetched) = store.fetch([Key::Version(subject.clone(), version), Key::Lookup(subject.clone(), hash)]).await
@@ -213,7 +213,7 @@ fn damage(data: &[u8]) {
         let mut request = Request::new(Bytes::from_static(body.as_bytes()));
         let (Ok(method), Ok(uri)) = (method.parse(), Uri::try_from(*target)) else { panic!("{method} {target}") };
         (*request.method_mut(), *request.uri_mut()) = (method, uri);
-        block_on(server.answer(request))
+        block_on(server.respond(request))
     };
     for request in &BEGINNING {
         assert_eq!(ask(request).status(), StatusCode::OK, "{request:?}");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use registrar_store::table::Address;
+use registrar_store::table::PrimaryKey;
 
 /// The calls of a model table, and what became of them.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -26,7 +26,7 @@ pub struct Counts {
 }
 
 impl Counts {
-    pub(crate) fn conflict(&mut self, Address { pk, sk }: &Address) {
+    pub(crate) fn conflict(&mut self, PrimaryKey { pk, sk }: &PrimaryKey) {
         let end = sk.find(|letter: char| !letter.is_ascii_uppercase()).unwrap_or(sk.len());
         let beginning: String = sk.chars().take(end + 1).collect();
         *self.conflicts.entry(format!("{} {beginning}", partition_kind(pk))).or_default() += 1;

@@ -160,7 +160,7 @@ impl Deployment {
             None => self.start(writes).await,
         };
         let end = instance.registry().store().runtime().clock.now() + DEADLINE;
-        let response = instance.answer_in_time(request, TimeLimit::Until(end)).await;
+        let response = instance.respond_within(request, TimeLimit::Until(end)).await;
         let mut instances = self.instances.lock().unwrap();
         instances.busy -= 1;
         instances.idle[usize::from(writes)].push(instance);
@@ -176,7 +176,7 @@ impl Deployment {
             self.crowd.process().registry.with_store(|store| store.with_outage_watch("crowd", Concurrency::OneRequest));
         registry.store().check_layout(writes).await.unwrap();
         let mut options = HttpOptions {
-            access: if writes { registrar_http::Access::All } else { registrar_http::Access::ReadsOnly },
+            access: if writes { registrar_http::RouteSet::All } else { registrar_http::RouteSet::ReadsOnly },
             response_cache: ResponseCacheOptions {
                 bytes: Values::default().get(&REGISTRAR_RESPONSE_CACHE_BYTES),
                 ..ResponseCacheOptions::default()

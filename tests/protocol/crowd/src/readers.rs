@@ -39,7 +39,7 @@ impl Crowd {
 async fn read(service: HttpService, subject: usize) -> Answer {
     let began = Instant::now();
     let request = Request::get(format!("/subjects/s-{subject}/versions/1")).header("x-api-key", KEY.header());
-    let answer = Box::pin(service.answer(request.body("".into()).unwrap())).await;
+    let answer = Box::pin(service.respond(request.body("".into()).unwrap())).await;
     assert_eq!(answer.status(), 200, "{answer:?}");
     Answer { began, took: began.elapsed(), error: None }
 }

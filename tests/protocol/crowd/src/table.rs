@@ -9,7 +9,8 @@ use registrar_harness::instant_runtime;
 use registrar_store::Entropy;
 use registrar_store::table::limits::{item_bytes, write_bytes};
 use registrar_store::table::{
-    Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+    AttemptError, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
 };
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, sleep_until};
@@ -57,7 +58,7 @@ pub struct ModelTable {
 #[derive(Debug)]
 struct Partitions {
     /// The items of running transactions.
-    held: BTreeSet<Address>,
+    held: BTreeSet<PrimaryKey>,
     reads: Capacity,
     writes: Capacity,
     table_reads: Option<Capacity>,
@@ -75,17 +76,17 @@ enum Refusal {
 
 impl Refusal {
     /// Returns what `registrar-dynamodb` makes of a cancelled transaction: a failed condition counts before other reasons.
-    fn of_transaction(refusals: &[Option<Self>]) -> Result<Outcome, Fault> {
+    fn of_transaction(refusals: &[Option<Self>]) -> Result<TransactionOutcome, AttemptError> {
         if refusals.contains(&Some(Self::Condition)) {
-            return Ok(Outcome::Overtaken);
+            return Ok(TransactionOutcome::Conflict);
         }
         let busy: Vec<usize> = (0..refusals.len()).filter(|&at| refusals[at] == Some(Self::Conflict)).collect();
-        Err(if busy.is_empty() { throttled() } else { Fault::Conflict(busy) })
+        Err(if busy.is_empty() { throttled() } else { AttemptError::Conflict(busy) })
     }
 }
 
-fn throttled() -> Fault {
-    Fault::Busy("ThrottlingException: the partition is over its limit".to_owned())
+fn throttled() -> AttemptError {
+    AttemptError::Busy("ThrottlingException: the partition is over its limit".to_owned())
 }
 
 fn units(bytes: usize, unit_bytes: usize) -> f64 {
@@ -191,11 +192,11 @@ impl ModelTable {
     }
 
     /// Holds the items of a transaction, and returns the refusal of each write.
-    async fn prepare(&self, writes: &[Write]) -> Result<Vec<Option<Refusal>>, Fault> {
+    async fn prepare(&self, writes: &[Write]) -> Result<Vec<Option<Refusal>>, AttemptError> {
         let mut partitions = self.partitions.lock().await;
-        let addresses: Vec<Address> = writes.iter().map(|write| write.address.clone()).collect();
+        let addresses: Vec<PrimaryKey> = writes.iter().map(|write| write.address.clone()).collect();
         let before = self.table.read(&addresses, Consistency::Strong).await?;
-        let admit = |(write, found): (_, Found)| partitions.admit_write(write, found.into_item().as_ref(), 2.0);
+        let admit = |(write, found): (_, ReadOutcome)| partitions.admit_write(write, found.into_item().as_ref(), 2.0);
         let refusals: Vec<_> = writes.iter().zip(before).map(admit).collect();
         partitions.counts.transactions += 1;
         if refusals.contains(&Some(Refusal::Condition)) {
@@ -207,7 +208,7 @@ impl ModelTable {
         Ok(refusals)
     }
 
-    fn held_by<'a>(&self, writes: &'a [Write], refusals: &[Option<Refusal>]) -> impl Iterator<Item = &'a Address> {
+    fn held_by<'a>(&self, writes: &'a [Write], refusals: &[Option<Refusal>]) -> impl Iterator<Item = &'a PrimaryKey> {
         let holds = self.cancelled_hold || refusals.iter().all(Option::is_none);
         writes
             .iter()
@@ -216,7 +217,7 @@ impl ModelTable {
             .map(|(write, _)| &write.address)
     }
 
-    async fn transact(self, transaction: Arc<Transaction>) -> Result<Outcome, Fault> {
+    async fn transact(self, transaction: Arc<Transaction>) -> Result<TransactionOutcome, AttemptError> {
         let millis = self.begin().await;
         let refusals = self.prepare(&transaction.writes).await?;
         let is_cancelled = refusals.iter().any(Option::is_some);
@@ -232,26 +233,26 @@ impl ModelTable {
             return Refusal::of_transaction(&refusals);
         }
         let outcome = self.table.commit(&transaction).await?;
-        assert_eq!(outcome, Outcome::Committed, "an item changed while a transaction held it");
+        assert_eq!(outcome, TransactionOutcome::Committed, "an item changed while a transaction held it");
         Ok(outcome)
     }
 }
 
 impl Table for ModelTable {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(self.halfway(async move {
             let mut partitions = self.partitions.lock().await;
             let mut answers = self.table.read(addresses, consistency).await?;
             for (address, found) in addresses.iter().zip(&mut answers) {
                 if !partitions.admit_read(&address.pk, found.clone().into_item().as_slice(), consistency) {
-                    *found = Found::Unread;
+                    *found = ReadOutcome::Unread;
                 }
             }
-            if answers.iter().all(|found| *found == Found::Unread) { Err(throttled()) } else { Ok(answers) }
+            if answers.iter().all(|found| *found == ReadOutcome::Unread) { Err(throttled()) } else { Ok(answers) }
         }))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         Box::pin(self.halfway(async move {
             let mut partitions = self.partitions.lock().await;
             let page = self.table.range(range, consistency).await?;
@@ -259,21 +260,21 @@ impl Table for ModelTable {
         }))
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         // A task of its own, because a transaction goes on if its sender stops waiting.
         Box::pin(async { tokio::spawn(self.clone().transact(Arc::clone(transaction))).await.unwrap() })
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         Box::pin(self.halfway(async move {
             let mut partitions = self.partitions.lock().await;
             let before = self.table.read(slice::from_ref(&write.address), Consistency::Strong).await?.pop();
-            match partitions.admit_write(write, before.and_then(Found::into_item).as_ref(), 1.0) {
+            match partitions.admit_write(write, before.and_then(ReadOutcome::into_item).as_ref(), 1.0) {
                 None => self.table.update(write).await,
                 Some(Refusal::Condition) => Ok(None),
                 Some(Refusal::Throttled) => Err(throttled()),
                 Some(Refusal::Conflict) => {
-                    Err(Fault::Busy("TransactionConflictException: a transaction holds the item".to_owned()))
+                    Err(AttemptError::Busy("TransactionConflictException: a transaction holds the item".to_owned()))
                 }
             }
         }))

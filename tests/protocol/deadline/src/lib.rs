@@ -55,12 +55,12 @@ impl AnsweringProcess {
         }
     }
 
-    async fn answer(self, ask: &Ask, at: &InMemory, service: &HttpService) -> Answer {
+    async fn respond(self, ask: &Ask, at: &InMemory, service: &HttpService) -> Answer {
         match self {
             Self::Server(_) => Answer::to(ask, service).await,
             Self::Function => {
                 let end = at.store.runtime().clock.now() + Duration::from_secs(8);
-                Answer::of(&Box::pin(service.answer_in_time(ask.request(), TimeLimit::Until(end))).await)
+                Answer::of(&Box::pin(service.respond_within(ask.request(), TimeLimit::Until(end))).await)
             }
         }
     }
@@ -121,7 +121,7 @@ async fn ask(table: TestTable, row: &Row, process: AnsweringProcess, fault: Faul
     let (at, service) = prepared(table, row, process).await;
     at.faults.from_call(call, fault);
     let began = Instant::now();
-    let answer = tokio::time::timeout(Duration::from_mins(5), process.answer(&row.ask, &at, &service)).await;
+    let answer = tokio::time::timeout(Duration::from_mins(5), process.respond(&row.ask, &at, &service)).await;
     let elapsed = began.elapsed();
     match answer {
         Err(_) => Err("no answer".to_owned()),
@@ -158,7 +158,7 @@ pub fn silence_after_a_commit(row: &Row, process: AnsweringProcess) -> (Answer, 
         // The first call is made twice.
         at.faults.from_call(commit + 2, Fault::Silence);
         let began = Instant::now();
-        let answer = process.answer(&row.ask, &at, &service).await;
+        let answer = process.respond(&row.ask, &at, &service).await;
         (answer, began.elapsed())
     })
 }
@@ -174,9 +174,9 @@ pub fn silence_for_a_restarted_read(row: &Row) -> Duration {
         let began = Instant::now();
         let request = row.ask.request().map(|_| String::new());
         let received = service.receive(request, std::future::pending(), async || ()).await.unwrap();
-        let restarted = service.again(&received).unwrap();
-        tokio::time::timeout(Duration::from_secs(10), service.answer_received(received)).await.unwrap_err();
-        service.answer_received(restarted).await;
+        let restarted = service.copy_if_read_only(&received).unwrap();
+        tokio::time::timeout(Duration::from_secs(10), service.respond_to_received(received)).await.unwrap_err();
+        service.respond_to_received(restarted).await;
         began.elapsed()
     })
 }

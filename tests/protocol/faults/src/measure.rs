@@ -5,7 +5,7 @@ use std::sync::Arc;
 use registrar_harness::{Clock, TestTable, Usage, instant_runtime};
 use registrar_http::{HttpOptions, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
-use registrar_store::table::{Observed, Operation};
+use registrar_store::table::{ObservedTable, Operation};
 use registrar_store::{SETTLING, Store};
 use serde_json::Value;
 
@@ -58,7 +58,7 @@ impl Row {
         let store = match kind {
             TestTable::DynamoDb => at.store.clone(),
             TestTable::Embedded => Store::new(
-                at.table_with(|table| Arc::new(Observed { table, observer: at.meter.clone() })),
+                at.table_with(|table| Arc::new(ObservedTable { table, observer: at.meter.clone() })),
                 instant_runtime(2),
             ),
         };
@@ -69,7 +69,7 @@ impl Row {
         service.prepare().await;
         for ask in &self.before {
             last =
-                serde_json::from_slice(service.answer(ask.request_of(SCHEMA_BYTES)).await.body()).unwrap_or_default();
+                serde_json::from_slice(service.respond(ask.request_of(SCHEMA_BYTES)).await.body()).unwrap_or_default();
         }
         for _ in 0..if kind == TestTable::Embedded { REQUESTS_FOR_ALL_COPIES } else { 1 } {
             Caller::Known.meet(&service, &at).await;
@@ -81,13 +81,13 @@ impl Row {
         }
         // An epoch that the requests before have changed is noticed by the first repetition that can be kept.
         for _ in 0..repeats {
-            service.answer(request.clone()).await;
+            service.respond(request.clone()).await;
             clock.advance(SETTLING);
         }
         let (sent, earlier) = (request.body().len(), Events::of(&at.audit.items().await).total());
         at.meter.take();
         at.faults.reset();
-        let answer = service.answer(request).await;
+        let answer = service.respond(request).await;
         assert_eq!(answer.status(), self.status, "{}", self.name);
         Measured {
             usage: at.meter.take(),

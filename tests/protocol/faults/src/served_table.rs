@@ -36,7 +36,7 @@ pub struct Answer {
 impl Answer {
     /// The answer of a service to a request.
     pub async fn to(ask: &Ask, service: &HttpService) -> Self {
-        Self::of(&Box::pin(service.answer(ask.request())).await)
+        Self::of(&Box::pin(service.respond(ask.request())).await)
     }
 
     /// The answer in a response.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 #[cfg(feature = "dynamodb")]
 use registrar_dynamodb::DynamoDb;
-use registrar_embedded::{CacheRule, Cached, ItemCache, Memory};
+use registrar_embedded::{CacheRule, CachedTable, ItemCache, MemoryTable};
 use registrar_store::Runtime;
 use registrar_store::table::Table;
 
@@ -21,7 +21,7 @@ pub use registrar_store::Items;
 /// A database with one user.
 #[derive(Clone, Debug)]
 pub(crate) enum Database {
-    Embedded(Arc<Memory>, Arc<ItemCache>),
+    Embedded(Arc<MemoryTable>, Arc<ItemCache>),
     #[cfg(feature = "dynamodb")]
     DynamoDb(Arc<DynamoDb>),
 }
@@ -35,9 +35,10 @@ impl Database {
     #[cfg_attr(not(feature = "dynamodb"), expect(unused_variables, reason = "only DynamoDB needs the runtime"))]
     pub(crate) fn new(kind: TestTable, runtime: &Runtime, dropped: Option<CacheRule>) -> Self {
         match kind {
-            TestTable::Embedded => {
-                Self::Embedded(Arc::new(Memory::new().unwrap()), Arc::new(ItemCache::new(CACHE_BYTES).without(dropped)))
-            }
+            TestTable::Embedded => Self::Embedded(
+                Arc::new(MemoryTable::new().unwrap()),
+                Arc::new(ItemCache::new(CACHE_BYTES).without(dropped)),
+            ),
             #[cfg(feature = "dynamodb")]
             TestTable::DynamoDb => Self::DynamoDb(Arc::new(crate::dynamodb::connect(runtime))),
             #[cfg(not(feature = "dynamodb"))]
@@ -48,7 +49,7 @@ impl Database {
     /// The table as a process has it. `below_cache` wraps an embedded table behind its cache.
     pub(crate) fn table(&self, below_cache: impl FnOnce(Arc<dyn Table>) -> Arc<dyn Table>) -> Arc<dyn Table> {
         match self.clone() {
-            Self::Embedded(table, cache) => Arc::new(Cached { table: below_cache(table), cache }),
+            Self::Embedded(table, cache) => Arc::new(CachedTable { table: below_cache(table), cache }),
             #[cfg(feature = "dynamodb")]
             Self::DynamoDb(table) => table,
         }

@@ -15,7 +15,7 @@ use aws_smithy_http_client::tls::Provider;
 use aws_smithy_http_client::tls::rustls_provider::CryptoMode;
 use registrar_dynamodb::{AwsEndpoint, Connection, DynamoDb, from_sdk};
 use registrar_store::Runtime;
-use registrar_store::table::{Address, Item};
+use registrar_store::table::{Item, PrimaryKey};
 
 use crate::database::ENDPOINTS;
 pub use stand_in::stand_in;
@@ -28,7 +28,7 @@ pub(crate) fn connect(runtime: &Runtime) -> DynamoDb {
 }
 
 /// Every item of the table.
-pub(crate) async fn items(table: &DynamoDb) -> Vec<(Address, Item)> {
+pub(crate) async fn items(table: &DynamoDb) -> Vec<(PrimaryKey, Item)> {
     let scan = table.client().scan().table_name(TABLE).consistent_read(true).into_paginator().items();
     scan.send().try_collect().await.unwrap().iter().map(|item| from_sdk(item).unwrap()).collect()
 }

@@ -4,7 +4,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use registrar_store::StoreError;
 use registrar_store::table::{
-    self, Address, Call, Consistency, Found, Item, Operation, Outcome, Page, Range, Scanned, Table, Transaction, Write,
+    self, Consistency, Item, Operation, Page, PrimaryKey, Range, ReadOutcome, ScanPage, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
 };
 use strum::VariantArray;
 use tokio::sync::oneshot;
@@ -16,7 +17,7 @@ tokio::task_local! {
     pub(crate) static FAULT: std::cell::Cell<Option<Fault>>;
 }
 
-/// One way for a call to fail. Those that [`Fault::can_happen_to`] every table are injected at its interface.
+/// One way for a call to fail. Those that [`AttemptError::can_happen_to`] every table are injected at its interface.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, VariantArray)]
 pub enum Fault {
     /// The storage fails for good, without effect.
@@ -200,11 +201,11 @@ impl Faults {
 }
 
 impl Table for Faults {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(with(self.script.next(Operation::reading(addresses)), self.inner.read(addresses, consistency)))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         match self.script.next(Operation::Range) {
             Some(Effect::Fail(Fault::ShortPage)) => {
                 Box::pin(async move { self.inner.range(&Range { limit: Some(1), ..range.clone() }, consistency).await })
@@ -213,35 +214,35 @@ impl Table for Faults {
         }
     }
 
-    fn scan<'a>(&'a self, after: Option<&'a Address>, limit: usize) -> Call<'a, Scanned> {
+    fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(with(self.script.next(Operation::Range), self.inner.scan(after, limit)))
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         match self.script.next(Operation::Commit) {
-            Some(Effect::Fail(Fault::Overtaken)) => Box::pin(async { Ok(Outcome::Overtaken) }),
+            Some(Effect::Fail(Fault::Overtaken)) => Box::pin(async { Ok(TransactionOutcome::Conflict) }),
             effect => Box::pin(with(effect, self.inner.commit(transaction))),
         }
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         Box::pin(with(self.script.next(Operation::Update), self.inner.update(write)))
     }
 
-    fn create(&self) -> Call<'_, ()> {
+    fn create(&self) -> TableCall<'_, ()> {
         Box::pin(with(self.script.next(Operation::Create), self.inner.create()))
     }
 
-    fn ready(&self) -> Call<'_, ()> {
+    fn ready(&self) -> TableCall<'_, ()> {
         Box::pin(with(self.script.next(Operation::Ready), self.inner.ready()))
     }
 }
 
-async fn with<T>(effect: Option<Effect>, call: Call<'_, T>) -> Result<T, table::Fault> {
+async fn with<T>(effect: Option<Effect>, call: TableCall<'_, T>) -> Result<T, table::AttemptError> {
     match effect {
         None => call.await,
         Some(Effect::Fail(Fault::Failed)) => Err(StoreError::Disk("injected".to_owned()).into()),
-        Some(Effect::Fail(Fault::Busy)) => Err(table::Fault::Busy("injected".to_owned())),
+        Some(Effect::Fail(Fault::Busy)) => Err(table::AttemptError::Busy("injected".to_owned())),
         Some(Effect::Fail(Fault::Stall)) => std::future::pending().await,
         Some(Effect::Fail(fault)) => {
             let made = async {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use registrar_model::Subject;
 use registrar_registry::{Registry, Settings};
-use registrar_store::table::{Address, Change, Item, Table, Value, Write};
+use registrar_store::table::{Change, Item, PrimaryKey, Table, Value, Write};
 use registrar_store::{Key, Runtime, Store};
 
 use crate::database::Database;
@@ -79,7 +79,7 @@ impl InMemory {
     /// Puts an item into a partition, neither counted nor failing. Returns whether the table took it.
     pub async fn put_item(&self, pk: &str, item: &Item) -> bool {
         let attributes = item.attributes().map(|(name, value)| (lasting(name), owned(value)));
-        let address = Address { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
+        let address = PrimaryKey { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
         let write = Write { address, change: Change::Put(attributes.collect()), tests: Vec::new() };
         self.table().update(&Arc::new(write)).await.is_ok()
     }

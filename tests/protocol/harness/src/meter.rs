@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use registrar_store::table::{Call, Observed, Observer, Operation, Table};
+use registrar_store::table::{ObservedTable, Observer, Operation, Table, TableCall};
 
 tokio::task_local! {
     /// The meter of the call that is being made, for the connector below the SDK.
@@ -46,7 +46,7 @@ impl fmt::Display for Usage {
 impl Meter {
     /// The table with its calls counted.
     pub(crate) fn around(&self, table: Arc<dyn Table>) -> Arc<dyn Table> {
-        Arc::new(Observed { table, observer: self.clone() })
+        Arc::new(ObservedTable { table, observer: self.clone() })
     }
 
     /// Returns the counts since the last time, and starts again from zero.
@@ -77,7 +77,7 @@ impl Meter {
 }
 
 impl Observer for Meter {
-    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
             let round = self.begin(operation);
             // A table in the process answers at once. Without this, concurrent calls would look like a chain.

@@ -7,7 +7,7 @@ use std::task::{Context, Poll, Wake, Waker};
 
 use registrar_harness::{InMemory, instant_runtime};
 use registrar_registry::{Registry, Settings};
-use registrar_store::table::Observed;
+use registrar_store::table::ObservedTable;
 use registrar_store::{ProtocolGuard, ProtocolStep, Store};
 
 use crate::explain::world;
@@ -233,7 +233,7 @@ pub(crate) fn client_table(
 ) -> Turns {
     let observer = InsideCache { queue: queue.clone(), client };
     let table = match ground {
-        Ground::InsideCache => world.table_with(|table| Arc::new(Observed { table, observer })),
+        Ground::InsideCache => world.table_with(|table| Arc::new(ObservedTable { table, observer })),
         Ground::DynamoDb | Ground::Embedded => world.table(),
     };
     let (order, loses_answers) = (scheduler.reads(client).into(), ground == Ground::DynamoDb);

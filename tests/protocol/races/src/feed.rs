@@ -11,7 +11,8 @@ use registrar_harness::schemas::{number, record, register, request, subject};
 use registrar_harness::{instant_runtime, runtime_ahead};
 use registrar_registry::{Registry, Settings};
 use registrar_store::table::{
-    Address, Call, Change, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Value, Write,
+    Change, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction, TransactionOutcome,
+    Value, Write,
 };
 use registrar_store::{Author, FeedEntry, FeedError, GuardName, PlanName, PolicyItem, ProtocolGuard, Store};
 
@@ -54,7 +55,7 @@ struct Notes {
     /// The items that the last numbering has added to the log, each with the number of reads that will still miss it.
     late: BTreeMap<String, usize>,
     /// Each item that a range of the outbox has shown.
-    outbox: BTreeMap<Address, Item>,
+    outbox: BTreeMap<PrimaryKey, Item>,
 }
 
 type SharedNotes = Arc<Mutex<Notes>>;
@@ -106,9 +107,11 @@ impl Witness {
             notes.late.values_mut().for_each(|reads| *reads = reads.saturating_sub(1));
         } else if pk.starts_with("OUT/") {
             notes.outbox.extend(
-                items.iter().map(|item| (Address { pk: pk.to_owned(), sk: item.sort_key().to_owned() }, item.clone())),
+                items
+                    .iter()
+                    .map(|item| (PrimaryKey { pk: pk.to_owned(), sk: item.sort_key().to_owned() }, item.clone())),
             );
-            let is_on_page = |at: &Address| {
+            let is_on_page = |at: &PrimaryKey| {
                 at.pk == pk
                     && at.sk.starts_with(&range.prefix)
                     && Some(&at.sk) > range.after.as_ref()
@@ -124,14 +127,14 @@ impl Witness {
 }
 
 impl Table for Witness {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         if self.hides_outbox && addresses[0].pk.starts_with("OUT/") {
-            return Box::pin(async { Ok(vec![Found::Absent; addresses.len()]) });
+            return Box::pin(async { Ok(vec![ReadOutcome::Absent; addresses.len()]) });
         }
         self.table.read(addresses, consistency)
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         Box::pin(async move {
             let mut page = self.table.range(range, consistency).await?;
             self.skew(range, &mut page);
@@ -140,17 +143,17 @@ impl Table for Witness {
         })
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         Box::pin(async move {
             let outcome = self.table.commit(transaction).await?;
-            if outcome == Outcome::Committed {
+            if outcome == TransactionOutcome::Committed {
                 self.note(&transaction.writes);
             }
             Ok(outcome)
         })
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         self.table.update(write)
     }
 }

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use registrar_harness::schemas::{number, subject};
 use registrar_model::{ContextName, Guid, SchemaId, Subject, SubjectPrefix};
-use registrar_registry::{IdQuery, Registry, RegistryError, SubjectFilter, VersionFilter, VersionOptions, Window};
+use registrar_registry::{IdQuery, PageRequest, Registry, RegistryError, SubjectFilter, VersionFilter, VersionOptions};
 
 use crate::drafts::DraftCall;
 use crate::operation::Operation;
@@ -106,7 +106,7 @@ impl Seen {
             self.ids.insert((found.subject.context().clone(), found.id));
             self.guids.insert(found.guid);
             let line = version(registry, subject, number(each), true).await?;
-            let referrers = registry.referenced_by(subject, number(each), true, &Window::ALL).await?.items.len();
+            let referrers = registry.referenced_by(subject, number(each), true, &PageRequest::ALL).await?.items.len();
             self.line(&format!("  {line}, {referrers} referrers, {:?}", found.state.undated()));
         }
         let drafts = DraftCall::List.told(registry, subject).await?;
@@ -122,7 +122,7 @@ impl Seen {
 
     async fn rest(&mut self, registry: &Registry) -> Result<(), RegistryError> {
         for filter in [SubjectFilter::Live, SubjectFilter::OnlyDeleted] {
-            let subjects = registry.subjects(&SubjectPrefix::parse(":*:"), filter, &Window::ALL).await?.items;
+            let subjects = registry.subjects(&SubjectPrefix::parse(":*:"), filter, &PageRequest::ALL).await?.items;
             let names: Vec<String> = subjects.iter().map(ToString::to_string).collect();
             self.line(&format!("{filter:?} {names:?}"));
         }
@@ -135,7 +135,7 @@ impl Seen {
         for (context, id) in std::mem::take(&mut self.ids) {
             let query = IdQuery { subject: Some(context.qualified()), deleted: true, ..IdQuery::default() };
             let found = registry.schema_by_id(id, &query).await?;
-            let versions = registry.versions_of_id(id, &query, &Window::ALL).await?.items;
+            let versions = registry.versions_of_id(id, &query, &PageRequest::ALL).await?.items;
             let users = format!("{versions:?}");
             lines.push((found.guid, users, id_token(&context, id)));
         }

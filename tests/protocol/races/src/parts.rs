@@ -6,7 +6,8 @@
 use std::sync::{Arc, PoisonError};
 
 use registrar_store::table::{
-    Address, Call, Consistency, Fault, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+    AttemptError, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
 };
 
 use crate::turns::Turns;
@@ -17,38 +18,42 @@ const LONGEST: usize = 24;
 pub(crate) const ON_ACCESS: &str = "on key or policy";
 
 impl Table for Turns {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(self.batch(addresses, consistency))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         Box::pin(self.page(range, consistency))
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         let is_on_access = |write: &Write| matches!(write.address.pk.split('/').next(), Some("KEY" | "POL"));
         let items = if transaction.writes.iter().any(is_on_access) { ON_ACCESS } else { "on data" };
         let what = format!("Commit {} actions {items}", transaction.writes.len());
         Box::pin(self.in_turn(what, Consistency::Strong, |table| table.commit(transaction)))
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         let what = format!("Update {} {}", write.address.pk, write.address.sk);
         Box::pin(self.in_turn(what, Consistency::Strong, |table| table.update(write)))
     }
 }
 
 impl Turns {
-    async fn batch(&self, addresses: &[Address], consistency: Consistency) -> Result<Vec<Found>, Fault> {
-        let mut order: Vec<(&Address, usize)> = addresses.iter().zip(0..).collect();
+    async fn batch(
+        &self,
+        addresses: &[PrimaryKey],
+        consistency: Consistency,
+    ) -> Result<Vec<ReadOutcome>, AttemptError> {
+        let mut order: Vec<(&PrimaryKey, usize)> = addresses.iter().zip(0..).collect();
         order.sort();
         self.order.lock().unwrap_or_else(PoisonError::into_inner).shuffle(&mut order);
         if order.len() > LONGEST {
             let what = format!("Read {} keys", order.len());
             return self.in_turn(what, consistency, |table| table.read(addresses, consistency)).await;
         }
-        let mut found = vec![Found::Unread; addresses.len()];
-        for (Address { pk, sk }, at) in order {
+        let mut found = vec![ReadOutcome::Unread; addresses.len()];
+        for (PrimaryKey { pk, sk }, at) in order {
             let read = self
                 .in_turn(format!("Read {pk} {sk}"), consistency, |table| table.read(&addresses[at..=at], consistency));
             found[at] = read.await?.remove(0);
@@ -56,7 +61,7 @@ impl Turns {
         Ok(found)
     }
 
-    async fn page(&self, range: &Range, consistency: Consistency) -> Result<Page, Fault> {
+    async fn page(&self, range: &Range, consistency: Consistency) -> Result<Page, AttemptError> {
         let (mut items, mut part) = (Vec::new(), Range { limit: Some(1), ..range.clone() });
         loop {
             let what = format!("Range {} {} {}", range.pk, range.prefix, items.len());

@@ -6,9 +6,9 @@ use registrar_formats::search::hint_of;
 use registrar_harness::schemas::{number, subject};
 use registrar_model::{ConfigUpdate, ContextName, SchemaId, Subject, SubjectPrefix, Update, Version, VersionSpec};
 use registrar_registry::{
-    AssociationFilter, AssociationInfo, AssociationOp, AssociationRequest, CheckOptions, Denied, IdQuery,
-    LookupOptions, RegisterOptions, Registry, RegistryError, ResourceAssociation, SchemaRequest, SchemasQuery,
-    SubjectFilter, TagRequest, VersionFilter, VersionOptions, VersionedSchema, Window,
+    AssociationFilter, AssociationInfo, AssociationOp, AssociationRequest, CheckOptions, DeniedOperation, IdQuery,
+    LookupOptions, PageRequest, RegisterOptions, Registry, RegistryError, ResourceAssociation, SchemaRequest,
+    SchemasQuery, SubjectFilter, TagRequest, VersionFilter, VersionOptions, VersionedSchema,
 };
 
 use crate::operation::{NAMESPACE, Operation, RESOURCE};
@@ -62,7 +62,7 @@ pub async fn perform(registry: &Registry, operation: &Operation) -> String {
     };
     match told {
         Ok(answer) => answer,
-        Err(RegistryError::Denied(Denied::OverwriteId(..))) => "refused: the id is taken".to_owned(),
+        Err(RegistryError::Denied(DeniedOperation::OverwriteId(..))) => "refused: the id is taken".to_owned(),
         Err(RegistryError::Aliased(subject)) => format!("{ALIASED}{subject}"),
         Err(error) => format!("refused: {error:?}"),
     }
@@ -184,7 +184,13 @@ async fn told_by_id_or_list(registry: &Registry, operation: &Operation) -> Resul
         }
         Operation::Subjects { deleted } => {
             let filter = if deleted { SubjectFilter::WithDeleted } else { SubjectFilter::Live };
-            registry.subjects(&everything, filter, &Window::ALL).await?.items.iter().map(ToString::to_string).collect()
+            registry
+                .subjects(&everything, filter, &PageRequest::ALL)
+                .await?
+                .items
+                .iter()
+                .map(ToString::to_string)
+                .collect()
         }
         Operation::Schemas { deleted } => {
             let query = SchemasQuery {
@@ -194,7 +200,7 @@ async fn told_by_id_or_list(registry: &Registry, operation: &Operation) -> Resul
                 latest_only: false,
                 rule_type: String::new(),
                 associations: None,
-                window: Window::ALL,
+                window: PageRequest::ALL,
             };
             let entry = |schema: VersionedSchema| {
                 let is_deleted = if schema.deleted == Some(true) { " deleted" } else { "" };
@@ -210,7 +216,8 @@ async fn told_by_id_or_list(registry: &Registry, operation: &Operation) -> Resul
         }
         Operation::UsersOf { id, deleted } => {
             let Some(id) = SchemaId::new(id) else { return Ok(String::new()) };
-            let users = registry.versions_of_id(id, &IdQuery { deleted, ..IdQuery::default() }, &Window::ALL).await;
+            let users =
+                registry.versions_of_id(id, &IdQuery { deleted, ..IdQuery::default() }, &PageRequest::ALL).await;
             // An empty list and an unknown id are equal here: whether the last user is gone and which it was are of
             // different moments.
             let users = match users {
@@ -224,7 +231,7 @@ async fn told_by_id_or_list(registry: &Registry, operation: &Operation) -> Resul
                 .collect()
         }
         Operation::ReferrersOf { subject: name, version, deleted } => {
-            let ids = registry.referenced_by(&subject(name), spec(version), deleted, &Window::ALL).await?.items;
+            let ids = registry.referenced_by(&subject(name), spec(version), deleted, &PageRequest::ALL).await?.items;
             guids(registry, ids).await?
         }
         _ => Vec::new(),

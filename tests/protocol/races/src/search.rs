@@ -5,7 +5,7 @@
 
 use registrar_formats::search::SearchTerms;
 use registrar_model::SubjectPrefix;
-use registrar_registry::{FoundVersion, Registry, RegistryError, SearchQuery, Window};
+use registrar_registry::{FoundVersion, PageRequest, Registry, RegistryError, SearchQuery};
 
 use crate::made::{Made, R0, R1, add, delete, delete_one, two};
 use crate::operation::Operation;
@@ -47,7 +47,7 @@ pub(crate) async fn found(registry: &Registry, terms: &str, deleted: bool) -> Re
         Err(why) => return Ok(vec![why.to_string()]),
     };
     let prefix = SubjectPrefix::parse(":*:");
-    let query = SearchQuery { terms, prefix, deleted, latest_only: false, window: Window::ALL };
+    let query = SearchQuery { terms, prefix, deleted, latest_only: false, window: PageRequest::ALL };
     let entry = |one: &FoundVersion| format!("{} {} deleted: {}", one.subject, one.version, one.deleted);
     Ok(Box::pin(registry.search_versions(&query)).await?.items.iter().map(entry).collect())
 }

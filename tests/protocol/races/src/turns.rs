@@ -4,7 +4,7 @@ use std::future::pending;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use registrar_store::table::{Call, Consistency, Fault, Observer, Operation, Table};
+use registrar_store::table::{AttemptError, Consistency, Observer, Operation, Table, TableCall};
 use tokio::sync::oneshot;
 
 use crate::random::Random;
@@ -110,12 +110,12 @@ impl Turns {
         &'a self,
         what: String,
         consistency: Consistency,
-        call: impl FnOnce(&'a dyn Table) -> Call<'a, T>,
-    ) -> Result<T, Fault> {
+        call: impl FnOnce(&'a dyn Table) -> TableCall<'a, T>,
+    ) -> Result<T, AttemptError> {
         let weak = consistency == Consistency::Eventual;
         self.queue.weak.fetch_add(usize::from(weak && !what.starts_with("Read C/")), Ordering::Relaxed);
         let grant = self.queue.turn(self.client, what).await;
-        let lost = || Err(Fault::Lost("nothing came back".to_owned()));
+        let lost = || Err(AttemptError::Lost("nothing came back".to_owned()));
         if grant == Grant::CallLost || (grant == Grant::AnswerLost && !self.loses_answers) {
             return lost();
         }
@@ -140,7 +140,7 @@ pub(crate) struct InsideCache {
 pub(crate) const INSIDE_CACHE: &str = "cache";
 
 impl Observer for InsideCache {
-    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
             if !operation.is_read() {
                 self.queue.turn(self.client, format!("{INSIDE_CACHE} passes on {operation:?}")).await;

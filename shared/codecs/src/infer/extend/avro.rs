@@ -3,17 +3,17 @@
 use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::{CodecError, Result};
 use crate::infer::avro::{Inference, PRIMITIVES, field, nullable};
-use crate::infer::observed::{JsonKind, Observed, shown};
+use crate::infer::observed::{JsonKind, ObservedType, shown};
 use crate::text::numbers;
 use serde_json::Value;
 use std::collections::HashMap;
 
-pub(super) fn with_samples(schema: &mut Value, top: &Observed) -> Result<Vec<String>> {
+pub(super) fn with_samples(schema: &mut Value, top: &ObservedType) -> Result<Vec<String>> {
     let root = Node { schema, pointer: String::new(), namespace: String::new() };
-    let mut walk = Walk { named: HashMap::new(), additions: Additions::default(), notes: Vec::new() };
+    let mut walk = SchemaExtender { named: HashMap::new(), additions: Additions::default(), notes: Vec::new() };
     walk.index(&root);
     walk.compare(&root, "", top)?;
-    let Walk { named, additions, notes } = walk;
+    let SchemaExtender { named, additions, notes } = walk;
     let mut inference = Inference::default();
     inference.records = named.into_keys().map(|name| short(&name).to_owned()).collect();
     inference.notes = notes;
@@ -116,13 +116,13 @@ fn qualified(namespace: &str, name: &str) -> String {
     }
 }
 
-struct Walk<'a> {
+struct SchemaExtender<'a> {
     named: HashMap<String, Node<'a>>,
     additions: Additions,
     notes: Vec<String>,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> SchemaExtender<'a> {
     fn index(&mut self, node: &Node<'a>) {
         self.named.extend(node.full_name().map(|name| (name, node.clone())));
         let inner = ["/items", "/values"].into_iter().filter_map(|step| node.child(step));
@@ -140,7 +140,7 @@ impl<'a> Walk<'a> {
         self.named.get(&qualified(&node.namespace, kind)).or(self.named.get(kind)).cloned()
     }
 
-    fn compare(&mut self, node: &Node<'a>, path: &str, observed: &Observed) -> Result<()> {
+    fn compare(&mut self, node: &Node<'a>, path: &str, observed: &ObservedType) -> Result<()> {
         let written: Vec<_> = if node.schema.is_array() { node.union().collect() } else { vec![node.clone()] };
         let branches: Vec<_> = written.iter().filter_map(|branch| self.defined(branch.clone())).collect();
         for kind in observed.kinds() {
@@ -166,11 +166,17 @@ impl<'a> Walk<'a> {
         Ok(())
     }
 
-    fn compare_inner(&mut self, node: Option<Node<'a>>, path: &str, observed: Option<&Observed>) -> Result<()> {
+    fn compare_inner(&mut self, node: Option<Node<'a>>, path: &str, observed: Option<&ObservedType>) -> Result<()> {
         node.zip(observed).map_or(Ok(()), |(node, observed)| self.compare(&node, &format!("{path}/*"), observed))
     }
 
-    fn compare_object(&mut self, node: &Node<'a>, path: &str, observed: &Observed, is_in_union: bool) -> Result<()> {
+    fn compare_object(
+        &mut self,
+        node: &Node<'a>,
+        path: &str,
+        observed: &ObservedType,
+        is_in_union: bool,
+    ) -> Result<()> {
         if node.kind() == "map" {
             let mut values = observed.members.values().chain(observed.map.iter().map(|(_, values)| &**values));
             return values.try_for_each(|value| self.compare_inner(node.child("/values"), path, Some(value)));

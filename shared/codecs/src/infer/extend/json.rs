@@ -3,13 +3,13 @@
 use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::Result;
 use crate::infer::json::{described, note_nulls};
-use crate::infer::observed::{JsonKind, Observed, shown};
+use crate::infer::observed::{JsonKind, ObservedType, shown};
 use serde_json::{Value, json};
 
-pub(super) fn with_samples(schema: &mut Value, top: &Observed) -> Result<Vec<String>> {
-    let mut walk = Walk { root: schema, additions: Additions::default(), notes: Vec::new() };
+pub(super) fn with_samples(schema: &mut Value, top: &ObservedType) -> Result<Vec<String>> {
+    let mut walk = SchemaExtender { root: schema, additions: Additions::default(), notes: Vec::new() };
     walk.compare("", "", top)?;
-    let Walk { additions, mut notes, .. } = walk;
+    let SchemaExtender { additions, mut notes, .. } = walk;
     let mut types = 0;
     for ((pointer, name), (path, observed)) in additions.0 {
         let properties = schema.pointer_mut(&pointer).and_then(Value::as_object_mut);
@@ -24,14 +24,14 @@ pub(super) fn with_samples(schema: &mut Value, top: &Observed) -> Result<Vec<Str
     Ok(notes)
 }
 
-struct Walk<'a> {
+struct SchemaExtender<'a> {
     root: &'a Value,
     additions: Additions,
     notes: Vec<String>,
 }
 
 /// The schemas that all apply to a value, each with its JSON pointer.
-type Parts<'a> = Vec<(String, &'a Value)>;
+type AppliedSchemas<'a> = Vec<(String, &'a Value)>;
 
 fn allows(schema: &Value, kind: JsonKind) -> bool {
     let is_named = |name: &Value| name == kind.name() || (kind == JsonKind::Integer && name == "number");
@@ -42,10 +42,10 @@ fn allows(schema: &Value, kind: JsonKind) -> bool {
     }
 }
 
-impl<'a> Walk<'a> {
+impl<'a> SchemaExtender<'a> {
     /// Follows `$ref`, `allOf`, and the one branch of `oneOf` or `anyOf` that is for this kind. The error says what is in the way.
-    fn parts(&self, pointer: &str, kind: JsonKind) -> std::result::Result<Parts<'a>, &'static str> {
-        let (mut parts, mut waiting) = (Parts::new(), vec![pointer.to_owned()]);
+    fn parts(&self, pointer: &str, kind: JsonKind) -> std::result::Result<AppliedSchemas<'a>, &'static str> {
+        let (mut parts, mut waiting) = (AppliedSchemas::new(), vec![pointer.to_owned()]);
         while let Some(pointer) = waiting.pop() {
             if parts.iter().any(|(known, _)| *known == pointer) {
                 continue;
@@ -70,7 +70,7 @@ impl<'a> Walk<'a> {
         Ok(parts)
     }
 
-    fn compare(&mut self, pointer: &str, path: &str, observed: &Observed) -> Result<()> {
+    fn compare(&mut self, pointer: &str, path: &str, observed: &ObservedType) -> Result<()> {
         for kind in observed.kinds() {
             match (self.parts(pointer, kind), kind) {
                 (Ok(parts), _) if parts.iter().any(|(_, part)| !allows(part, kind)) => return Err(misfit(path, kind)),
@@ -89,7 +89,7 @@ impl<'a> Walk<'a> {
         Ok(())
     }
 
-    fn compare_object(&mut self, parts: &Parts<'a>, path: &str, observed: &Observed) -> Result<()> {
+    fn compare_object(&mut self, parts: &AppliedSchemas<'a>, path: &str, observed: &ObservedType) -> Result<()> {
         let required = parts.iter().filter_map(|(_, part)| part["required"].as_array()).flatten();
         for name in required.filter_map(Value::as_str) {
             if !observed.members.get(name).is_some_and(|member| observed.always_has(member)) {

@@ -5,7 +5,7 @@ mod json;
 mod proto_text;
 mod protobuf;
 
-use super::observed::{JsonKind, Observed, shown};
+use super::observed::{JsonKind, ObservedType, shown};
 use super::{Inferred, Samples};
 use crate::Codec;
 use crate::error::{CodecError, Result};
@@ -80,11 +80,11 @@ impl LatestSchema<'_> {
 /// The new members, by the JSON pointer or full name of the type that gets them and by name, each with its first path in the samples. Several
 /// places of the samples may have one type.
 #[derive(Default)]
-struct Additions(BTreeMap<(String, String), (String, Observed)>);
+struct Additions(BTreeMap<(String, String), (String, ObservedType)>);
 
 impl Additions {
-    fn add(&mut self, pointer: &str, name: &str, path: String, observed: &Observed) {
-        let (_, all) = self.0.entry((pointer.to_owned(), name.to_owned())).or_insert((path, Observed::default()));
+    fn add(&mut self, pointer: &str, name: &str, path: String, observed: &ObservedType) {
+        let (_, all) = self.0.entry((pointer.to_owned(), name.to_owned())).or_insert((path, ObservedType::default()));
         all.merge(observed.clone());
     }
 }

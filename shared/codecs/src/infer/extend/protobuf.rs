@@ -4,9 +4,9 @@ use super::proto_text::{Body, ProtoText};
 use super::{Additions, Extended, added, misfit, missing, not_compared};
 use crate::error::{CodecError, Result};
 use crate::infer::avro::is_name;
-use crate::infer::observed::{JsonKind, Observed, count_type, shown};
+use crate::infer::observed::{JsonKind, ObservedType, count_type, shown};
 use crate::protobuf::ProtobufCodec;
-use crate::protobuf::plan::{Count, Field, Kind, Message, MessageId, Plan};
+use crate::protobuf::plan::{CompiledSchema, Field, FieldCardinality, FieldKind, Message, MessageId};
 use std::collections::{BTreeMap, HashSet};
 use std::ops::RangeInclusive;
 
@@ -19,18 +19,18 @@ pub(super) fn with_samples(
     codec: &ProtobufCodec,
     message_type: Option<&str>,
     versions: &[String],
-    top: &Observed,
+    top: &ObservedType,
 ) -> Result<Extended> {
     let (plan, root, mut source) = (codec.plan(), codec.named(message_type)?, ProtoText::read(text));
     for version in versions {
         source.remember(version);
     }
-    let mut walk = Walk { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
+    let mut walk = SchemaExtender { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
     if message_type.is_none() && source.bodies.values().filter(|body| body.depth == 0).count() > 1 {
         walk.notes.push(format!("the samples are taken as {}, the first message", plan.messages[root].name));
     }
-    walk.compare(Kind::Message(root), "", top)?;
-    let Walk { additions, notes, .. } = walk;
+    walk.compare(FieldKind::Message(root), "", top)?;
+    let SchemaExtender { additions, notes, .. } = walk;
     let mut by_message = BTreeMap::<_, Vec<_>>::new();
     for ((message, name), (path, observed)) in &additions.0 {
         by_message.entry(message).or_default().push(Member { name, path: path.clone(), observed });
@@ -52,30 +52,30 @@ pub(super) fn with_samples(
     Ok(Extended { text: text.trim_end().to_owned(), notes: writer.notes })
 }
 
-struct Walk<'a> {
-    plan: &'a Plan,
+struct SchemaExtender<'a> {
+    plan: &'a CompiledSchema,
     source: &'a ProtoText<'a>,
     additions: Additions,
     notes: Vec<String>,
 }
 
 /// Refuses values of another kind. `null` stands for a field that is not set.
-fn only(wanted: JsonKind, path: &str, observed: &Observed) -> Result<()> {
+fn only(wanted: JsonKind, path: &str, observed: &ObservedType) -> Result<()> {
     let other = observed.kinds().into_iter().find(|&kind| kind != wanted && kind != JsonKind::Null);
     other.map_or(Ok(()), |kind| Err(misfit(path, kind)))
 }
 
-impl Walk<'_> {
-    fn compare_field(&mut self, field: &Field, path: &str, observed: &Observed) -> Result<()> {
+impl SchemaExtender<'_> {
+    fn compare_field(&mut self, field: &Field, path: &str, observed: &ObservedType) -> Result<()> {
         let inner = format!("{path}/*");
         match field.count {
-            Count::Map(entry) => {
+            FieldCardinality::Map(entry) => {
                 only(JsonKind::Object, path, observed)?;
                 let Some(of) = self.plan.messages[entry].fields.last().map(|value| value.kind) else { return Ok(()) };
                 let mut values = observed.members.values().chain(observed.map.iter().map(|(_, values)| &**values));
                 values.try_for_each(|value| self.compare(of, &inner, value))
             }
-            Count::List | Count::PackedList => {
+            FieldCardinality::List | FieldCardinality::PackedList => {
                 only(JsonKind::Array, path, observed)?;
                 observed.items.as_deref().map_or(Ok(()), |items| self.compare(field.kind, &inner, items))
             }
@@ -83,28 +83,29 @@ impl Walk<'_> {
         }
     }
 
-    fn compare(&mut self, of: Kind, path: &str, observed: &Observed) -> Result<()> {
+    fn compare(&mut self, of: FieldKind, path: &str, observed: &ObservedType) -> Result<()> {
         for kind in observed.kinds() {
             match (of, kind) {
                 // A well-known type has a JSON form of its own, and gets no fields.
-                (Kind::Message(id), _) if self.plan.messages[id].special.is_some() => {}
-                (Kind::Message(id), JsonKind::Object) => self.compare_object(id, path, observed)?,
-                (Kind::Integer(integer), JsonKind::Integer) if observed.has_long && !integer.has_64_bits => {
+                (FieldKind::Message(id), _) if self.plan.messages[id].special.is_some() => {}
+                (FieldKind::Message(id), JsonKind::Object) => self.compare_object(id, path, observed)?,
+                (FieldKind::Integer(integer), JsonKind::Integer) if observed.has_long && !integer.has_64_bits => {
                     self.notes.push(format!("{path} stays {}, although a sample may need 64 bits", integer.name));
                 }
-                (Kind::Integer(integer), JsonKind::Number) if observed.has_large_number && integer.has_64_bits => {}
+                (FieldKind::Integer(integer), JsonKind::Number) if observed.has_large_number && integer.has_64_bits => {
+                }
                 (_, JsonKind::Null)
-                | (Kind::Bool, JsonKind::Boolean)
-                | (Kind::String | Kind::Bytes, JsonKind::String)
-                | (Kind::Integer(_) | Kind::Enum(_), JsonKind::Integer | JsonKind::String)
-                | (Kind::Float | Kind::Double, JsonKind::Integer | JsonKind::Number | JsonKind::String) => {}
+                | (FieldKind::Bool, JsonKind::Boolean)
+                | (FieldKind::String | FieldKind::Bytes, JsonKind::String)
+                | (FieldKind::Integer(_) | FieldKind::Enum(_), JsonKind::Integer | JsonKind::String)
+                | (FieldKind::Float | FieldKind::Double, JsonKind::Integer | JsonKind::Number | JsonKind::String) => {}
                 _ => return Err(misfit(path, kind)),
             }
         }
         Ok(())
     }
 
-    fn compare_object(&mut self, id: MessageId, path: &str, observed: &Observed) -> Result<()> {
+    fn compare_object(&mut self, id: MessageId, path: &str, observed: &ObservedType) -> Result<()> {
         let message = &self.plan.messages[id];
         if !self.source.bodies.contains_key(&message.name) {
             self.notes.push(not_compared(path, "its type is a group, or another subject defines it"));
@@ -138,7 +139,7 @@ fn no_name(path: &str, key: &str) -> CodecError {
 struct Member<'a> {
     name: &'a str,
     path: String,
-    observed: &'a Observed,
+    observed: &'a ObservedType,
 }
 
 struct Writer<'a> {
@@ -150,7 +151,7 @@ struct Writer<'a> {
 }
 
 /// Returns the one kind of the values.
-fn kind_of(path: &str, observed: &Observed) -> Result<JsonKind> {
+fn kind_of(path: &str, observed: &ObservedType) -> Result<JsonKind> {
     let mut kinds = observed.kinds().into_iter().filter(|&kind| kind != JsonKind::Null);
     match (kinds.next(), kinds.next()) {
         (Some(kind), None) => Ok(kind),

@@ -34,7 +34,7 @@ pub(super) fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> 
                 return Some(rows.map(|rows| Grid { headings, rows, has_commas: delimiter == b',' }));
             }
         }
-        let cutter = Cutter::of(line, below.first().copied().unwrap_or_default());
+        let cutter = ColumnSplitter::of(line, below.first().copied().unwrap_or_default());
         let headings = cutter.cells(line);
         if are_headings(&headings) {
             return Some(cutter.rows(below, index + 2).map(|rows| Grid { headings, rows, has_commas: false }));
@@ -129,13 +129,13 @@ fn is_rule(line: &str) -> bool {
 }
 
 /// Cuts the lines of an aligned table where its headings are divided, since a default value may have bars of its own.
-struct Cutter {
+struct ColumnSplitter {
     /// The positions of the dividers, in characters.
     cuts: Vec<usize>,
     has_bars: bool,
 }
 
-impl Cutter {
+impl ColumnSplitter {
     fn of(headings: &str, next: &str) -> Self {
         let has_bars = headings.contains(BARS);
         let cuts = if has_bars {

@@ -27,7 +27,7 @@ pub(super) struct Translator {
 
 /// The column that is being translated, and the name for a record within it.
 #[derive(Clone, Copy)]
-struct Within<'a> {
+struct ColumnContext<'a> {
     column: &'a Column,
     record: &'a str,
     depth: usize,
@@ -58,7 +58,7 @@ impl Translator {
         }
         match logical(wanted).or(avro::PRIMITIVES.contains(&wanted).then(|| wanted.into())) {
             Some(of) => Ok(of),
-            None => self.of(&tokens(wanted), Within { column: &Column::default(), record: "Mapped", depth: 0 }),
+            None => self.of(&tokens(wanted), ColumnContext { column: &Column::default(), record: "Mapped", depth: 0 }),
         }
     }
 
@@ -73,7 +73,7 @@ impl Translator {
             let field = if !avro::is_name(&column.name) {
                 Err(format!("{:?} is not a valid name in Avro; use letters, digits and _", column.name))
             } else if seen.insert(&column.name) {
-                self.of(&column.sql_type, Within { column, record: &format!("{name}_{}", column.name), depth })
+                self.of(&column.sql_type, ColumnContext { column, record: &format!("{name}_{}", column.name), depth })
             } else {
                 Err(format!("{:?} is there twice", column.name))
             };
@@ -83,11 +83,11 @@ impl Translator {
         Ok(avro::record(&name, fields.collect::<Result<_, String>>()?))
     }
 
-    fn of(&mut self, sql: &[Token], within: Within<'_>) -> Result<Value, String> {
+    fn of(&mut self, sql: &[Token], within: ColumnContext<'_>) -> Result<Value, String> {
         if within.depth > MAX_SAMPLE_DEPTH {
             return Err(format!("the type is nested more than {MAX_SAMPLE_DEPTH} levels deep"));
         }
-        let inner = Within { depth: within.depth + 1, ..within };
+        let inner = ColumnContext { depth: within.depth + 1, ..within };
         let written = text(sql).to_lowercase();
         let unknown =
             || format!("the type {:?} is not known; name one for it, as in --map-type '{written}=string'", text(sql));
@@ -143,7 +143,7 @@ impl Translator {
         &mut self,
         name: &str,
         parts: &[(usize, &[Token])],
-        within: Within<'_>,
+        within: ColumnContext<'_>,
     ) -> Option<Result<Value, String>> {
         Some(match (name, parts) {
             ("vector", [] | [_]) => Ok(array(&"float".into())),

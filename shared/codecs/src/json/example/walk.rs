@@ -13,14 +13,14 @@ const SYMBOLS_PER_STEP: usize = 16;
 
 pub(super) fn propose(root: &Subschema<'_>, rejected: &Rejected, budget: &mut Budget) -> Result<Value> {
     let slot = Slot { pointer: String::new(), name: "", depth: 0, ordinal: 0 };
-    Walk { rejected, budget, open: Vec::new() }.value(vec![root.clone()], &slot)
+    ExampleBuilder { rejected, budget, open: Vec::new() }.value(vec![root.clone()], &slot)
 }
 
 /// Returns the smallest values of each type that the keywords allow, after the one that they suggest. They are not checked.
 pub(super) fn smallest(keywords: &Keywords<'_>, name: &str, budget: &mut Budget) -> Vec<Value> {
     budget.restart();
     let slot = Slot { pointer: String::new(), name, depth: 1, ordinal: 0 };
-    let mut walk = Walk { rejected: &Rejected::new(), budget, open: Vec::new() };
+    let mut walk = ExampleBuilder { rejected: &Rejected::new(), budget, open: Vec::new() };
     let mut all = Vec::from_iter(walk.given_or_made(keywords, &slot));
     all.extend(
         keywords.types().into_iter().filter_map(|type_name| walk.made(type_name, keywords, &slot).ok()).flatten(),
@@ -50,14 +50,14 @@ impl Slot<'_> {
     }
 }
 
-struct Walk<'w> {
+struct ExampleBuilder<'w> {
     rejected: &'w Rejected,
     budget: &'w mut Budget,
     /// The addresses of the subschemas of the values around the current one.
     open: Vec<Vec<*const Value>>,
 }
 
-impl Walk<'_> {
+impl ExampleBuilder<'_> {
     fn value(&mut self, subschemas: Vec<Subschema<'_>>, slot: &Slot<'_>) -> Result<Value> {
         self.budget.steps(slot.pointer.len() / BYTES_PER_VALUE)?;
         self.budget.value(slot.name.len(), slot.depth)?;

@@ -14,7 +14,7 @@ use super::option::features_of;
 use super::scope::Scope;
 use super::shared_file::Import;
 use super::symbols::join;
-use super::type_name::{self, Written};
+use super::type_name::{self, TypeExpression};
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded, MAX_DIFFERENCES};
@@ -88,7 +88,7 @@ impl<'a> LinkedFile<'a> {
         let map = |scope, key, value| {
             Some(FieldType { key: Some(ValueType::Scalar(key)), value: self.value_type(scope, value)? })
         };
-        if let Written::Map { key, value } = type_name::read(written).ok()? {
+        if let TypeExpression::Map { key, value } = type_name::read(written).ok()? {
             return map(scope, key, value);
         }
         match self.value_type(scope, written)? {

@@ -2,7 +2,7 @@
 
 use crate::protobuf::model::{Enum, Type};
 use crate::protobuf::names::Origin;
-use crate::protobuf::type_kind::Group;
+use crate::protobuf::type_kind::ScalarGroup;
 use std::collections::HashSet;
 use std::ops::RangeInclusive;
 
@@ -46,10 +46,10 @@ impl<'a> ValueType<'a> {
     }
 
     /// `None` for a message.
-    pub(super) fn encoding(&self) -> Option<Group> {
+    pub(super) fn encoding(&self) -> Option<ScalarGroup> {
         match self {
-            Self::Scalar(name) => Some(Group::of(name)),
-            Self::Named(_) => self.as_enum().map(|_| Group::Number),
+            Self::Scalar(name) => Some(ScalarGroup::of(name)),
+            Self::Named(_) => self.as_enum().map(|_| ScalarGroup::Number),
         }
     }
 

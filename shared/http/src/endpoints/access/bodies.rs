@@ -1,6 +1,6 @@
 //! Keys, the policy and explanations on the wire. An unknown member is refused: a misspelt one might leave a key without its end.
 
-use crate::gate::policy::GrantTexts;
+use crate::auth::policy::GrantTexts;
 use crate::protocol::shape::Shape::{Integer, List, Map, Text};
 use crate::protocol::shape::{Type, always, names, sometimes};
 use registrar_access::Action;

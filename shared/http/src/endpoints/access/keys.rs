@@ -1,14 +1,14 @@
 //! The keys of principals: calls of our own (`docs/security/authentication.md`).
 
 use super::bodies::{KEY_REQUEST, KeyRequest, ROTATION, RotationRequest, show_key};
-use crate::gate::api_key::ApiKey;
-use crate::gate::{DAY_MILLIS, principal_of};
-use crate::protocol::failure::Failure;
+use crate::auth::api_key::ApiKey;
+use crate::auth::{DAY_MILLIS, principal_of};
 use crate::protocol::random::random;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Object};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::NotFound;
@@ -22,9 +22,9 @@ const MAX_KEY_BYTES: usize = 3_800;
 pub(crate) static LIST: Route = Route::get(
     "/x/keys",
     &list,
-    About {
+    RouteInfo {
         id: "listKeys",
-        rule: Rule::Registry(Action::ManageKeys),
+        rule: AccessRule::Registry(Action::ManageKeys),
         group: "Access",
         summary: "List keys",
         activity: "listing keys",
@@ -33,7 +33,7 @@ pub(crate) static LIST: Route = Route::get(
 )
 .no_store();
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let keys = call.registry().store().access_keys().await?;
     json(
         &keys
@@ -46,9 +46,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static CREATE: Route = Route::post(
     "/x/keys",
     &create,
-    About {
+    RouteInfo {
         id: "createKey",
-        rule: Rule::Registry(Action::ManageKeys),
+        rule: AccessRule::Registry(Action::ManageKeys),
         group: "Access",
         summary: "Create a key",
         activity: "creating a key",
@@ -59,11 +59,11 @@ pub(crate) static CREATE: Route = Route::post(
 .body(&KEY_REQUEST, r#"{"principal":"orders","roles":["developer=orders-*"]}"#)
 .no_store();
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     let KeyRequest { principal, roles, groups, attributes, description, expires_in_seconds } =
         call.read_own("createKey.request")?;
     if groups.iter().chain([&principal]).any(|name| name.starts_with("key:")) {
-        return Err(Failure::BadRequest(
+        return Err(RequestError::BadRequest(
             "Invalid key: give principal and groups without 'key:', which is added".to_owned(),
         ));
     }
@@ -88,21 +88,21 @@ async fn create(call: Call) -> Answer {
     json(&show_key(&item, Some(key.reveal()), None))
 }
 
-pub(crate) fn check_key(item: &KeyItem) -> Result<(), Failure> {
+pub(crate) fn check_key(item: &KeyItem) -> Result<(), RequestError> {
     if (KeyItem { previous: None, ..item.clone() }).stored_size() > MAX_KEY_BYTES {
-        return Err(Failure::BadRequest(format!(
+        return Err(RequestError::BadRequest(format!(
             "A key may have {MAX_KEY_BYTES} bytes; give further roles by PUT /x/policy"
         )));
     }
-    principal_of(item).map(drop).map_err(|why| Failure::BadRequest(format!("Invalid key: {why}")))
+    principal_of(item).map(drop).map_err(|why| RequestError::BadRequest(format!("Invalid key: {why}")))
 }
 
 pub(crate) static ROTATE: Route = Route::post(
     "/x/keys/{keyId}/rotate",
     &rotate,
-    About {
+    RouteInfo {
         id: "rotateKey",
-        rule: Rule::Registry(Action::ManageKeys),
+        rule: AccessRule::Registry(Action::ManageKeys),
         group: "Access",
         summary: "Give a key a new secret",
         activity: "rotating a key",
@@ -114,9 +114,9 @@ pub(crate) static ROTATE: Route = Route::post(
 .errors(&[NotFound])
 .no_store();
 
-async fn rotate(call: Call) -> Answer {
+async fn rotate(call: Call) -> HandlerResult {
     let request = match call.read_own("rotateKey.request") {
-        Err(Failure::MissingBody(_)) => RotationRequest::default(),
+        Err(RequestError::MissingBody(_)) => RotationRequest::default(),
         read => read?,
     };
     let (key, secret) = ApiKey::generate(key_id(call.param("keyId"))?)?;
@@ -129,9 +129,9 @@ async fn rotate(call: Call) -> Answer {
 pub(crate) static REVOKE: Route = Route::delete(
     "/x/keys/{keyId}",
     &revoke,
-    About {
+    RouteInfo {
         id: "revokeKey",
-        rule: Rule::Registry(Action::ManageKeys),
+        rule: AccessRule::Registry(Action::ManageKeys),
         group: "Access",
         summary: "Revoke a key",
         activity: "revoking a key",
@@ -141,9 +141,9 @@ pub(crate) static REVOKE: Route = Route::delete(
 .errors(&[NotFound])
 .no_store();
 
-async fn revoke(call: Call) -> Answer {
+async fn revoke(call: Call) -> HandlerResult {
     call.registry().revoke_key(key_id(call.param("keyId"))?).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 /// The error does not repeat the text, which may be a whole key.

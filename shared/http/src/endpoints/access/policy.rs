@@ -3,14 +3,14 @@
 use super::bodies::{PolicyRequest, actions};
 use super::keys::key_id;
 use super::parameters::{ACTION, GROUP, KEY_ID, PRINCIPAL, RESOURCE};
-use crate::gate::policy::grant_texts;
-use crate::gate::principal_of;
-use crate::protocol::failure::Failure;
+use crate::auth::policy::grant_texts;
+use crate::auth::principal_of;
 use crate::protocol::random::random;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::{Action, AuthMethod, Grants, Principal, Resource};
 use registrar_api as api;
 use registrar_api::ErrorCode::{NotFound, PolicyChanged};
@@ -19,15 +19,15 @@ use registrar_model::Subject;
 use registrar_registry::RegistryError;
 use registrar_store::{Epoch, PolicyItem};
 
-/// The policy is one item, and its answer has to pass a load balancer.
+/// The policy is one item, and its response has to pass a load balancer.
 const MAX_POLICY_BYTES: usize = 300_000;
 
 pub(crate) static GET: Route = Route::get(
     "/x/policy",
     &get,
-    About {
+    RouteInfo {
         id: "getPolicy",
-        rule: Rule::Registry(Action::ManagePolicy),
+        rule: AccessRule::Registry(Action::ManagePolicy),
         group: "Access",
         summary: "Read grants and custom policies",
         activity: "reading the policy",
@@ -36,17 +36,17 @@ pub(crate) static GET: Route = Route::get(
 )
 .no_store();
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     let PolicyItem { epoch, grants, cedar } = call.registry().store().policy().await?;
-    json(&api::Policy { epoch: epoch.number, grants: grant_texts(&grants).map_err(Failure::Internal)?, cedar })
+    json(&api::Policy { epoch: epoch.number, grants: grant_texts(&grants).map_err(RequestError::Internal)?, cedar })
 }
 
 pub(crate) static PUT: Route = Route::put(
     "/x/policy",
     &put,
-    About {
+    RouteInfo {
         id: "updatePolicy",
-        rule: Rule::Registry(Action::ManagePolicy),
+        rule: AccessRule::Registry(Action::ManagePolicy),
         group: "Access",
         summary: "Replace grants and custom policies",
         activity: "changing the policy",
@@ -57,8 +57,8 @@ pub(crate) static PUT: Route = Route::put(
 .errors(&[PolicyChanged])
 .no_store();
 
-async fn put(call: Call) -> Answer {
-    let invalid = |why| Failure::BadRequest(format!("Invalid policy: {why}"));
+async fn put(call: Call) -> HandlerResult {
+    let invalid = |why| RequestError::BadRequest(format!("Invalid policy: {why}"));
     if call.body.len() > MAX_POLICY_BYTES {
         return Err(invalid(format!("it has more than {MAX_POLICY_BYTES} bytes")));
     }
@@ -67,7 +67,7 @@ async fn put(call: Call) -> Answer {
     if !request.cedar.is_empty() {
         Policies::parse(&[("table", &request.cedar)]).map_err(invalid)?;
     }
-    let grants = serde_json::to_string(&request.grants).map_err(|error| Failure::Internal(error.to_string()))?;
+    let grants = serde_json::to_string(&request.grants).map_err(|error| RequestError::Internal(error.to_string()))?;
     let policy = PolicyItem { epoch: Epoch { number: 0, secret: random()? }, grants, cedar: request.cedar.clone() };
     let epoch = call.registry().set_policy(&policy, request.epoch).await?;
     json(&api::Policy { epoch, grants: request.grants, cedar: request.cedar })
@@ -76,9 +76,9 @@ async fn put(call: Call) -> Answer {
 pub(crate) static EXPLAIN: Route = Route::get(
     "/x/explain",
     &explain,
-    About {
+    RouteInfo {
         id: "explain",
-        rule: Rule::EachFound(Action::ManagePolicy),
+        rule: AccessRule::EachFound(Action::ManagePolicy),
         group: "Access",
         summary: "Explain a verdict",
         activity: "explaining a verdict",
@@ -90,18 +90,19 @@ pub(crate) static EXPLAIN: Route = Route::get(
 .errors(&[NotFound])
 .no_store();
 
-async fn explain(call: Call) -> Answer {
-    let caller = call.caller.as_ref().ok_or(Failure::Open)?;
+async fn explain(call: Call) -> HandlerResult {
+    let caller = call.caller.as_ref().ok_or(RequestError::Open)?;
     let other = other_principal(&call).await?.map(|other| caller.policy.permissions(other, &call.options().gate));
     let permissions = other.as_ref().unwrap_or(&caller.permissions);
-    let unknown = |_| Failure::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
+    let unknown =
+        |_| RequestError::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
     let action: Action = call.query.first(&ACTION).map_or(Ok(Action::ReadServer), str::parse).map_err(unknown)?;
     let named = Subject::parse(&call.query.text(&RESOURCE));
     // An action on a context or on the registry is judged there, also if a subject is named.
     let kinds = [Resource::of_scope(&named), Resource::Context(named.context()), Resource::Registry];
     let resource = kinds.into_iter().find(|resource| action.applies_to(*resource));
     let resource =
-        resource.ok_or_else(|| Failure::BadRequest(format!("{} needs a subject as 'resource'", action.name())))?;
+        resource.ok_or_else(|| RequestError::BadRequest(format!("{} needs a subject as 'resource'", action.name())))?;
     let mut reasons = permissions.explain(action, resource);
     if call.query.first(&KEY_ID).is_none() && other.is_some() && permissions.principal.method() == AuthMethod::Key {
         reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
@@ -119,18 +120,18 @@ async fn explain(call: Call) -> Answer {
 }
 
 /// The principal that an administrator asks about; `None` if the caller asks about itself.
-async fn other_principal(call: &Call) -> Result<Option<Principal>, Failure> {
+async fn other_principal(call: &Call) -> Result<Option<Principal>, RequestError> {
     if [&KEY_ID, &PRINCIPAL, &GROUP].iter().all(|parameter| call.query.first(parameter).is_none()) {
         return Ok(None);
     }
-    call.registry().demand(Action::ManagePolicy, Resource::Registry)?;
+    call.registry().require_permission(Action::ManagePolicy, Resource::Registry)?;
     if let Some(id) = call.query.first(&KEY_ID) {
         let key = call.registry().store().access_key(key_id(id)?).await?.ok_or(RegistryError::KeyNotFound)?;
-        return principal_of(&key).map(Some).map_err(Failure::Internal);
+        return principal_of(&key).map(Some).map_err(RequestError::Internal);
     }
     let named = named_principal(&call.query.text(&PRINCIPAL), call.query.all(&GROUP));
     let invalid = "'principal' and each 'group' begin with the same source, such as jwt:";
-    named.map(Some).ok_or_else(|| Failure::BadRequest(invalid.to_owned()))
+    named.map(Some).ok_or_else(|| RequestError::BadRequest(invalid.to_owned()))
 }
 
 fn named_principal<'a>(name: &str, groups: impl Iterator<Item = &'a str>) -> Option<Principal> {

@@ -5,11 +5,11 @@
 
 use crate::endpoints::common::answers::show_associated;
 use crate::endpoints::common::pending_response::keep_to;
-use crate::protocol::failure::Failure;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::{ResponseRoom, cut, text_length};
 use crate::service::call::json;
 use registrar_api as api;
-use registrar_registry::{Associated, AssociationRequest, Registry, RegistryError, check_batch_size};
+use registrar_registry::{AssociationRequest, Registry, RegistryError, ResourceAssociations, check_batch_size};
 use std::mem::discriminant;
 
 /// The room of each request for the message of an error.
@@ -23,7 +23,7 @@ pub(crate) async fn change(
     room: Option<ResponseRoom>,
     requests: &[AssociationRequest],
     dry_run: bool,
-) -> Result<Vec<Result<Associated, RegistryError>>, Failure> {
+) -> Result<Vec<Result<ResourceAssociations, RegistryError>>, RequestError> {
     let Some(room) = room else { return Ok(registry.change_associations_batch(requests, dry_run).await?) };
     check_batch_size(requests.len())?;
     let mut free =
@@ -35,15 +35,15 @@ pub(crate) async fn change(
         let runs = request.ops.chunk_by(|a, b| discriminant(a) == discriminant(b)).count().max(1);
         let guarded = keep_to(ResponseRoom { bytes: bytes / runs, compresses: false, ..room }, registry.clone(), None);
         let result = guarded.change_in_batch(request, dry_run).await;
-        if let Ok(answer) = &result {
-            free = bytes.saturating_sub(text_length(&json(&show_associated(answer))?.body));
+        if let Ok(response) = &result {
+            free = bytes.saturating_sub(text_length(&json(&show_associated(response))?.body));
         }
         results.push(result);
     }
     Ok(results)
 }
 
-/// Cuts the messages of the errors if the answer is too long with them.
+/// Cuts the messages of the errors if the response is too long with them.
 pub(crate) fn shorten(
     room: Option<ResponseRoom>,
     mut batch: api::AssociationBatchResponse<'_>,

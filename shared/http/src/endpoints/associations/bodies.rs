@@ -2,7 +2,7 @@
 
 use crate::endpoints::common::schema_request;
 use crate::endpoints::common::schema_request::SCHEMA_REQUEST;
-use crate::protocol::read::{Members, Mismatch, boolean, constant, list, string};
+use crate::protocol::read::{BodyError, Members, boolean, constant, list, string};
 use crate::protocol::shape::Shape::{Choice, Flag, List, Object, Text};
 use crate::protocol::shape::{Type, always, names, nullable};
 use registrar_formats::json_text::Value;
@@ -139,30 +139,30 @@ impl OpType {
 pub(crate) fn read_request(
     value: Value<'_>,
     op: fn(AssociationInfo) -> AssociationOp,
-) -> Result<AssociationRequest, Mismatch> {
+) -> Result<AssociationRequest, BodyError> {
     request(Members::of(value, &CREATE_OR_UPDATE_REQUEST)?, |value| info(Members::of(value, &INFO_REQUEST)?).map(op))
 }
 
 /// Reads the body of a batch of reads.
-pub(crate) fn read_gets(value: Value<'_>) -> Result<Vec<AssociationGet>, Mismatch> {
+pub(crate) fn read_gets(value: Value<'_>) -> Result<Vec<AssociationGet>, BodyError> {
     let members = Members::of(value, &BATCH_GET_REQUEST)?;
     Ok(members.get("requests", |value| list(value, |value| read_get(value).map(Some)))?.unwrap_or_default())
 }
 
 /// Reads the body of a batch of changes. Absent requests are an empty list.
-pub(crate) fn read_batch(value: Value<'_>) -> Result<Vec<AssociationRequest>, Mismatch> {
+pub(crate) fn read_batch(value: Value<'_>) -> Result<Vec<AssociationRequest>, BodyError> {
     let members = Members::of(value, &BATCH_REQUEST)?;
     Ok(members.get("requests", |value| list(value, |value| read_op_request(value).map(Some)))?.unwrap_or_default())
 }
 
-fn read_op_request(value: Value<'_>) -> Result<AssociationRequest, Mismatch> {
+fn read_op_request(value: Value<'_>) -> Result<AssociationRequest, BodyError> {
     request(Members::of(value, &OP_REQUEST)?, read_op)
 }
 
 fn request(
     members: Members<'_>,
-    op: impl Fn(Value<'_>) -> Result<AssociationOp, Mismatch>,
-) -> Result<AssociationRequest, Mismatch> {
+    op: impl Fn(Value<'_>) -> Result<AssociationOp, BodyError>,
+) -> Result<AssociationRequest, BodyError> {
     let ops = members.get("associations", |value| list(value, |value| op(value).map(Some)))?;
     Ok(AssociationRequest {
         resource_name: members.get("resourceName", string)?,
@@ -173,11 +173,11 @@ fn request(
     })
 }
 
-fn read_op(value: Value<'_>) -> Result<AssociationOp, Mismatch> {
+fn read_op(value: Value<'_>) -> Result<AssociationOp, BodyError> {
     let members = Members::of(value, &OP)?;
     let op_type = members.get("opType", |value| constant(value, "OpType", OpType::VARIANTS, OpType::name))?;
     let missing = "Could not resolve subtype of `AssociationOp`: missing type id property 'opType'";
-    Ok(match op_type.ok_or_else(|| Mismatch(missing.to_owned()))? {
+    Ok(match op_type.ok_or_else(|| BodyError(missing.to_owned()))? {
         OpType::Create => AssociationOp::Create(info(members)?),
         OpType::Upsert => AssociationOp::Upsert(info(members)?),
         OpType::Delete => AssociationOp::Delete {
@@ -187,7 +187,7 @@ fn read_op(value: Value<'_>) -> Result<AssociationOp, Mismatch> {
     })
 }
 
-fn info(members: Members<'_>) -> Result<AssociationInfo, Mismatch> {
+fn info(members: Members<'_>) -> Result<AssociationInfo, BodyError> {
     Ok(AssociationInfo {
         subject: members.get("subject", string)?,
         association_type: members.get("associationType", string)?,
@@ -198,7 +198,7 @@ fn info(members: Members<'_>) -> Result<AssociationInfo, Mismatch> {
     })
 }
 
-fn read_get(value: Value<'_>) -> Result<AssociationGet, Mismatch> {
+fn read_get(value: Value<'_>) -> Result<AssociationGet, BodyError> {
     let members = Members::of(value, &GET_REQUEST)?;
     Ok(AssociationGet {
         resource_name: members.get("resourceName", string)?,
@@ -212,7 +212,7 @@ fn read_get(value: Value<'_>) -> Result<AssociationGet, Mismatch> {
     })
 }
 
-fn lifecycle(value: Value<'_>) -> Result<Option<Lifecycle>, Mismatch> {
+fn lifecycle(value: Value<'_>) -> Result<Option<Lifecycle>, BodyError> {
     constant(value, "LifecyclePolicy", Lifecycle::ALL, Lifecycle::name)
 }
 
@@ -221,7 +221,7 @@ mod tests {
     use super::*;
     use crate::protocol::read::{Body, parse};
 
-    fn with<T>(body: &str, read: impl FnOnce(Value<'_>) -> Result<T, Mismatch>) -> Result<T, Mismatch> {
+    fn with<T>(body: &str, read: impl FnOnce(Value<'_>) -> Result<T, BodyError>) -> Result<T, BodyError> {
         match parse(body.as_bytes())? {
             Body::Present(json) => read(json.root()),
             Body::Missing => panic!("no body"),
@@ -260,16 +260,16 @@ mod tests {
             ("{\"associations\":[{\"lifecycle\":\"weak\"}]}", "accepted for Enum class: [STRONG, WEAK]"),
             ("{\"associations\":[{\"schema\":\"x\"}]}", "`SchemaRequest` from String"),
         ] {
-            let Mismatch(message) = with(body, create).unwrap_err();
+            let BodyError(message) = with(body, create).unwrap_err();
             assert!(message.contains(part), "{body}: {message}");
         }
         for (op, part) in [("{}", "missing type id property 'opType'"), ("{\"opType\":\"create\"}", "[CREATE, UPSERT,")]
         {
             let body = format!("{{\"requests\":[{{\"associations\":[{op}]}}]}}");
-            let Mismatch(message) = with(&body, read_batch).unwrap_err();
+            let BodyError(message) = with(&body, read_batch).unwrap_err();
             assert!(message.contains(part), "{body}: {message}");
         }
-        let Mismatch(message) = with("{\"requests\":[{\"associationTypes\":\"key\"}]}", read_gets).unwrap_err();
+        let BodyError(message) = with("{\"requests\":[{\"associationTypes\":\"key\"}]}", read_gets).unwrap_err();
         assert!(message.contains("`ArrayList` from String"), "{message}");
     }
 }

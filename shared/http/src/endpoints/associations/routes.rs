@@ -6,13 +6,13 @@ use super::parameters::{CASCADE_LIFECYCLE, DRY_RUN, INCLUDE_SCHEMAS, LIFECYCLE, 
 use crate::endpoints::common::answers::{show_associated, show_association};
 use crate::endpoints::common::timeout::REGISTER;
 use crate::protocol::conditions::IF_MODE;
-use crate::protocol::failure::Failure;
+use crate::protocol::error_response::ErrorResponse;
 use crate::protocol::parameters::{ASSOCIATION_TYPE, CONTEXT, LIMIT, OFFSET, Parameter, RESOURCE_TYPE};
-use crate::protocol::refusal::Refusal;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorBody;
@@ -23,7 +23,7 @@ use registrar_api::ErrorCode::{
 };
 use registrar_model::{ANY_NAME, ContextName, Lifecycle};
 use registrar_registry::{
-    Associated, AssociationFilter, AssociationOp, AssociationRequest, RegistryError, ResourceAssociation,
+    AssociationFilter, AssociationOp, AssociationRequest, RegistryError, ResourceAssociation, ResourceAssociations,
 };
 
 const GROUP: &str = "Associations";
@@ -33,9 +33,9 @@ const CREATE_EXAMPLE: &str = r#"{"resourceName":"orders","resourceNamespace":"lk
 pub(crate) static FIND: Route = Route::get(
     "/associations",
     &find,
-    About {
+    RouteInfo {
         id: "findAssociations",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List associations by name",
         activity: "listing associations",
@@ -46,7 +46,7 @@ pub(crate) static FIND: Route = Route::get(
 .query(&[&RESOURCE_NAME, &RESOURCE_NAMESPACE, &RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);
 
-async fn find(call: Call) -> Answer {
+async fn find(call: Call) -> HandlerResult {
     let named = |name: &'static Parameter| {
         call.query.first(name).filter(|name| !name.is_empty()).unwrap_or(ANY_NAME).to_owned()
     };
@@ -56,9 +56,9 @@ async fn find(call: Call) -> Answer {
 pub(crate) static OF_NAME: Route = Route::get(
     "/associations/resources/{resourceNamespace}/{resourceName}",
     &of_name,
-    About {
+    RouteInfo {
         id: "getAssociationsByResourceName",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List the associations of topics, by name",
         activity: "listing associations",
@@ -70,11 +70,11 @@ pub(crate) static OF_NAME: Route = Route::get(
 .query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);
 
-async fn of_name(call: Call) -> Answer {
+async fn of_name(call: Call) -> HandlerResult {
     by_name(&call, call.param("resourceNamespace"), call.param("resourceName")).await
 }
 
-async fn by_name(call: &Call, namespace: &str, name: &str) -> Answer {
+async fn by_name(call: &Call, namespace: &str, name: &str) -> HandlerResult {
     check_enabled(call)?;
     let filter = filter(call)?;
     page(call, call.registry().associations_by_name(namespace, name, &filter).await?)
@@ -83,9 +83,9 @@ async fn by_name(call: &Call, namespace: &str, name: &str) -> Answer {
 pub(crate) static OF_RESOURCE: Route = Route::get(
     "/associations/resources/{resourceId}",
     &of_resource,
-    About {
+    RouteInfo {
         id: "getAssociationsByResourceId",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List the associations of a topic, by its id",
         activity: "listing associations",
@@ -96,7 +96,7 @@ pub(crate) static OF_RESOURCE: Route = Route::get(
 .query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &LIFECYCLE, &OFFSET, &LIMIT])
 .errors(&[NotFound]);
 
-async fn of_resource(call: Call) -> Answer {
+async fn of_resource(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let filter = filter(&call)?;
     page(&call, call.registry().associations_of_resource(call.param("resourceId"), &filter).await?)
@@ -105,9 +105,9 @@ async fn of_resource(call: Call) -> Answer {
 pub(crate) static OF_SUBJECT: Route = Route::get(
     "/associations/subjects/{subject}",
     &of_subject,
-    About {
+    RouteInfo {
         id: "getAssociationsBySubject",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "List the associations with a subject",
         activity: "listing associations",
@@ -119,13 +119,13 @@ pub(crate) static OF_SUBJECT: Route = Route::get(
 .errors(&[NotFound]);
 
 /// The name counts as it is written.
-async fn of_subject(call: Call) -> Answer {
+async fn of_subject(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let filter = filter(&call)?;
     page(&call, call.registry().associations_of_subject(call.param("subject"), &filter).await?)
 }
 
-fn page(call: &Call, found: Vec<ResourceAssociation>) -> Answer {
+fn page(call: &Call, found: Vec<ResourceAssociation>) -> HandlerResult {
     let page = call.page(call.options().schema_limits)?.of(found);
     json(&page.iter().map(show_association).collect::<Vec<_>>())
 }
@@ -133,9 +133,9 @@ fn page(call: &Call, found: Vec<ResourceAssociation>) -> Answer {
 pub(crate) static CREATE: Route = Route::post(
     "/associations",
     &create,
-    About {
+    RouteInfo {
         id: "createAssociation",
-        rule: Rule::EachFound(Action::ChangeAssociations),
+        rule: AccessRule::EachFound(Action::ChangeAssociations),
         group: GROUP,
         summary: "Associate a topic with subjects",
         activity: "creating associations",
@@ -155,7 +155,7 @@ pub(crate) static CREATE: Route = Route::post(
 .body(&CREATE_OR_UPDATE_REQUEST, CREATE_EXAMPLE)
 .errors(CHANGE_ERRORS);
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let mut request = call.read("createAssociation.request", |value| read_request(value, AssociationOp::Create))?;
     put_in_context(&call, std::slice::from_mut(&mut request)).await?;
@@ -165,9 +165,9 @@ async fn create(call: Call) -> Answer {
 pub(crate) static UPSERT: Route = Route::put(
     "/associations/resources/{resourceId}",
     &upsert,
-    About {
+    RouteInfo {
         id: "createOrUpdateAssociation",
-        rule: Rule::EachFound(Action::ChangeAssociations),
+        rule: AccessRule::EachFound(Action::ChangeAssociations),
         group: GROUP,
         summary: "Associate a topic with subjects, or give it other schemas",
         activity: "changing associations",
@@ -186,7 +186,7 @@ pub(crate) static UPSERT: Route = Route::put(
 .body(&CREATE_OR_UPDATE_REQUEST, CREATE_EXAMPLE)
 .errors(CHANGE_ERRORS);
 
-async fn upsert(call: Call) -> Answer {
+async fn upsert(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let mut request =
         call.read("createOrUpdateAssociation.request", |value| read_request(value, AssociationOp::Upsert))?;
@@ -222,9 +222,9 @@ const CHANGE_ERRORS: &[registrar_api::ErrorCode] = &[
 pub(crate) static DELETE: Route = Route::delete(
     "/associations/resources/{resourceId}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteAssociations",
-        rule: Rule::EachFound(Action::ChangeAssociations),
+        rule: AccessRule::EachFound(Action::ChangeAssociations),
         group: GROUP,
         summary: "Delete associations of a topic",
         activity: "deleting associations",
@@ -236,21 +236,21 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&RESOURCE_TYPE, &ASSOCIATION_TYPE, &CASCADE_LIFECYCLE, &DRY_RUN, &IF_MODE])
 .errors(&[AssociationNotFound, AssociationFrozen, Denied, Referenced, NotFound]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let types: Vec<String> = call.query.all(&ASSOCIATION_TYPE).map(str::to_owned).collect();
     let (cascade, dry_run) = (call.query.flag(&CASCADE_LIFECYCLE), call.query.flag(&DRY_RUN));
     let (id, resource_type) = (call.param("resourceId"), call.query.first(&RESOURCE_TYPE));
     call.registry().delete_associations(id, &types, resource_type, cascade, dry_run).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 pub(crate) static BATCH_GET: Route = Route::post(
     "/associations:batchGet",
     &batch_get,
-    About {
+    RouteInfo {
         id: "batchGetAssociations",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List the associations of several topics",
         activity: "listing associations",
@@ -264,7 +264,7 @@ pub(crate) static BATCH_GET: Route = Route::post(
 .body(&BATCH_GET_REQUEST, r#"{"requests":[{"resourceId":"5c4a1d2e"}]}"#)
 .errors(&[InvalidAssociation, NotFound]);
 
-async fn batch_get(call: Call) -> Answer {
+async fn batch_get(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let gets = call.read("batchGetAssociations.request", read_gets)?;
     let found = call.registry().get_associations_batch(&gets, call.query.flag(&INCLUDE_SCHEMAS)).await?;
@@ -274,9 +274,9 @@ async fn batch_get(call: Call) -> Answer {
 pub(crate) static BATCH_MUTATE: Route = Route::post(
     "/associations:batchMutate",
     &batch_mutate,
-    About {
+    RouteInfo {
         id: "mutateAssociations",
-        rule: Rule::EachFound(Action::ChangeAssociations),
+        rule: AccessRule::EachFound(Action::ChangeAssociations),
         group: GROUP,
         summary: "Change the associations of several topics",
         activity: "changing associations",
@@ -296,7 +296,7 @@ pub(crate) static BATCH_MUTATE: Route = Route::post(
 )
 .errors(&[InvalidAssociation, NotFound]);
 
-async fn batch_mutate(call: Call) -> Answer {
+async fn batch_mutate(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let mut requests = call.read("mutateAssociations.request", read_batch)?;
     put_in_context(&call, &mut requests).await?;
@@ -304,24 +304,24 @@ async fn batch_mutate(call: Call) -> Answer {
     results(&call, "creating association", done)
 }
 
-/// Each request of a batch has an answer or an error of its own. `doing` is for errors without a code of their own there.
-fn results(call: &Call, doing: &str, done: Vec<Result<Associated, RegistryError>>) -> Answer {
+/// Each request of a batch has a response or an error of its own. `doing` is for errors without a code of their own there.
+fn results(call: &Call, doing: &str, done: Vec<Result<ResourceAssociations, RegistryError>>) -> HandlerResult {
     let (mut answers, mut errors) = (Vec::new(), Vec::new());
     for (place, result) in done.into_iter().enumerate() {
         match result {
-            Ok(answer) => answers.push((place, answer)),
+            Ok(response) => answers.push((place, response)),
             Err(error) => {
                 let refusal = call.refusal(error.into());
                 if let Some(detail) = &refusal.detail {
-                    tracing::error!(place, answer = refusal.message, detail, "failed in a batch");
+                    tracing::error!(place, response = refusal.message, detail, "failed in a batch");
                 }
                 errors.push((place, in_batch(refusal, doing)));
             }
         }
     }
-    let answers = answers
-        .iter()
-        .map(|(place, answer)| (*place, api::AssociationResult { error: None, result: Some(show_associated(answer)) }));
+    let answers = answers.iter().map(|(place, response)| {
+        (*place, api::AssociationResult { error: None, result: Some(show_associated(response)) })
+    });
     let errors =
         errors.into_iter().map(|(place, error)| (place, api::AssociationResult { error: Some(error), result: None }));
     let mut results: Vec<_> = answers.chain(errors).collect();
@@ -333,7 +333,7 @@ fn results(call: &Call, doing: &str, done: Vec<Result<Associated, RegistryError>
 }
 
 /// In a batch a subject that is read-only is an error of the server, as it is in Confluent's.
-fn in_batch(refusal: Refusal, doing: &str) -> ErrorBody {
+fn in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     let general = matches!(refusal.code, Denied | Internal) && refusal.detail.is_none();
     let (_, ErrorBody { error_code, message }) = refusal.into_parts();
     if !general {
@@ -343,7 +343,7 @@ fn in_batch(refusal: Refusal, doing: &str) -> ErrorBody {
 }
 
 /// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all of them.
-async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), Failure> {
+async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), RequestError> {
     let name = call.query.text(&CONTEXT);
     if let Some(context) =
         ContextName::parse_lenient(&name).filter(|context| !context.is_default() && !name.starts_with(":."))
@@ -355,13 +355,13 @@ async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Res
 }
 
 /// With associations switched off their paths are unknown.
-fn check_enabled(call: &Call) -> Result<(), Failure> {
-    if call.registry().settings().associations { Ok(()) } else { Err(Failure::NotFound) }
+fn check_enabled(call: &Call) -> Result<(), RequestError> {
+    if call.registry().settings().associations { Ok(()) } else { Err(RequestError::NotFound) }
 }
 
-fn filter(call: &Call) -> Result<AssociationFilter, Failure> {
+fn filter(call: &Call) -> Result<AssociationFilter, RequestError> {
     let lifecycle = call.query.first(&LIFECYCLE).filter(|name| !name.is_empty());
-    let lifecycle = lifecycle.map(|name| Lifecycle::parse(name).ok_or(Failure::NotFound)).transpose()?;
+    let lifecycle = lifecycle.map(|name| Lifecycle::parse(name).ok_or(RequestError::NotFound)).transpose()?;
     Ok(AssociationFilter {
         resource_type: call.query.first(&RESOURCE_TYPE).map(str::to_owned),
         association_types: call.query.all(&ASSOCIATION_TYPE).map(str::to_owned).collect(),

@@ -1,27 +1,27 @@
 //! The list of everything in the table.
 
 use super::GROUP;
-use crate::gate::scan_sealing;
+use crate::auth::scan_cursor_key;
 use crate::protocol::cursor;
 use crate::protocol::parameters::{CURSOR, Parameter, flag};
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::{Action, AuthMethod, Resource};
 use registrar_api as api;
 use registrar_registry::InventoryPage;
 use registrar_store::InventoryItem;
-use registrar_store::table::Address;
+use registrar_store::table::PrimaryKey;
 
 static HISTORY: Parameter = flag("history", "Whether the times and authors of versions are included.");
 
 pub(crate) static GET: Route = Route::get(
     "/x/inventory",
     &get,
-    About {
+    RouteInfo {
         id: "getInventory",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "List all subjects, also those that have only settings or drafts",
         activity: "reading the inventory",
@@ -33,14 +33,14 @@ pub(crate) static GET: Route = Route::get(
 .scans()
 .no_store();
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     // Anonymous reading must not let strangers scan the table, or count its API keys and audit events.
     let is_stranger =
         call.caller.as_ref().is_some_and(|caller| caller.permissions.principal.method() == AuthMethod::Anonymous);
     if is_stranger && !call.options().gate.only_reports() {
-        call.registry().demand(Action::ReadAudit, Resource::Registry)?;
+        call.registry().require_permission(Action::ReadAudit, Resource::Registry)?;
     }
-    let after = cursor::read(&call.query, scan_sealing(call.caller.as_ref()), address)?;
+    let after = cursor::read(&call.query, scan_cursor_key(call.caller.as_ref()), address)?;
     let InventoryPage { items, hidden_scopes, hidden_deks, next } =
         call.registry().inventory(after.as_ref(), call.query.flag(&HISTORY)).await?;
     let mut page = api::Inventory { hidden_subjects: hidden_scopes, hidden_deks, ..api::Inventory::default() };
@@ -50,12 +50,15 @@ async fn get(call: Call) -> Answer {
     page.settings.sort();
     page.drafts.sort();
     page.history.sort_by(|left, right| (&left.subject, left.version).cmp(&(&right.subject, right.version)));
-    Ok(Answered { next: next.map(|Address { pk, sk }| serde_json::json!([pk, sk]).to_string()), ..json(&page)? })
+    Ok(HandlerOutput {
+        next: next.map(|PrimaryKey { pk, sk }| serde_json::json!([pk, sk]).to_string()),
+        ..json(&page)?
+    })
 }
 
-fn address(position: &str) -> Option<Address> {
+fn address(position: &str) -> Option<PrimaryKey> {
     let (pk, sk): (String, String) = serde_json::from_str(position).ok()?;
-    (!pk.is_empty() && !sk.is_empty()).then_some(Address { pk, sk })
+    (!pk.is_empty() && !sk.is_empty()).then_some(PrimaryKey { pk, sk })
 }
 
 fn add(page: &mut api::Inventory, item: InventoryItem) {

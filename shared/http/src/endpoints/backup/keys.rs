@@ -2,12 +2,12 @@
 
 use super::GROUP;
 use crate::endpoints::access::keys::check_key;
-use crate::protocol::failure::Failure;
 use crate::protocol::random::random;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named};
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use registrar_access::{Action, AuthMethod, Resource};
@@ -17,9 +17,9 @@ use registrar_store::{KeyId, KeyItem, SecretHash};
 pub(crate) static EXPORT: Route = Route::post(
     "/x/backup",
     &export,
-    About {
+    RouteInfo {
         id: "exportKeys",
-        rule: Rule::Registry(Action::ManageKeys),
+        rule: AccessRule::Registry(Action::ManageKeys),
         group: GROUP,
         summary: "Read the API keys with the hashes of their secrets",
         activity: "exporting the keys",
@@ -30,22 +30,22 @@ pub(crate) static EXPORT: Route = Route::post(
 .writes()
 .secret();
 
-async fn export(call: Call) -> Answer {
+async fn export(call: Call) -> HandlerResult {
     demand_administrator(&call)?;
     json(&call.registry().export_keys().await?.into_iter().map(show).collect::<Vec<_>>())
 }
 
 /// Where everybody may write, neither a history nor a key proves anything.
-pub(super) fn demand_administrator(call: &Call) -> Result<(), Failure> {
+pub(super) fn demand_administrator(call: &Call) -> Result<(), RequestError> {
     let caller = call.caller.as_ref().filter(|caller| caller.permissions.principal.method() != AuthMethod::Anonymous);
     if caller.is_none() || call.options().gate.only_reports() {
-        return Err(Failure::Open);
+        return Err(RequestError::Open);
     }
     Ok(call.registry().insist(Action::ManageKeys, Resource::Registry)?)
 }
 
-pub(super) async fn restore(call: &Call) -> Result<(), Failure> {
-    let invalid = |why: &str| Failure::BadRequest(format!("Invalid key: {why}"));
+pub(super) async fn restore(call: &Call) -> Result<(), RequestError> {
+    let invalid = |why: &str| RequestError::BadRequest(format!("Invalid key: {why}"));
     let key = read(call.read_own("restore.request")?).ok_or_else(|| invalid("its id or a hash has another form"))?;
     check_key(&key)?;
     call.registry().begin_policy(random()?).await?;

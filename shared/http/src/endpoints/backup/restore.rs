@@ -11,17 +11,17 @@ use crate::endpoints::key_registry::{deks, keks};
 use crate::endpoints::states::routes as states;
 use crate::endpoints::subjects::versions;
 use crate::protocol::conditions::{IF_ID, IF_MODE};
-use crate::protocol::failure::Failure;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Any, Choice, Integer, Object, Text, Time};
 use crate::protocol::shape::{Type, always, sometimes};
-use crate::service::call::{Answer, Answered, Call};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::{Action, Resource};
 use registrar_api::ErrorCode;
 use registrar_formats::json_text::KeyOrder;
 use registrar_model::{Guid, Subject};
-use registrar_registry::{History, Original};
+use registrar_registry::{Authorship, RestoredAttributes};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -114,9 +114,9 @@ struct SentHistory {
 pub(crate) static RESTORE: Route = Route::post(
     "/x/restore",
     &restore,
-    About {
+    RouteInfo {
         id: "restore",
-        rule: Rule::EachFound(Action::ImportSchema),
+        rule: AccessRule::EachFound(Action::ImportSchema),
         group: GROUP,
         summary: "Repeat a write of another registry",
         activity: "restoring",
@@ -165,23 +165,24 @@ const ERRORS: &[ErrorCode] = &[
     ErrorCode::InvalidState,
 ];
 
-async fn restore(call: Call) -> Answer {
+async fn restore(call: Call) -> HandlerResult {
     let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
     if history.is_some() || matches!(part, Part::Key | Part::Policy) {
         demand_administrator(&call)?;
     } else if part != Part::Ids {
-        call.registry().demand(Action::ImportSchema, Resource::Context(Subject::parse(&subject).context()))?;
+        call.registry()
+            .require_permission(Action::ImportSchema, Resource::Context(Subject::parse(&subject).context()))?;
     }
     let value = call.read("restore.request", |body| {
-        Ok::<_, Failure>(body.get("value").map(|value| value.to_text(KeyOrder::Kept)).unwrap_or_default())
+        Ok::<_, RequestError>(body.get("value").map(|value| value.to_text(KeyOrder::Kept)).unwrap_or_default())
     })?;
     if matches!(part, Part::Draft | Part::Policy) && number.is_some_and(|number| number > MAX_COUNTER) {
-        return Err(Failure::BadRequest(format!(
+        return Err(RequestError::BadRequest(format!(
             "Invalid number: that of a draft or a policy is at most {MAX_COUNTER}"
         )));
     }
     let history = history.map(SentHistory::checked).transpose()?;
-    let original = Original { history, number: number.and_then(|number| number.try_into().ok()) };
+    let original = RestoredAttributes { history, number: number.and_then(|number| number.try_into().ok()) };
     let params = vec![("subject", subject), ("name", kek), ("version", number.unwrap_or(0).to_string())];
     let registry = call.registry().without_aliases().restoring(original);
     let call = Call { registry, params, body: value.into(), ..call };
@@ -194,16 +195,16 @@ async fn restore(call: Call) -> Answer {
         Part::Kek => &keks::CREATE,
         Part::Dek => &deks::CREATE,
         Part::Policy => &policy::PUT,
-        Part::Ids => return super::ids::reserve(&call).await.map(|()| Answered::with("")),
-        Part::Key => return keys::restore(&call).await.map(|()| Answered::with("")),
+        Part::Ids => return super::ids::reserve(&call).await.map(|()| HandlerOutput::with("")),
+        Part::Key => return keys::restore(&call).await.map(|()| HandlerOutput::with("")),
     };
-    // The answer about a DEK may have its key in clear.
-    route.run(call).await.map(|_| Answered::with(""))
+    // The response about a DEK may have its key in clear.
+    route.run(call).await.map(|_| HandlerOutput::with(""))
 }
 
 impl SentHistory {
-    fn checked(self) -> Result<History, Failure> {
-        let invalid = |why: &str| Failure::BadRequest(format!("Invalid history: {why}"));
+    fn checked(self) -> Result<Authorship, RequestError> {
+        let invalid = |why: &str| RequestError::BadRequest(format!("Invalid history: {why}"));
         if self.ts.max(self.update_ts.unwrap_or(0)) > MAX_TIME {
             return Err(invalid("a time lies after the year 9999"));
         }
@@ -212,6 +213,6 @@ impl SentHistory {
         }
         let guid =
             self.guid.map(|text| Guid::parse(&text).ok_or_else(|| invalid("the guid is not a UUID"))).transpose()?;
-        Ok(History { written: self.ts, author: self.created_by, guid, updated: self.update_ts })
+        Ok(Authorship { written: self.ts, author: self.created_by, guid, updated: self.update_ts })
     }
 }

@@ -1,12 +1,12 @@
 //! Reading and switching the feed.
 
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{LIMIT, Parameter, integer, text};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
-use crate::{Access, Limits};
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
+use crate::{Limits, RouteSet};
 use registrar_access::{Action, Resource};
 use registrar_api as api;
 use registrar_api::ErrorCode::{CursorGone, Denied, FeedOff};
@@ -34,9 +34,9 @@ static WAIT: Parameter = integer(
 pub(crate) static LIST: Route = Route::get(
     "/x/changes",
     &list,
-    About {
+    RouteInfo {
         id: "listChanges",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: "Changes",
         summary: "Read the feed of changes",
         activity: "reading the feed",
@@ -50,19 +50,20 @@ pub(crate) static LIST: Route = Route::get(
 .errors(&[FeedOff, CursorGone])
 .no_store();
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let (options, store) = (call.options(), call.registry().store());
     if options.replica {
-        return Err(Failure::NoFeedOfReplica);
+        return Err(RequestError::NoFeedOfReplica);
     }
     let limit = call.page(Limits { default: 100, max: 1_000 })?.limit;
     let wait = u64::try_from(call.query.integer(&WAIT, 0)?)
-        .map_err(|_| Failure::BadRequest("Query parameter 'wait' is negative".to_owned()))?;
+        .map_err(|_| RequestError::BadRequest("Query parameter 'wait' is negative".to_owned()))?;
     let text = call.query.first(&AFTER).filter(|text| !text.is_empty());
-    let invalid = || Failure::BadRequest("Query parameter 'after' is neither a cursor of the feed nor now".to_owned());
+    let invalid =
+        || RequestError::BadRequest("Query parameter 'after' is neither a cursor of the feed nor now".to_owned());
     let mut after =
         text.filter(|&text| text != "now").map(|text| FeedCursor::parse(text).ok_or_else(invalid)).transpose()?;
-    if options.access == Access::All && !options.feed.is_read_only {
+    if options.access == RouteSet::All && !options.feed.is_read_only {
         store.number_changes(options.values.get(&declared::REGISTRAR_CHANGES_DAYS), ROUNDS).await?;
     }
     if text == Some("now") {
@@ -83,7 +84,7 @@ async fn next_page(
     mut after: Option<FeedCursor>,
     limit: usize,
     seconds: u64,
-) -> Result<FeedPage, Failure> {
+) -> Result<FeedPage, RequestError> {
     let (store, began) = (call.registry().store(), call.now());
     let mut waited_at = None;
     loop {
@@ -98,7 +99,7 @@ async fn next_page(
         {
             return match waited_at {
                 Some(cursor) if call.caller.is_some() => {
-                    Err(Failure::WaitEnded(format!("after={cursor}&limit={limit}")))
+                    Err(RequestError::WaitEnded(format!("after={cursor}&limit={limit}")))
                 }
                 _ => Ok(page),
             };
@@ -112,9 +113,9 @@ async fn next_page(
 pub(crate) static SWITCH: Route = Route::put(
     "/x/changes",
     &switch,
-    About {
+    RouteInfo {
         id: "switchChanges",
-        rule: Rule::Registry(Action::UpdateConfig),
+        rule: AccessRule::Registry(Action::UpdateConfig),
         group: "Changes",
         summary: "Turn the feed of changes on or off",
         activity: "switching the feed",
@@ -125,7 +126,7 @@ pub(crate) static SWITCH: Route = Route::put(
 .named_body(api::FeedSwitch::NAME, r#"{"enabled":true}"#)
 .errors(&[Denied]);
 
-async fn switch(call: Call) -> Answer {
+async fn switch(call: Call) -> HandlerResult {
     let switch: api::FeedSwitch = call.read_own("switchChanges.request")?;
     if !switch.enabled {
         // It pauses every exporter, and webhooks lose changes for good.

@@ -1,14 +1,14 @@
 //! The state of webhooks and their dead letters. No call names a destination: only the settings do.
 
 use crate::Limits;
-use crate::gate::sealing;
+use crate::auth::sealing;
 use crate::protocol::cursor;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{CURSOR, LIMIT};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use bytes::Bytes;
 use registrar_access::{Action, Resource};
 use registrar_api as api;
@@ -23,9 +23,9 @@ const MOST_COUNTED: usize = 1_000;
 pub(crate) static LIST: Route = Route::get(
     "/x/webhooks",
     &list,
-    About {
+    RouteInfo {
         id: "listWebhooks",
-        rule: Rule::Registry(Action::ReadAudit),
+        rule: AccessRule::Registry(Action::ReadAudit),
         group: "Changes",
         summary: "List the webhooks with their failures",
         activity: "listing webhooks",
@@ -34,12 +34,12 @@ pub(crate) static LIST: Route = Route::get(
 )
 .no_store();
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let store = call.registry().store();
     let (all, mut webhooks) = (store.all_progress(WEBHOOK).await?, Vec::new());
     let feed = store.feed().await?;
     for (name, progress) in all.into_iter().filter(|(_, progress)| progress.revision > 0) {
-        let notes = WebhookNotes::of(&progress).map_err(Failure::Internal)?;
+        let notes = WebhookNotes::of(&progress).map_err(RequestError::Internal)?;
         let state = match notes {
             WebhookNotes { is_unconfigured: true, .. } => "NOT_CONFIGURED",
             _ if !feed.is_on => "FEED_OFF",
@@ -69,9 +69,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static FORGET: Route = Route::delete(
     "/x/webhooks/{webhook}",
     &forget,
-    About {
+    RouteInfo {
         id: "forgetWebhook",
-        rule: Rule::Registry(Action::UpdateConfig),
+        rule: AccessRule::Registry(Action::UpdateConfig),
         group: "Changes",
         summary: "Forget the progress and the dead letters of a webhook",
         activity: "forgetting a webhook",
@@ -81,18 +81,18 @@ pub(crate) static FORGET: Route = Route::delete(
 .details("A webhook that is still in the settings begins again, with the next change.")
 .errors(&[WebhookNotFound]);
 
-async fn forget(call: Call) -> Answer {
+async fn forget(call: Call) -> HandlerResult {
     call.registry().insist(Action::UpdateConfig, Resource::Registry)?;
     call.registry().forget_webhook(call.param("webhook")).await?;
-    Ok(Answered::with(Bytes::new()))
+    Ok(HandlerOutput::with(Bytes::new()))
 }
 
 pub(crate) static DEAD_LETTERS: Route = Route::get(
     "/x/webhooks/{webhook}/dead-letters",
     &dead_letters,
-    About {
+    RouteInfo {
         id: "listDeadLetters",
-        rule: Rule::Registry(Action::ReadAudit),
+        rule: AccessRule::Registry(Action::ReadAudit),
         group: "Changes",
         summary: "List the changes that a webhook could not deliver",
         activity: "listing dead letters",
@@ -103,7 +103,7 @@ pub(crate) static DEAD_LETTERS: Route = Route::get(
 .errors(&[WebhookNotFound])
 .no_store();
 
-async fn dead_letters(call: Call) -> Answer {
+async fn dead_letters(call: Call) -> HandlerResult {
     let (name, limit) = (call.param("webhook"), call.page(Limits { default: 100, max: 1_000 })?.limit);
     let after = cursor::read(&call.query, sealing(call.caller.as_ref()), |text| text.parse().ok())?;
     call.registry().demand_webhook(name).await?;
@@ -118,15 +118,15 @@ async fn dead_letters(call: Call) -> Answer {
         error: letter.error,
         failed: letter.failed,
     });
-    Ok(Answered { next, ..json(&shown.collect::<Vec<_>>())? })
+    Ok(HandlerOutput { next, ..json(&shown.collect::<Vec<_>>())? })
 }
 
 pub(crate) static RESEND: Route = Route::post(
     "/x/webhooks/{webhook}/resend",
     &resend,
-    About {
+    RouteInfo {
         id: "resendWebhook",
-        rule: Rule::Registry(Action::UpdateConfig),
+        rule: AccessRule::Registry(Action::UpdateConfig),
         group: "Changes",
         summary: "Send the dead letters of a webhook again",
         activity: "asking a webhook to send again",
@@ -137,7 +137,7 @@ pub(crate) static RESEND: Route = Route::post(
 .writes()
 .errors(&[WebhookNotFound]);
 
-async fn resend(call: Call) -> Answer {
+async fn resend(call: Call) -> HandlerResult {
     call.registry().resend_webhook(call.param("webhook")).await?;
-    Ok(Answered::with(Bytes::new()))
+    Ok(HandlerOutput::with(Bytes::new()))
 }

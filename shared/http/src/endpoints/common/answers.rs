@@ -1,10 +1,11 @@
-//! Schemas and their associations in answers (rest-api.md §3.2, §3.3, §3.8).
+//! Schemas and their associations in responses (rest-api.md §3.2, §3.3, §3.8).
 
 use registrar_api as api;
 use registrar_formats::TaggedEntity;
 use registrar_model::{ContextName, SchemaContent, SchemaId, Subject, TOPIC, Version};
 use registrar_registry::{
-    Associated, AssociatedSchema, ListedSchema, Registered, ResourceAssociation, SchemaById, Verdict, VersionedSchema,
+    AssociatedSchema, CompatibilityResult, ListedSchema, Registered, ResourceAssociation, ResourceAssociations,
+    SchemaById, VersionedSchema,
 };
 use std::borrow::Cow;
 
@@ -57,7 +58,7 @@ pub(crate) fn show_by_id(schema: &SchemaById) -> api::SchemaString<'_> {
     }
 }
 
-/// The answer to a registration (§3.8).
+/// The response to a registration (§3.8).
 pub(crate) fn show_registered(registered: &Registered) -> api::RegisterSchemaResponse<'_> {
     let content = &registered.content;
     api::RegisterSchemaResponse {
@@ -85,7 +86,7 @@ pub(crate) fn show_context_id((context, id): &(ContextName, SchemaId)) -> api::C
 
 /// Only a verbose answer has messages, be it an empty list. Advice comes last, so that the messages before it stay where
 /// clients know them.
-pub(crate) fn show_verdict(verdict: &Verdict, verbose: bool) -> api::CompatibilityCheckResponse<'_> {
+pub(crate) fn show_verdict(verdict: &CompatibilityResult, verbose: bool) -> api::CompatibilityCheckResponse<'_> {
     let messages = verdict.messages.iter().chain(&verdict.advice).map(Cow::from);
     api::CompatibilityCheckResponse {
         is_compatible: verdict.is_compatible,
@@ -120,14 +121,14 @@ pub(crate) fn show_association(
     }
 }
 
-pub(crate) fn show_associated<'a>(answer: &'a Associated) -> api::AssociationResponse<'a> {
+pub(crate) fn show_associated<'a>(response: &'a ResourceAssociations) -> api::AssociationResponse<'a> {
     let given = |text: &'a Option<String>| text.as_deref().filter(|text| !text.is_empty()).map(Cow::Borrowed);
     api::AssociationResponse {
-        resource_name: given(&answer.resource_name),
-        resource_namespace: given(&answer.resource_namespace),
-        resource_id: given(&answer.resource_id),
-        resource_type: given(&answer.resource_type),
-        associations: answer.associations.iter().map(show_info).collect(),
+        resource_name: given(&response.resource_name),
+        resource_namespace: given(&response.resource_namespace),
+        resource_id: given(&response.resource_id),
+        resource_type: given(&response.resource_type),
+        associations: response.associations.iter().map(show_info).collect(),
     }
 }
 

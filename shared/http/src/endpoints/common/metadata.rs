@@ -1,12 +1,12 @@
 //! Metadata on the wire (rest-api.md §3.5).
 
-use crate::protocol::read::{Members, Mismatch, map, set, string};
+use crate::protocol::read::{BodyError, Members, map, set, string};
 use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::Metadata;
 
 /// Reads metadata; null members become empty.
-pub(crate) fn read(value: Value<'_>) -> Result<Option<Metadata>, Mismatch> {
+pub(crate) fn read(value: Value<'_>) -> Result<Option<Metadata>, BodyError> {
     let members = Members::like::<api::Metadata<'_>>(value)?;
     Ok(Some(Metadata {
         tags: members.get("tags", |value| map(value, set))?.unwrap_or_default(),

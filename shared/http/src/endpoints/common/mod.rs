@@ -1,4 +1,4 @@
-//! What several features share: the schema in a request, and schemas in answers and errors.
+//! What several features share: the schema in a request, and schemas in responses and errors.
 
 pub(crate) mod answers;
 pub(crate) mod metadata;

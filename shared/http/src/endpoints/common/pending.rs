@@ -1,13 +1,13 @@
 //! The member `pending` of a dry run.
 
 use super::schema_request::{SCHEMA_REQUEST, complete, reference};
-use crate::protocol::read::{Members, Mismatch, boolean, integer, list, string};
+use crate::protocol::read::{BodyError, Members, boolean, integer, list, string};
 use crate::protocol::shape::Shape::{Choice, Flag, Integer, List, Named, Object, Text};
 use crate::protocol::shape::{Type, names, nullable};
 use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::{ContextName, Level, Policy, Reference, Subject, Version};
-use registrar_registry::{Pending, PendingSchema};
+use registrar_registry::{PendingSchema, PendingWrites};
 
 pub(super) static PENDING: Type = Type {
     name: "PendingChanges",
@@ -37,11 +37,11 @@ static PENDING_SCHEMA: Type = Type {
 };
 
 /// Reads the member from the body of a request for a subject in `context`.
-pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<Pending>, Mismatch> {
+pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<PendingWrites>, BodyError> {
     Members::of(body, &SCHEMA_REQUEST)?.get("pending", |value| {
         let members = Members::of(value, &PENDING)?;
         let schemas = members.get("schemas", |all| list(all, |one| schema(one, context).map(Some)))?;
-        Ok(Some(Pending {
+        Ok(Some(PendingWrites {
             schemas: schemas.into_iter().flatten().collect(),
             level: members.get("compatibility", |name| choice(name, Level::parse))?,
             policy: members.get("compatibilityPolicy", |name| choice(name, Policy::parse))?,
@@ -51,13 +51,13 @@ pub(crate) fn read(body: Value<'_>, context: &ContextName) -> Result<Option<Pend
     })
 }
 
-fn choice<T>(value: Value<'_>, parse: fn(&str) -> Option<T>) -> Result<Option<T>, Mismatch> {
-    string(value)?.map(|name| parse(&name).ok_or_else(|| Mismatch("Unknown value".to_owned()))).transpose()
+fn choice<T>(value: Value<'_>, parse: fn(&str) -> Option<T>) -> Result<Option<T>, BodyError> {
+    string(value)?.map(|name| parse(&name).ok_or_else(|| BodyError("Unknown value".to_owned()))).transpose()
 }
 
-fn schema(value: Value<'_>, context: &ContextName) -> Result<((Subject, Version), PendingSchema), Mismatch> {
+fn schema(value: Value<'_>, context: &ContextName) -> Result<((Subject, Version), PendingSchema), BodyError> {
     let incomplete =
-        || Mismatch("A pending schema needs a subject, a version from 1, a text and whole references".to_owned());
+        || BodyError("A pending schema needs a subject, a version from 1, a text and whole references".to_owned());
     let members = Members::of(value, &PENDING_SCHEMA)?;
     let subject = members.get("subject", string)?.ok_or_else(incomplete)?;
     let number = members.get("version", integer)?.ok_or_else(incomplete)?;

@@ -1,12 +1,12 @@
 //! Rule sets on the wire (rest-api.md §3.6).
 
-use crate::protocol::read::{Members, Mismatch, boolean, constant, list, map, set, string};
+use crate::protocol::read::{BodyError, Members, boolean, constant, list, map, set, string};
 use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_model::{EnableAt, Rule, RuleKind, RuleMode, RuleSet};
 
 /// Reads a rule set; missing lists are empty.
-pub(crate) fn read(value: Value<'_>) -> Result<Option<RuleSet>, Mismatch> {
+pub(crate) fn read(value: Value<'_>) -> Result<Option<RuleSet>, BodyError> {
     let members = Members::like::<api::RuleSet<'_>>(value)?;
     let rules = |name| Ok(members.get(name, |value| list(value, rule))?.unwrap_or_default());
     Ok(Some(RuleSet {
@@ -17,7 +17,7 @@ pub(crate) fn read(value: Value<'_>) -> Result<Option<RuleSet>, Mismatch> {
     }))
 }
 
-fn rule(value: Value<'_>) -> Result<Option<Rule>, Mismatch> {
+fn rule(value: Value<'_>) -> Result<Option<Rule>, BodyError> {
     if value.kind() == JsonKind::Null {
         return Ok(None);
     }

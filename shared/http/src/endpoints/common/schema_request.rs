@@ -1,8 +1,8 @@
 //! The body of register, lookup and compatibility (rest-api.md §3.1).
 
 use super::{metadata, rule_set, tags};
-use crate::protocol::failure::Failure;
-use crate::protocol::read::{Body, Members, Mismatch, boolean, integer, list, parse, string};
+use crate::protocol::read::{Body, BodyError, Members, boolean, integer, list, parse, string};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Choice, Flag, Integer, List, Named, Object, Text};
 use crate::protocol::shape::{Type, names, nullable};
 use crate::service::call::Call;
@@ -68,7 +68,7 @@ pub(crate) static TAG_REQUEST: Type = Type {
 };
 
 /// Reads the body.
-pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, Mismatch> {
+pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, BodyError> {
     let members = Members::of(value, &SCHEMA_REQUEST)?;
     let tags = TagChanges {
         add: members.get("schemaTagsToAdd", tags::read)?.unwrap_or_default(),
@@ -92,11 +92,11 @@ pub(crate) fn read(value: Value<'_>) -> Result<SchemaRequest, Mismatch> {
 
 /// Reads the body of a registration as a stored content: nothing is resolved, and the text stays as it is.
 pub fn content_of(body: &str) -> Result<SchemaContent, String> {
-    let Body::Present(json) = parse(body.as_bytes()).map_err(|Mismatch(why)| why)? else {
+    let Body::Present(json) = parse(body.as_bytes()).map_err(|BodyError(why)| why)? else {
         return Err("the body is empty".to_owned());
     };
     let SchemaRequest { schema_type, references, metadata, rule_set, schema, .. } =
-        read(json.root()).map_err(|Mismatch(why)| why)?;
+        read(json.root()).map_err(|BodyError(why)| why)?;
     if let Some(rules) = &rule_set {
         rules.validate().map_err(|error| error.to_string())?;
     }
@@ -114,7 +114,7 @@ pub(super) fn complete(one: ReferenceRequest) -> Option<Reference> {
 }
 
 /// A null reference is one without members, which the registry refuses.
-pub(super) fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, Mismatch> {
+pub(super) fn reference(value: Value<'_>) -> Result<Option<ReferenceRequest>, BodyError> {
     if value.kind() == JsonKind::Null {
         return Ok(Some(ReferenceRequest::default()));
     }
@@ -131,7 +131,7 @@ pub(crate) const SCHEMA_EXAMPLE: &str = r#"{"schemaType":"AVRO","schema":"{\"typ
 
 impl Call {
     /// Reads the body of register, lookup and compatibility.
-    pub(crate) fn schema(&self, argument: &'static str) -> Result<SchemaRequest, Failure> {
+    pub(crate) fn schema(&self, argument: &'static str) -> Result<SchemaRequest, RequestError> {
         self.read(argument, read)
     }
 }
@@ -157,7 +157,7 @@ mod tests {
     use crate::protocol::read::{Body, parse};
     use registrar_formats::{EntityKind, TaggedEntity};
 
-    fn request(body: &str) -> Result<SchemaRequest, Mismatch> {
+    fn request(body: &str) -> Result<SchemaRequest, BodyError> {
         match parse(body.as_bytes())? {
             Body::Present(json) => read(json.root()),
             Body::Missing => panic!("no body"),
@@ -228,7 +228,7 @@ mod tests {
                 "accepted for Enum class: [sr_record, sr_field]",
             ),
         ] {
-            let Mismatch(message) = request(body).unwrap_err();
+            let BodyError(message) = request(body).unwrap_err();
             assert!(message.contains(part), "{body}: {message}");
         }
     }

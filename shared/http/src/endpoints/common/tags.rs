@@ -2,18 +2,18 @@
 
 use super::schema_request::TAG_REQUEST;
 use super::{metadata, rule_set};
-use crate::protocol::read::{Members, Mismatch, constant, integer, list, set, string};
+use crate::protocol::read::{BodyError, Members, constant, integer, list, set, string};
 use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_formats::{EntityKind, TaggedEntity};
 use registrar_registry::{TagChanges, TagRequest};
 
 /// Reads a list of tagged entities; nulls are left out.
-pub(crate) fn read(value: Value<'_>) -> Result<Option<Vec<TaggedEntity>>, Mismatch> {
+pub(crate) fn read(value: Value<'_>) -> Result<Option<Vec<TaggedEntity>>, BodyError> {
     list(value, entity)
 }
 
-fn entity(value: Value<'_>) -> Result<Option<TaggedEntity>, Mismatch> {
+fn entity(value: Value<'_>) -> Result<Option<TaggedEntity>, BodyError> {
     if value.kind() == JsonKind::Null {
         return Ok(None);
     }
@@ -26,19 +26,19 @@ fn entity(value: Value<'_>) -> Result<Option<TaggedEntity>, Mismatch> {
 /// In the order of the reference, whose message about an unknown one lists them.
 pub(crate) const ENTITY_KINDS: [EntityKind; 2] = [EntityKind::Record, EntityKind::Field];
 
-fn entity_place(value: Value<'_>) -> Result<Option<(String, EntityKind)>, Mismatch> {
+fn entity_place(value: Value<'_>) -> Result<Option<(String, EntityKind)>, BodyError> {
     let members = Members::like::<api::SchemaEntity<'_>>(value)?;
     let path = members.get("entityPath", string)?.ok_or_else(|| missing("entityPath"))?;
     let kind = members.get("entityType", |value| constant(value, "EntityType", &ENTITY_KINDS, EntityKind::name))?;
     Ok(Some((path, kind.ok_or_else(|| missing("entityType"))?)))
 }
 
-fn missing(name: &str) -> Mismatch {
-    Mismatch(format!("Missing member \"{name}\""))
+fn missing(name: &str) -> BodyError {
+    BodyError(format!("Missing member \"{name}\""))
 }
 
 /// Reads the body of `POST …/tags`.
-pub(crate) fn request(value: Value<'_>) -> Result<TagRequest, Mismatch> {
+pub(crate) fn request(value: Value<'_>) -> Result<TagRequest, BodyError> {
     let members = Members::of(value, &TAG_REQUEST)?;
     Ok(TagRequest {
         new_version: members.get("newVersion", integer)?.unwrap_or_default(),

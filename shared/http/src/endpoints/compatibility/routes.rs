@@ -5,22 +5,22 @@ use crate::endpoints::common::answers::show_verdict;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::protocol::parameters::NORMALIZE;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{Disabled, InvalidSchema, InvalidVersion, SchemaTooLarge, VersionNotFound};
-use registrar_registry::{CheckOptions, RegistryError, Verdict};
+use registrar_registry::{CheckOptions, CompatibilityResult, RegistryError};
 
 const GROUP: &str = "Compatibility";
 
 pub(crate) static ALL: Route = Route::post(
     "/compatibility/subjects/{subject}/versions",
     &all,
-    About {
+    RouteInfo {
         id: "checkCompatibility",
-        rule: Rule::Subject(Action::CheckCompatibility),
+        rule: AccessRule::Subject(Action::CheckCompatibility),
         group: GROUP,
         summary: "Check a schema as registration would",
         activity: "checking compatibility",
@@ -36,18 +36,18 @@ pub(crate) static ALL: Route = Route::post(
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
 .errors(&[Disabled, InvalidSchema, SchemaTooLarge]);
 
-async fn all(call: Call) -> Answer {
+async fn all(call: Call) -> HandlerResult {
     let request = call.schema("check.request")?;
     let verdict = call.registry().check_all(&call.subject(), request, options(&call)).await;
-    answer(&call, verdict)
+    respond(&call, verdict)
 }
 
 pub(crate) static ONE: Route = Route::post(
     "/compatibility/subjects/{subject}/versions/{version}",
     &one,
-    About {
+    RouteInfo {
         id: "checkCompatibilityWithVersion",
-        rule: Rule::Subject(Action::CheckCompatibility),
+        rule: AccessRule::Subject(Action::CheckCompatibility),
         group: GROUP,
         summary: "Check a schema against one version",
         activity: "checking compatibility",
@@ -63,11 +63,11 @@ pub(crate) static ONE: Route = Route::post(
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
 .errors(&[Disabled, VersionNotFound, InvalidSchema, InvalidVersion, SchemaTooLarge]);
 
-async fn one(call: Call) -> Answer {
+async fn one(call: Call) -> HandlerResult {
     let request = call.schema("check.request")?;
     let version = call.version()?;
     let verdict = Box::pin(call.registry().check_one(&call.subject(), version, request, options(&call))).await;
-    answer(&call, verdict)
+    respond(&call, verdict)
 }
 
 fn options(call: &Call) -> CheckOptions {
@@ -75,14 +75,14 @@ fn options(call: &Call) -> CheckOptions {
 }
 
 /// With `verbose`, an invalid schema is a verdict; otherwise it is an error.
-fn answer(call: &Call, verdict: Result<Verdict, RegistryError>) -> Answer {
+fn respond(call: &Call, verdict: Result<CompatibilityResult, RegistryError>) -> HandlerResult {
     let verbose = call.query.flag(&VERBOSE);
     let verdict = match verdict {
         Err(
             error @ (RegistryError::InvalidSchema(_)
             | RegistryError::TargetDisabled(..)
-            | RegistryError::Disabled(registrar_registry::Disabled::Content(..))),
-        ) if verbose => Verdict { is_compatible: false, messages: vec![error.to_string()], advice: None },
+            | RegistryError::Disabled(registrar_registry::DisabledUse::Content(..))),
+        ) if verbose => CompatibilityResult { is_compatible: false, messages: vec![error.to_string()], advice: None },
         other => other?,
     };
     json(&show_verdict(&verdict, verbose))

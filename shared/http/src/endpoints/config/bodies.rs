@@ -1,15 +1,15 @@
 //! Configuration on the wire (rest-api.md §3.9, §4.5).
 
 use crate::endpoints::common::{metadata, rule_set};
-use crate::protocol::failure::Failure;
 use crate::protocol::read::{Members, boolean, string};
+use crate::protocol::request_error::RequestError;
 use registrar_api as api;
 use registrar_formats::json_text::Value;
 use registrar_model::{ConfigUpdate, Level, Policy, Update};
 use registrar_registry::RegistryError;
 
 /// Reads an update. An unknown level is refused; an unknown policy clears the policy, as Confluent's server does.
-pub(crate) fn read(value: Value<'_>) -> Result<ConfigUpdate, Failure> {
+pub(crate) fn read(value: Value<'_>) -> Result<ConfigUpdate, RequestError> {
     let members = Members::like::<api::ConfigUpdateRequest<'_>>(value)?;
     let level = members.update("compatibility", string)?;
     let policy = members.update("compatibilityPolicy", string)?;
@@ -50,7 +50,7 @@ mod tests {
     use crate::protocol::read::{Body, parse};
     use registrar_model::{Config, Metadata, RuleSet};
 
-    fn update(body: &str) -> Result<ConfigUpdate, Failure> {
+    fn update(body: &str) -> Result<ConfigUpdate, RequestError> {
         match parse(body.as_bytes()).unwrap() {
             Body::Present(json) => read(json.root()),
             Body::Missing => panic!("no body"),
@@ -83,10 +83,10 @@ mod tests {
     fn unknown_levels_are_refused() {
         for body in ["{\"compatibility\":\"BACKWARDS\"}", "{\"compatibility\":\"\"}", "{\"compatibility\":1}"] {
             let failure = update(body).unwrap_err();
-            assert!(matches!(failure, Failure::Registry(RegistryError::InvalidLevel)), "{body}: {failure:?}");
+            assert!(matches!(failure, RequestError::Registry(RegistryError::InvalidLevel)), "{body}: {failure:?}");
         }
-        assert!(matches!(update("{\"compatibility\":[]}"), Err(Failure::BadRequest(_))));
-        assert!(matches!(update("[]"), Err(Failure::BadRequest(_))));
+        assert!(matches!(update("{\"compatibility\":[]}"), Err(RequestError::BadRequest(_))));
+        assert!(matches!(update("[]"), Err(RequestError::BadRequest(_))));
     }
 
     #[test]

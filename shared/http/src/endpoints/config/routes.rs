@@ -5,9 +5,9 @@ use crate::endpoints::common::pending_response::{SentTexts, keep_to};
 use crate::protocol::conditions::{IF_MODE, IF_TAG};
 use crate::protocol::parameters::{DEFAULT_TO_GLOBAL, STORED};
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{
@@ -23,9 +23,9 @@ const LOGICAL: &str = "The policy LOGICAL is compared as STRICT; logical types a
 pub(crate) static GET_TOP: Route = Route::get(
     "/config",
     &get,
-    About {
+    RouteInfo {
         id: "getTopLevelConfig",
-        rule: Rule::Scope(Action::ReadConfig),
+        rule: AccessRule::Scope(Action::ReadConfig),
         group: GROUP,
         summary: "Read the top-level configuration",
         activity: "reading the configuration",
@@ -39,9 +39,9 @@ pub(crate) static GET_TOP: Route = Route::get(
 pub(crate) static GET: Route = Route::get(
     "/config/{subject}",
     &get,
-    About {
+    RouteInfo {
         id: "getConfig",
-        rule: Rule::Scope(Action::ReadConfig),
+        rule: AccessRule::Scope(Action::ReadConfig),
         group: GROUP,
         summary: "Read the configuration of a subject or context",
         activity: "reading the configuration",
@@ -51,7 +51,7 @@ pub(crate) static GET: Route = Route::get(
 .query(&[&DEFAULT_TO_GLOBAL, &STORED])
 .errors(&[ConfigNotSet]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     let (config, stamp) = if call.query.flag(&STORED) {
         let (config, _) = call.registry().stored_settings(call.scope().as_ref()).await?;
         let stamp = SettingStamp::of_config(config.as_ref());
@@ -65,9 +65,9 @@ async fn get(call: Call) -> Answer {
 pub(crate) static PUT_TOP: Route = Route::put(
     "/config",
     &put,
-    About {
+    RouteInfo {
         id: "updateTopLevelConfig",
-        rule: Rule::Scope(Action::UpdateConfig),
+        rule: AccessRule::Scope(Action::UpdateConfig),
         group: GROUP,
         summary: "Change the top-level configuration",
         activity: "updating the configuration",
@@ -82,9 +82,9 @@ pub(crate) static PUT_TOP: Route = Route::put(
 pub(crate) static PUT: Route = Route::put(
     "/config/{subject}",
     &put,
-    About {
+    RouteInfo {
         id: "updateConfig",
-        rule: Rule::Scope(Action::UpdateConfig),
+        rule: AccessRule::Scope(Action::UpdateConfig),
         group: GROUP,
         summary: "Change the configuration of a subject or context",
         activity: "updating the configuration",
@@ -97,7 +97,7 @@ pub(crate) static PUT: Route = Route::put(
 .named_body(api::ConfigUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidLevel, Denied, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
 
-async fn put(mut call: Call) -> Answer {
+async fn put(mut call: Call) -> HandlerResult {
     let update = call.read("updateConfig.request", read)?;
     let sent = SentTexts::of(&update);
     let is_logical = matches!(update.policy, Update::Set(Policy::Logical));
@@ -117,15 +117,15 @@ async fn put(mut call: Call) -> Answer {
         tracing::warn!("a configuration has got the policy LOGICAL, which is compared as STRICT");
     }
     let warning = (!warnings.is_empty()).then(|| format!("299 - \"{}\"", warnings.join(". ")).into());
-    Ok(Answered { warning, ..json(&api::ConfigUpdateRequest::from(&sent.repeated_in(config)))? })
+    Ok(HandlerOutput { warning, ..json(&api::ConfigUpdateRequest::from(&sent.repeated_in(config)))? })
 }
 
 pub(crate) static DELETE_TOP: Route = Route::delete(
     "/config",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteTopLevelConfig",
-        rule: Rule::Scope(Action::UpdateConfig),
+        rule: AccessRule::Scope(Action::UpdateConfig),
         group: GROUP,
         summary: "Reset the top-level configuration",
         activity: "deleting the configuration",
@@ -139,9 +139,9 @@ pub(crate) static DELETE_TOP: Route = Route::delete(
 pub(crate) static DELETE: Route = Route::delete(
     "/config/{subject}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteConfig",
-        rule: Rule::Scope(Action::UpdateConfig),
+        rule: AccessRule::Scope(Action::UpdateConfig),
         group: GROUP,
         summary: "Delete the configuration of a subject or context",
         activity: "deleting the configuration",
@@ -152,6 +152,6 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&IF_MODE, &IF_TAG])
 .errors(&[SubjectNotFound, Denied]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     json(&api::Config::from(&call.registry().delete_config(call.scope().as_ref()).await?))
 }

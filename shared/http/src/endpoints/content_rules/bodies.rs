@@ -1,7 +1,7 @@
 //! Content rules: bodies of our own.
 
-use crate::protocol::failure::Failure;
-use crate::protocol::read::{Members, Mismatch, boolean, list, string};
+use crate::protocol::read::{BodyError, Members, boolean, list, string};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Any, Choice, Flag, List, Text};
 use crate::protocol::shape::{Type, names, nullable};
 use registrar_formats::json_text::{JsonKind, KeyOrder, Value};
@@ -44,7 +44,7 @@ pub(crate) static CONTENT_RULE_REQUEST: Type = Type {
 };
 
 /// Reads a rule. `named` is the name in the path, if there is one.
-pub(crate) fn read(value: Value<'_>, named: Option<&str>) -> Result<ContentRule, Failure> {
+pub(crate) fn read(value: Value<'_>, named: Option<&str>) -> Result<ContentRule, RequestError> {
     let members = Members::of(value, &CONTENT_RULE_REQUEST)?;
     let known = || CONTENT_RULE_REQUEST.members.iter().map(|member| member.name);
     // A misspelt `subjects` would make the rule hold for all.
@@ -75,7 +75,7 @@ fn name(
     in_body: Option<&str>,
     in_path: Option<&str>,
     preset: Option<&ContentRule>,
-) -> Result<ContentRuleName, Failure> {
+) -> Result<ContentRuleName, RequestError> {
     if in_body.zip(in_path).is_some_and(|(one, other)| one != other) {
         return Err(invalid("name differs from the name in the path".to_owned()));
     }
@@ -84,33 +84,33 @@ fn name(
     text.and_then(ContentRuleName::parse).ok_or_else(|| invalid(reason.to_owned()))
 }
 
-fn config(value: Value<'_>) -> Result<Option<String>, Mismatch> {
+fn config(value: Value<'_>) -> Result<Option<String>, BodyError> {
     if value.kind() == JsonKind::Object { Ok(Some(value.to_text(KeyOrder::Kept))) } else { string(value) }
 }
 
-fn preset(name: &str) -> Result<ContentRule, Failure> {
+fn preset(name: &str) -> Result<ContentRule, RequestError> {
     let found = PRESETS.iter().find(|preset| preset.name == name).and_then(Preset::rule);
     found.ok_or_else(|| unknown("preset", name, PRESETS.iter().map(|preset| preset.name)))
 }
 
-fn rule_type(text: &str) -> Result<ContentRuleType, Failure> {
+fn rule_type(text: &str) -> Result<ContentRuleType, RequestError> {
     let known = ContentRuleType::ALL.iter().map(|one| one.name());
     ContentRuleType::parse(text).ok_or_else(|| unknown("rule_type", text, known))
 }
 
-fn severity(text: &str) -> Result<Severity, Failure> {
+fn severity(text: &str) -> Result<Severity, RequestError> {
     Severity::parse(text).ok_or_else(|| unknown("level", text, Severity::ALL.iter().map(|one| one.name())))
 }
 
-fn schema_type(text: &str) -> Result<SchemaType, Failure> {
+fn schema_type(text: &str) -> Result<SchemaType, RequestError> {
     let known = SchemaType::ALL.iter().map(|one| one.name());
     SchemaType::parse(&text.to_ascii_uppercase()).ok_or_else(|| unknown("schema type", text, known))
 }
 
-fn unknown(what: &str, text: &str, known: impl Iterator<Item = &'static str>) -> Failure {
+fn unknown(what: &str, text: &str, known: impl Iterator<Item = &'static str>) -> RequestError {
     invalid(format!("the {what} '{text:.100}' is unknown; there are {}", known.collect::<Vec<_>>().join(", ")))
 }
 
-fn invalid(reason: String) -> Failure {
+fn invalid(reason: String) -> RequestError {
     RegistryError::from(ContentRuleError::Invalid(reason)).into()
 }

@@ -5,14 +5,14 @@ use super::validation::show_validation;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::{pending, schema_request};
 use crate::protocol::context_prefix::BadContext;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{FORCE_REGISTER, NORMALIZE, Parameter};
-use crate::protocol::read::Mismatch;
+use crate::protocol::read::BodyError;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Flag, List, Named, Text};
 use crate::protocol::warnings;
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{ContentRuleExists, ContentRuleNotFound, Denied, InvalidContentRule, SchemaTooLarge};
@@ -25,9 +25,9 @@ const EXAMPLE: &str = r#"{"name":"small","rule_type":"MaxSize","config":{"max_by
 pub(crate) static LIST: Route = Route::get(
     "/config/validation/rules",
     &list,
-    About {
+    RouteInfo {
         id: "listContentRules",
-        rule: Rule::Registry(Action::ReadConfig),
+        rule: AccessRule::Registry(Action::ReadConfig),
         group: GROUP,
         summary: "List the content rules",
         activity: "reading content rules",
@@ -36,20 +36,20 @@ pub(crate) static LIST: Route = Route::get(
 )
 .details("Only in registrar. They are the rules of the whole registry, also below the prefix of a context.");
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     all(&call.registry().content_rules().await?)
 }
 
-fn all(rules: &[ContentRule]) -> Answer {
+fn all(rules: &[ContentRule]) -> HandlerResult {
     json(&rules.iter().map(api::ContentRule::from).collect::<Vec<_>>())
 }
 
 pub(crate) static ADD: Route = Route::post(
     "/config/validation/rules",
     &add,
-    About {
+    RouteInfo {
         id: "addContentRule",
-        rule: Rule::Registry(Action::UpdateConfig),
+        rule: AccessRule::Registry(Action::UpdateConfig),
         group: GROUP,
         summary: "Add a content rule",
         activity: "changing a content rule",
@@ -62,7 +62,7 @@ pub(crate) static ADD: Route = Route::post(
 .body(&CONTENT_RULE_REQUEST, EXAMPLE)
 .errors(&[ContentRuleExists, InvalidContentRule, Denied, SchemaTooLarge]);
 
-async fn add(call: Call) -> Answer {
+async fn add(call: Call) -> HandlerResult {
     let rule = call.read("addContentRule.request", |body| read(body, None))?;
     set(&call, rule, false).await
 }
@@ -74,15 +74,15 @@ static RULE_CONTEXT: Parameter = Parameter {
               outside it is neither stored, replaced nor deleted. The prefix of a context sets it.",
 };
 
-fn context(call: &Call) -> Result<Option<ContextName>, Failure> {
+fn context(call: &Call) -> Result<Option<ContextName>, RequestError> {
     let parsed = |name: &str| {
-        ContextName::parse_lenient(name).ok_or_else(|| Failure::BadRequest(BadContext(name.to_owned()).message()))
+        ContextName::parse_lenient(name).ok_or_else(|| RequestError::BadRequest(BadContext(name.to_owned()).message()))
     };
     call.query.all(&RULE_CONTEXT).next().map(parsed).transpose()
 }
 
 /// A client whose base URL has a context means the subjects of that context, here as in every other call.
-async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> Answer {
+async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> HandlerResult {
     let context = context(call)?;
     if let Some(context) = &context {
         if rule.subjects.is_empty() {
@@ -99,9 +99,9 @@ async fn set(call: &Call, mut rule: ContentRule, replaces: bool) -> Answer {
 pub(crate) static GET: Route = Route::get(
     "/config/validation/rules/{ruleName}",
     &get,
-    About {
+    RouteInfo {
         id: "getContentRule",
-        rule: Rule::Registry(Action::ReadConfig),
+        rule: AccessRule::Registry(Action::ReadConfig),
         group: GROUP,
         summary: "Read a content rule",
         activity: "reading content rules",
@@ -111,16 +111,16 @@ pub(crate) static GET: Route = Route::get(
 .details("Only in registrar.")
 .errors(&[ContentRuleNotFound]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     json(&api::ContentRule::from(&call.registry().content_rule(call.param("ruleName")).await?))
 }
 
 pub(crate) static PUT: Route = Route::put(
     "/config/validation/rules/{ruleName}",
     &put,
-    About {
+    RouteInfo {
         id: "setContentRule",
-        rule: Rule::Registry(Action::UpdateConfig),
+        rule: AccessRule::Registry(Action::UpdateConfig),
         group: GROUP,
         summary: "Add or replace a content rule",
         activity: "changing a content rule",
@@ -132,7 +132,7 @@ pub(crate) static PUT: Route = Route::put(
 .body(&CONTENT_RULE_REQUEST, EXAMPLE)
 .errors(&[InvalidContentRule, Denied, SchemaTooLarge]);
 
-async fn put(call: Call) -> Answer {
+async fn put(call: Call) -> HandlerResult {
     let rule = call.read("setContentRule.request", |body| read(body, Some(call.param("ruleName"))))?;
     set(&call, rule, true).await
 }
@@ -140,9 +140,9 @@ async fn put(call: Call) -> Answer {
 pub(crate) static DELETE: Route = Route::delete(
     "/config/validation/rules/{ruleName}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteContentRule",
-        rule: Rule::Registry(Action::UpdateConfig),
+        rule: AccessRule::Registry(Action::UpdateConfig),
         group: GROUP,
         summary: "Delete a content rule",
         activity: "deleting a content rule",
@@ -153,17 +153,17 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&RULE_CONTEXT])
 .errors(&[ContentRuleNotFound, InvalidContentRule, Denied]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     call.registry().delete_content_rule(context(&call)?.as_ref(), call.param("ruleName")).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 pub(crate) static LIST_PRESETS: Route = Route::get(
     "/config/validation/presets",
     &presets,
-    About {
+    RouteInfo {
         id: "listContentRulePresets",
-        rule: Rule::Registry(Action::ReadConfig),
+        rule: AccessRule::Registry(Action::ReadConfig),
         group: GROUP,
         summary: "List the presets of content rules",
         activity: "listing presets",
@@ -173,16 +173,16 @@ pub(crate) static LIST_PRESETS: Route = Route::get(
 .details("Only in registrar. None is in force until it is added as a rule, with the member `preset`.")
 .without_table();
 
-async fn presets(_: Call) -> Answer {
+async fn presets(_: Call) -> HandlerResult {
     all(&PRESETS.iter().filter_map(Preset::rule).collect::<Vec<_>>())
 }
 
 pub(crate) static VALIDATE: Route = Route::post(
     "/subjects/{subject}/validate",
     &validate,
-    About {
+    RouteInfo {
         id: "validateSchema",
-        rule: Rule::Subject(Action::CheckCompatibility),
+        rule: AccessRule::Subject(Action::CheckCompatibility),
         group: GROUP,
         summary: "Try a registration without making it",
         activity: "validating a schema",
@@ -199,10 +199,10 @@ pub(crate) static VALIDATE: Route = Route::post(
 .query(&[&NORMALIZE, &FORCE_REGISTER])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE);
 
-async fn validate(call: Call) -> Answer {
+async fn validate(call: Call) -> HandlerResult {
     let subject = call.subject();
     let (request, pending) = call.read("validate.request", |body| {
-        Ok::<_, Mismatch>((schema_request::read(body)?, pending::read(body, subject.context())?))
+        Ok::<_, BodyError>((schema_request::read(body)?, pending::read(body, subject.context())?))
     })?;
     let (normalize, force) = (call.query.flag(&NORMALIZE), call.query.flag(&FORCE_REGISTER));
     let options = RegisterOptions { normalize, force, ..RegisterOptions::default() };
@@ -213,7 +213,7 @@ async fn validate(call: Call) -> Answer {
     let warning = validation.outcome.as_ref().ok().and_then(warnings::about_losses);
     let body =
         api::Validation { used_pending, ..show_validation(validation, compares, |failure| call.refusal(failure)) };
-    Ok(Answered { warning, ..json(&body)? })
+    Ok(HandlerOutput { warning, ..json(&body)? })
 }
 
 pub(crate) static NO_DRY_RUN: Parameter = Parameter {
@@ -223,11 +223,11 @@ pub(crate) static NO_DRY_RUN: Parameter = Parameter {
 };
 
 /// Other registries ignore the parameter and register. So every value but `false` is refused, also a misspelt one.
-pub(crate) fn refuse_dry_run(call: &Call) -> Result<(), Failure> {
+pub(crate) fn refuse_dry_run(call: &Call) -> Result<(), RequestError> {
     if call.query.all(&NO_DRY_RUN).all(|value| value.eq_ignore_ascii_case("false")) {
         return Ok(());
     }
     let message =
         "A registration has no dryRun, and nothing was registered; send the body to POST /subjects/{subject}/validate";
-    Err(Failure::BadRequest(message.to_owned()))
+    Err(RequestError::BadRequest(message.to_owned()))
 }

@@ -1,15 +1,15 @@
-//! The answer of a dry run.
+//! The response of a dry run.
 
-use crate::protocol::failure::Failure;
-use crate::protocol::refusal::Refusal;
+use crate::protocol::error_response::ErrorResponse;
+use crate::protocol::request_error::RequestError;
 use registrar_api as api;
 use registrar_registry::{RegistryError, Validation, Violation};
 
-/// `refusal` makes the answer that a registration gives for an error.
+/// `refusal` makes the response that a registration gives for an error.
 pub(crate) fn show_validation(
     validation: Validation,
     compares: bool,
-    refusal: impl Fn(Failure) -> Refusal,
+    refusal: impl Fn(RequestError) -> ErrorResponse,
 ) -> api::Validation {
     let Validation { outcome, without_rules, violations, is_readable } = validation;
     let texts = |errors| violations.iter().filter(|one| one.is_error() == errors).map(ToString::to_string).collect();
@@ -38,7 +38,7 @@ pub(crate) fn show_validation(
             shown.id = (!registered.is_new).then(|| registered.id.get());
         }
         Err(error) => {
-            let Refusal { code, message, .. } = refusal(error.into());
+            let ErrorResponse { code, message, .. } = refusal(error.into());
             if is_untold {
                 let later = without_rules.and_then(Result::err).map(|error| refusal(error.into()).message);
                 shown.errors.push(later.unwrap_or_else(|| message.clone()));

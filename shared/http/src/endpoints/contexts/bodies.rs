@@ -1,8 +1,8 @@
 //! A context with its description: bodies of our own.
 
 use crate::protocol::context_prefix::BadContext;
-use crate::protocol::failure::Failure;
 use crate::protocol::read::{Members, string};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Text;
 use crate::protocol::shape::{Type, always, nullable};
 use registrar_api as api;
@@ -29,11 +29,12 @@ pub(crate) struct ContextRequest {
 }
 
 /// Reads the body. The name may have every form that it may have in a path.
-pub(crate) fn read(value: Value<'_>) -> Result<ContextRequest, Failure> {
+pub(crate) fn read(value: Value<'_>) -> Result<ContextRequest, RequestError> {
     let members = Members::of(value, &CONTEXT_REQUEST)?;
-    let refused = |message: &str| Failure::BadRequest(message.to_owned());
+    let refused = |message: &str| RequestError::BadRequest(message.to_owned());
     let name = members.get("name", string)?.ok_or_else(|| refused("Context name is missing"))?;
-    let context = ContextName::parse_lenient(&name).ok_or_else(|| Failure::BadRequest(BadContext(name).message()))?;
+    let context =
+        ContextName::parse_lenient(&name).ok_or_else(|| RequestError::BadRequest(BadContext(name).message()))?;
     if context.is_default() {
         return Err(refused("The default context always exists and has no description"));
     }

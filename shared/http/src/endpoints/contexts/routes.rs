@@ -3,12 +3,12 @@
 
 use super::bodies::{CONTEXT_REQUEST, ContextRequest, read, show_context};
 use super::parameters::CONTEXT_PREFIX;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{LIMIT, OFFSET};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{ContextNotEmpty, InvalidSubject, NotFound, SchemaTooLarge};
@@ -19,9 +19,9 @@ const GROUP: &str = "Contexts";
 pub(crate) static LIST: Route = Route::get(
     "/contexts",
     &list,
-    About {
+    RouteInfo {
         id: "listContexts",
-        rule: Rule::EachFound(Action::ReadContext),
+        rule: AccessRule::EachFound(Action::ReadContext),
         group: GROUP,
         summary: "List contexts",
         activity: "listing contexts",
@@ -31,7 +31,7 @@ pub(crate) static LIST: Route = Route::get(
 .details("The default context `.` comes first, the others in order.")
 .query(&[&CONTEXT_PREFIX, &OFFSET, &LIMIT]);
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let page = call.page(call.options().context_limits)?;
     let prefix = call.query.text(&CONTEXT_PREFIX);
     let mut contexts = call.registry().contexts().await?;
@@ -42,9 +42,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static CREATE: Route = Route::post(
     "/contexts",
     &create,
-    About {
+    RouteInfo {
         id: "createContext",
-        rule: Rule::EachFound(Action::ChangeContext),
+        rule: AccessRule::EachFound(Action::ChangeContext),
         group: GROUP,
         summary: "Create or describe a context",
         activity: "creating a context",
@@ -56,7 +56,7 @@ pub(crate) static CREATE: Route = Route::post(
 .body(&CONTEXT_REQUEST, r#"{"name":"orders","description":"The team of orders"}"#)
 .errors(&[InvalidSubject, SchemaTooLarge]);
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     let ContextRequest { name, description } = call.read("createContext.request", read)?;
     json(&show_context(&call.registry().create_context(&name, description).await?))
 }
@@ -64,9 +64,9 @@ async fn create(call: Call) -> Answer {
 pub(crate) static GET: Route = Route::get(
     "/contexts/{context}",
     &get,
-    About {
+    RouteInfo {
         id: "getContext",
-        rule: Rule::Context(Action::ReadContext),
+        rule: AccessRule::Context(Action::ReadContext),
         group: GROUP,
         summary: "Read a context",
         activity: "reading a context",
@@ -76,16 +76,16 @@ pub(crate) static GET: Route = Route::get(
 .details("Only in registrar. The default context has no path: `/contexts/.` is treated as the root path.")
 .errors(&[NotFound]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     json(&show_context(&call.registry().context(&name(&call)?).await?))
 }
 
 pub(crate) static DELETE: Route = Route::delete(
     "/contexts/{context}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteContext",
-        rule: Rule::Context(Action::ChangeContext),
+        rule: AccessRule::Context(Action::ChangeContext),
         group: GROUP,
         summary: "Delete a context",
         activity: "deleting a context",
@@ -95,14 +95,14 @@ pub(crate) static DELETE: Route = Route::delete(
 .details("Only a context without live and soft-deleted versions can be deleted. An unknown context counts as deleted.")
 .errors(&[ContextNotEmpty]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     call.registry().delete_context(&name(&call)?).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 /// The rewriting of paths turns every name into `:.ctx:`, except that of the default context, which has no path.
-fn name(call: &Call) -> Result<ContextName, Failure> {
+fn name(call: &Call) -> Result<ContextName, RequestError> {
     let subject = Subject::parse(call.param("context"));
     let names_one = subject.is_context() && !subject.context().is_default();
-    names_one.then(|| subject.context().clone()).ok_or(Failure::NotFound)
+    names_one.then(|| subject.context().clone()).ok_or(RequestError::NotFound)
 }

@@ -1,11 +1,11 @@
-//! Drafts in answers.
+//! Drafts in responses.
 
 use registrar_api as api;
 use registrar_model::Subject;
 use registrar_store::{Draft, DraftEntry};
 use std::borrow::Cow;
 
-/// The answer to a creation. Like that to a registration it has no time.
+/// The response to a creation. Like that to a registration it has no time.
 pub(crate) fn show_created<'a>(subject: &Subject, entry: &'a DraftEntry) -> api::Draft<'a> {
     api::Draft {
         subject: subject.to_string().into(),

@@ -6,13 +6,13 @@ use crate::endpoints::common::answers::show_registered;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::timeout::REGISTER as REGISTER_TIMEOUT;
 use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{CURSOR, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, SUBJECT_PREFIX};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Integer, List, Named};
 use crate::protocol::warnings;
-use crate::service::call::{Answer, Answered, Call, json, json_page};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json, json_page};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{
@@ -30,9 +30,9 @@ const NOT_INDEXED: &str =
 pub(crate) static LIST_ALL: Route = Route::get(
     "/x/drafts",
     &list_all,
-    About {
+    RouteInfo {
         id: "listAllDrafts",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List the drafts of all subjects",
         activity: "listing drafts",
@@ -46,21 +46,21 @@ pub(crate) static LIST_ALL: Route = Route::get(
 .query(&[&SUBJECT_PREFIX, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[NotFound]);
 
-async fn list_all(call: Call) -> Answer {
+async fn list_all(call: Call) -> HandlerResult {
     let prefix = SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:"));
     let window = call.window(Limits { default: 100, max: 1_000 })?;
     let is_indexed = call.registry().store().has_draft_index().await?;
     let page = call.registry().all_drafts(&prefix, &window).await?;
     let warning = (!is_indexed).then(|| NOT_INDEXED.into());
-    Ok(Answered { warning, ..json_page(&page, |(subject, entry)| show_entry(subject, entry))? })
+    Ok(HandlerOutput { warning, ..json_page(&page, |(subject, entry)| show_entry(subject, entry))? })
 }
 
 pub(crate) static LIST: Route = Route::get(
     "/subjects/{subject}/drafts",
     &list,
-    About {
+    RouteInfo {
         id: "listDrafts",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "List the drafts of a subject",
         activity: "listing drafts",
@@ -68,7 +68,7 @@ pub(crate) static LIST: Route = Route::get(
     },
 );
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let subject = call.subject();
     let entries = call.registry().drafts(&subject).await?;
     json(&entries.iter().map(|entry| show_entry(&subject, entry)).collect::<Vec<_>>())
@@ -77,9 +77,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static CREATE: Route = Route::post(
     "/subjects/{subject}/drafts",
     &create,
-    About {
+    RouteInfo {
         id: "createDraft",
-        rule: Rule::Subject(Action::ChangeDrafts),
+        rule: AccessRule::Subject(Action::ChangeDrafts),
         group: GROUP,
         summary: "Store a schema as a draft",
         activity: "creating a draft",
@@ -95,7 +95,7 @@ pub(crate) static CREATE: Route = Route::post(
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
 .errors(&[Disabled, TooManyDrafts, InvalidSchema, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     refuse_dry_run(&call)?;
     let subject = call.subject();
     let entry = call.registry().create_draft(&subject, call.schema("createDraft.request")?).await?;
@@ -105,9 +105,9 @@ async fn create(call: Call) -> Answer {
 pub(crate) static GET: Route = Route::get(
     "/subjects/{subject}/drafts/{draft}",
     &get,
-    About {
+    RouteInfo {
         id: "getDraft",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Read a draft",
         activity: "reading a draft",
@@ -116,7 +116,7 @@ pub(crate) static GET: Route = Route::get(
 )
 .errors(&[DraftNotFound]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     let subject = call.subject();
     json(&show_draft(&subject, &call.registry().draft(&subject, number(&call)?).await?))
 }
@@ -124,9 +124,9 @@ async fn get(call: Call) -> Answer {
 pub(crate) static DISCARD: Route = Route::delete(
     "/subjects/{subject}/drafts/{draft}",
     &discard,
-    About {
+    RouteInfo {
         id: "discardDraft",
-        rule: Rule::Subject(Action::ChangeDrafts),
+        rule: AccessRule::Subject(Action::ChangeDrafts),
         group: GROUP,
         summary: "Discard a draft",
         activity: "discarding a draft",
@@ -135,7 +135,7 @@ pub(crate) static DISCARD: Route = Route::delete(
 )
 .errors(&[DraftNotFound]);
 
-async fn discard(call: Call) -> Answer {
+async fn discard(call: Call) -> HandlerResult {
     let number = number(&call)?;
     call.registry().discard_draft(&call.subject(), number).await?;
     json(&number.0)
@@ -144,9 +144,9 @@ async fn discard(call: Call) -> Answer {
 pub(crate) static APPROVE: Route = Route::post(
     "/subjects/{subject}/drafts/{draft}/approve",
     &approve,
-    About {
+    RouteInfo {
         id: "approveDraft",
-        rule: Rule::Subject(Action::ApproveDraft),
+        rule: AccessRule::Subject(Action::ApproveDraft),
         group: GROUP,
         summary: "Register a draft",
         activity: "approving a draft",
@@ -170,9 +170,9 @@ pub(crate) static APPROVE: Route = Route::post(
     InvalidSubject,
     SchemaTooLarge,
 ])
-.tells_state();
+.with_state_headers();
 
-async fn approve(call: Call) -> Answer {
+async fn approve(call: Call) -> HandlerResult {
     refuse_dry_run(&call)?;
     let options = RegisterOptions {
         normalize: call.query.flag(&NORMALIZE),
@@ -182,9 +182,9 @@ async fn approve(call: Call) -> Answer {
     };
     let registered = call.registry().approve_draft(&call.subject(), number(&call)?, &options).await?;
     let warning = warnings::about_losses(&registered);
-    Ok(Answered { warning, ..json(&show_registered(&registered))? }.about(registered.version, registered.state))
+    Ok(HandlerOutput { warning, ..json(&show_registered(&registered))? }.about(registered.version, registered.state))
 }
 
-fn number(call: &Call) -> Result<DraftNumber, Failure> {
-    call.param("draft").parse().map(DraftNumber).map_err(|_| Failure::NotFound)
+fn number(call: &Call) -> Result<DraftNumber, RequestError> {
+    call.param("draft").parse().map(DraftNumber).map_err(|_| RequestError::NotFound)
 }

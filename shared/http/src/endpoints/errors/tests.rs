@@ -3,15 +3,15 @@
 use super::*;
 use registrar_model::Subject;
 use registrar_model::{Rule, RuleSet, SchemaContent, SchemaId, SchemaType, Version, VersionSpec};
-use registrar_registry::{Denied, InvalidMode};
-use registrar_registry::{InvalidSchema, Posted};
+use registrar_registry::{DeniedOperation, InvalidMode};
+use registrar_registry::{InvalidSchema, RequestExcerpt};
 
 fn rule_set_error() -> registrar_model::RuleSetError {
     let nameless = RuleSet { domain_rules: vec![Rule::default()], ..RuleSet::default() };
     nameless.validate().unwrap_err()
 }
 
-fn posted() -> Box<Posted> {
+fn posted() -> Box<RequestExcerpt> {
     let content = SchemaContent {
         schema_type: SchemaType::Avro,
         text: "x".into(),
@@ -19,7 +19,7 @@ fn posted() -> Box<Posted> {
         metadata: None,
         rule_set: None,
     };
-    Box::new(Posted { subject: subject(), version: 0, id: None, content })
+    Box::new(RequestExcerpt { subject: subject(), version: 0, id: None, content })
 }
 
 fn subject() -> Subject {
@@ -31,7 +31,7 @@ fn in_context() -> Subject {
 }
 
 #[track_caller]
-fn check(failure: impl Into<Failure>, status: u16, code: u16, message: &str) {
+fn check(failure: impl Into<RequestError>, status: u16, code: u16, message: &str) {
     let failure = failure.into();
     let refusal = refusal(failure, None, false);
     let detail = refusal.detail.clone();
@@ -110,7 +110,7 @@ fn associations() {
         "The association specified an invalid value for property: 'frozen', detail: why",
     );
     check(
-        E::Denied(Denied::StronglyAssociated(subject())),
+        E::Denied(DeniedOperation::StronglyAssociated(subject())),
         422,
         42205,
         "Subject 's' has a strong association and cannot be referenced",
@@ -228,7 +228,7 @@ fn over_limits() {
 
 #[test]
 fn denied_by_mode() {
-    use Denied as D;
+    use DeniedOperation as D;
     for (denied, message) in [
         (D::ReadOnly(Some(subject())), "Subject s in context  is in read-only mode"),
         (D::ReadOnly(Some(in_context())), "Subject :.c:s in context :.c: is in read-only mode"),
@@ -249,44 +249,44 @@ fn denied_by_mode() {
 #[test]
 fn generic_failures() {
     check(
-        Failure::OtherOrigin("https://a.example".into()),
+        RequestError::OtherOrigin("https://a.example".into()),
         403,
         403,
         "A web page of another origin (https://a.example) may only read; to allow more, add its origin to \
          REGISTRAR_ALLOWED_ORIGINS",
     );
-    check(Failure::NotFound, 404, 404, "HTTP 404 Not Found");
-    check(Failure::MethodNotAllowed, 405, 405, "HTTP 405 Method Not Allowed");
-    check(Failure::NotAcceptable, 406, 406, "HTTP 406 Not Acceptable");
-    check(Failure::UnsupportedMediaType, 415, 415, "HTTP 415 Unsupported Media Type");
-    check(Failure::BadRequest("why".into()), 400, 400, "why");
+    check(RequestError::NotFound, 404, 404, "HTTP 404 Not Found");
+    check(RequestError::MethodNotAllowed, 405, 405, "HTTP 405 Method Not Allowed");
+    check(RequestError::NotAcceptable, 406, 406, "HTTP 406 Not Acceptable");
+    check(RequestError::UnsupportedMediaType, 415, 415, "HTTP 415 Unsupported Media Type");
+    check(RequestError::BadRequest("why".into()), 400, 400, "why");
     check(
-        Failure::BodyTimeout(30),
+        RequestError::BodyTimeout(30),
         408,
         408,
         "HTTP 408 Request Timeout: the request body took more than 30 s (REGISTRAR_BODY_SECONDS)",
     );
-    check(Failure::MissingBody("register.request"), 422, 422, "register.request must not be null (was null)");
+    check(RequestError::MissingBody("register.request"), 422, 422, "register.request must not be null (was null)");
     check(
-        Failure::BodyTooLarge(10),
+        RequestError::BodyTooLarge(10),
         413,
         413,
         "The request body is longer than the limit of 10 bytes (REGISTRAR_MAX_BODY_BYTES)",
     );
-    check(Failure::BodyTooFull(10), 413, 413, "The request body has more than 10 values (REGISTRAR_MAX_VALUES)");
+    check(RequestError::BodyTooFull(10), 413, 413, "The request body has more than 10 values (REGISTRAR_MAX_VALUES)");
     check(
-        Failure::BodyTooDeep(10),
+        RequestError::BodyTooDeep(10),
         400,
         400,
         "The request body is nested more than 10 levels deep (REGISTRAR_MAX_NESTING)",
     );
     check(
-        Failure::TooManyRequests(10),
+        RequestError::TooManyRequests(10),
         429,
         429,
         "Other requests hold nearly all of the 10 bytes for bodies and responses; try again (REGISTRAR_MAX_BYTES_IN_FLIGHT)",
     );
-    check(Failure::Internal("secret".into()), 500, 500, "Internal Server Error");
+    check(RequestError::Internal("secret".into()), 500, 500, "Internal Server Error");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Exporters on the wire.
 
-use crate::protocol::failure::Failure;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Map, Text};
 use crate::protocol::shape::{Type, sometimes};
 use crate::service::call::Call;
@@ -44,7 +44,7 @@ struct Sent {
 }
 
 /// Returns the name in the body, and the other members.
-pub(super) fn exporter(call: &Call) -> Result<(Option<String>, ExporterRequest), Failure> {
+pub(super) fn exporter(call: &Call) -> Result<(Option<String>, ExporterRequest), RequestError> {
     let Sent { name, subjects, context_type, context, subject_rename_format, kek_rename_format, config } =
         call.read_own("exporter.request")?;
     let config = config.map(settings).transpose()?.unwrap_or_default();
@@ -63,7 +63,7 @@ pub(super) fn exporter(call: &Call) -> Result<(Option<String>, ExporterRequest),
     ))
 }
 
-pub(super) fn config(call: &Call) -> Result<ExporterRequest, Failure> {
+pub(super) fn config(call: &Call) -> Result<ExporterRequest, RequestError> {
     let config = settings(call.read_own("exporterConfig.request")?)?;
     Ok(ExporterRequest { config, merges_config: true, ..ExporterRequest::default() })
 }

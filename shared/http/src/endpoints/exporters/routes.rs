@@ -2,9 +2,9 @@
 
 use super::bodies::{self, EXPORTER_REQUEST};
 use crate::protocol::shape::Shape::{List, Map, Named, Text};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{
@@ -19,8 +19,15 @@ const CHANGED: Success = Success::json("The name of the exporter.", Named(api::E
 const KEYS_STAY: &str = "exporters do not copy this registry's KEKs and DEKs, so clients of the destination cannot decrypt \
     encrypted fields; copy the keys with `registrar import`";
 
-const fn about(id: &'static str, summary: &'static str, activity: &'static str, success: Success) -> About {
-    About { id, rule: Rule::Registry(Action::ManageExporters), group: "Exporters", summary, activity, success }
+const fn about(id: &'static str, summary: &'static str, activity: &'static str, success: Success) -> RouteInfo {
+    RouteInfo {
+        id,
+        rule: AccessRule::Registry(Action::ManageExporters),
+        group: "Exporters",
+        summary,
+        activity,
+        success,
+    }
 }
 
 async fn stored(call: &Call) -> Result<ExporterItem, RegistryError> {
@@ -28,7 +35,7 @@ async fn stored(call: &Call) -> Result<ExporterItem, RegistryError> {
     call.registry().store().exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()).into())
 }
 
-async fn change(call: &Call, change: ExporterChange) -> Answer {
+async fn change(call: &Call, change: ExporterChange) -> HandlerResult {
     let name = call.param("exporter");
     call.registry().change_exporter(name, change).await?;
     json(&api::ExporterResponse { name: name.into() })
@@ -41,7 +48,7 @@ pub(crate) static LIST: Route = Route::get(
 )
 .no_store();
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     json(&call.registry().store().exporters().await?.iter().map(|exporter| &exporter.name).collect::<Vec<_>>())
 }
 
@@ -58,7 +65,7 @@ pub(crate) static CREATE: Route =
             TooManyExporters,
         ]);
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     let (name, request) = bodies::exporter(&call)?;
     let name = name.unwrap_or_default();
     call.registry().create_exporter(&name, request).await?;
@@ -78,7 +85,7 @@ pub(crate) static GET: Route = Route::get(
 .errors(&[ExporterNotFound])
 .no_store();
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     json(&bodies::show(&stored(&call).await?))
 }
 
@@ -91,7 +98,7 @@ pub(crate) static PUT: Route = Route::put(
 .body(&EXPORTER_REQUEST, r#"{"subjects":["orders-*"]}"#)
 .errors(&[ExporterNotFound, InvalidExporterName, InvalidExporterConfig, InvalidExporterSubjects, ExporterNotPaused]);
 
-async fn put(call: Call) -> Answer {
+async fn put(call: Call) -> HandlerResult {
     let (name, request) = bodies::exporter(&call)?;
     if name.is_some_and(|name| name != call.param("exporter")) {
         return Err(RegistryError::from(ExporterError::InvalidName).into());
@@ -111,9 +118,9 @@ pub(crate) static DELETE: Route = Route::delete(
 )
 .errors(&[ExporterNotFound]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     call.registry().delete_exporter(call.param("exporter")).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 pub(crate) static GET_CONFIG: Route = Route::get(
@@ -129,7 +136,7 @@ pub(crate) static GET_CONFIG: Route = Route::get(
 .errors(&[ExporterNotFound])
 .no_store();
 
-async fn get_config(call: Call) -> Answer {
+async fn get_config(call: Call) -> HandlerResult {
     json(&bodies::show(&stored(&call).await?).config)
 }
 
@@ -142,7 +149,7 @@ pub(crate) static PUT_CONFIG: Route = Route::put(
 .plain_body(Map(&Text), r#"{"basic.auth.user.info":"id:secret"}"#)
 .errors(&[ExporterNotFound, InvalidExporterConfig, ExporterNotPaused]);
 
-async fn put_config(call: Call) -> Answer {
+async fn put_config(call: Call) -> HandlerResult {
     change(&call, ExporterChange::Update(bodies::config(&call)?.into())).await
 }
 
@@ -154,7 +161,7 @@ pub(crate) static PAUSE: Route = Route::put(
 .details("It also succeeds if the exporter is paused. A step that has begun is finished.")
 .errors(&[ExporterNotFound]);
 
-async fn pause(call: Call) -> Answer {
+async fn pause(call: Call) -> HandlerResult {
     change(&call, ExporterChange::Pause).await
 }
 
@@ -166,7 +173,7 @@ pub(crate) static RESET: Route = Route::put(
 .details("It must be paused, and stays so. When it is resumed, it compares everything again.")
 .errors(&[ExporterNotFound, ExporterNotPaused]);
 
-async fn reset(call: Call) -> Answer {
+async fn reset(call: Call) -> HandlerResult {
     change(&call, ExporterChange::Reset).await
 }
 
@@ -177,7 +184,7 @@ pub(crate) static RESUME: Route = Route::put(
 )
 .errors(&[ExporterNotFound, ExporterRunning]);
 
-async fn resume(call: Call) -> Answer {
+async fn resume(call: Call) -> HandlerResult {
     change(&call, ExporterChange::Resume).await
 }
 
@@ -194,7 +201,7 @@ pub(crate) static STATUS: Route = Route::get(
 .errors(&[ExporterNotFound])
 .no_store();
 
-async fn status(call: Call) -> Answer {
+async fn status(call: Call) -> HandlerResult {
     let exporter = stored(&call).await?;
     let progress = call.registry().store().exporter_progress(exporter.instance).await?;
     // No process can run the exporters of a read-only folder, such as a backup. Those of a replica run in the writing region.

@@ -1,6 +1,6 @@
 //! KEKs and DEKs in requests and answers (rest-api.md appendix B).
 
-use crate::protocol::read::{Members, Mismatch, boolean, constant, integer, map, string};
+use crate::protocol::read::{BodyError, Members, boolean, constant, integer, map, string};
 use crate::protocol::shape::Shape::{Any, Choice, Flag, Integer, Map, Text};
 use crate::protocol::shape::{Type, always, names, nullable};
 use base64::Engine;
@@ -54,7 +54,7 @@ pub(crate) static DEK_REQUEST: Type = Type {
     ],
 };
 
-pub(crate) fn read_kek(value: Value<'_>) -> Result<KekRequest, Mismatch> {
+pub(crate) fn read_kek(value: Value<'_>) -> Result<KekRequest, BodyError> {
     let members = Members::of(value, &KEK_REQUEST)?;
     Ok(KekRequest {
         name: members.get("name", string)?,
@@ -67,7 +67,7 @@ pub(crate) fn read_kek(value: Value<'_>) -> Result<KekRequest, Mismatch> {
     })
 }
 
-pub(crate) fn read_kek_update(value: Value<'_>) -> Result<KekUpdate, Mismatch> {
+pub(crate) fn read_kek_update(value: Value<'_>) -> Result<KekUpdate, BodyError> {
     let members = Members::of(value, &KEK_UPDATE)?;
     Ok(KekUpdate {
         kms_props: members.update("kmsProps", props)?,
@@ -77,7 +77,7 @@ pub(crate) fn read_kek_update(value: Value<'_>) -> Result<KekUpdate, Mismatch> {
 }
 
 /// Unlike other maps, this one keeps its nulls.
-fn props(value: Value<'_>) -> Result<Option<KmsProps>, Mismatch> {
+fn props(value: Value<'_>) -> Result<Option<KmsProps>, BodyError> {
     let mut props = map(value, |value| string(value).map(Some))?.unwrap_or_default();
     for (name, _) in value.members() {
         props.entry(name.into()).or_default();
@@ -92,7 +92,7 @@ pub(crate) struct DekBody {
     pub(crate) request: DekRequest,
 }
 
-pub(crate) fn read_dek(value: Value<'_>, rewrap: bool) -> Result<DekBody, Mismatch> {
+pub(crate) fn read_dek(value: Value<'_>, rewrap: bool) -> Result<DekBody, BodyError> {
     let members = Members::of(value, &DEK_REQUEST)?;
     let algorithm = |value| constant(value, "DekFormat", DekAlgorithm::ALL, DekAlgorithm::name);
     Ok(DekBody {

@@ -3,12 +3,12 @@
 use super::bodies::{DEK_REQUEST, DekBody, read_dek, show_dek};
 use super::keks::{GROUP, WHOLE, invalid, kek_name};
 use super::parameters::{ALGORITHM, DELETED_KEYS, REWRAP};
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{CONTEXT, LIMIT, OFFSET, PERMANENT};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Integer, List, Named, Text};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode;
@@ -26,9 +26,9 @@ const LATEST: &str = "As in Confluent, `latest` and `-1` change only a version t
 pub(crate) static SUBJECTS: Route = Route::get(
     "/dek-registry/v1/keks/{name}/deks",
     &subjects,
-    About {
+    RouteInfo {
         id: "listDekSubjects",
-        rule: Rule::Registry(Action::ReadKek),
+        rule: AccessRule::Registry(Action::ReadKek),
         group: GROUP,
         summary: "List the subjects of a KEK's DEKs",
         activity: "listing DEKs",
@@ -38,7 +38,7 @@ pub(crate) static SUBJECTS: Route = Route::get(
 .query(&[&DELETED_KEYS, &OFFSET, &LIMIT])
 .errors(&[KekOrDekNotFound, InvalidKekOrDek]);
 
-async fn subjects(call: Call) -> Answer {
+async fn subjects(call: Call) -> HandlerResult {
     let (page, deleted) = (call.page(WHOLE)?, call.query.flag(&DELETED_KEYS));
     let subjects = page.of(call.registry().dek_subjects(&kek_name(&call)?, deleted, page.end()).await?);
     json(&subjects.iter().map(DekSubject::as_str).collect::<Vec<_>>())
@@ -47,9 +47,9 @@ async fn subjects(call: Call) -> Answer {
 pub(crate) static CREATE_BY_BODY: Route = Route::post(
     "/dek-registry/v1/keks/{name}/deks",
     &create_by_body,
-    About {
+    RouteInfo {
         id: "createDekByBody",
-        rule: Rule::EachFound(Action::CreateDek),
+        rule: AccessRule::EachFound(Action::CreateDek),
         group: GROUP,
         summary: "Create a DEK of the subject in the body",
         activity: "creating a DEK",
@@ -63,7 +63,7 @@ pub(crate) static CREATE_BY_BODY: Route = Route::post(
 .errors(CREATION_ERRORS)
 .secret();
 
-async fn create_by_body(call: Call) -> Answer {
+async fn create_by_body(call: Call) -> HandlerResult {
     let DekBody { mut subject, algorithm, request } = call.read("createDek.request", |body| read_dek(body, false))?;
     call.qualify(&mut subject)?;
     let name = dek_name(&call, subject.as_deref().unwrap_or_default(), algorithm)?;
@@ -73,9 +73,9 @@ async fn create_by_body(call: Call) -> Answer {
 pub(crate) static CREATE: Route = Route::post(
     "/dek-registry/v1/keks/{name}/deks/{subject}",
     &create,
-    About {
+    RouteInfo {
         id: "createDek",
-        rule: Rule::Subject(Action::CreateDek),
+        rule: AccessRule::Subject(Action::CreateDek),
         group: GROUP,
         summary: "Create a DEK",
         activity: "creating a DEK",
@@ -89,7 +89,7 @@ pub(crate) static CREATE: Route = Route::post(
 .errors(CREATION_ERRORS)
 .secret();
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     let body = call.read("createDek.request", |body| read_dek(body, call.query.flag(&REWRAP)))?;
     let name = dek_name(&call, call.param("subject"), body.algorithm)?;
     json(&show_dek(&call.registry().create_dek(&name, &body.request).await?))
@@ -98,9 +98,9 @@ async fn create(call: Call) -> Answer {
 pub(crate) static FIRST: Route = Route::get(
     "/dek-registry/v1/keks/{name}/deks/{subject}",
     &first,
-    About {
+    RouteInfo {
         id: "getDek",
-        rule: Rule::Subject(Action::ReadDek),
+        rule: AccessRule::Subject(Action::ReadDek),
         group: GROUP,
         summary: "Get version 1 of a DEK",
         activity: "reading a DEK",
@@ -111,16 +111,16 @@ pub(crate) static FIRST: Route = Route::get(
 .errors(&[NotFound, KekOrDekNotFound, InvalidKekOrDek, KmsForbidden, KmsFailed])
 .secret();
 
-async fn first(call: Call) -> Answer {
+async fn first(call: Call) -> HandlerResult {
     answer_version(&call, &addressed(&call)?, VersionSpec::Number(Version::FIRST)).await
 }
 
 pub(crate) static VERSION: Route = Route::get(
     "/dek-registry/v1/keks/{name}/deks/{subject}/versions/{version}",
     &version,
-    About {
+    RouteInfo {
         id: "getDekVersion",
-        rule: Rule::Subject(Action::ReadDek),
+        rule: AccessRule::Subject(Action::ReadDek),
         group: GROUP,
         summary: "Get a version of a DEK",
         activity: "reading a DEK",
@@ -131,20 +131,20 @@ pub(crate) static VERSION: Route = Route::get(
 .errors(&[NotFound, KekOrDekNotFound, InvalidVersion, InvalidKekOrDek, KmsForbidden, KmsFailed])
 .secret();
 
-async fn version(call: Call) -> Answer {
+async fn version(call: Call) -> HandlerResult {
     answer_version(&call, &addressed(&call)?, call.version()?).await
 }
 
-async fn answer_version(call: &Call, name: &DekName, version: VersionSpec) -> Answer {
+async fn answer_version(call: &Call, name: &DekName, version: VersionSpec) -> HandlerResult {
     json(&show_dek(&call.registry().dek(name, version, call.query.flag(&DELETED_KEYS)).await?))
 }
 
 pub(crate) static VERSIONS: Route = Route::get(
     "/dek-registry/v1/keks/{name}/deks/{subject}/versions",
     &versions,
-    About {
+    RouteInfo {
         id: "listDekVersions",
-        rule: Rule::Subject(Action::ReadDek),
+        rule: AccessRule::Subject(Action::ReadDek),
         group: GROUP,
         summary: "List the versions of a DEK",
         activity: "listing the versions of a DEK",
@@ -154,7 +154,7 @@ pub(crate) static VERSIONS: Route = Route::get(
 .query(&[&ALGORITHM, &DELETED_KEYS, &OFFSET, &LIMIT])
 .errors(&[KekOrDekNotFound, InvalidKekOrDek]);
 
-async fn versions(call: Call) -> Answer {
+async fn versions(call: Call) -> HandlerResult {
     let (page, name) = (call.page(WHOLE)?, addressed(&call)?);
     json(&page.of(call.registry().dek_versions(&name, call.query.flag(&DELETED_KEYS)).await?))
 }
@@ -162,9 +162,9 @@ async fn versions(call: Call) -> Answer {
 pub(crate) static DELETE: Route = Route::delete(
     "/dek-registry/v1/keks/{name}/deks/{subject}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteDek",
-        rule: Rule::Subject(Action::ManageDeks),
+        rule: AccessRule::Subject(Action::ManageDeks),
         group: GROUP,
         summary: "Delete all versions of a DEK",
         activity: "deleting a DEK",
@@ -174,16 +174,16 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&ALGORITHM, &PERMANENT])
 .errors(&[NotFound, KekOrDekNotFound, KekOrDekNotSoftDeleted, InvalidKekOrDek]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     answer_change(&call, &addressed(&call)?, DekVersions::All, deletion(&call)).await
 }
 
 pub(crate) static DELETE_VERSION: Route = Route::delete(
     "/dek-registry/v1/keks/{name}/deks/{subject}/versions/{version}",
     &delete_version,
-    About {
+    RouteInfo {
         id: "deleteDekVersion",
-        rule: Rule::Subject(Action::ManageDeks),
+        rule: AccessRule::Subject(Action::ManageDeks),
         group: GROUP,
         summary: "Delete a version of a DEK",
         activity: "deleting a DEK",
@@ -194,16 +194,16 @@ pub(crate) static DELETE_VERSION: Route = Route::delete(
 .query(&[&ALGORITHM, &PERMANENT])
 .errors(&[NotFound, KekOrDekNotFound, KekOrDekNotSoftDeleted, InvalidVersion, InvalidKekOrDek]);
 
-async fn delete_version(call: Call) -> Answer {
+async fn delete_version(call: Call) -> HandlerResult {
     answer_change(&call, &addressed(&call)?, DekVersions::One(call.version()?), deletion(&call)).await
 }
 
 pub(crate) static UNDELETE: Route = Route::post(
     "/dek-registry/v1/keks/{name}/deks/{subject}/undelete",
     &undelete,
-    About {
+    RouteInfo {
         id: "undeleteDek",
-        rule: Rule::Subject(Action::ManageDeks),
+        rule: AccessRule::Subject(Action::ManageDeks),
         group: GROUP,
         summary: "Undelete all versions of a DEK",
         activity: "undeleting a DEK",
@@ -214,16 +214,16 @@ pub(crate) static UNDELETE: Route = Route::post(
 .query(&[&ALGORITHM])
 .errors(&[NotFound, KekOrDekNotFound, KekSoftDeleted, InvalidKekOrDek, UnsupportedMediaType]);
 
-async fn undelete(call: Call) -> Answer {
+async fn undelete(call: Call) -> HandlerResult {
     answer_change(&call, &addressed(&call)?, DekVersions::All, DekChange::Undelete).await
 }
 
 pub(crate) static UNDELETE_VERSION: Route = Route::post(
     "/dek-registry/v1/keks/{name}/deks/{subject}/versions/{version}/undelete",
     &undelete_version,
-    About {
+    RouteInfo {
         id: "undeleteDekVersion",
-        rule: Rule::Subject(Action::ManageDeks),
+        rule: AccessRule::Subject(Action::ManageDeks),
         group: GROUP,
         summary: "Undelete a version of a DEK",
         activity: "undeleting a DEK",
@@ -235,13 +235,13 @@ pub(crate) static UNDELETE_VERSION: Route = Route::post(
 .query(&[&ALGORITHM])
 .errors(&[NotFound, KekOrDekNotFound, KekSoftDeleted, InvalidVersion, InvalidKekOrDek, UnsupportedMediaType]);
 
-async fn undelete_version(call: Call) -> Answer {
+async fn undelete_version(call: Call) -> HandlerResult {
     answer_change(&call, &addressed(&call)?, DekVersions::One(call.version()?), DekChange::Undelete).await
 }
 
-async fn answer_change(call: &Call, name: &DekName, versions: DekVersions, change: DekChange) -> Answer {
+async fn answer_change(call: &Call, name: &DekName, versions: DekVersions, change: DekChange) -> HandlerResult {
     call.registry().change_dek(name, versions, change).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 fn deletion(call: &Call) -> DekChange {
@@ -249,12 +249,12 @@ fn deletion(call: &Call) -> DekChange {
 }
 
 /// The DEK that path and query name. An unknown algorithm is a plain 404 (rest-api.md §1.6).
-fn addressed(call: &Call) -> Result<DekName, Failure> {
+fn addressed(call: &Call) -> Result<DekName, RequestError> {
     let algorithm = call.query.first(&ALGORITHM).filter(|text| !text.is_empty()).map(str::parse).transpose();
-    dek_name(call, call.param("subject"), algorithm.map_err(|_| Failure::NotFound)?.unwrap_or_default())
+    dek_name(call, call.param("subject"), algorithm.map_err(|_| RequestError::NotFound)?.unwrap_or_default())
 }
 
-fn dek_name(call: &Call, subject: &str, algorithm: DekAlgorithm) -> Result<DekName, Failure> {
+fn dek_name(call: &Call, subject: &str, algorithm: DekAlgorithm) -> Result<DekName, RequestError> {
     let kek = kek_name(call)?;
     Ok(DekName { kek, subject: DekSubject::parse(subject).ok_or_else(|| invalid("subject"))?, algorithm })
 }

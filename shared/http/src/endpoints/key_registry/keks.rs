@@ -3,12 +3,12 @@
 use super::bodies::{KEK_REQUEST, KEK_UPDATE, read_kek, read_kek_update, show_kek};
 use super::parameters::{DEK_SUBJECT_PREFIXES, DELETED_KEYS, TEST_SHARING};
 use crate::Limits;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{LIMIT, OFFSET, PERMANENT};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{
@@ -25,9 +25,9 @@ pub(crate) const WHOLE: Limits = Limits { default: i32::MAX.unsigned_abs(), max:
 pub(crate) static LIST: Route = Route::get(
     "/dek-registry/v1/keks",
     &list,
-    About {
+    RouteInfo {
         id: "listKeks",
-        rule: Rule::Registry(Action::ReadKek),
+        rule: AccessRule::Registry(Action::ReadKek),
         group: GROUP,
         summary: "List KEKs",
         activity: "listing KEKs",
@@ -36,7 +36,7 @@ pub(crate) static LIST: Route = Route::get(
 )
 .query(&[&DEK_SUBJECT_PREFIXES, &DELETED_KEYS, &OFFSET, &LIMIT]);
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let (page, deleted) = (call.page(WHOLE)?, call.query.flag(&DELETED_KEYS));
     let prefixes: Vec<&str> = call.query.all(&DEK_SUBJECT_PREFIXES).collect();
     let names = page.of(call.registry().kek_names(&prefixes, deleted, page.end()).await?);
@@ -46,9 +46,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static CREATE: Route = Route::post(
     "/dek-registry/v1/keks",
     &create,
-    About {
+    RouteInfo {
         id: "createKek",
-        rule: Rule::Registry(Action::ManageKeks),
+        rule: AccessRule::Registry(Action::ManageKeks),
         group: GROUP,
         summary: "Create a KEK",
         activity: "creating a KEK",
@@ -61,7 +61,7 @@ pub(crate) static CREATE: Route = Route::post(
 .body(&KEK_REQUEST, r#"{"name":"orders","kmsType":"local-kms","kmsKeyId":"orders"}"#)
 .errors(&[KekOrDekExists, InvalidKekOrDek, KmsForbidden, KmsFailed]);
 
-async fn create(call: Call) -> Answer {
+async fn create(call: Call) -> HandlerResult {
     let request = call.read("createKek.request", read_kek)?;
     json(&show_kek(&call.registry().create_kek(request, call.query.flag(&TEST_SHARING)).await?))
 }
@@ -69,9 +69,9 @@ async fn create(call: Call) -> Answer {
 pub(crate) static GET: Route = Route::get(
     "/dek-registry/v1/keks/{name}",
     &get,
-    About {
+    RouteInfo {
         id: "getKek",
-        rule: Rule::Registry(Action::ReadKek),
+        rule: AccessRule::Registry(Action::ReadKek),
         group: GROUP,
         summary: "Get a KEK",
         activity: "reading a KEK",
@@ -81,16 +81,16 @@ pub(crate) static GET: Route = Route::get(
 .query(&[&DELETED_KEYS])
 .errors(&[KekOrDekNotFound, InvalidKekOrDek]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     json(&show_kek(&call.registry().kek(&kek_name(&call)?, call.query.flag(&DELETED_KEYS)).await?))
 }
 
 pub(crate) static PUT: Route = Route::put(
     "/dek-registry/v1/keks/{name}",
     &put,
-    About {
+    RouteInfo {
         id: "updateKek",
-        rule: Rule::Registry(Action::ManageKeks),
+        rule: AccessRule::Registry(Action::ManageKeks),
         group: GROUP,
         summary: "Change a KEK",
         activity: "changing a KEK",
@@ -101,7 +101,7 @@ pub(crate) static PUT: Route = Route::put(
 .body(&KEK_UPDATE, r#"{"doc":"For the personal data of orders"}"#)
 .errors(&[KekOrDekNotFound, InvalidKekOrDek, KmsForbidden, KmsFailed]);
 
-async fn put(call: Call) -> Answer {
+async fn put(call: Call) -> HandlerResult {
     let update = call.read("putKek.request", read_kek_update)?;
     let (name, tests_sharing) = (kek_name(&call)?, call.query.flag(&TEST_SHARING));
     json(&show_kek(&call.registry().update_kek(&name, &update, tests_sharing).await?))
@@ -110,9 +110,9 @@ async fn put(call: Call) -> Answer {
 pub(crate) static DELETE: Route = Route::delete(
     "/dek-registry/v1/keks/{name}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteKek",
-        rule: Rule::Registry(Action::ManageKeks),
+        rule: AccessRule::Registry(Action::ManageKeks),
         group: GROUP,
         summary: "Delete a KEK",
         activity: "deleting a KEK",
@@ -123,17 +123,17 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&PERMANENT])
 .errors(&[KekOrDekNotFound, KekOrDekNotSoftDeleted, InvalidKekOrDek, KekReferenced]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     call.registry().delete_kek(&kek_name(&call)?, call.query.flag(&PERMANENT)).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 pub(crate) static UNDELETE: Route = Route::post(
     "/dek-registry/v1/keks/{name}/undelete",
     &undelete,
-    About {
+    RouteInfo {
         id: "undeleteKek",
-        rule: Rule::Registry(Action::ManageKeks),
+        rule: AccessRule::Registry(Action::ManageKeks),
         group: GROUP,
         summary: "Undelete a KEK",
         activity: "undeleting a KEK",
@@ -143,18 +143,18 @@ pub(crate) static UNDELETE: Route = Route::post(
 .writes()
 .errors(&[KekOrDekNotFound, InvalidKekOrDek, UnsupportedMediaType]);
 
-async fn undelete(call: Call) -> Answer {
+async fn undelete(call: Call) -> HandlerResult {
     call.registry().undelete_kek(&kek_name(&call)?).await?;
-    Ok(Answered::with(""))
+    Ok(HandlerOutput::with(""))
 }
 
 /// It stores nothing. It counts as a write, because only the write function may encrypt with a KMS key.
 pub(crate) static TEST: Route = Route::post(
     "/dek-registry/v1/keks/{name}/test",
     &test,
-    About {
+    RouteInfo {
         id: "testKek",
-        rule: Rule::Registry(Action::ManageKeks),
+        rule: AccessRule::Registry(Action::ManageKeks),
         group: GROUP,
         summary: "Test a shared KEK",
         activity: "testing a KEK",
@@ -164,14 +164,14 @@ pub(crate) static TEST: Route = Route::post(
 .writes()
 .errors(&[KekOrDekNotFound, InvalidKekOrDek, KmsForbidden, KmsFailed, UnsupportedMediaType]);
 
-async fn test(call: Call) -> Answer {
+async fn test(call: Call) -> HandlerResult {
     json(&show_kek(&call.registry().test_kek(&kek_name(&call)?).await?))
 }
 
-pub(crate) fn kek_name(call: &Call) -> Result<KekName, Failure> {
+pub(crate) fn kek_name(call: &Call) -> Result<KekName, RequestError> {
     KekName::parse(call.param("name")).ok_or_else(|| invalid("name"))
 }
 
-pub(crate) fn invalid(member: &'static str) -> Failure {
+pub(crate) fn invalid(member: &'static str) -> RequestError {
     RegistryError::from(KeyRegistryError::Invalid(member)).into()
 }

@@ -1,12 +1,12 @@
 //! Encoding, decoding and inference: calls of our own (`docs/guides/codecs.md`).
 
 use super::bodies::{DECODE_REQUEST, DecodeRequest, ENCODE_REQUEST, EncodeRequest, INFER_REQUEST, InferRequest};
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::SUBJECT;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use crate::{CodecOptions, Codecs, JsonChoices, MessageContent, WireMessage};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -35,9 +35,9 @@ const ERRORS: &[ErrorCode] = &[
 pub(crate) static ENCODE: Route = Route::post(
     "/x/encode",
     &encode,
-    About {
+    RouteInfo {
         id: "encodeMessage",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "Encode JSON to the wire format",
         activity: "encoding a message",
@@ -50,7 +50,7 @@ pub(crate) static ENCODE: Route = Route::post(
 .errors(ERRORS)
 .no_store();
 
-async fn encode(call: Call) -> Answer {
+async fn encode(call: Call) -> HandlerResult {
     let codecs = codecs(&call)?;
     let EncodeRequest { value, avro_json, id, guid, version, message_type, framing, skip_rules } =
         call.read_own("encodeMessage.request")?;
@@ -79,9 +79,9 @@ async fn encode(call: Call) -> Answer {
 pub(crate) static DECODE: Route = Route::post(
     "/x/decode",
     &decode,
-    About {
+    RouteInfo {
         id: "decodeMessage",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "Decode the wire format to JSON",
         activity: "decoding a message",
@@ -94,12 +94,12 @@ pub(crate) static DECODE: Route = Route::post(
 .errors(ERRORS)
 .no_store();
 
-async fn decode(call: Call) -> Answer {
+async fn decode(call: Call) -> HandlerResult {
     let codecs = codecs(&call)?;
     let DecodeRequest { message, header, bare, avro_json, iso_times, zero_values, id, guid, version, message_type } =
         call.read_own("decodeMessage.request")?;
     if (bare && header.is_some()) || (!bare && message_type.is_some()) {
-        return Err(Failure::BadRequest("'messageType' needs 'bare', and 'bare' excludes 'header'".to_owned()));
+        return Err(RequestError::BadRequest("'messageType' needs 'bare', and 'bare' excludes 'header'".to_owned()));
     }
     let wire = WireMessage {
         message: bytes("message", message)?,
@@ -118,7 +118,7 @@ async fn decode(call: Call) -> Answer {
         codecs.decode(&schema, &wire, choices)
     };
     let MessageContent { json: text, message_type, unknown_fields } = decoded.map_err(cannot("decode"))?;
-    let value = RawValue::from_string(text).map_err(|error| Failure::Internal(error.to_string()))?;
+    let value = RawValue::from_string(text).map_err(|error| RequestError::Internal(error.to_string()))?;
     let (schema_type, message_type) = (schema.content.schema_type.name().into(), message_type.map(Into::into));
     json(&api::DecodedMessage {
         id: schema.id.get(),
@@ -133,9 +133,9 @@ async fn decode(call: Call) -> Answer {
 pub(crate) static INFER: Route = Route::post(
     "/x/infer",
     &infer,
-    About {
+    RouteInfo {
         id: "inferSchema",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Make a schema from samples or a table",
         activity: "inferring a schema",
@@ -148,12 +148,12 @@ pub(crate) static INFER: Route = Route::post(
 .without_table()
 .no_store();
 
-async fn infer(call: Call) -> Answer {
+async fn infer(call: Call) -> HandlerResult {
     let codecs = codecs(&call)?;
     admit(&call).await;
     let InferRequest { schema_type, name, samples, table } = call.read_own("inferSchema.request")?;
     let schema_type = schema_type.as_deref().map_or(Some(SchemaType::Avro), SchemaType::parse);
-    let schema_type = schema_type.ok_or_else(|| Failure::BadRequest("'schemaType' is AVRO or JSON".to_owned()))?;
+    let schema_type = schema_type.ok_or_else(|| RequestError::BadRequest("'schemaType' is AVRO or JSON".to_owned()))?;
     let schema = match (samples, table, schema_type) {
         (Some(samples), None, _) => codecs.infer(schema_type, name.as_deref(), &samples),
         (None, Some(table), SchemaType::Avro) => codecs.infer_table(name.as_deref(), &table),
@@ -164,9 +164,9 @@ async fn infer(call: Call) -> Answer {
     json(&api::InferredSchema { schema_type: schema_type.name().into(), schema, notes })
 }
 
-fn codecs(call: &Call) -> Result<&'static dyn Codecs, Failure> {
+fn codecs(call: &Call) -> Result<&'static dyn Codecs, RequestError> {
     let CodecOptions { is_on, built_in } = call.options().codecs;
-    built_in.filter(|_| is_on).ok_or(Failure::NoCodecs)
+    built_in.filter(|_| is_on).ok_or(RequestError::NoCodecs)
 }
 
 /// Returns the schema that the body names, if it names one.
@@ -175,7 +175,7 @@ fn named(
     id: Option<i64>,
     guid: Option<String>,
     version: Option<i64>,
-) -> Result<Option<SchemaAddress>, Failure> {
+) -> Result<Option<SchemaAddress>, RequestError> {
     let unknown = RegistryError::SchemaIdNotFound;
     Ok(Some(match (id, guid, version.map(|number| number.to_string())) {
         (None, None, None) => return Ok(None),
@@ -186,7 +186,7 @@ fn named(
         (None, None, Some(text)) => {
             in_subject(call, VersionSpec::parse(&text).ok_or(RegistryError::InvalidVersion(text))?)?
         }
-        _ => return Err(Failure::BadRequest("Give only one of 'id', 'guid' and 'version'".to_owned())),
+        _ => return Err(RequestError::BadRequest("Give only one of 'id', 'guid' and 'version'".to_owned())),
     }))
 }
 
@@ -195,15 +195,17 @@ fn subject(call: &Call) -> Option<String> {
     call.query.first(&SUBJECT).map(str::to_owned)
 }
 
-fn in_subject(call: &Call, version: VersionSpec) -> Result<SchemaAddress, Failure> {
+fn in_subject(call: &Call, version: VersionSpec) -> Result<SchemaAddress, RequestError> {
     let subject = Subject::parse(&call.query.text(&SUBJECT));
     if subject.is_context() {
-        return Err(Failure::BadRequest("Name a schema: by 'id', by 'guid', or by 'subject' in the query".to_owned()));
+        return Err(RequestError::BadRequest(
+            "Name a schema: by 'id', by 'guid', or by 'subject' in the query".to_owned(),
+        ));
     }
     Ok(SchemaAddress::Version(subject, version))
 }
 
-async fn read_schema(call: &Call, address: SchemaAddress) -> Result<WholeSchema, Failure> {
+async fn read_schema(call: &Call, address: SchemaAddress) -> Result<WholeSchema, RequestError> {
     let schema = Box::pin(call.registry().whole_schema(address)).await?;
     admit(call).await;
     Ok(schema)
@@ -214,10 +216,10 @@ async fn admit(call: &Call) {
     call.registry().admit(usize::MAX).await;
 }
 
-fn bytes(member: &str, text: String) -> Result<Vec<u8>, Failure> {
-    STANDARD.decode(text).map_err(|error| Failure::BadRequest(format!("'{member}' is not base64: {error}")))
+fn bytes(member: &str, text: String) -> Result<Vec<u8>, RequestError> {
+    STANDARD.decode(text).map_err(|error| RequestError::BadRequest(format!("'{member}' is not base64: {error}")))
 }
 
-fn cannot(verb: &'static str) -> impl Fn(String) -> Failure {
-    move |why| Failure::BadRequest(format!("Cannot {verb}: {why}"))
+fn cannot(verb: &'static str) -> impl Fn(String) -> RequestError {
+    move |why| RequestError::BadRequest(format!("Cannot {verb}: {why}"))
 }

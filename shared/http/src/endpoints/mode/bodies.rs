@@ -1,12 +1,12 @@
 //! Modes on the wire (rest-api.md §3.10, §4.6).
 
-use crate::protocol::read::{Members, Mismatch, string};
+use crate::protocol::read::{BodyError, Members, string};
 use registrar_api as api;
 use registrar_formats::json_text::{JsonKind, Value};
 use registrar_model::Update;
 
 /// Reads an update, which may be a bare text: older versions of franz-go send that. The registry checks the name.
-pub(crate) fn read(value: Value<'_>) -> Result<Update<String>, Mismatch> {
+pub(crate) fn read(value: Value<'_>) -> Result<Update<String>, BodyError> {
     if value.kind() == JsonKind::String {
         return Ok(string(value)?.map_or(Update::Clear, Update::Set));
     }

@@ -6,9 +6,9 @@ use crate::endpoints::common::timeout::UPDATE_MODE;
 use crate::protocol::conditions::{IF_ID, IF_MODE};
 use crate::protocol::parameters::{DEFAULT_TO_GLOBAL, STORED};
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{Denied, InvalidMode, InvalidSubject, ModeNotSet, Referenced, SubjectNotFound};
@@ -22,9 +22,9 @@ const TO_IMPORT: &str =
 pub(crate) static GET_TOP: Route = Route::get(
     "/mode",
     &get,
-    About {
+    RouteInfo {
         id: "getTopLevelMode",
-        rule: Rule::Scope(Action::ReadMode),
+        rule: AccessRule::Scope(Action::ReadMode),
         group: GROUP,
         summary: "Read the top-level mode",
         activity: "reading the mode",
@@ -38,9 +38,9 @@ pub(crate) static GET_TOP: Route = Route::get(
 pub(crate) static GET: Route = Route::get(
     "/mode/{subject}",
     &get,
-    About {
+    RouteInfo {
         id: "getMode",
-        rule: Rule::Scope(Action::ReadMode),
+        rule: AccessRule::Scope(Action::ReadMode),
         group: GROUP,
         summary: "Read the mode of a subject or context",
         activity: "reading the mode",
@@ -50,7 +50,7 @@ pub(crate) static GET: Route = Route::get(
 .query(&[&DEFAULT_TO_GLOBAL, &STORED])
 .errors(&[ModeNotSet]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     let (mode, stamp) = if call.query.flag(&STORED) {
         let (_, mode) = call.registry().stored_settings(call.scope().as_ref()).await?;
         (mode.ok_or_else(|| RegistryError::ModeNotSet(call.subject()))?, SettingStamp::of_mode(mode))
@@ -63,9 +63,9 @@ async fn get(call: Call) -> Answer {
 pub(crate) static PUT_TOP: Route = Route::put(
     "/mode",
     &put,
-    About {
+    RouteInfo {
         id: "updateTopLevelMode",
-        rule: Rule::Scope(Action::UpdateMode),
+        rule: AccessRule::Scope(Action::UpdateMode),
         group: GROUP,
         summary: "Set the top-level mode",
         activity: "updating the mode",
@@ -82,9 +82,9 @@ pub(crate) static PUT_TOP: Route = Route::put(
 pub(crate) static PUT: Route = Route::put(
     "/mode/{subject}",
     &put,
-    About {
+    RouteInfo {
         id: "updateMode",
-        rule: Rule::Scope(Action::UpdateMode),
+        rule: AccessRule::Scope(Action::UpdateMode),
         group: GROUP,
         summary: "Set the mode of a subject or context",
         activity: "updating the mode",
@@ -98,7 +98,7 @@ pub(crate) static PUT: Route = Route::put(
 .named_body(api::ModeUpdateRequest::NAME, EXAMPLE)
 .errors(&[InvalidMode, Denied, Referenced, InvalidSubject]);
 
-async fn put(call: Call) -> Answer {
+async fn put(call: Call) -> HandlerResult {
     let update = call.read("updateMode.request", read)?;
     call.room.map_or(Ok(()), |room| room.take(&api::ModeUpdateRequest::from(&update)))?;
     let force = call.query.flag(&FORCE_MODE);
@@ -109,9 +109,9 @@ async fn put(call: Call) -> Answer {
 pub(crate) static DELETE_TOP: Route = Route::delete(
     "/mode",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteTopLevelMode",
-        rule: Rule::Scope(Action::UpdateMode),
+        rule: AccessRule::Scope(Action::UpdateMode),
         group: GROUP,
         summary: "Reset the top-level mode",
         activity: "deleting the mode",
@@ -125,9 +125,9 @@ pub(crate) static DELETE_TOP: Route = Route::delete(
 pub(crate) static DELETE: Route = Route::delete(
     "/mode/{subject}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteMode",
-        rule: Rule::Scope(Action::UpdateMode),
+        rule: AccessRule::Scope(Action::UpdateMode),
         group: GROUP,
         summary: "Delete the mode of a subject or context",
         activity: "deleting the mode",
@@ -138,7 +138,7 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&RECURSIVE])
 .errors(&[SubjectNotFound, Denied]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     let mode = call.registry().delete_mode(call.scope().as_ref(), call.query.flag(&RECURSIVE)).await?;
     json(&api::Mode::from(mode))
 }

@@ -3,15 +3,15 @@
 use super::parameters::{ALIASES, DISABLED, FETCH_MAX_ID, LISTED_LIFECYCLE, RULE_TYPE};
 use crate::endpoints::common::answers::{show_by_id, show_context_id, show_listed, show_subject_version};
 use crate::endpoints::common::schema_request::schema_types;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{
     ASSOCIATION_TYPE, CURSOR, DELETED, FIND_TAGS, FORMAT, LATEST_ONLY, LIMIT, OFFSET, REFERENCE_FORMAT, RESOURCE_TYPE,
     SUBJECT, SUBJECT_PREFIX,
 };
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Choice, List, Named, Text};
-use crate::service::call::{Answer, Answered, Call, json, json_page};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json, json_page};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{NotFound, SchemaNotFound, SchemaTooLarge};
@@ -25,9 +25,9 @@ const DELETED_TOO: &str = "Soft-deleted schemas are found as well.";
 pub(crate) static LIST: Route = Route::get(
     "/schemas",
     &list,
-    About {
+    RouteInfo {
         id: "listSchemas",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List schemas",
         activity: "listing schemas",
@@ -50,7 +50,7 @@ pub(crate) static LIST: Route = Route::get(
 ])
 .errors(&[NotFound, SchemaTooLarge]);
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let window = call.window(call.options().schema_limits)?;
     let query = SchemasQuery {
         prefix: SubjectPrefix::parse(&call.query.text(&SUBJECT_PREFIX)),
@@ -66,10 +66,10 @@ async fn list(call: Call) -> Answer {
 }
 
 /// The filters by association; `None` without any of them.
-fn associations(call: &Call) -> Result<Option<SubjectAssociations>, Failure> {
+fn associations(call: &Call) -> Result<Option<SubjectAssociations>, RequestError> {
     let lifecycle = |name: &str| match name {
         "NONE" => Ok(ListedLifecycle::None),
-        name => Lifecycle::parse(name).map(ListedLifecycle::Some).ok_or(Failure::NotFound),
+        name => Lifecycle::parse(name).map(ListedLifecycle::Some).ok_or(RequestError::NotFound),
     };
     let wanted = SubjectAssociations {
         resource_type: call.query.first(&RESOURCE_TYPE).filter(|name| !name.is_empty()).map(str::to_owned),
@@ -83,9 +83,9 @@ fn associations(call: &Call) -> Result<Option<SubjectAssociations>, Failure> {
 pub(crate) static TYPES: Route = Route::get(
     "/schemas/types",
     &types,
-    About {
+    RouteInfo {
         id: "listSchemaTypes",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "List schema types",
         activity: "listing schema types",
@@ -94,7 +94,7 @@ pub(crate) static TYPES: Route = Route::get(
 )
 .without_table();
 
-async fn types(call: Call) -> Answer {
+async fn types(call: Call) -> HandlerResult {
     let types = &call.registry().settings().schema_types;
     json(&types.iter().map(|schema_type| schema_type.name()).collect::<Vec<_>>())
 }
@@ -102,9 +102,9 @@ async fn types(call: Call) -> Answer {
 pub(crate) static BY_ID: Route = Route::get(
     "/schemas/ids/{id}",
     &by_id,
-    About {
+    RouteInfo {
         id: "getSchemaById",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "Read a schema by its id",
         activity: "reading a schema by id",
@@ -116,21 +116,21 @@ pub(crate) static BY_ID: Route = Route::get(
 .details(DELETED_TOO)
 .query(&[&SUBJECT, &FORMAT, &REFERENCE_FORMAT, &FETCH_MAX_ID, &FIND_TAGS])
 .errors(&[SchemaNotFound])
-.tells_state();
+.with_state_headers();
 
-async fn by_id(call: Call) -> Answer {
+async fn by_id(call: Call) -> HandlerResult {
     let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
     let query = IdQuery { find_tags, ..id_query(&call) };
     let id = schema_id(&call)?;
     let found = call.registry().schema_by_id(id, &query).await?;
     let asked = || Subject::parse(query.subject.as_deref().unwrap_or_default()).context().clone();
     let context = found.subject.as_ref().map_or_else(asked, |subject| subject.context().clone());
-    let answer = json(&show_by_id(&found))?.using(FetchedSchema::Id(context, id), FetchKind::Read);
-    Ok(if let Some(version) = found.version { answer.about(version, found.state) } else { answer })
+    let response = json(&show_by_id(&found))?.using(FetchedSchema::Id(context, id), FetchKind::Read);
+    Ok(if let Some(version) = found.version { response.about(version, found.state) } else { response })
 }
 
 /// The id in the path. A number that is no id is the id of no schema.
-fn schema_id(call: &Call) -> Result<SchemaId, Failure> {
+fn schema_id(call: &Call) -> Result<SchemaId, RequestError> {
     let number = call.id()?;
     Ok(SchemaId::new(i64::from(number)).ok_or_else(|| RegistryError::SchemaIdNotFound(number.to_string()))?)
 }
@@ -150,9 +150,9 @@ fn id_query(call: &Call) -> IdQuery {
 pub(crate) static TEXT_BY_ID: Route = Route::get(
     "/schemas/ids/{id}/schema",
     &text_by_id,
-    About {
+    RouteInfo {
         id: "getSchemaTextById",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "Read a schema text by its id",
         activity: "reading a schema by id",
@@ -165,18 +165,18 @@ pub(crate) static TEXT_BY_ID: Route = Route::get(
 .errors(&[SchemaNotFound])
 .may_age();
 
-async fn text_by_id(call: Call) -> Answer {
+async fn text_by_id(call: Call) -> HandlerResult {
     let id = schema_id(&call)?;
     let (text, context) = call.registry().text_by_id(id, &id_query(&call)).await?;
-    Ok(Answered::with(text).using(FetchedSchema::Id(context, id), FetchKind::Read))
+    Ok(HandlerOutput::with(text).using(FetchedSchema::Id(context, id), FetchKind::Read))
 }
 
 pub(crate) static SUBJECTS: Route = Route::get(
     "/schemas/ids/{id}/subjects",
     &subjects,
-    About {
+    RouteInfo {
         id: "listSubjectsOfId",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "List the subjects of an id",
         activity: "listing the subjects of an id",
@@ -186,7 +186,7 @@ pub(crate) static SUBJECTS: Route = Route::get(
 .query(&[&SUBJECT, &DELETED, &DISABLED, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[SchemaNotFound]);
 
-async fn subjects(call: Call) -> Answer {
+async fn subjects(call: Call) -> HandlerResult {
     let id = SchemaId::new(i64::from(call.id()?)).ok_or(RegistryError::SchemaNotFound)?;
     let window = call.window(call.options().subject_limits)?;
     json_page(&call.registry().subjects_of_id(id, &id_query(&call), &window).await?, ToString::to_string)
@@ -195,9 +195,9 @@ async fn subjects(call: Call) -> Answer {
 pub(crate) static VERSIONS: Route = Route::get(
     "/schemas/ids/{id}/versions",
     &versions,
-    About {
+    RouteInfo {
         id: "listVersionsOfId",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "List the versions of an id",
         activity: "listing the versions of an id",
@@ -211,7 +211,7 @@ pub(crate) static VERSIONS: Route = Route::get(
 .query(&[&SUBJECT, &DELETED, &DISABLED, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[SchemaNotFound]);
 
-async fn versions(call: Call) -> Answer {
+async fn versions(call: Call) -> HandlerResult {
     let id = SchemaId::new(i64::from(call.id()?)).ok_or(RegistryError::SchemaNotFound)?;
     let window = call.window(call.options().version_limits)?;
     json_page(&call.registry().versions_of_id(id, &id_query(&call), &window).await?, show_subject_version)
@@ -220,9 +220,9 @@ async fn versions(call: Call) -> Answer {
 pub(crate) static BY_GUID: Route = Route::get(
     "/schemas/guids/{guid}",
     &by_guid,
-    About {
+    RouteInfo {
         id: "getSchemaByGuid",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "Read a schema by its guid",
         activity: "reading a schema by guid",
@@ -235,7 +235,7 @@ pub(crate) static BY_GUID: Route = Route::get(
 .query(&[&FORMAT])
 .errors(&[SchemaNotFound]);
 
-async fn by_guid(call: Call) -> Answer {
+async fn by_guid(call: Call) -> HandlerResult {
     let text = call.param("guid");
     let guid = Guid::parse(text).ok_or_else(|| RegistryError::SchemaIdNotFound(text.to_owned()))?;
     let found = call.registry().schema_by_guid(guid, &call.query.text(&FORMAT)).await?;
@@ -245,9 +245,9 @@ async fn by_guid(call: Call) -> Answer {
 pub(crate) static IDS: Route = Route::get(
     "/schemas/guids/{guid}/ids",
     &ids,
-    About {
+    RouteInfo {
         id: "listIdsOfGuid",
-        rule: Rule::EachFound(Action::ReadById),
+        rule: AccessRule::EachFound(Action::ReadById),
         group: GROUP,
         summary: "List the ids of a guid",
         activity: "listing the ids of a guid",
@@ -257,7 +257,7 @@ pub(crate) static IDS: Route = Route::get(
 .details("Sorted by context and id; empty for an unknown guid.");
 
 /// A text that is no guid has no ids either.
-async fn ids(call: Call) -> Answer {
+async fn ids(call: Call) -> HandlerResult {
     let ids = match Guid::parse(call.param("guid")) {
         Some(guid) => call.registry().ids_of_guid(guid).await?,
         None => Vec::new(),

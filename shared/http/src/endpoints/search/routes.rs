@@ -2,12 +2,12 @@
 
 use super::bodies::show_found;
 use crate::Limits;
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{CURSOR, DELETED, LATEST_ONLY, LIMIT, OFFSET, Parameter, SUBJECT_PREFIX};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
-use crate::service::call::{Answer, Call, json_page};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json_page};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::NotFound;
@@ -25,9 +25,9 @@ static TERMS: Parameter = Parameter {
 pub(crate) static GET: Route = Route::get(
     "/search",
     &get,
-    About {
+    RouteInfo {
         id: "searchSchemas",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: "Schemas",
         summary: "Search names, documentation, tags and owners",
         activity: "searching schemas",
@@ -41,13 +41,13 @@ pub(crate) static GET: Route = Route::get(
 .query(&[&TERMS, &SUBJECT_PREFIX, &DELETED, &LATEST_ONLY, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[NotFound]);
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     if !call.registry().settings().search {
-        return Err(Failure::NoSearch);
+        return Err(RequestError::NoSearch);
     }
     let query = SearchQuery {
         terms: SearchTerms::parse(&call.query.text(&TERMS))
-            .map_err(|why| Failure::BadRequest(format!("Query parameter 'q' {why}")))?,
+            .map_err(|why| RequestError::BadRequest(format!("Query parameter 'q' {why}")))?,
         prefix: SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:")),
         deleted: call.query.flag(&DELETED),
         latest_only: call.query.flag(&LATEST_ONLY),

@@ -1,10 +1,10 @@
 //! Probes, which need no credentials and say only a status: calls of our own.
 
-use crate::protocol::failure::Failure;
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_api as api;
 use registrar_api::ErrorCode::Unavailable;
 use registrar_store::{Deadline, TimeLimit};
@@ -16,9 +16,9 @@ const PROBE_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(3));
 pub(crate) static LIVE: Route = Route::get(
     "/live",
     &up,
-    About {
+    RouteInfo {
         id: "getLive",
-        rule: Rule::Public,
+        rule: AccessRule::Public,
         group: "Server",
         summary: "Check that the process responds",
         activity: "answering a probe",
@@ -31,9 +31,9 @@ pub(crate) static LIVE: Route = Route::get(
 pub(crate) static HEALTH: Route = Route::get(
     "/health",
     &up,
-    About {
+    RouteInfo {
         id: "getHealth",
-        rule: Rule::Public,
+        rule: AccessRule::Public,
         group: "Server",
         summary: "The same as /live",
         activity: "answering a probe",
@@ -43,16 +43,16 @@ pub(crate) static HEALTH: Route = Route::get(
 .without_table()
 .no_store();
 
-async fn up(_: Call) -> Answer {
+async fn up(_: Call) -> HandlerResult {
     json(&api::Health { status: "UP".into() })
 }
 
 pub(crate) static READY: Route = Route::get(
     "/ready",
     &ready,
-    About {
+    RouteInfo {
         id: "getReady",
-        rule: Rule::Public,
+        rule: AccessRule::Public,
         group: "Server",
         summary: "Check that the table can be read",
         activity: "answering a probe",
@@ -62,13 +62,13 @@ pub(crate) static READY: Route = Route::get(
 .errors(&[Unavailable])
 .no_store();
 
-async fn ready(call: Call) -> Answer {
+async fn ready(call: Call) -> HandlerResult {
     if is_ready(&call).await {
         up(call).await
     } else if call.shared.response_cache.as_ref().is_some_and(|cache| cache.bridges_outage(call.registry().store())) {
         json(&api::Health { status: "degraded".into() })
     } else {
-        Err(Failure::Unavailable("the table cannot be read".to_owned()))
+        Err(RequestError::Unavailable("the table cannot be read".to_owned()))
     }
 }
 

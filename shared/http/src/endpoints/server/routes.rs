@@ -3,9 +3,9 @@
 use super::bodies::{show_build, show_cluster, show_deployment};
 use crate::protocol::read::{Body, map, parse, string};
 use crate::protocol::shape::Shape::{Any, Map, Named, Text};
-use crate::service::call::{Answer, Answered, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 
@@ -14,9 +14,9 @@ const GROUP: &str = "Server";
 pub(crate) static ROOT: Route = Route::get(
     "/",
     &root,
-    About {
+    RouteInfo {
         id: "getRoot",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Check that the server responds",
         activity: "reading the root",
@@ -25,16 +25,16 @@ pub(crate) static ROOT: Route = Route::get(
 )
 .without_table();
 
-async fn root(_: Call) -> Answer {
+async fn root(_: Call) -> HandlerResult {
     json(&api::Empty {})
 }
 
 pub(crate) static POST_ROOT: Route = Route::post(
     "/",
     &post_root,
-    About {
+    RouteInfo {
         id: "postRoot",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Check that the server reads a body",
         activity: "posting to the root",
@@ -45,7 +45,7 @@ pub(crate) static POST_ROOT: Route = Route::post(
 .without_table();
 
 /// The body is any object of texts, or missing.
-async fn post_root(call: Call) -> Answer {
+async fn post_root(call: Call) -> HandlerResult {
     if let Body::Present(body) = parse(&call.body)? {
         map(body.root(), string)?;
     }
@@ -55,9 +55,9 @@ async fn post_root(call: Call) -> Answer {
 pub(crate) static OPENAPI: Route = Route::get(
     "/openapi.json",
     &openapi,
-    About {
+    RouteInfo {
         id: "getOpenApi",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Read this document",
         activity: "reading the OpenAPI document",
@@ -66,16 +66,16 @@ pub(crate) static OPENAPI: Route = Route::get(
 )
 .without_table();
 
-async fn openapi(_: Call) -> Answer {
-    Ok(Answered::with(DOCUMENT.as_bytes()))
+async fn openapi(_: Call) -> HandlerResult {
+    Ok(HandlerOutput::with(DOCUMENT.as_bytes()))
 }
 
 pub(crate) static CLUSTER: Route = Route::get(
     "/v1/metadata/id",
     &cluster,
-    About {
+    RouteInfo {
         id: "getClusterId",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Read the cluster id",
         activity: "reading the cluster id",
@@ -84,16 +84,16 @@ pub(crate) static CLUSTER: Route = Route::get(
 )
 .without_table();
 
-async fn cluster(call: Call) -> Answer {
+async fn cluster(call: Call) -> HandlerResult {
     json(&show_cluster(call.options()))
 }
 
 pub(crate) static VERSION: Route = Route::get(
     "/v1/metadata/version",
     &version,
-    About {
+    RouteInfo {
         id: "getServerVersion",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Read the server's version",
         activity: "reading the version",
@@ -102,16 +102,16 @@ pub(crate) static VERSION: Route = Route::get(
 )
 .without_table();
 
-async fn version(call: Call) -> Answer {
+async fn version(call: Call) -> HandlerResult {
     json(&show_build(call.options()))
 }
 
 pub(crate) static DEPLOYMENT: Route = Route::get(
     "/v1/metadata/deployment",
     &deployment,
-    About {
+    RouteInfo {
         id: "getDeployment",
-        rule: Rule::Registry(Action::ReadServer),
+        rule: AccessRule::Registry(Action::ReadServer),
         group: GROUP,
         summary: "Read the attributes of the deployment",
         activity: "reading the deployment",
@@ -120,7 +120,7 @@ pub(crate) static DEPLOYMENT: Route = Route::get(
 )
 .without_table();
 
-async fn deployment(call: Call) -> Answer {
+async fn deployment(call: Call) -> HandlerResult {
     json(&show_deployment(call.options(), call.registry().store().id_range()))
 }
 

@@ -1,9 +1,9 @@
 //! The counts: a call of our own (`docs/operate/monitoring.md`).
 
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_model::SchemaType;
@@ -13,10 +13,10 @@ use std::collections::BTreeMap;
 pub(crate) static GET: Route = Route::get(
     "/stats",
     &get,
-    About {
+    RouteInfo {
         id: "getStats",
         // The numbers tell of changes in every context, as the events of the registry do.
-        rule: Rule::Registry(Action::ReadAudit),
+        rule: AccessRule::Registry(Action::ReadAudit),
         group: "Server",
         summary: "Count subjects, versions and schemas",
         activity: "reading the statistics",
@@ -26,7 +26,7 @@ pub(crate) static GET: Route = Route::get(
 .details("The numbers come from counters, which change in the transaction of each write.")
 .no_store();
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     json(&show_stats(call.registry().store().table_counts().await?))
 }
 

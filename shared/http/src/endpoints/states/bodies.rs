@@ -1,7 +1,7 @@
 //! The states of versions and the summary of a subject: bodies of our own.
 
-use crate::protocol::failure::Failure;
 use crate::protocol::read::{Members, string};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Choice;
 use crate::protocol::shape::{Type, always, names};
 use registrar_api as api;
@@ -20,9 +20,9 @@ pub(crate) static STATE_REQUEST: Type = Type {
 };
 
 /// Reads the body of `PUT …/state`.
-pub(crate) fn read(value: Value<'_>) -> Result<VersionState, Failure> {
+pub(crate) fn read(value: Value<'_>) -> Result<VersionState, RequestError> {
     let name = Members::of(value, &STATE_REQUEST)?.get("state", string)?;
-    name.as_deref().and_then(VersionState::parse).ok_or(Failure::InvalidState)
+    name.as_deref().and_then(VersionState::parse).ok_or(RequestError::InvalidState)
 }
 
 pub(crate) fn show_state(stated: &StatedVersion) -> api::VersionState<'_> {

@@ -3,12 +3,12 @@
 use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
 use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
 use crate::protocol::conditions::{IF_ID, IF_MODE};
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{DELETED, FORCE_REGISTER};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode;
@@ -23,25 +23,25 @@ const GROUP: &str = "Versions";
 const ERRORS: &[ErrorCode] = &[SubjectNotFound, VersionNotFound, InvalidVersion];
 const STATED: Success = Success::json("The version with its state.", Named(api::VersionState::NAME));
 
-const fn change(id: &'static str, summary: &'static str) -> About {
-    let (rule, activity) = (Rule::Subject(Action::ChangeVersionState), "changing the state of a version");
-    About { id, rule, group: GROUP, summary, activity, success: STATED }
+const fn change(id: &'static str, summary: &'static str) -> RouteInfo {
+    let (rule, activity) = (AccessRule::Subject(Action::ChangeVersionState), "changing the state of a version");
+    RouteInfo { id, rule, group: GROUP, summary, activity, success: STATED }
 }
 
-fn answer(stated: &StatedVersion) -> Answer {
+fn respond(stated: &StatedVersion) -> HandlerResult {
     Ok(json(&show_state(stated))?.about(stated.version, stated.state))
 }
 
-async fn set(call: &Call, state: VersionState) -> Answer {
-    answer(&call.registry().set_version_state(&call.subject(), call.version()?, state).await?)
+async fn set(call: &Call, state: VersionState) -> HandlerResult {
+    respond(&call.registry().set_version_state(&call.subject(), call.version()?, state).await?)
 }
 
 pub(crate) static GET: Route = Route::get(
     "/subjects/{subject}/versions/{version}/state",
     &get,
-    About {
+    RouteInfo {
         id: "getVersionState",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Read the state of a version",
         activity: "reading the state of a version",
@@ -51,10 +51,10 @@ pub(crate) static GET: Route = Route::get(
 .details("Only in registrar.")
 .query(&[&DELETED])
 .errors(ERRORS)
-.tells_state();
+.with_state_headers();
 
-async fn get(call: Call) -> Answer {
-    answer(&call.registry().version_state(&call.subject(), call.version()?, call.query.flag(&DELETED)).await?)
+async fn get(call: Call) -> HandlerResult {
+    respond(&call.registry().version_state(&call.subject(), call.version()?, call.query.flag(&DELETED)).await?)
 }
 
 pub(crate) static PUT: Route = Route::put(
@@ -65,10 +65,10 @@ pub(crate) static PUT: Route = Route::put(
 .details("A live version can go from each state to each other one. Only in registrar.")
 .body(&STATE_REQUEST, r#"{"state":"DEPRECATED"}"#)
 .errors(&[SubjectNotFound, VersionNotFound, InvalidVersion, InvalidState])
-.tells_state()
+.with_state_headers()
 .query(&[&IF_ID, &IF_MODE]);
 
-async fn put(call: Call) -> Answer {
+async fn put(call: Call) -> HandlerResult {
     set(&call, call.read("setVersionState.request", read)?).await
 }
 
@@ -80,9 +80,9 @@ pub(crate) static DEPRECATE: Route = Route::post(
 .details("The version works as before, and responses about it have `Deprecation` and `Warning`. Only in registrar.")
 .writes()
 .errors(ERRORS)
-.tells_state();
+.with_state_headers();
 
-async fn deprecate(call: Call) -> Answer {
+async fn deprecate(call: Call) -> HandlerResult {
     set(&call, VersionState::Deprecated).await
 }
 
@@ -97,9 +97,9 @@ pub(crate) static DISABLE: Route = Route::post(
 )
 .writes()
 .errors(ERRORS)
-.tells_state();
+.with_state_headers();
 
-async fn disable(call: Call) -> Answer {
+async fn disable(call: Call) -> HandlerResult {
     set(&call, VersionState::Disabled).await
 }
 
@@ -108,18 +108,18 @@ pub(crate) static ENABLE: Route =
         .details("Only in registrar.")
         .writes()
         .errors(ERRORS)
-        .tells_state();
+        .with_state_headers();
 
-async fn enable(call: Call) -> Answer {
+async fn enable(call: Call) -> HandlerResult {
     set(&call, VersionState::Enabled).await
 }
 
 pub(crate) static UNDELETE: Route = Route::post(
     "/subjects/{subject}/versions/{version}/undelete",
     &undelete,
-    About {
+    RouteInfo {
         id: "undeleteVersion",
-        rule: Rule::Subject(Action::UndeleteVersion),
+        rule: AccessRule::Subject(Action::UndeleteVersion),
         group: GROUP,
         summary: "Make a soft-deleted version live again",
         activity: "undeleting a version",
@@ -143,24 +143,24 @@ pub(crate) static UNDELETE: Route = Route::post(
     InvalidVersion,
     SchemaTooLarge,
 ])
-.tells_state();
+.with_state_headers();
 
-async fn undelete(call: Call) -> Answer {
+async fn undelete(call: Call) -> HandlerResult {
     refuse_dry_run(&call)?;
     let VersionSpec::Number(version) = call.version()? else {
-        return Err(Failure::BadRequest(
+        return Err(RequestError::BadRequest(
             "The latest version is never deleted; name a version by its number".to_owned(),
         ));
     };
-    answer(&call.registry().undelete_version(&call.subject(), version, call.query.flag(&FORCE_REGISTER)).await?)
+    respond(&call.registry().undelete_version(&call.subject(), version, call.query.flag(&FORCE_REGISTER)).await?)
 }
 
 pub(crate) static SUMMARY: Route = Route::get(
     "/subjects/{subject}",
     &summary,
-    About {
+    RouteInfo {
         id: "getSubject",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: "Subjects",
         summary: "Summarize a subject",
         activity: "reading a subject",
@@ -171,6 +171,6 @@ pub(crate) static SUMMARY: Route = Route::get(
 .query(&[&DELETED])
 .errors(&[SubjectNotFound]);
 
-async fn summary(call: Call) -> Answer {
+async fn summary(call: Call) -> HandlerResult {
     json(&show_summary(&call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?))
 }

@@ -6,9 +6,9 @@ use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::timeout::DELETE_SUBJECT;
 use crate::protocol::parameters::{CURSOR, DELETED, FORMAT, KEY, LIMIT, NORMALIZE, OFFSET, PERMANENT, SUBJECT_PREFIX};
 use crate::protocol::shape::Shape::{Integer, List, Named, Text};
-use crate::service::call::{Answer, Call, json, json_page};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json, json_page};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{
@@ -23,9 +23,9 @@ const GROUP: &str = "Subjects";
 pub(crate) static LIST: Route = Route::get(
     "/subjects",
     &list,
-    About {
+    RouteInfo {
         id: "listSubjects",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: GROUP,
         summary: "List subjects",
         activity: "listing subjects",
@@ -36,7 +36,7 @@ pub(crate) static LIST: Route = Route::get(
 .details("Sorted. Without a prefix, the subjects of all contexts. A subject is soft-deleted if all its versions are.")
 .query(&[&SUBJECT_PREFIX, &DELETED, &DELETED_ONLY, &OFFSET, &LIMIT, &CURSOR]);
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let prefix = SubjectPrefix::parse(call.query.first(&SUBJECT_PREFIX).unwrap_or(":*:"));
     let filter = match (call.query.flag(&DELETED_ONLY), call.query.flag(&DELETED)) {
         (true, _) => SubjectFilter::OnlyDeleted,
@@ -50,9 +50,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static LOOKUP: Route = Route::post(
     "/subjects/{subject}",
     &lookup,
-    About {
+    RouteInfo {
         id: "lookUpSchema",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Look up a schema by its content",
         activity: "looking up a schema",
@@ -64,9 +64,9 @@ pub(crate) static LOOKUP: Route = Route::post(
 .query(&[&NORMALIZE, &FORMAT, &DELETED])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
 .errors(&[Disabled, SubjectNotFound, SchemaNotFound, InvalidSchema, SchemaTooLarge])
-.tells_state();
+.with_state_headers();
 
-async fn lookup(call: Call) -> Answer {
+async fn lookup(call: Call) -> HandlerResult {
     let request = call.schema("lookup.request")?;
     let options = LookupOptions {
         normalize: call.query.flag(&NORMALIZE),
@@ -80,9 +80,9 @@ async fn lookup(call: Call) -> Answer {
 pub(crate) static DELETE: Route = Route::delete(
     "/subjects/{subject}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteSubject",
-        rule: Rule::Subject(Action::DeleteSubject),
+        rule: AccessRule::Subject(Action::DeleteSubject),
         group: GROUP,
         summary: "Delete a subject",
         activity: "deleting a subject",
@@ -94,7 +94,7 @@ pub(crate) static DELETE: Route = Route::delete(
 .query(&[&PERMANENT])
 .errors(&[SubjectNotFound, SubjectSoftDeleted, SubjectNotSoftDeleted, Denied, Referenced, SubjectAssociated]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     let deleted = call.registry().delete_subject(&call.subject(), call.query.flag(&PERMANENT)).await?;
     json(&deleted.into_iter().map(Version::get).collect::<Vec<_>>())
 }
@@ -102,9 +102,9 @@ async fn delete(call: Call) -> Answer {
 pub(crate) static WITH_METADATA: Route = Route::get(
     "/subjects/{subject}/metadata",
     &with_metadata,
-    About {
+    RouteInfo {
         id: "getLatestWithMetadata",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Read the latest version with given metadata properties",
         activity: "looking up metadata",
@@ -115,9 +115,9 @@ pub(crate) static WITH_METADATA: Route = Route::get(
 .details("Without properties, the latest version that has metadata.")
 .query(&[&KEY, &VALUE, &FORMAT, &DELETED])
 .errors(&[SubjectNotFound, SchemaNotFound])
-.tells_state();
+.with_state_headers();
 
-async fn with_metadata(call: Call) -> Answer {
+async fn with_metadata(call: Call) -> HandlerResult {
     let values = call.query.all(&VALUE).map(str::to_owned);
     let properties: Vec<_> = call.query.all(&KEY).map(str::to_owned).zip(values).collect();
     let options = VersionOptions {

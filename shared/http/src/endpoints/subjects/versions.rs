@@ -12,9 +12,9 @@ use crate::protocol::parameters::{
 };
 use crate::protocol::shape::Shape::{Integer, List, Named};
 use crate::protocol::warnings;
-use crate::service::call::{Answer, Answered, Call, json, json_page};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json, json_page};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::{Action, Resource};
 use registrar_api as api;
 use registrar_api::ErrorCode::{
@@ -30,9 +30,9 @@ const GROUP: &str = "Versions";
 pub(crate) static LIST: Route = Route::get(
     "/subjects/{subject}/versions",
     &list,
-    About {
+    RouteInfo {
         id: "listVersions",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "List the versions of a subject",
         activity: "listing versions",
@@ -43,7 +43,7 @@ pub(crate) static LIST: Route = Route::get(
 .query(&[&DELETED, &DELETED_ONLY, &DELETED_AS_NEGATIVE, &OFFSET, &LIMIT])
 .errors(&[SubjectNotFound]);
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let filter = VersionFilter {
         deleted: call.query.flag(&DELETED),
         deleted_only: call.query.flag(&DELETED_ONLY),
@@ -56,9 +56,9 @@ async fn list(call: Call) -> Answer {
 pub(crate) static REGISTER: Route = Route::post(
     "/subjects/{subject}/versions",
     &register,
-    About {
+    RouteInfo {
         id: "registerSchema",
-        rule: Rule::Registration,
+        rule: AccessRule::Registration,
         group: GROUP,
         summary: "Register a schema",
         activity: "registering a schema",
@@ -72,7 +72,7 @@ pub(crate) static REGISTER: Route = Route::post(
 .timeout(REGISTER_TIMEOUT)
 .query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN, &IF_ID, &IF_MODE])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
-.tells_state()
+.with_state_headers()
 .errors(&[
     LegacyIncompatible,
     Incompatible,
@@ -85,12 +85,12 @@ pub(crate) static REGISTER: Route = Route::post(
     InvalidRuleSet,
 ]);
 
-async fn register(call: Call) -> Answer {
+async fn register(call: Call) -> HandlerResult {
     refuse_dry_run(&call)?;
     let (registry, subject) = (call.registry(), call.subject());
     let request = call.schema("register.request");
     if request.is_err() {
-        registry.demand(Action::RegisterSchema, Resource::Subject(&subject))?;
+        registry.require_permission(Action::RegisterSchema, Resource::Subject(&subject))?;
     }
     let request = request?;
     let options = RegisterOptions {
@@ -111,7 +111,7 @@ async fn register(call: Call) -> Answer {
         Some(_) => None,
     };
     let warning = warnings::join(warning, warnings::about_losses(&registered));
-    Ok(Answered { warning, ..json(&show_registered(&registered))? }
+    Ok(HandlerOutput { warning, ..json(&show_registered(&registered))? }
         .about(registered.version, registered.state)
         .using_id(call.subject().context(), registered.id))
 }
@@ -119,9 +119,9 @@ async fn register(call: Call) -> Answer {
 pub(crate) static GET: Route = Route::get(
     "/subjects/{subject}/versions/{version}",
     &get,
-    About {
+    RouteInfo {
         id: "getVersion",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Read a version",
         activity: "reading a version",
@@ -132,9 +132,9 @@ pub(crate) static GET: Route = Route::get(
 .cacheable()
 .query(&[&FORMAT, &REFERENCE_FORMAT, &DELETED, &FIND_TAGS, &CREATED_BY])
 .errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
-.tells_state();
+.with_state_headers();
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
     let options = VersionOptions { find_tags, ..options(&call) };
     let found = call.registry().version(&call.subject(), call.version()?, &options).await?;
@@ -155,9 +155,9 @@ fn options(call: &Call) -> VersionOptions {
 pub(crate) static TEXT: Route = Route::get(
     "/subjects/{subject}/versions/{version}/schema",
     &text,
-    About {
+    RouteInfo {
         id: "getVersionText",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Read the schema text of a version",
         activity: "reading a version",
@@ -168,19 +168,21 @@ pub(crate) static TEXT: Route = Route::get(
 .cacheable()
 .query(&[&FORMAT, &DELETED])
 .errors(&[Disabled, SubjectNotFound, VersionNotFound, InvalidVersion])
-.tells_state();
+.with_state_headers();
 
-async fn text(call: Call) -> Answer {
+async fn text(call: Call) -> HandlerResult {
     let found = call.registry().version(&call.subject(), call.version()?, &options(&call)).await?;
-    Ok(Answered::with(found.content.text).about(found.version, found.state).using_id(found.subject.context(), found.id))
+    Ok(HandlerOutput::with(found.content.text)
+        .about(found.version, found.state)
+        .using_id(found.subject.context(), found.id))
 }
 
 pub(crate) static REFERENCED_BY: Route = Route::get(
     "/subjects/{subject}/versions/{version}/referencedby",
     &referenced_by,
-    About {
+    RouteInfo {
         id: "listReferrers",
-        rule: Rule::Subject(Action::ReadSubject),
+        rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "List the schemas that refer to a version",
         activity: "listing referrers",
@@ -190,7 +192,7 @@ pub(crate) static REFERENCED_BY: Route = Route::get(
 .query(&[&DELETED, &OFFSET, &LIMIT, &CURSOR])
 .errors(&[SubjectNotFound, VersionNotFound, InvalidVersion]);
 
-async fn referenced_by(call: Call) -> Answer {
+async fn referenced_by(call: Call) -> HandlerResult {
     let version = call.version()?;
     let window = call.window(call.options().schema_limits)?;
     let ids = call.registry().referenced_by(&call.subject(), version, call.query.flag(&DELETED), &window).await?;
@@ -200,9 +202,9 @@ async fn referenced_by(call: Call) -> Answer {
 pub(crate) static DELETE: Route = Route::delete(
     "/subjects/{subject}/versions/{version}",
     &delete,
-    About {
+    RouteInfo {
         id: "deleteVersion",
-        rule: Rule::Subject(Action::DeleteVersion),
+        rule: AccessRule::Subject(Action::DeleteVersion),
         group: GROUP,
         summary: "Delete a version",
         activity: "deleting a version",
@@ -223,7 +225,7 @@ pub(crate) static DELETE: Route = Route::delete(
     SubjectAssociated,
 ]);
 
-async fn delete(call: Call) -> Answer {
+async fn delete(call: Call) -> HandlerResult {
     let permanent = call.query.flag(&PERMANENT);
     let deleted = call.registry().delete_version(&call.subject(), call.version()?, permanent).await?;
     json(&deleted.get())
@@ -232,9 +234,9 @@ async fn delete(call: Call) -> Answer {
 pub(crate) static TAG: Route = Route::post(
     "/subjects/{subject}/versions/{version}/tags",
     &tag,
-    About {
+    RouteInfo {
         id: "tagVersion",
-        rule: Rule::Subject(Action::TagVersion),
+        rule: AccessRule::Subject(Action::TagVersion),
         group: GROUP,
         summary: "Register a copy of a version with other tags, metadata or rules",
         activity: "tagging a version",
@@ -263,9 +265,9 @@ pub(crate) static TAG: Route = Route::post(
     InvalidRuleSet,
 ]);
 
-async fn tag(call: Call) -> Answer {
+async fn tag(call: Call) -> HandlerResult {
     refuse_dry_run(&call)?;
     let request = call.read("tagSchema.request", tags::request)?;
     let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
-    Ok(Answered { warning: warnings::about_losses(&registered), ..json(&show_registered(&registered))? })
+    Ok(HandlerOutput { warning: warnings::about_losses(&registered), ..json(&show_registered(&registered))? })
 }

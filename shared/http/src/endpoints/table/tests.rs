@@ -1,7 +1,7 @@
 //! The table against itself: matching, access and `Allow`.
 
 use super::*;
-use crate::Access;
+use crate::RouteSet;
 use crate::endpoints::ENDPOINTS;
 use crate::protocol::path::segments;
 use http::Method;
@@ -50,14 +50,14 @@ fn paths_match_decoded_segments() {
 #[test]
 fn methods_are_allowed_by_path_and_access() {
     for (path, access, expected) in [
-        ("/subjects", Access::All, "GET, HEAD, OPTIONS"),
-        ("/subjects/s", Access::All, "DELETE, GET, HEAD, OPTIONS, POST"),
-        ("/subjects/s", Access::ReadsOnly, "GET, HEAD, OPTIONS, POST"),
-        ("/subjects/s/versions", Access::All, "GET, HEAD, OPTIONS, POST"),
-        ("/subjects/s/versions", Access::ReadsOnly, "GET, HEAD, OPTIONS"),
-        ("/config", Access::All, "DELETE, GET, HEAD, OPTIONS, PUT"),
-        ("/mode/s", Access::ReadsOnly, "GET, HEAD, OPTIONS"),
-        ("/compatibility/subjects/s/versions", Access::ReadsOnly, "OPTIONS, POST"),
+        ("/subjects", RouteSet::All, "GET, HEAD, OPTIONS"),
+        ("/subjects/s", RouteSet::All, "DELETE, GET, HEAD, OPTIONS, POST"),
+        ("/subjects/s", RouteSet::ReadsOnly, "GET, HEAD, OPTIONS, POST"),
+        ("/subjects/s/versions", RouteSet::All, "GET, HEAD, OPTIONS, POST"),
+        ("/subjects/s/versions", RouteSet::ReadsOnly, "GET, HEAD, OPTIONS"),
+        ("/config", RouteSet::All, "DELETE, GET, HEAD, OPTIONS, PUT"),
+        ("/mode/s", RouteSet::ReadsOnly, "GET, HEAD, OPTIONS"),
+        ("/compatibility/subjects/s/versions", RouteSet::ReadsOnly, "OPTIONS, POST"),
     ] {
         assert_eq!(
             ENDPOINTS.router.find(&segments(path).unwrap()).unwrap().allow(access),
@@ -70,11 +70,11 @@ fn methods_are_allowed_by_path_and_access() {
 #[test]
 fn head_is_served_where_get_is() {
     let found = ENDPOINTS.router.find(&segments("/subjects/s/versions").unwrap()).unwrap();
-    assert!(found.route(&Method::HEAD, Access::ReadsOnly).is_some());
-    assert!(found.route(&Method::POST, Access::ReadsOnly).is_none());
-    assert!(found.route(&Method::PATCH, Access::All).is_none());
+    assert!(found.route(&Method::HEAD, RouteSet::ReadsOnly).is_some());
+    assert!(found.route(&Method::POST, RouteSet::ReadsOnly).is_none());
+    assert!(found.route(&Method::PATCH, RouteSet::All).is_none());
     let check = ENDPOINTS.router.find(&segments("/compatibility/subjects/s/versions").unwrap()).unwrap();
-    assert!(check.route(&Method::HEAD, Access::All).is_none());
+    assert!(check.route(&Method::HEAD, RouteSet::All).is_none());
 }
 
 #[test]
@@ -146,7 +146,7 @@ fn writes_are_marked() {
 fn every_route_can_be_reached() {
     for route in ROUTES {
         let found = ENDPOINTS.router.find(&segments(route.pattern).unwrap()).unwrap();
-        let reached = found.route(&route.method, Access::All).unwrap();
+        let reached = found.route(&route.method, RouteSet::All).unwrap();
         assert!(std::ptr::eq(reached, *route), "{} {} is hidden by {}", route.method, route.pattern, reached.pattern);
     }
 }

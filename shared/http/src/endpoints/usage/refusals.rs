@@ -1,13 +1,13 @@
 //! The route `/x/refusals`.
 
 use super::routes::{USED_SUBJECT, asked_subject};
-use crate::protocol::failure::Failure;
 use crate::protocol::parameters::{Parameter, flag};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
 use crate::refusal_log::MAX_OF_SUBJECT;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::{Action, Resource};
 use registrar_api::{Refusals, RefusedRequest};
 use registrar_model::Subject;
@@ -18,9 +18,9 @@ static STORED_ONLY: Parameter =
 pub(crate) static LIST: Route = Route::get(
     "/x/refusals",
     &list,
-    About {
+    RouteInfo {
         id: "listRefusals",
-        rule: Rule::EachFound(Action::ReadAudit),
+        rule: AccessRule::EachFound(Action::ReadAudit),
         group: "Versions",
         summary: "List the recent refused registrations and lookups of a subject",
         activity: "listing refusals",
@@ -31,7 +31,7 @@ pub(crate) static LIST: Route = Route::get(
 .query(&[&USED_SUBJECT, &STORED_ONLY])
 .no_store();
 
-async fn list(call: Call) -> Answer {
+async fn list(call: Call) -> HandlerResult {
     let asked = asked_subject(&call)?;
     let store = call.registry().store();
     let mut refusals = refusals_of(&call, &asked).await?;
@@ -45,7 +45,7 @@ async fn list(call: Call) -> Answer {
     json(&Refusals { stored: call.options().stores_refusals, alone: call.options().is_alone, refusals })
 }
 
-async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, Failure> {
+async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, RequestError> {
     let (registry, resource) = (call.registry(), Resource::Subject(subject));
     let is_forbidden = registry.permissions().is_some_and(|all| all.effective.forbid(Action::ReadAudit, resource));
     if is_forbidden {
@@ -53,13 +53,13 @@ async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedReques
     } else if !registry.has_right(Action::ReadAudit, resource) {
         registry.insist(Action::RegisterSchema, resource)?;
     }
-    registry.demand(Action::ReadSubject, resource)?;
+    registry.require_permission(Action::ReadSubject, resource)?;
     let notes =
         if call.options().stores_refusals { call.registry().store().refusals(subject).await? } else { Vec::new() };
     let mut refusals = Vec::new();
     for (request, count) in notes {
         let request: RefusedRequest =
-            serde_json::from_str(&request).map_err(|error| Failure::Internal(error.to_string()))?;
+            serde_json::from_str(&request).map_err(|error| RequestError::Internal(error.to_string()))?;
         merge(&mut refusals, RefusedRequest { count, ..request }, u64::saturating_add);
     }
     if call.query.flag(&STORED_ONLY) {

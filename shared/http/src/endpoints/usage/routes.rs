@@ -1,13 +1,13 @@
 //! The route `/x/usage`.
 
 use crate::Limits;
-use crate::gate::DAY_MILLIS;
-use crate::protocol::failure::Failure;
+use crate::auth::DAY_MILLIS;
 use crate::protocol::parameters::{LIMIT, OFFSET, Parameter, integer, text};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Answer, Call, json};
-use crate::service::route::{About, Route, Success};
-use crate::service::rule::Rule;
+use crate::service::call::{Call, HandlerResult, json};
+use crate::service::route::{Route, RouteInfo, Success};
+use crate::service::rule::AccessRule;
 use registrar_access::Action;
 use registrar_api as api;
 use registrar_api::ErrorCode::{InvalidVersion, NotFound, SubjectNotFound, VersionNotFound};
@@ -22,9 +22,9 @@ static USED_VERSION: Parameter = integer("version", 1, "Only this version; all i
 pub(crate) static GET: Route = Route::get(
     "/x/usage",
     &get,
-    About {
+    RouteInfo {
         id: "getUsage",
-        rule: Rule::EachFound(Action::ReadSubject),
+        rule: AccessRule::EachFound(Action::ReadSubject),
         group: "Versions",
         summary: "Read when the versions of a subject were last fetched",
         activity: "reading usage",
@@ -38,9 +38,9 @@ pub(crate) static GET: Route = Route::get(
 .errors(&[NotFound, SubjectNotFound, VersionNotFound, InvalidVersion])
 .no_store();
 
-async fn get(call: Call) -> Answer {
+async fn get(call: Call) -> HandlerResult {
     if !call.options().records_usage {
-        return Err(Failure::NoUsage);
+        return Err(RequestError::NoUsage);
     }
     let subject = asked_subject(&call)?;
     let version = |text: &str| {
@@ -57,8 +57,8 @@ async fn get(call: Call) -> Answer {
     })
 }
 
-pub(super) fn asked_subject(call: &Call) -> Result<Subject, Failure> {
-    let missing = || Failure::BadRequest("Query parameter 'subject' is missing".to_owned());
+pub(super) fn asked_subject(call: &Call) -> Result<Subject, RequestError> {
+    let missing = || RequestError::BadRequest("Query parameter 'subject' is missing".to_owned());
     Ok(Subject::parse(call.query.first(&USED_SUBJECT).ok_or_else(missing)?))
 }
 

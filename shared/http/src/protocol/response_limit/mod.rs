@@ -1,13 +1,13 @@
 //! Answers for a transport that wraps them in JSON of a limited length, as Lambda does.
 //!
-//! A write is refused before its commit if its answer would be too long (`room`). Any other success that is too long is
+//! A write is refused before its commit if its response would be too long (`room`). Any other success that is too long is
 //! replaced by an error that says how to ask. An error that is too long keeps its code, and its message is cut.
 
 mod room;
 
 pub(crate) use room::ResponseRoom;
 
-use super::refusal::Refusal;
+use super::error_response::ErrorResponse;
 use super::reply::{Reply, ReplyOptions};
 use bytes::Bytes;
 use http::header::{ACCEPT_ENCODING, CONTENT_ENCODING};
@@ -20,12 +20,12 @@ const ENVELOPE_BYTES: usize = 192;
 /// The length of a message after it is cut, in the envelope.
 const CUT_MESSAGE_BYTES: usize = 16 << 10;
 
-/// An extension of a request: the most bytes that [`ResponseLimit::length`] of its answer may be.
+/// An extension of a request: the most bytes that [`ResponseLimit::length`] of its response may be.
 #[derive(Clone, Copy, Debug)]
 pub struct ResponseLimit(pub usize);
 
 impl ResponseLimit {
-    /// Returns an upper bound of the bytes of an answer in its envelope. A compressed body is base64 there, any other a string.
+    /// Returns an upper bound of the bytes of a response in its envelope. A compressed body is base64 there, any other a string.
     pub fn length(response: &Response<Bytes>) -> usize {
         let (headers, body) = (response.headers(), response.body());
         head_length(headers)
@@ -45,7 +45,7 @@ impl ResponseLimit {
         if Self::length(&response) <= self.0 {
             return response;
         }
-        let refusal = shortened(&response).unwrap_or_else(|| Refusal {
+        let refusal = shortened(&response).unwrap_or_else(|| ErrorResponse {
             code: ErrorCode::SchemaTooLarge,
             message: too_long(self.0),
             detail: None,
@@ -69,15 +69,15 @@ pub(crate) fn not_written(limit: usize) -> String {
     )
 }
 
-/// Returns the error of an answer with its message cut; `None` for a success.
-fn shortened(response: &Response<Bytes>) -> Option<Refusal> {
+/// Returns the error of a response with its message cut; `None` for a success.
+fn shortened(response: &Response<Bytes>) -> Option<ErrorResponse> {
     if response.status().is_success() {
         return None;
     }
     let body: ErrorBody = serde_json::from_slice(response.body()).ok()?;
     let (code, mut message) = (body.code()?, body.message);
     cut(&mut message, CUT_MESSAGE_BYTES);
-    Some(Refusal { code, message, detail: None })
+    Some(ErrorResponse { code, message, detail: None })
 }
 
 /// Cuts a message to `most` bytes of the envelope, and adds three dots if it was longer.

@@ -9,7 +9,7 @@ use registrar_api::to_json;
 use registrar_registry::{Limit, RegistryError};
 use serde::Serialize;
 
-/// Room that every write needs, for the answers that are not measured first. The longest is a context: 960 bytes of name and 4,096 of
+/// Room that every write needs, for the responses that are not measured first. The longest is a context: 960 bytes of name and 4,096 of
 /// description, which escapes make at most seven times as long.
 const SHORT_RESPONSE_BYTES: usize = 36 << 10;
 /// Room for what a pending response lacks: the headers of compression, the default level of a configuration.
@@ -39,14 +39,14 @@ impl ResponseRoom {
         if bytes >= SHORT_RESPONSE_BYTES { Ok(Some(room)) } else { Err(room.refusal()) }
     }
 
-    /// Refuses a write that would have this answer, unless the answer fits.
-    pub(crate) fn take(self, answer: &impl Serialize) -> Result<(), RegistryError> {
+    /// Refuses a write that would have this response, unless the response fits.
+    pub(crate) fn take(self, response: &impl Serialize) -> Result<(), RegistryError> {
         let fits_compressed = |body: &Bytes| {
             let length = encoding::gzip(body).map(|compressed| base64_length(&compressed));
             length.is_some_and(|length| length + length / GZIP_SPARE_PARTS <= self.bytes)
         };
         let fits = |body: Bytes| text_length(&body) <= self.bytes || (self.compresses && fits_compressed(&body));
-        if to_json(answer).map(Bytes::from).is_ok_and(fits) { Ok(()) } else { Err(self.refusal()) }
+        if to_json(response).map(Bytes::from).is_ok_and(fits) { Ok(()) } else { Err(self.refusal()) }
     }
 
     pub(crate) fn refusal(self) -> RegistryError {

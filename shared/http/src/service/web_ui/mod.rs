@@ -1,16 +1,16 @@
 //! The place of the pages for people, `/ui` (`docs/guides/web-ui.md`).
 //!
 //! This crate has no pages itself, so the functions of the API carry none. It hands a request below `/ui` to [`Pages`], with a
-//! [`Visit`] by which they call the routes.
+//! [`UiRequest`] by which they call the routes.
 
 mod response;
-mod visit;
+mod ui_request;
 
 pub(crate) use response::finish;
-pub use visit::{Standing, Visit};
+pub use ui_request::{UiPermissions, UiRequest};
 
 use crate::protocol::path;
-use crate::{HttpOptions, Visitor};
+use crate::{HttpOptions, UiUser};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::request::Parts;
@@ -24,13 +24,13 @@ pub const PAGES_PATH: &str = "/ui";
 /// The pages.
 pub trait Pages: Debug + Sync {
     /// Answers a request. HEAD is answered like GET.
-    fn answer<'a>(&self, visit: Visit<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>>;
+    fn respond<'a>(&self, ui_request: UiRequest<'a>, body: Bytes) -> BoxFuture<'a, Response<Bytes>>;
 
     /// Returns the visitor that the session of a request names.
-    fn visitor<'a>(&self, visit: Visit<'a>) -> BoxFuture<'a, Visitor>;
+    fn ui_user<'a>(&self, ui_request: UiRequest<'a>) -> BoxFuture<'a, UiUser>;
 
-    /// Returns the page that says why a request was not read, or its answer not sent.
-    fn refusal(&self, visit: &Visit<'_>, status: StatusCode, message: &str) -> Response<Bytes>;
+    /// Returns the page that says why a request was not read, or its response not sent.
+    fn refusal(&self, ui_request: &UiRequest<'_>, status: StatusCode, message: &str) -> Response<Bytes>;
 }
 
 /// The place of the key that signs sessions.

@@ -1,6 +1,6 @@
-//! From the answer of the pages to the one that is sent.
+//! From the response of the pages to the one that is sent.
 
-use super::Visit;
+use super::UiRequest;
 use crate::ResponseLimit;
 use crate::protocol::response_headers::add;
 use crate::protocol::{caching, encoding, request_id};
@@ -9,21 +9,24 @@ use http::header::{CONTENT_ENCODING, CONTENT_LENGTH, ETAG, VARY};
 use http::{HeaderMap, HeaderValue, Method, Response, StatusCode};
 use std::time::SystemTime;
 
-/// Returns the answer that is sent, within the [`ResponseLimit`] of the request if it has one.
-pub(crate) fn finish(visit: &Visit<'_>, page: Response<Bytes>) -> Response<Bytes> {
-    let response = with_headers(visit, page);
-    match visit.request().extensions.get::<ResponseLimit>() {
+/// Returns the response that is sent, within the [`ResponseLimit`] of the request if it has one.
+pub(crate) fn finish(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<Bytes> {
+    let response = with_headers(ui_request, page);
+    match ui_request.request().extensions.get::<ResponseLimit>() {
         Some(&ResponseLimit(limit)) if ResponseLimit::length(&response) > limit => {
             let message = format!("This page is longer than the {limit} bytes that Lambda can send here. Use the API.");
-            with_headers(visit, visit.served.pages.refusal(visit, StatusCode::UNPROCESSABLE_ENTITY, &message))
+            with_headers(
+                ui_request,
+                ui_request.served.pages.refusal(ui_request, StatusCode::UNPROCESSABLE_ENTITY, &message),
+            )
         }
         _ => response,
     }
 }
 
 /// The operator's headers come first, so that they replace none of those that protect a page.
-fn with_headers(visit: &Visit<'_>, page: Response<Bytes>) -> Response<Bytes> {
-    let (request, options) = (visit.request(), visit.options());
+fn with_headers(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<Bytes> {
+    let (request, options) = (ui_request.request(), ui_request.options());
     let (mut head, mut body) = page.into_parts();
     let mut headers = HeaderMap::new();
     options.response_headers.write(&mut headers, SystemTime::now());

@@ -83,7 +83,7 @@ impl Closed {
     }
 
     pub(crate) async fn send(&self, request: Request<Bytes>) -> Response<Value> {
-        Box::pin(self.service.answer(request)).await.map(|body| serde_json::from_slice(&body).unwrap_or_default())
+        Box::pin(self.service.respond(request)).await.map(|body| serde_json::from_slice(&body).unwrap_or_default())
     }
 
     /// An empty key is none.

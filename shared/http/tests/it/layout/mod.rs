@@ -17,6 +17,6 @@ async fn ask(at: &InMemory, line: &str, body: &Value) -> Response<Value> {
     let (method, path) = line.split_once(' ').unwrap();
     let body = if body.is_null() { Bytes::new() } else { body.to_string().into() };
     let request = Request::builder().method(method).uri(path).header("content-type", "application/json").body(body);
-    let answer = Box::pin(service(at.registry.clone(), HttpOptions::default()).answer(request.unwrap())).await;
+    let answer = Box::pin(service(at.registry.clone(), HttpOptions::default()).respond(request.unwrap())).await;
     answer.map(|body| serde_json::from_slice(&body).unwrap_or_default())
 }

@@ -100,7 +100,7 @@ fn request(key: TestKey, line: &str) -> (request::Builder, Bytes) {
 }
 
 async fn send(process: &HttpService, (request, body): (request::Builder, Bytes)) -> Response<Bytes> {
-    Box::pin(process.answer(request.body(body).unwrap())).await
+    Box::pin(process.respond(request.body(body).unwrap())).await
 }
 
 fn assert_same(got: &Response<Bytes>, right: &Response<Bytes>, what: &str) {

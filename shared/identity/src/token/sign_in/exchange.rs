@@ -1,7 +1,7 @@
-//! The call of `tokenUrl`, and what its answer means (RFC 6749 §5).
+//! The call of `tokenUrl`, and what its response means (RFC 6749 §5).
 
 use super::SignInClient;
-use crate::Refused;
+use crate::AuthenticationError;
 use crate::token::fetch;
 use http::{Request, Response, StatusCode};
 use rustls::RootCertStore;
@@ -12,7 +12,7 @@ use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The errors of RFC 6749 §5.2. No other text of an answer is repeated, because it may quote the request.
+/// The errors of RFC 6749 §5.2. No other text of a response is repeated, because it may quote the request.
 const KNOWN_ERRORS: [&str; 6] = [
     "invalid_request",
     "invalid_client",
@@ -23,20 +23,20 @@ const KNOWN_ERRORS: [&str; 6] = [
 ];
 
 /// A function that sends a request to a `tokenUrl`.
-pub type Exchange = Arc<dyn Fn(Request<String>) -> Exchanging + Send + Sync>;
+pub type TokenExchange = Arc<dyn Fn(Request<String>) -> TokenFuture + Send + Sync>;
 
-/// A call of a `tokenUrl`, which ends in an answer of any status or in the cause of the failure.
-pub type Exchanging = Pin<Box<dyn Future<Output = Result<Response<Vec<u8>>, String>> + Send>>;
+/// A call of a `tokenUrl`, which ends in a response of any status or in the cause of the failure.
+pub type TokenFuture = Pin<Box<dyn Future<Output = Result<Response<Vec<u8>>, String>> + Send>>;
 
 /// Returns the ID token, not yet verified. The request is sent once, because a code counts once.
 ///
 /// `unavailable` makes the refusal for a failure that is not the fault of the person who signs in.
 pub(super) async fn id_token(
     request: Request<String>,
-    exchange: Option<&Exchange>,
+    exchange: Option<&TokenExchange>,
     client: &SignInClient,
-    unavailable: impl Fn(String) -> Refused + Copy,
-) -> Result<String, Refused> {
+    unavailable: impl Fn(String) -> AuthenticationError + Copy,
+) -> Result<String, AuthenticationError> {
     let answer = send(request, exchange, client).await.map_err(unavailable)?;
     let body: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
     let error = KNOWN_ERRORS.into_iter().find(|known| body["error"] == *known);
@@ -46,7 +46,9 @@ pub(super) async fn id_token(
             token
                 .ok_or_else(|| unavailable("the response of tokenUrl is not a JSON object with an id_token".to_owned()))
         }
-        (_, Some("invalid_grant")) => Err(Refused::Invalid("the issuer refuses the code; it may be used or too old")),
+        (_, Some("invalid_grant")) => {
+            Err(AuthenticationError::Invalid("the issuer refuses the code; it may be used or too old"))
+        }
         (status, Some(error)) => Err(unavailable(format!("tokenUrl returned {status} with {error}"))),
         (status, None) => Err(unavailable(format!("tokenUrl returned {status}"))),
     }
@@ -54,15 +56,15 @@ pub(super) async fn id_token(
 
 async fn send(
     request: Request<String>,
-    exchange: Option<&Exchange>,
+    exchange: Option<&TokenExchange>,
     client: &SignInClient,
 ) -> Result<Response<Vec<u8>>, String> {
     let call = match exchange {
         Some(exchange) => exchange(request),
         None => Box::pin(over_https(request, client.roots.clone())),
     };
-    let answer = tokio::time::timeout(TIMEOUT, call).await;
-    answer.unwrap_or_else(|_| Err(format!("tokenUrl did not respond within {TIMEOUT:?}")))
+    let response = tokio::time::timeout(TIMEOUT, call).await;
+    response.unwrap_or_else(|_| Err(format!("tokenUrl did not respond within {TIMEOUT:?}")))
 }
 
 async fn over_https(request: Request<String>, roots: Option<RootCertStore>) -> Result<Response<Vec<u8>>, String> {

@@ -1,7 +1,7 @@
 //! The check of an ID token (OIDC Core, "ID Token Validation").
 
 use super::is_same_secret;
-use crate::Refused;
+use crate::AuthenticationError;
 use crate::token::claims::texts;
 use crate::token::compact::Token;
 use crate::token::issuer::Issuer;
@@ -16,30 +16,30 @@ pub(super) async fn principal(
     client_id: &str,
     nonce: &str,
     now: SystemTime,
-) -> Result<Principal, Refused> {
+) -> Result<Principal, AuthenticationError> {
     let token = Token::parse(text)?;
     let claims = &token.claims;
     if claims["iss"] != issuer.iss {
-        return Err(Refused::Invalid("the ID token comes from another issuer"));
+        return Err(AuthenticationError::Invalid("the ID token comes from another issuer"));
     }
     issuer.verify(&token, now).await?;
     if claims.get("iat").is_none() {
-        return Err(Refused::Invalid("the ID token has no time of issue"));
+        return Err(AuthenticationError::Invalid("the ID token has no time of issue"));
     }
     check_client(claims, client_id)?;
     if !claims["nonce"].as_str().is_some_and(|named| is_same_secret(named, nonce)) {
-        return Err(Refused::Invalid("the nonce of the ID token belongs to another sign-in"));
+        return Err(AuthenticationError::Invalid("the nonce of the ID token belongs to another sign-in"));
     }
     issuer.claims.identity(claims)
 }
 
-fn check_client(claims: &Value, client_id: &str) -> Result<(), Refused> {
+fn check_client(claims: &Value, client_id: &str) -> Result<(), AuthenticationError> {
     if !texts(&claims["aud"]).any(|audience| audience == client_id) {
-        return Err(Refused::Invalid("the ID token is for another audience"));
+        return Err(AuthenticationError::Invalid("the ID token is for another audience"));
     }
     let has_several_audiences = claims["aud"].as_array().is_some_and(|all| all.len() > 1);
     if (has_several_audiences || claims.get("azp").is_some()) && claims["azp"] != client_id {
-        return Err(Refused::Invalid("the ID token does not name this client in azp"));
+        return Err(AuthenticationError::Invalid("the ID token does not name this client in azp"));
     }
     Ok(())
 }

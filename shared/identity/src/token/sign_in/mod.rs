@@ -5,14 +5,14 @@ mod exchange;
 mod id_token;
 mod setting;
 
-pub use exchange::{Exchange, Exchanging};
+pub use exchange::{TokenExchange, TokenFuture};
 
 pub(super) use client::SignInClient;
 pub(super) use setting::SignInSetting;
 
 use super::Issuers;
 use super::issuer::Issuer;
-use crate::Refused;
+use crate::AuthenticationError;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use registrar_access::Principal;
@@ -60,12 +60,16 @@ impl Issuers {
 
     /// Returns these issuers, with `exchange` in the place of HTTPS for every `tokenUrl`.
     #[must_use]
-    pub fn with_exchange(self, exchange: Exchange) -> Self {
+    pub fn with_exchange(self, exchange: TokenExchange) -> Self {
         Self { exchange: Some(exchange), ..self }
     }
 
     /// Returns a new attempt, and the address to send the browser to.
-    pub fn begin_sign_in(&self, name: &str, redirect_uri: &str) -> Result<(SignInAttempt, String), Refused> {
+    pub fn begin_sign_in(
+        &self,
+        name: &str,
+        redirect_uri: &str,
+    ) -> Result<(SignInAttempt, String), AuthenticationError> {
         let (_, client) = self.sign_in_named(name)?;
         let attempt = SignInAttempt {
             issuer: name.to_owned(),
@@ -83,16 +87,16 @@ impl Issuers {
     pub async fn finish_sign_in(
         &self,
         attempt: &SignInAttempt,
-        answer: IssuerResponse<'_>,
+        response: IssuerResponse<'_>,
         redirect_uri: &str,
         now: SystemTime,
-    ) -> Result<Principal, Refused> {
+    ) -> Result<Principal, AuthenticationError> {
         let (issuer, client) = self.sign_in_named(&attempt.issuer)?;
-        answer.check(attempt, issuer)?;
+        response.check(attempt, issuer)?;
         let started = Instant::now();
         let unavailable =
-            |cause| Refused::Unavailable(format!("issuer '{}' gives no ID token: {cause}", attempt.issuer));
-        let request = client.token_request(attempt, answer.code, redirect_uri).map_err(unavailable)?;
+            |cause| AuthenticationError::Unavailable(format!("issuer '{}' gives no ID token: {cause}", attempt.issuer));
+        let request = client.token_request(attempt, response.code, redirect_uri).map_err(unavailable)?;
         let token = exchange::id_token(request, self.exchange.as_ref(), client, unavailable).await?;
         // The token is issued after `now`. With a small skew it would not be valid yet.
         id_token::principal(&token, issuer, &client.id, &attempt.nonce, now + started.elapsed()).await
@@ -102,32 +106,32 @@ impl Issuers {
         self.all.iter().filter_map(|issuer| Some((issuer.as_ref(), issuer.sign_in.as_ref()?)))
     }
 
-    fn sign_in_named(&self, name: &str) -> Result<(&Issuer, &SignInClient), Refused> {
+    fn sign_in_named(&self, name: &str) -> Result<(&Issuer, &SignInClient), AuthenticationError> {
         let found = self.with_sign_in().find(|(issuer, _)| issuer.claims.name == name);
-        found.ok_or(Refused::Invalid("no issuer of this name offers a sign-in"))
+        found.ok_or(AuthenticationError::Invalid("no issuer of this name offers a sign-in"))
     }
 }
 
 impl IssuerResponse<'_> {
-    fn check(&self, attempt: &SignInAttempt, issuer: &Issuer) -> Result<(), Refused> {
+    fn check(&self, attempt: &SignInAttempt, issuer: &Issuer) -> Result<(), AuthenticationError> {
         if !is_same_secret(self.state, &attempt.state) {
-            return Err(Refused::Invalid("the state of the response belongs to another sign-in"));
+            return Err(AuthenticationError::Invalid("the state of the response belongs to another sign-in"));
         }
         if self.iss.is_some_and(|iss| iss != issuer.iss) {
-            return Err(Refused::Invalid("the response comes from another issuer"));
+            return Err(AuthenticationError::Invalid("the response comes from another issuer"));
         }
         if self.code.is_empty() {
-            return Err(Refused::Invalid("the response has no code"));
+            return Err(AuthenticationError::Invalid("the response has no code"));
         }
         Ok(())
     }
 }
 
 /// Returns 256 random bits as 43 characters, which is also the form of a verifier (RFC 7636 §4.1).
-fn random_text() -> Result<String, Refused> {
+fn random_text() -> Result<String, AuthenticationError> {
     let mut bytes = [0; 32];
     let filled = SystemRandom::new().fill(&mut bytes);
-    filled.map_err(|_| Refused::Unavailable("the system's random number generator failed".to_owned()))?;
+    filled.map_err(|_| AuthenticationError::Unavailable("the system's random number generator failed".to_owned()))?;
     Ok(URL_SAFE_NO_PAD.encode(bytes))
 }
 

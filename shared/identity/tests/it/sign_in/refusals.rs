@@ -3,12 +3,12 @@
 use super::scene::{CALLBACK, CODE, NOW, Scene};
 use crate::signer::{Signer, changed, signed_with_secret, unsigned};
 use registrar_access::Principal;
-use registrar_identity::{IssuerResponse, Refused};
+use registrar_identity::{AuthenticationError, IssuerResponse};
 use serde_json::json;
 use std::time::Duration;
 
-fn is_invalid(verdict: &Result<Principal, Refused>, reason: &str) -> bool {
-    matches!(verdict, Err(Refused::Invalid(text)) if text.contains(reason))
+fn is_invalid(verdict: &Result<Principal, AuthenticationError>, reason: &str) -> bool {
+    matches!(verdict, Err(AuthenticationError::Invalid(text)) if text.contains(reason))
 }
 
 #[tokio::test(start_paused = true)]
@@ -36,7 +36,7 @@ async fn a_wrong_answer_is_refused_before_the_code_is_sent() {
 async fn only_an_issuer_with_the_setting_signs_in() {
     let mut scene = Scene::plain();
     for name in ["other", "unknown", "", "https://corp.example"] {
-        assert!(matches!(scene.issuers.begin_sign_in(name, CALLBACK), Err(Refused::Invalid(_))), "{name}");
+        assert!(matches!(scene.issuers.begin_sign_in(name, CALLBACK), Err(AuthenticationError::Invalid(_))), "{name}");
         scene.attempt.issuer = name.to_owned();
         assert!(is_invalid(&scene.finish().await, "no issuer"), "{name}");
     }
@@ -74,7 +74,7 @@ async fn the_claims_of_an_id_token_must_fit_the_attempt_the_client_and_the_time(
         // The nulls stay, so that they also remove the claims that the signer adds.
         let mut claims = good.clone();
         claims.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
-        scene.issue(&scene.own.with_claims(&claims));
+        scene.issue(&scene.own.with_reservations(&claims));
         let verdict = scene.finish().await;
         assert!(reason.map_or(verdict.is_ok(), |reason| is_invalid(&verdict, reason)), "{changes}: {verdict:?}");
     }
@@ -100,12 +100,16 @@ async fn only_the_keys_of_the_chosen_issuer_count() {
 #[tokio::test(start_paused = true)]
 async fn a_failed_exchange_is_not_repeated_and_quotes_nothing_of_the_answer() {
     let scene = Scene::plain();
-    let unavailable = |cause| Refused::Unavailable(format!("issuer 'corp' gives no ID token: {cause}"));
+    let unavailable = |cause| AuthenticationError::Unavailable(format!("issuer 'corp' gives no ID token: {cause}"));
     let no_token = unavailable("the response of tokenUrl is not a JSON object with an id_token");
     let error = |status, name| Ok((status, json!({"error": name, "error_description": CODE}).to_string()));
     let token = json!({"id_token": scene.id_token(&scene.own, &json!({}))}).to_string();
     for (answer, seconds, expected) in [
-        (error(400, "invalid_grant"), 0, Refused::Invalid("the issuer refuses the code; it may be used or too old")),
+        (
+            error(400, "invalid_grant"),
+            0,
+            AuthenticationError::Invalid("the issuer refuses the code; it may be used or too old"),
+        ),
         (error(401, "invalid_client"), 0, unavailable("tokenUrl returned 401 Unauthorized with invalid_client")),
         (error(400, CODE), 0, unavailable("tokenUrl returned 400 Bad Request")),
         (Ok((302, token.clone())), 0, unavailable("tokenUrl returned 302 Found")),

@@ -6,7 +6,7 @@ use crate::passwords::SecretFile;
 use crate::signer::encode;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use registrar_identity::Refused;
+use registrar_identity::AuthenticationError;
 use ring::digest::{SHA256, digest};
 use serde_json::json;
 use std::collections::BTreeSet;
@@ -77,7 +77,9 @@ async fn a_stored_client_secret_is_needed_and_can_be_replaced() {
     let scene = Scene::new(&json!({}), &json!({"clientSecretArn": "arn:client"}));
     assert!(scene.issuers.set_secret("arn:client", b"").unwrap_err().contains("empty"));
     assert!(scene.issuers.set_secret("arn:unknown", b"a").unwrap_err().contains("no issuer"));
-    assert!(matches!(scene.finish().await, Err(Refused::Unavailable(text)) if text.contains("has not been read")));
+    assert!(
+        matches!(scene.finish().await, Err(AuthenticationError::Unavailable(text)) if text.contains("has not been read"))
+    );
     assert!(scene.requests().is_empty());
     for secret in ["short", "next"] {
         scene.issuers.set_secret("arn:client", secret.as_bytes()).unwrap();
@@ -92,7 +94,7 @@ async fn the_principal_is_that_of_an_access_token_without_roles_from_scopes() {
     let mut claims = json!({"oid": "7", "groups": ["orders"], "team": "red", "scope": "registry:write"});
     scene.issue(&scene.id_token(&scene.own, &claims));
     claims["client_id"] = json!("registry");
-    let mut expected = scene.issuers.verify(&scene.own.with_claims(&claims), at(NOW)).await.unwrap();
+    let mut expected = scene.issuers.verify(&scene.own.with_reservations(&claims), at(NOW)).await.unwrap();
     assert_eq!((expected.groups().len(), expected.attributes.len(), expected.grants.len()), (1, 1, 1));
     expected.grants.clear();
     assert_eq!(scene.finish().await, Ok(expected));
@@ -104,7 +106,10 @@ async fn an_id_token_does_not_become_a_bearer_token() {
     let token = scene.id_token(&scene.own, &json!({}));
     scene.issue(&token);
     scene.finish().await.unwrap();
-    assert_eq!(scene.issuers.verify(&token, at(NOW)).await, Err(Refused::Invalid("the token is for another audience")));
+    assert_eq!(
+        scene.issuers.verify(&token, at(NOW)).await,
+        Err(AuthenticationError::Invalid("the token is for another audience"))
+    );
 }
 
 #[tokio::test(start_paused = true)]

@@ -6,7 +6,7 @@ use futures_util::FutureExt;
 use http::{Request, Response};
 use percent_encoding::percent_decode_str;
 use registrar_access::Principal;
-use registrar_identity::{IssuerResponse, Issuers, Refused, SignInAttempt};
+use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt};
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -65,20 +65,20 @@ impl Scene {
     }
 
     pub(super) fn id_token(&self, signer: &Signer, changes: &Value) -> String {
-        signer.with_claims(&changed(json!({"aud": "pages", "iat": NOW, "nonce": self.query()["nonce"]}), changes))
+        signer.with_reservations(&changed(json!({"aud": "pages", "iat": NOW, "nonce": self.query()["nonce"]}), changes))
     }
 
     pub(super) fn issue(&self, token: &str) {
         self.server.lock().unwrap().answer = Ok((200, json!({"id_token": token}).to_string()));
     }
 
-    pub(super) async fn finish(&self) -> Result<Principal, Refused> {
+    pub(super) async fn finish(&self) -> Result<Principal, AuthenticationError> {
         let query = self.query();
         self.finish_with(IssuerResponse { code: CODE, state: query["state"].as_str().unwrap(), iss: None }).await
     }
 
     /// The attempt goes through JSON, as in a cookie. `boxed` takes only a future that is `Send`.
-    pub(super) async fn finish_with(&self, answer: IssuerResponse<'_>) -> Result<Principal, Refused> {
+    pub(super) async fn finish_with(&self, answer: IssuerResponse<'_>) -> Result<Principal, AuthenticationError> {
         let attempt = serde_json::from_value(json!(self.attempt)).unwrap();
         self.issuers.finish_sign_in(&attempt, answer, CALLBACK, at(NOW)).boxed().await
     }

@@ -7,18 +7,18 @@ use registrar_harness::{TestTable, instant_runtime};
 use registrar_registry::{IdQuery, Registry, Settings};
 use registrar_store::Store;
 use registrar_store::table::{
-    Address, Call, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+    Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction, TransactionOutcome, Write,
 };
 
 /// A table whose eventual reads have a given answer.
 #[derive(Debug)]
 struct Replica {
     table: Arc<dyn Table>,
-    eventual: Vec<Found>,
+    eventual: Vec<ReadOutcome>,
 }
 
 impl Table for Replica {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         if consistency == Consistency::Strong {
             self.table.read(addresses, consistency)
         } else {
@@ -26,15 +26,15 @@ impl Table for Replica {
         }
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         self.table.range(range, consistency)
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         self.table.commit(transaction)
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         self.table.update(write)
     }
 }
@@ -46,12 +46,12 @@ async fn an_eventual_read_counts_only_with_the_exact_hash(table: TestTable) {
         let registered = register(&at.registry, "s", record_of(600_000, n)).await.unwrap();
         let start = format!("C/{}", registrar_formats::content_hash(&registered.content));
         let chunks = at.audit.items().await.into_iter().filter(|((pk, _), _)| pk.starts_with(&start));
-        stored.push((registered, chunks.map(|(_, item)| Found::Item(item)).collect::<Vec<_>>()));
+        stored.push((registered, chunks.map(|(_, item)| ReadOutcome::Item(item)).collect::<Vec<_>>()));
     }
     let ((wanted, right), (_, other)) = (&stored[0], &stored[1]);
     for (eventual, strong_reads) in [
         (right.clone(), 0),
-        (vec![right[0].clone(), Found::Absent], 1),
+        (vec![right[0].clone(), ReadOutcome::Absent], 1),
         (vec![right[0].clone(), other[1].clone()], 1),
         (other.clone(), 1),
     ] {

@@ -3,7 +3,7 @@
 use registrar_harness::schemas::{number, record, referring, register, request, subject};
 use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_model::{SchemaId, Update};
-use registrar_registry::{Limit, ReferenceRequest, RegistryError, SchemaRequest, TagRequest, Window};
+use registrar_registry::{Limit, PageRequest, ReferenceRequest, RegistryError, SchemaRequest, TagRequest};
 
 use crate::bounded::{assert_in_order, post};
 
@@ -32,7 +32,7 @@ async fn a_thousand_are_taken_and_given_back(table: TestTable) {
     let (registry, topic) = (&at.registry, subject("topic"));
     let id = post(registry, "topic", union(1_000, 1)).await.unwrap().id;
     for event in ["E0", "E500", "E999"].map(subject) {
-        assert_eq!(registry.referenced_by(&event, number(1), false, &Window::ALL).await.unwrap().items, [id]);
+        assert_eq!(registry.referenced_by(&event, number(1), false, &PageRequest::ALL).await.unwrap().items, [id]);
         assert!(matches!(registry.delete_subject(&event, false).await, Err(RegistryError::Referenced(..))));
     }
     let refused = post(registry, "topic", union(1_001, 1)).await;

@@ -4,13 +4,13 @@ use registrar_harness::TestTable;
 use registrar_harness::schemas::{associate, association, number, record, record_of, referring, register, subject};
 use registrar_model::{ConfigUpdate, SchemaId, SubjectPrefix, Update};
 use registrar_registry::{
-    Cursor, IdQuery, RegisterOptions, SchemaRequest, SchemasQuery, SubjectAssociations, SubjectFilter, VersionOptions,
-    Window,
+    Cursor, IdQuery, PageRequest, RegisterOptions, SchemaRequest, SchemasQuery, SubjectAssociations, SubjectFilter,
+    VersionOptions,
 };
 
 use crate::budget::{Bench, Row, budget};
 
-const TEN: Window = Window { after: None, offset: 0, limit: 10 };
+const TEN: PageRequest = PageRequest { after: None, offset: 0, limit: 10 };
 
 pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     let mut bench = Bench::new(table).await;
@@ -36,7 +36,7 @@ async fn users(bench: &mut Bench) {
     let page = registry.versions_of_id(SchemaId::FIRST, &query, &TEN);
     let page = bench.row("10 of the 1,000 users of an id", budget(2, 23.0, 0.0), page).await.unwrap();
     assert_eq!(page.items.len(), 10);
-    let all = registry.versions_of_id(SchemaId::FIRST, &query, &Window::ALL);
+    let all = registry.versions_of_id(SchemaId::FIRST, &query, &PageRequest::ALL);
     let all = bench.row("all 1,000 users of an id", budget(3, 2_020.0, 0.0), all).await.unwrap();
     assert_eq!(all.items.len(), 1_000);
 }
@@ -56,11 +56,11 @@ async fn pages(bench: &mut Bench) {
         associations: None,
         window,
     };
-    let deep = Window { offset: 900, ..TEN };
-    let cursor = Window { after: Some(Cursor { subject: subject("s899"), number: 1, skips: 0 }), ..TEN };
+    let deep = PageRequest { offset: 900, ..TEN };
+    let cursor = PageRequest { after: Some(Cursor { subject: subject("s899"), number: 1, skips: 0 }), ..TEN };
     let associated = SchemasQuery { associations: Some(SubjectAssociations::default()), ..query(false, TEN) };
     for (name, budget, query, count) in [
-        ("the latest schemas of 1,000 subjects", budget(5, 2_008.0, 0.0), query(true, Window::ALL), 1_000),
+        ("the latest schemas of 1,000 subjects", budget(5, 2_008.0, 0.0), query(true, PageRequest::ALL), 1_000),
         ("10 schemas of 1,000", budget(3, 26.0, 0.0), query(false, TEN), 10),
         ("10 schemas at offset 900", budget(4, 930.0, 0.0), query(false, deep.clone()), 10),
         ("10 latest schemas at offset 900", budget(3, 30.0, 0.0), query(true, deep), 10),
@@ -92,7 +92,7 @@ async fn referrers(bench: &mut Bench) {
         post(n, 1).await;
     }
     bench.row("register the 200th referrer of a version", budget(9, 10.0, 28.0), post(200, 1)).await;
-    let all = registry.referenced_by(&target, number(1), false, &Window::ALL);
+    let all = registry.referenced_by(&target, number(1), false, &PageRequest::ALL);
     assert_eq!(bench.row("all 200 referrers", budget(5, 420.0, 0.0), all).await.unwrap().items.len(), 200);
     bench
         .row("10 of 200 referrers", budget(3, 25.0, 0.0), registry.referenced_by(&target, number(1), false, &TEN))

@@ -3,7 +3,7 @@
 use registrar_harness::TestTable;
 use registrar_harness::schemas::{register, request, subject};
 use registrar_model::SubjectPrefix;
-use registrar_registry::{RegisterOptions, Settings, Window};
+use registrar_registry::{PageRequest, RegisterOptions, Settings};
 
 use crate::budget::rows::text;
 use crate::budget::{Bench, Row, budget};
@@ -20,7 +20,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
     bench.row("create a draft, already there", budget(1, 3.0, 0.0), create(1)).await.unwrap();
     let (known, unwanted) = (create(0).await.unwrap().number, create(2).await.unwrap().number);
     assert_eq!(bench.row("list drafts", budget(1, 2.0, 0.0), registry.drafts(&s)).await.unwrap().len(), 3);
-    let (prefix, window) = (SubjectPrefix::parse(":*:"), Window::ALL);
+    let (prefix, window) = (SubjectPrefix::parse(":*:"), PageRequest::ALL);
     let all = bench.row("list the drafts of all subjects", budget(2, 2.0, 0.0), registry.all_drafts(&prefix, &window));
     assert_eq!(all.await.unwrap().items.len(), 3);
     bench.row("GET draft", budget(1, 3.0, 0.0), registry.draft(&s, new)).await.unwrap();

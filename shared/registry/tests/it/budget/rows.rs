@@ -2,8 +2,8 @@
 
 use registrar_model::{ConfigUpdate, Level, Metadata, Subject, SubjectPrefix, Update, VersionSpec};
 use registrar_registry::{
-    AssociationFilter, CheckOptions, IdQuery, LookupOptions, RegisterOptions, RegistryError, SchemaRequest, Settings,
-    SubjectFilter, TagRequest, VersionFilter, VersionOptions, Window,
+    AssociationFilter, CheckOptions, IdQuery, LookupOptions, PageRequest, RegisterOptions, RegistryError,
+    SchemaRequest, Settings, SubjectFilter, TagRequest, VersionFilter, VersionOptions,
 };
 
 use crate::budget::{Bench, Row, TEXT_BYTES, budget};
@@ -346,7 +346,7 @@ async fn lists(table: TestTable) -> Vec<Row> {
     bench.at.list_subjects(&names).await;
 
     let prefix = SubjectPrefix::parse(":*:");
-    let listed = registry.subjects(&prefix, SubjectFilter::Live, &Window::ALL);
+    let listed = registry.subjects(&prefix, SubjectFilter::Live, &PageRequest::ALL);
     let listed = bench.row("list 10,000 subjects", budget(2, 200.0, 0.0), listed).await.unwrap();
     assert_eq!(listed.items.len(), 10_000);
     bench.rows

@@ -4,7 +4,7 @@ use registrar_formats::search::SearchTerms;
 use registrar_harness::TestTable;
 use registrar_harness::schemas::register;
 use registrar_model::SubjectPrefix;
-use registrar_registry::{SearchQuery, Settings, Window};
+use registrar_registry::{PageRequest, SearchQuery, Settings};
 
 use crate::budget::rows::text;
 use crate::budget::{Bench, Row, budget};
@@ -29,7 +29,7 @@ pub(crate) async fn measure(table: TestTable) -> Vec<Row> {
         ("search 200 subjects, one matches", budget(4, 11.0, 0.0), "field:own150", 1),
         ("search 200 subjects, 10 of all", budget(4, 31.0, 0.0), "field:comm*", 10),
     ] {
-        let (terms, window) = (SearchTerms::parse(terms).unwrap(), Window { limit: 10, ..Window::ALL });
+        let (terms, window) = (SearchTerms::parse(terms).unwrap(), PageRequest { limit: 10, ..PageRequest::ALL });
         let query = SearchQuery { terms, prefix: SubjectPrefix::parse(""), deleted: false, latest_only: false, window };
         assert_eq!(
             bench.row(name, budget, Box::pin(registry.search_versions(&query))).await.unwrap().items.len(),

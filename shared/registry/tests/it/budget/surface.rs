@@ -4,8 +4,8 @@ use registrar_harness::TestTable;
 use registrar_harness::schemas::{number, register, request, subject};
 use registrar_model::{SchemaId, SubjectPrefix, Update};
 use registrar_registry::{
-    AssociationFilter, AssociationGet, AssociationInfo, AssociationOp, AssociationRequest, IdQuery, RegisterOptions,
-    SchemaRequest, SchemasQuery, SubjectAssociations, TagChanges, VersionOptions, Window,
+    AssociationFilter, AssociationGet, AssociationInfo, AssociationOp, AssociationRequest, IdQuery, PageRequest,
+    RegisterOptions, SchemaRequest, SchemasQuery, SubjectAssociations, TagChanges, VersionOptions,
 };
 
 use crate::budget::rows::text;
@@ -56,7 +56,7 @@ async fn reads(table: TestTable) -> Vec<Row> {
     let found = registry.schema_by_id(first.id, &query);
     let found = bench.row("GET schema by id, and the highest id", budget(2, 5.0, 0.0), found).await.unwrap();
     assert!(found.max_id.is_some());
-    let referrers = registry.referenced_by(&s, number(1), false, &Window::ALL);
+    let referrers = registry.referenced_by(&s, number(1), false, &PageRequest::ALL);
     bench.row("GET what refers to a version, nothing", budget(2, 3.0, 0.0), referrers).await.unwrap();
     let list = |aliases: bool, associations: Option<SubjectAssociations>| SchemasQuery {
         prefix: SubjectPrefix::parse(""),
@@ -65,7 +65,7 @@ async fn reads(table: TestTable) -> Vec<Row> {
         aliases,
         associations,
         rule_type: String::new(),
-        window: Window { limit: 10, ..Window::ALL },
+        window: PageRequest { limit: 10, ..PageRequest::ALL },
     };
     for (label, query) in [
         ("list the latest schemas of one subject", list(false, None)),

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_model::{ConfigUpdate, Level, Mode, Subject, SubjectPrefix, Update, VersionSpec};
 use registrar_registry::{
-    LookupOptions, RegisterOptions, Registered, Registry, RegistryError, Settings, SubjectFilter, VersionFilter,
-    VersionOptions, Window,
+    LookupOptions, PageRequest, RegisterOptions, Registered, Registry, RegistryError, Settings, SubjectFilter,
+    VersionFilter, VersionOptions,
 };
 use registrar_store::table::Operation;
 use tokio::task::JoinSet;
@@ -142,7 +142,8 @@ async fn racing_writers_of_all_kinds_leave_a_sound_table(table: TestTable) {
         let at = table.registry(instant_runtime(seed)).await;
         assert_sound(&race(&at, seed).await);
         let everywhere = SubjectPrefix::parse(":*:");
-        let listed = at.registry.subjects(&everywhere, SubjectFilter::WithDeleted, &Window::ALL).await.unwrap().items;
+        let listed =
+            at.registry.subjects(&everywhere, SubjectFilter::WithDeleted, &PageRequest::ALL).await.unwrap().items;
         assert!(listed.iter().all(|listed| NAMES.map(subject).contains(listed)));
     }
 }

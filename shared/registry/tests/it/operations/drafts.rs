@@ -5,8 +5,8 @@
 use registrar_harness::schemas::{record, register, request, subject};
 use registrar_harness::{TestTable, instant_runtime};
 use registrar_model::{Subject, SubjectPrefix, VersionSpec};
-use registrar_registry::{RegisterOptions, Registry, RegistryError, Settings, TagRequest, Window};
-use registrar_store::table::{Address, Change, Transaction, Value, Write};
+use registrar_registry::{PageRequest, RegisterOptions, Registry, RegistryError, Settings, TagRequest};
+use registrar_store::table::{Change, PrimaryKey, Transaction, Value, Write};
 use registrar_store::{DraftEntry, Key};
 use std::sync::Arc;
 
@@ -38,7 +38,7 @@ async fn the_verification_finds_a_lost_item_and_a_swapped_content(table: TestTab
     items.retain(|(_, sk), _| sk.starts_with("DR"));
     assert_eq!(items.len(), 3);
     for (token, ((pk, sk), item)) in (1..).zip(&items) {
-        let address = Address { pk: pk.clone(), sk: sk.clone() };
+        let address = PrimaryKey { pk: pk.clone(), sk: sk.clone() };
         let writes = vec![Write { address, change: Change::Delete, tests: Vec::new() }];
         at.table().commit(&Arc::new(Transaction { writes, token })).await.unwrap();
         assert_ne!(violations().await, [""; 0], "without {sk}");
@@ -50,7 +50,7 @@ async fn the_verification_finds_a_lost_item_and_a_swapped_content(table: TestTab
 }
 
 async fn in_pages(registry: &Registry, prefix: &SubjectPrefix, limit: usize) -> Vec<(Subject, DraftEntry)> {
-    let mut window = Window { limit, ..Window::ALL };
+    let mut window = PageRequest { limit, ..PageRequest::ALL };
     let mut all = Vec::new();
     loop {
         let page = registry.all_drafts(prefix, &window).await.unwrap();

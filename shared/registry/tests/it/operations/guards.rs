@@ -9,7 +9,9 @@ use registrar_harness::schemas::{
 };
 use registrar_harness::{InMemory, Point, TestTable, instant_runtime};
 use registrar_model::{ConfigUpdate, Level, SchemaId, Update};
-use registrar_registry::{Denied, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, Settings};
+use registrar_registry::{
+    DeniedOperation, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest, Settings,
+};
 use registrar_store::GuardName;
 use registrar_store::table::Operation;
 
@@ -199,7 +201,10 @@ async fn association_schedule(guard: GuardName, stage: &Stage) -> Option<String>
             register(fast, "s", record(1)).await.unwrap();
             let read_only = fast.set_mode(None, Update::Set("READONLY".to_owned()), false);
             let answers = stage.between(1, associate(slow, &weak), read_only).await;
-            unless(matches!(answers, (Err(RegistryError::Denied(Denied::ReadOnlyAssociation(_))), Ok(()))), &answers)
+            unless(
+                matches!(answers, (Err(RegistryError::Denied(DeniedOperation::ReadOnlyAssociation(_))), Ok(()))),
+                &answers,
+            )
         }
         GuardName::ResourceSeen => {
             register(fast, "s", record(1)).await.unwrap();
@@ -211,7 +216,10 @@ async fn association_schedule(guard: GuardName, stage: &Stage) -> Option<String>
         GuardName::TargetNotStrong => {
             register(fast, &own, record(1)).await.unwrap();
             let answers = stage.before_pins(hold_of(slow, &own), associate(fast, &strong)).await;
-            unless(matches!(answers, (Err(RegistryError::Denied(Denied::StronglyAssociated(_))), Ok(()))), &answers)
+            unless(
+                matches!(answers, (Err(RegistryError::Denied(DeniedOperation::StronglyAssociated(_))), Ok(()))),
+                &answers,
+            )
         }
         GuardName::SubjectRefs => {
             register(fast, &own, record(1)).await.unwrap();

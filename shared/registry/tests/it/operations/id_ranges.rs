@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use registrar_harness::schemas::{record, register, request, subject};
 use registrar_harness::{Fault, InMemory, Point, TestTable, instant_runtime};
 use registrar_model::{IdRange, SchemaId, Update};
-use registrar_registry::{Denied, IdQuery, RegisterOptions, Registry, RegistryError, SchemaRequest, Settings};
+use registrar_registry::{DeniedOperation, IdQuery, RegisterOptions, Registry, RegistryError, SchemaRequest, Settings};
 use registrar_store::table::Operation;
 use tokio::task::JoinSet;
 
@@ -40,7 +40,7 @@ async fn import(writer: &Registry, number: usize, at: i64) -> Result<u32, Regist
 
 fn used_up(answer: Result<u32, RegistryError>, range: &str) {
     match answer {
-        Err(RegistryError::Denied(Denied::IdsUsedUp(_, of))) => assert_eq!(of.to_string(), range),
+        Err(RegistryError::Denied(DeniedOperation::IdsUsedUp(_, of))) => assert_eq!(of.to_string(), range),
         other => panic!("{other:?}"),
     }
 }
@@ -171,7 +171,7 @@ async fn an_id_that_was_lost_with_a_region_never_means_something_else(table: Tes
     assert_eq!(give(&taken_over, 1).await.unwrap(), 1002);
     assert!(kept.registry.schema_by_id(id(2), &IdQuery::default()).await.is_err());
     let denied = import(&taken_over, 3, 1001).await;
-    assert!(matches!(denied, Err(RegistryError::Denied(Denied::OverwriteId(..)))), "{denied:?}");
+    assert!(matches!(denied, Err(RegistryError::Denied(DeniedOperation::OverwriteId(..)))), "{denied:?}");
     assert_eq!(import(&taken_over, 4, 2).await.unwrap(), 2);
     assert_eq!(give(&taken_over, 5).await.unwrap(), 1003);
     // Back in the old region, the range starts above every id that the other writer may have given.

@@ -9,7 +9,7 @@ use registrar_harness::schemas::{
 use registrar_harness::{InMemory, Items, TestKey, TestTable, instant_runtime};
 use registrar_model::{ConfigUpdate, Level, SchemaId, Update};
 use registrar_registry::{IdQuery, RegisterOptions, Registry, Rotation};
-use registrar_store::{Author, KeyId, PolicyItem, Repair};
+use registrar_store::{Author, KeyId, PolicyItem, RepairReport};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Address = (String, String);
@@ -85,7 +85,7 @@ async fn table_with(items: &Items) -> InMemory {
     at.started().await
 }
 
-fn is_reported(repair: &Repair, (context, id): &(String, u32)) -> bool {
+fn is_reported(repair: &RepairReport, (context, id): &(String, u32)) -> bool {
     repair.lost.iter().any(|lost| (lost.0.as_str(), lost.1.get()) == (context, *id))
         || repair.unaccounted.iter().any(|(other, ids)| other.as_str() == context && ids.contains(&u64::from(*id)))
 }

@@ -6,7 +6,7 @@ use registrar_formats::search::{MAX_HINT_BYTES, SearchTerms, hint_of};
 use registrar_harness::schemas::{number, record, register, request, subject};
 use registrar_harness::{InMemory, Point, TestTable, instant_runtime, over_every_table};
 use registrar_model::{ConfigUpdate, Level, Metadata, SchemaContent, SchemaType, Sha256Hash, SubjectPrefix, Update};
-use registrar_registry::{FoundVersion, RegisterOptions, Registry, SchemaRequest, SearchQuery, Settings, Window};
+use registrar_registry::{FoundVersion, PageRequest, RegisterOptions, Registry, SchemaRequest, SearchQuery, Settings};
 use registrar_store::table::Operation;
 use registrar_store::{DataKey, HintGaps, Keyring};
 
@@ -30,7 +30,7 @@ fn content(text: String, metadata: Option<Metadata>) -> SchemaContent {
 
 /// Follows the cursors to the end.
 async fn pages(registry: &Registry, terms: &str, limit: usize) -> Vec<Vec<String>> {
-    let (terms, window) = (SearchTerms::parse(terms).unwrap(), Window { limit, ..Window::ALL });
+    let (terms, window) = (SearchTerms::parse(terms).unwrap(), PageRequest { limit, ..PageRequest::ALL });
     let mut query =
         SearchQuery { terms, prefix: SubjectPrefix::parse(":*:"), deleted: false, latest_only: false, window };
     let mut pages = Vec::new();

@@ -6,8 +6,8 @@ use registrar_harness::schemas::{number, record, record_of, request, subject};
 use registrar_harness::{InMemory, TestTable, instant_runtime};
 use registrar_model::{Config, ConfigUpdate, Metadata, SchemaId, SubjectPrefix, Update};
 use registrar_registry::{
-    IdQuery, LookupOptions, RegisterOptions, Registry, RegistryError, SchemaRequest, SchemasQuery, Settings,
-    VersionFilter, VersionOptions, Window,
+    IdQuery, LookupOptions, PageRequest, RegisterOptions, Registry, RegistryError, SchemaRequest, SchemasQuery,
+    Settings, VersionFilter, VersionOptions,
 };
 use registrar_store::table::Value;
 use registrar_store::{DataKey, Keyring, StoreError};
@@ -175,12 +175,12 @@ async fn a_list_of_schemas_leaves_out_what_cannot_be_read(table: TestTable) {
         latest_only: false,
         rule_type: String::new(),
         associations: None,
-        window: Window { limit: 10, ..Window::ALL },
+        window: PageRequest { limit: 10, ..PageRequest::ALL },
     };
     assert_eq!(listed(&with_key, &all).await, ["a", "b", "c"]);
     assert_eq!(listed(&at.registry, &all).await, ["a", "c"]);
     // A page is counted without it.
-    let second = SchemasQuery { window: Window { after: None, offset: 1, limit: 1 }, ..all };
+    let second = SchemasQuery { window: PageRequest { after: None, offset: 1, limit: 1 }, ..all };
     assert_eq!(listed(&at.registry, &second).await, ["c"]);
     locked(read(&at.registry, "b").await);
 }

@@ -49,7 +49,7 @@ fn a_file_is_paired_with_its_earlier_version() {
         ("merged", "a.proto A; b.proto B", "a.proto A,B", true, "a<a a<b"),
     ] {
         let [old, new] = [old, new].map(set);
-        let stem = |key: &Key| key.0.with_extension("").display().to_string();
+        let stem = |key: &SchemaKey| key.0.with_extension("").display().to_string();
         let mut found = Vec::new();
         for (key, earlier) in pair(&new, &old, &FormerKeys::new(), guesses) {
             found.extend(earlier.into_iter().map(|old| format!("{}<{}", stem(key), stem(old))));

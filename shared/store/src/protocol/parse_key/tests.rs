@@ -28,7 +28,7 @@ fn one_of_each_kind(random: &mut Rng) -> Vec<Key> {
     let kek = KekName::parse("kek-1").unwrap();
     let dek_subject = DekSubject::parse(&format!("s{}", name(random))).unwrap();
     let event = EventId { micros: number, random: random.u32(..) };
-    let lane = Lane::of(&subject);
+    let lane = OrderingKey::of(&subject);
     vec![
         Key::Head(subject.clone()),
         Key::Version(subject.clone(), version),

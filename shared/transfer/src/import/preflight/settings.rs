@@ -3,7 +3,7 @@
 use super::{ABSENT, CHANGED, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
 use crate::config;
 use crate::finding::Finding;
-use crate::import::evidence::{Part, Verdict};
+use crate::import::evidence::{CopyDecision, Part};
 use crate::import::journal::Mark;
 use crate::import::reservation;
 use crate::inventory::{IMPORT, SettingKey, SettingKind, scope_of};
@@ -78,7 +78,7 @@ impl Preflight<'_> {
         if !is_only_added_to && !self.journal.expects(&mark) {
             return Err(if is_known { CHANGED.to_owned() } else { setting_difference(wanted, found) });
         }
-        if wanted.is_none() && self.verdict(scope, Part::Config) != Verdict::Delete {
+        if wanted.is_none() && self.decide_on_copy(scope, Part::Config) != CopyDecision::Delete {
             plan.missing.push(Finding::new("missing", scope, format!("the configuration: {ABSENT}")));
             return Ok(false);
         }

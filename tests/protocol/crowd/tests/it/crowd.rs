@@ -7,7 +7,7 @@ use std::time::Duration;
 use registrar_crowd::{Assumptions, Crowd, DEADLINE, Fleet, Report, Work};
 use registrar_harness::schemas::{record, request};
 use registrar_model::{ContextName, SchemaId};
-use registrar_registry::{Denied, ReferenceRequest, RegistryError, SchemaRequest};
+use registrar_registry::{DeniedOperation, ReferenceRequest, RegistryError, SchemaRequest};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
@@ -174,7 +174,7 @@ async fn readonly_commits_under_300_registrations_a_second() {
         println!("{report}");
         report.assert_sound();
         for error in report.errors() {
-            assert!(matches!(error, RegistryError::Denied(Denied::ReadOnly(_))), "{error:?}");
+            assert!(matches!(error, RegistryError::Denied(DeniedOperation::ReadOnly(_))), "{error:?}");
         }
         switches.push(switch);
     }

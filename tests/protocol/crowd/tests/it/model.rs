@@ -9,9 +9,10 @@ use std::time::Duration;
 use registrar_crowd::{Assumptions, Crowd, ModelTable};
 use registrar_harness::{TestTable, instant_runtime};
 use registrar_store::table::Consistency::{Eventual, Strong};
-use registrar_store::table::Outcome::{Committed, Overtaken};
+use registrar_store::table::TransactionOutcome::{Committed, Conflict};
 use registrar_store::table::{
-    Address, Change, Edit, Fault, Found, Item, Outcome, Range, Table, Test, Transaction, Value, Write,
+    AttemptError, Change, Condition, Edit, Item, PrimaryKey, Range, ReadOutcome, Table, Transaction,
+    TransactionOutcome, Value, Write,
 };
 use tokio::join;
 use tokio::task::JoinSet;
@@ -25,8 +26,8 @@ fn table() -> ModelTable {
     table_with(Assumptions::default())
 }
 
-fn address(pk: &str) -> Address {
-    Address { pk: pk.to_owned(), sk: "#".to_owned() }
+fn address(pk: &str) -> PrimaryKey {
+    PrimaryKey { pk: pk.to_owned(), sk: "#".to_owned() }
 }
 
 fn check(pk: &str) -> Write {
@@ -42,11 +43,11 @@ fn large(pk: &str) -> Write {
     Write { change: Change::Put(vec![("b", Value::Binary(vec![0; 102_000].into()))]), ..check(pk) }
 }
 
-async fn commit(table: &ModelTable, writes: impl Into<Vec<Write>>) -> Result<Outcome, Fault> {
+async fn commit(table: &ModelTable, writes: impl Into<Vec<Write>>) -> Result<TransactionOutcome, AttemptError> {
     table.commit(&Arc::new(Transaction { writes: writes.into(), token: 0 })).await
 }
 
-async fn update(table: ModelTable, write: Write) -> Result<Option<Item>, Fault> {
+async fn update(table: ModelTable, write: Write) -> Result<Option<Item>, AttemptError> {
     table.update(&Arc::new(write)).await
 }
 
@@ -62,7 +63,7 @@ async fn a_call_takes_5_to_20_ms() {
         match number % 3 {
             0 => drop(get(table.clone(), "A").await),
             1 => drop(commit(&table, [add("A")]).await),
-            _ => drop(commit(&table, [Write { tests: vec![Test::Absent], ..check("A") }]).await),
+            _ => drop(commit(&table, [Write { tests: vec![Condition::Absent], ..check("A") }]).await),
         }
         times.insert(began.elapsed().as_millis());
     }
@@ -84,9 +85,9 @@ async fn a_check_cancels_transactions_on_its_item_and_they_are_charged() {
 
 #[tokio::test(start_paused = true)]
 async fn a_failed_condition_counts_before_a_conflict() {
-    let (table, failing) = (table(), Write { tests: vec![Test::Counts("n", 7)], ..add("B") });
+    let (table, failing) = (table(), Write { tests: vec![Condition::Counts("n", 7)], ..add("B") });
     let outcomes = join!(commit(&table, [add("A")]), commit(&table, [add("A"), failing]));
-    assert_eq!(outcomes, (Ok(Committed), Ok(Overtaken)));
+    assert_eq!(outcomes, (Ok(Committed), Ok(Conflict)));
 }
 
 #[tokio::test(start_paused = true)]
@@ -139,7 +140,7 @@ async fn a_partition_gives_3000_read_units_a_second_after_its_burst() {
             readers.spawn(async move { table.read(&[address("A"), address("B")], consistency).await.unwrap() });
             sleep(Duration::from_millis(1)).await;
         }
-        let served = readers.join_all().await.iter().filter(|found| found[0] != Found::Unread).count();
+        let served = readers.join_all().await.iter().filter(|found| found[0] != ReadOutcome::Unread).count();
         assert!(expected.contains(&served), "{served}");
     }
 }

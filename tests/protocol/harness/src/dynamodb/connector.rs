@@ -32,15 +32,15 @@ impl HttpConnector for Failing {
             Some(Fault::Silence) => HttpConnectorFuture::new(std::future::pending()),
             Some(fault) if fault.takes_effect() => {
                 let done = self.0.call(request);
-                HttpConnectorFuture::new(async move { done.await.and_then(|_| fault.answer(&operation, b"")) })
+                HttpConnectorFuture::new(async move { done.await.and_then(|_| fault.respond(&operation, b"")) })
             }
-            Some(fault) => HttpConnectorFuture::ready(fault.answer(&operation, request::body(&request))),
+            Some(fault) => HttpConnectorFuture::ready(fault.respond(&operation, request::body(&request))),
         }
     }
 }
 
 impl Fault {
-    fn answer(self, operation: &str, body: &[u8]) -> Result<HttpResponse, ConnectorError> {
+    fn respond(self, operation: &str, body: &[u8]) -> Result<HttpResponse, ConnectorError> {
         match self {
             Self::InternalError | Self::InternalErrorAfter => refusal(500, "InternalServerError"),
             Self::Refused => refusal(400, "AccessDeniedException"),
@@ -77,5 +77,5 @@ fn cancellation(code: &str, body: &[u8]) -> Result<HttpResponse, ConnectorError>
 }
 
 pub(super) fn respond(status: u16, body: &Value) -> Result<HttpResponse, ConnectorError> {
-    request::answer(status, body.to_string())
+    request::respond(status, body.to_string())
 }

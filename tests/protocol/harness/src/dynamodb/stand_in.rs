@@ -40,9 +40,9 @@ impl HttpConnector for StandIn {
         let Self(database, tokens) = self;
         let answer = match dispatch::dispatch(database, tokens, &request::operation(&request), request::body(&request))
         {
-            Some(Ok(body)) => request::answer(200, body),
-            Some(Err(error)) => request::answer(error.status_code(), error.to_json()),
-            None => request::answer(400, r#"{"__type":"com.amazon.coral.service#UnknownOperationException"}"#),
+            Some(Ok(body)) => request::respond(200, body),
+            Some(Err(error)) => request::respond(error.status_code(), error.to_json()),
+            None => request::respond(400, r#"{"__type":"com.amazon.coral.service#UnknownOperationException"}"#),
         };
         HttpConnectorFuture::ready(answer)
     }

@@ -17,7 +17,7 @@ fn one_more() -> Write {
 }
 
 /// One attempt, without the retries of the store.
-async fn count(at: &InMemory) -> Result<(), table::Fault> {
+async fn count(at: &InMemory) -> Result<(), table::AttemptError> {
     at.faults.table().update(&Arc::new(one_more())).await.map(drop)
 }
 
@@ -70,12 +70,12 @@ async fn each_fault_fails_once_and_has_its_effect_or_not(table: TestTable) {
                     .unwrap_err(),
             };
             let is_told = match fault {
-                Fault::Failed => matches!(error, table::Fault::Permanent(StoreError::Disk(_))),
-                Fault::Refused => matches!(error, table::Fault::Permanent(StoreError::Refused(..))),
+                Fault::Failed => matches!(error, table::AttemptError::Permanent(StoreError::Disk(_))),
+                Fault::Refused => matches!(error, table::AttemptError::Permanent(StoreError::Refused(..))),
                 Fault::Busy | Fault::Throttled | Fault::Conflict | Fault::CancelledForLoad => {
-                    matches!(error, table::Fault::Busy(_) | table::Fault::Conflict(_))
+                    matches!(error, table::AttemptError::Busy(_) | table::AttemptError::Conflict(_))
                 }
-                _ => matches!(error, table::Fault::Lost(_)),
+                _ => matches!(error, table::AttemptError::Lost(_)),
             };
             assert!(is_told, "{fault:?}: {error:?}");
             expected += u32::from(fault.takes_effect());

@@ -8,7 +8,7 @@ use registrar_harness::{InMemory, TestKey, instant_runtime};
 use registrar_http::{AccessMode, GateOptions, HttpOptions, HttpService, Peer, service};
 use registrar_registry::{Registry, RegistryError, Rotation, Settings};
 use registrar_store::table::{
-    Address, Call, Consistency, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+    Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction, TransactionOutcome, Write,
 };
 use registrar_store::{PolicyItem, ProtocolGuard, Store};
 
@@ -97,7 +97,7 @@ impl Process {
             }
         };
         let request = request.header("content-type", "application/json").body(body.into()).unwrap();
-        let answer = Box::pin(self.service.answer(request)).await;
+        let answer = Box::pin(self.service.respond(request)).await;
         match (answer.status().as_u16(), &answer.body()[..]) {
             (401, _) => Told::Unknown,
             (403, _) | (200, b"[]") => Told::Denied,
@@ -131,19 +131,19 @@ impl ByClient {
 }
 
 impl Table for ByClient {
-    fn read<'a>(&'a self, addresses: &'a [Address], consistency: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(async move { self.table().read(addresses, consistency).await })
     }
 
-    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, consistency: Consistency) -> TableCall<'a, Page> {
         Box::pin(async move { self.table().range(range, consistency).await })
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         Box::pin(async move { self.table().commit(transaction).await })
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         Box::pin(async move { self.table().update(write).await })
     }
 }

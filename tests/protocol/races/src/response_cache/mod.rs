@@ -159,7 +159,7 @@ async fn ask(process: &HttpService, key: TestKey, line: &'static str) -> String 
     let mut words = line.splitn(3, ' ');
     let request = Request::builder().method(words.next().unwrap()).uri(words.next().unwrap());
     let request = request.header("x-api-key", key.header()).body(words.next().unwrap_or_default().into()).unwrap();
-    let answer = Box::pin(process.answer(request)).await;
+    let answer = Box::pin(process.respond(request)).await;
     format!("{} {:?} {:?}", answer.status().as_u16(), answer.headers().get("etag"), answer.body())
 }
 

@@ -6,7 +6,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 use futures_util::future::join_all;
 use registrar_store::table::{
-    Address, Call, Change, Consistency, Fault, Found, Item, Outcome, Page, Range, Table, Transaction, Write,
+    AttemptError, Change, Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction,
+    TransactionOutcome, Write,
 };
 
 use crate::turns::Queue;
@@ -17,7 +18,7 @@ pub(super) struct Piecemeal {
     table: Arc<dyn Table>,
     queue: Queue,
     /// The items that readers still see as they were before the last transaction.
-    old: Arc<Mutex<BTreeMap<Address, Option<Item>>>>,
+    old: Arc<Mutex<BTreeMap<PrimaryKey, Option<Item>>>>,
     is_racing: Arc<AtomicBool>,
     drops_raises: bool,
 }
@@ -37,7 +38,7 @@ impl Piecemeal {
         self.old().is_empty()
     }
 
-    fn old(&self) -> MutexGuard<'_, BTreeMap<Address, Option<Item>>> {
+    fn old(&self) -> MutexGuard<'_, BTreeMap<PrimaryKey, Option<Item>>> {
         self.old.lock().unwrap()
     }
 
@@ -47,11 +48,11 @@ impl Piecemeal {
         }
     }
 
-    async fn stored(&self, address: &Address) -> Option<Item> {
+    async fn stored(&self, address: &PrimaryKey) -> Option<Item> {
         self.table.read(std::slice::from_ref(address), Consistency::Strong).await.unwrap().remove(0).into_item()
     }
 
-    async fn items(&self, addresses: &[Address]) -> Result<Vec<Found>, Fault> {
+    async fn items(&self, addresses: &[PrimaryKey]) -> Result<Vec<ReadOutcome>, AttemptError> {
         let mut found = Vec::new();
         for address in addresses {
             self.turn(format!("read {} {}", address.pk, address.sk)).await;
@@ -63,7 +64,7 @@ impl Piecemeal {
     }
 
     /// Ranges of the scenarios are short, and are read from their start.
-    async fn page(&self, range: &Range) -> Result<Page, Fault> {
+    async fn page(&self, range: &Range) -> Result<Page, AttemptError> {
         self.turn(format!("range {} {}", range.pk, range.prefix)).await;
         let stored =
             self.table.range(&Range { limit: None, after: None, ..range.clone() }, Consistency::Strong).await?;
@@ -84,7 +85,7 @@ impl Piecemeal {
         Ok(Page { items, next: None })
     }
 
-    async fn apply(&self, transaction: &Transaction) -> Result<Outcome, Fault> {
+    async fn apply(&self, transaction: &Transaction) -> Result<TransactionOutcome, AttemptError> {
         self.turn("commit".to_owned()).await;
         let mut transaction = transaction.clone();
         let drops_raises = self.drops_raises && self.is_racing.load(Ordering::Relaxed);
@@ -96,7 +97,7 @@ impl Piecemeal {
         // The table below may let other tasks run.
         self.old().clone_from(&old);
         let outcome = self.table.commit(&Arc::new(transaction)).await;
-        let show = |address: Address| async move {
+        let show = |address: PrimaryKey| async move {
             self.turn(format!("visible: {} {}", address.pk, &address.sk[..1])).await;
             self.old().remove(&address);
         };
@@ -106,19 +107,19 @@ impl Piecemeal {
 }
 
 impl Table for Piecemeal {
-    fn read<'a>(&'a self, addresses: &'a [Address], _: Consistency) -> Call<'a, Vec<Found>> {
+    fn read<'a>(&'a self, addresses: &'a [PrimaryKey], _: Consistency) -> TableCall<'a, Vec<ReadOutcome>> {
         Box::pin(self.items(addresses))
     }
 
-    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> Call<'a, Page> {
+    fn range<'a>(&'a self, range: &'a Range, _: Consistency) -> TableCall<'a, Page> {
         Box::pin(self.page(range))
     }
 
-    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> Call<'a, Outcome> {
+    fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
         Box::pin(self.apply(transaction))
     }
 
-    fn update<'a>(&'a self, write: &'a Arc<Write>) -> Call<'a, Option<Item>> {
+    fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
         self.table.update(write)
     }
 }

@@ -179,7 +179,7 @@ fn registrations() {
 
 #[test]
 fn verdicts() {
-    let verdict = Verdict { is_compatible: true, messages: Vec::new(), advice: None };
+    let verdict = CompatibilityResult { is_compatible: true, messages: Vec::new(), advice: None };
     check(show_verdict(&verdict, false), "{\"is_compatible\":true}");
     check(show_verdict(&verdict, true), "{\"is_compatible\":true,\"messages\":[]}");
 }
@@ -202,10 +202,10 @@ fn associations() {
              \"resourceNamespace\":\"c\",\"resourceId\":\"i\",\"resourceType\":\"topic\",\"associationType\":\"value\",\
              \"lifecycle\":\"STRONG\",\"createTs\":1,\"updateTs\":2}"
     );
-    let answer = Associated {
+    let answer = ResourceAssociations {
         resource_name: Some("t".into()),
         associations: vec![AssociatedSchema { association, schema: None }],
-        ..Associated::default()
+        ..ResourceAssociations::default()
     };
     let error = api::ErrorBody { error_code: 40410, message: "m".into() };
     let results = vec![

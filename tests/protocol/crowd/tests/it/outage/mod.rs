@@ -11,11 +11,11 @@ use bytes::Bytes;
 use http::{Request, Response};
 use pool::PooledTable;
 use registrar_crowd::paused_runtime;
-use registrar_embedded::Memory;
+use registrar_embedded::MemoryTable;
 use registrar_harness::TestKey;
 use registrar_http::{AccessMode, HttpOptions, HttpService, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
-use registrar_store::table::{Call, Fault, Observed, Observer, Operation, Table};
+use registrar_store::table::{AttemptError, ObservedTable, Observer, Operation, Table, TableCall};
 use registrar_store::{Concurrency, RefusalCause, Store, StoreError};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -58,7 +58,7 @@ impl Network {
 }
 
 impl Observer for Network {
-    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: Call<'a, T>) -> Call<'a, T> {
+    fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
             self.0.lock().unwrap().1 += 1;
             let number = self.calls();
@@ -67,7 +67,7 @@ impl Observer for Network {
             if failing == Failing::Hangs {
                 // The time limit of the SDK.
                 sleep(5 * SECOND).await;
-                Err(Fault::Lost("timed out".to_owned()))
+                Err(AttemptError::Lost("timed out".to_owned()))
             } else if failing == Failing::ExpiredCredentials {
                 Err(StoreError::Refused(RefusalCause::ExpiredCredentials, "expired".to_owned()).into())
             } else if failing == Failing::Denied {
@@ -75,9 +75,9 @@ impl Observer for Network {
             } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing)
                 || matches!(failing, Failing::ThrottlesFirst(calls) if number <= calls)
             {
-                Err(Fault::Busy("throttled".to_owned()))
+                Err(AttemptError::Busy("throttled".to_owned()))
             } else if [Failing::Errors, Failing::LosesOnly(operation)].contains(&failing) {
-                call.await.and(Err(Fault::Lost("InternalServerError".to_owned())))
+                call.await.and(Err(AttemptError::Lost("InternalServerError".to_owned())))
             } else {
                 call.await
             }
@@ -104,7 +104,7 @@ struct Scene {
 
 impl Scene {
     async fn new(seed: u64) -> Self {
-        let table: Arc<dyn Table> = Arc::new(Memory::new().unwrap());
+        let table: Arc<dyn Table> = Arc::new(MemoryTable::new().unwrap());
         let registry = Registry::new(Store::new(Arc::clone(&table), paused_runtime(seed)), Settings::default());
         registry.store().check_layout(true).await.unwrap();
         registry.create_key(&OWNER.item(&["administrator"])).await.unwrap();
@@ -112,7 +112,7 @@ impl Scene {
         let other = service(registry, HttpOptions { response_cache: ResponseCacheOptions::default(), ..options() });
         other.prepare().await;
         let network = Network::default();
-        let table = Arc::new(Observed { table, observer: network.clone() });
+        let table = Arc::new(ObservedTable { table, observer: network.clone() });
         Self {
             table: Arc::new(PooledTable { table, dead: Mutex::default() }),
             is_paused: Arc::default(),
@@ -165,7 +165,7 @@ async fn ask(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes>
     let mut words = line.splitn(3, ' ');
     let request =
         Request::builder().method(words.next().unwrap()).uri(words.next().unwrap()).header("x-api-key", key.header());
-    process.answer(request.body(words.next().unwrap_or_default().to_owned().into()).unwrap()).await
+    process.respond(request.body(words.next().unwrap_or_default().to_owned().into()).unwrap()).await
 }
 
 async fn must(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes> {

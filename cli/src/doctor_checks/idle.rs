@@ -1,0 +1,35 @@
+//! A read after a pause, in which Lambda, DynamoDB or a NAT gateway has closed the server's idle connections.
+
+use super::probe::{Probe, millis};
+use super::reading::cheapest;
+use super::report::{CheckOutcome, Problem};
+use crate::output::note;
+use registrar_client::{RegistryClient, calls};
+use serde::de::IgnoredAny;
+use std::time::{Duration, Instant};
+
+const DEAD_CONNECTIONS: &str = "idle connections: the server or a proxy has used one that was closed during the pause";
+
+pub(crate) struct Idle {
+    /// It makes no retries, and has no connection before the pause has ended.
+    pub(crate) client: RegistryClient,
+    pub(crate) pause: Duration,
+}
+
+impl Idle {
+    pub(super) async fn check(&self, probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+        // The server reads such a list in parallel, which fills its pool of connections.
+        probe.call(calls::schemas().with("subjectPrefix", ":*:").with("limit", 20).read_as::<IgnoredAny>()).await?;
+        let seconds = self.pause.as_secs();
+        note(&format!("staying idle for {seconds} s"));
+        tokio::time::sleep(self.pause).await;
+        let began = Instant::now();
+        match Probe::new(&self.client).call(cheapest()).await {
+            Ok(_) => {
+                Ok(CheckOutcome::Passed(format!("the first read after {seconds} s took {}", millis(began.elapsed()))))
+            }
+            Err(problem) if problem.error().is_transient() => Err(Problem { cause: DEAD_CONNECTIONS, ..problem }),
+            Err(problem) => Err(problem),
+        }
+    }
+}

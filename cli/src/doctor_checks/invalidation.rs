@@ -1,0 +1,96 @@
+//! A delete and a revocation must end cached responses. On Lambda, another function has cached them than the one that writes.
+
+use super::probe::{Permissions, Probe};
+use super::report::{CheckOutcome, Problem};
+use super::scratch::{ScratchContext, ScratchKey};
+use super::writing::TWO_REGISTRIES;
+use crate::client::Destination;
+use registrar_access::Action;
+use registrar_api::{ErrorCode, Explanation};
+use registrar_client::{Call, calls};
+use serde::de::IgnoredAny;
+use std::time::Duration;
+
+/// A process caches a response only 2 seconds after it has first seen the subject's epoch (`docs/internals/response-cache.md`).
+const UNTIL_CACHED: Duration = Duration::from_millis(2_200);
+/// Several instances may take turns.
+const READS: usize = 3;
+
+/// Registers a version, and reads it until it is cached. Returns that read.
+async fn cache_version(
+    scratch: &ScratchContext<'_>,
+    reader: &Probe<'_>,
+    name: &str,
+) -> Result<Call<IgnoredAny>, Problem> {
+    scratch.register(name, name).await?;
+    let read = calls::version(scratch.named(name), 1).read_as::<IgnoredAny>();
+    for pause in [Duration::ZERO, UNTIL_CACHED] {
+        tokio::time::sleep(pause).await;
+        for _ in 0..READS {
+            reader.call(read.clone()).await?;
+        }
+    }
+    Ok(read)
+}
+
+pub(super) async fn check_deletion(scratch: &ScratchContext<'_>) -> Result<CheckOutcome, Problem> {
+    let subject = scratch.named("deleted");
+    if scratch.probe.is_denied(Action::DeleteVersion, &subject).await? {
+        return Ok(CheckOutcome::left_out("the principal may not delete a version"));
+    }
+    let read = cache_version(scratch, scratch.probe, "deleted").await?;
+    scratch.probe.call(calls::delete_version(&subject, 1)).await?;
+    for _ in 0..READS {
+        match scratch.probe.call(read.clone()).await {
+            Ok(_) => return Err(Problem::wrong("a deleted version is still served", TWO_REGISTRIES)),
+            Err(problem) if problem.error().is_not_found() => {}
+            Err(problem) => return Err(problem),
+        }
+    }
+    Ok(CheckOutcome::Passed("a cached version is gone as soon as it is deleted".to_owned()))
+}
+
+pub(super) async fn check_revocation(
+    scratch: &ScratchContext<'_>,
+    key: &ScratchKey,
+    destination: &Destination,
+) -> Result<CheckOutcome, Problem> {
+    let (key, caller) = match (key, &scratch.caller) {
+        (ScratchKey::Created(key), Permissions::Judged(caller)) => (key, caller),
+        (ScratchKey::Unavailable(why), _) => return Ok(CheckOutcome::left_out(why)),
+        _ => return Ok(CheckOutcome::left_out("the registry does not require authentication")),
+    };
+    let verdict = scratch.probe.permissions(Action::ReadServer, "").await?;
+    if matches!(verdict, Permissions::Judged(verdict) if verdict.reasons.iter().any(|reason| reason == Explanation::REPORT_ONLY))
+    {
+        return Ok(CheckOutcome::left_out("access is report-only, so no key is refused"));
+    }
+    let client = destination.open_with_key(key).await;
+    let client =
+        client.map_err(|failure| Problem::new(failure.into(), "the profile: it cannot be used with an API key"))?;
+    let reader = Probe::new(&client);
+    let read = match cache_version(scratch, &reader, "revoked").await {
+        Err(problem) if problem.code() == Some(ErrorCode::Forbidden) => {
+            return Ok(CheckOutcome::left_out("a custom policy does not let the temporary key read"));
+        }
+        // With IAM or an authorizer, keys only sign in to the web UI.
+        Err(problem) if problem.error().is_denied() && !caller.principal.starts_with("key:") => {
+            return Ok(CheckOutcome::left_out("the API does not accept API keys"));
+        }
+        read => read?,
+    };
+    scratch.revoke_key().await?;
+    // Only once, because a server slows down an address that keeps sending wrong credentials.
+    match reader.call(read).await {
+        Err(problem) if problem.error().is_denied() => {
+            Ok(CheckOutcome::Passed("a key is refused as soon as it is revoked, even for a cached version".to_owned()))
+        }
+        Err(problem) => Err(problem),
+        // No failure, because the operator may have chosen this delay.
+        Ok(_) => Ok(CheckOutcome::Warning(
+            "a revoked key is still accepted; the cause is REGISTRAR_ACCESS_CACHE_SECONDS, \
+             REGISTRAR_MAX_STALENESS_SECONDS or a cache in the gateway"
+                .to_owned(),
+        )),
+    }
+}

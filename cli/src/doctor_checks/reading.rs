@@ -1,0 +1,153 @@
+//! The checks that change nothing.
+
+use super::causes::FRONT_DECODES;
+use super::probe::{Permissions, Probe, millis};
+use super::report::{CheckOutcome, DoctorReport, Problem};
+use http::Uri;
+use registrar_access::Action;
+use registrar_api::{ErrorCode, Explanation};
+use registrar_client::{Call, ErrorKind, RegistryClient, Symptom, calls};
+use registrar_net::Proxies;
+use std::time::{Duration, Instant};
+
+/// For each role, an action that the roles below it lack, and what it lets a caller do.
+const PERMISSIONS: [(Action, &str); 4] = [
+    (Action::ReadSubject, "read"),
+    (Action::RegisterSchema, "register"),
+    (Action::UpdateConfig, "change settings"),
+    (Action::ManageKeys, "manage keys"),
+];
+
+/// A subject that only a grant on the whole registry or on the default context covers.
+const ANY_SUBJECT: &str = "registrar-doctor";
+
+/// The principal of a request without credentials, and in the mode report-only of one with wrong credentials.
+pub(super) const ANONYMOUS: &str = "anonymous";
+
+/// Every registry has this call, and it needs the storage and the credentials.
+pub(super) fn cheapest() -> Call<Vec<String>> {
+    calls::subjects().with("limit", 1)
+}
+
+/// Returns whether the registry can be used.
+pub(super) async fn check(probe: &Probe<'_>, addresses: &[RegistryClient], report: &mut DoctorReport) -> bool {
+    let began = Instant::now();
+    let response = match probe.respond(&cheapest()).await {
+        Ok(response) => response,
+        Err(problem) => {
+            let is_tls = problem.kind == ErrorKind::NoResponse(Some(Symptom::Certificate));
+            return report.add(if is_tls { "TLS" } else { "reachability" }, Err(problem));
+        }
+    };
+    let first = began.elapsed();
+    let one_of = if addresses.is_empty() { "" } else { "one of " };
+    report.note("reachability", CheckOutcome::Passed(format!("{one_of}{} responds", probe.urls())));
+    report.note("TLS", tls(&probe.urls()));
+    if let Err(problem) = probe.read(&cheapest(), &response) {
+        let is_of_registry = problem.error().is_denied() && problem.body.is_some();
+        return report.add(if is_of_registry { "credentials" } else { "registry" }, Err(problem));
+    }
+    report.note("registry", CheckOutcome::Passed("it reads its storage".to_owned()));
+    for address in addresses {
+        report.add("address", alone(&Probe::new(address)).await);
+    }
+    report.add("credentials", credentials(probe).await);
+    report.add("permissions", permissions(probe).await);
+    report.add("paths", paths(probe).await);
+    report.add("read latency", latency(probe, first).await);
+    true
+}
+
+/// A client passes over an address that fails, so the other checks cannot see it.
+async fn alone(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+    match probe.call(cheapest()).await {
+        Ok(_) => Ok(CheckOutcome::Passed(format!("{} reads its storage", probe.urls()))),
+        Err(problem) => Err(Problem { seen: format!("{}: {}", probe.urls(), problem.seen), ..problem }),
+    }
+}
+
+fn tls(urls: &str) -> CheckOutcome {
+    let plain: Vec<Uri> =
+        urls.split(',').filter(|url| !url.starts_with("https:")).filter_map(|url| url.parse().ok()).collect();
+    if plain.is_empty() {
+        CheckOutcome::Passed("the certificate is valid for this name".to_owned())
+    } else if plain.iter().all(|url| Proxies::default().stays_local(url)) {
+        CheckOutcome::LeftOut("the URL has plain HTTP, on this machine".to_owned())
+    } else {
+        CheckOutcome::Warning("the URL has plain HTTP, so credentials and schemas travel unencrypted".to_owned())
+    }
+}
+
+async fn credentials(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+    Ok(match probe.permissions(Action::ReadServer, "").await? {
+        Permissions::Unknown => CheckOutcome::Passed(
+            "the registry accepts the request; it is not a registrar, so it names no principal".to_owned(),
+        ),
+        Permissions::Unchecked => CheckOutcome::Warning(
+            "none are needed, so everybody who reaches the URL can change the registry".to_owned(),
+        ),
+        Permissions::Judged(verdict) if verdict.principal == ANONYMOUS => CheckOutcome::Warning(
+            "they are missing or wrong, but the request was served; see REGISTRAR_ACCESS and REGISTRAR_ANONYMOUS_READ"
+                .to_owned(),
+        ),
+        Permissions::Judged(verdict) if verdict.reasons.iter().any(|reason| reason == Explanation::REPORT_ONLY) => {
+            CheckOutcome::Warning(format!(
+                "the principal is {}, but access is report-only, so everybody who reaches the URL can change schemas",
+                verdict.principal
+            ))
+        }
+        Permissions::Judged(verdict) => CheckOutcome::Passed(format!("the principal is {}", verdict.principal)),
+    })
+}
+
+async fn permissions(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+    let (mut roles, mut allowed) = (Vec::new(), Vec::new());
+    for (action, words) in PERMISSIONS {
+        let Permissions::Judged(verdict) = probe.permissions(action, ANY_SUBJECT).await? else {
+            return Ok(CheckOutcome::LeftOut("only a registrar that requires authentication explains them".to_owned()));
+        };
+        if verdict.principal == ANONYMOUS && verdict.roles.is_empty() {
+            return Ok(CheckOutcome::LeftOut("they need valid credentials".to_owned()));
+        }
+        allowed.extend(verdict.allowed.then_some(words));
+        roles = verdict.roles;
+    }
+    let roles = if roles.is_empty() { String::new() } else { format!("; its roles are {}", roles.join(", ")) };
+    Ok(match (allowed.is_empty(), roles.is_empty()) {
+        (true, true) => {
+            CheckOutcome::Warning("the principal has no role; `registrar policy grant` gives it one".to_owned())
+        }
+        (true, false) => {
+            CheckOutcome::Passed(format!("the principal has permissions on a part of the registry{roles}"))
+        }
+        (false, _) => CheckOutcome::Passed(format!("the principal may {}{roles}", allowed.join(", "))),
+    })
+}
+
+/// Asks for a subject that does not exist. A front that decodes its name reaches another route, or another subject.
+async fn paths(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+    let name = format!("doctor-{:08x}/a b%2F+\u{e9}.proto", fastrand::u32(..));
+    match probe.call(calls::versions(&name)).await {
+        Err(problem) if problem.code() == Some(ErrorCode::SubjectNotFound) && problem.quotes(&name) => {
+            Ok(CheckOutcome::Passed("a subject with /, %, + and a space arrives unchanged".to_owned()))
+        }
+        Err(problem) if problem.code() == Some(ErrorCode::SubjectNotFound) && !problem.quotes("doctor-") => {
+            Ok(CheckOutcome::LeftOut("the registry's errors do not name the subject".to_owned()))
+        }
+        Err(problem) if problem.code() == Some(ErrorCode::Forbidden) => {
+            Ok(CheckOutcome::LeftOut("it needs the permission to read every subject".to_owned()))
+        }
+        Err(problem) if problem.error().is_transient() => Err(problem),
+        Err(problem) => Err(Problem::wrong(format!("for the subject {name}: {}", problem.seen), FRONT_DECODES)),
+        Ok(_) => Err(Problem::wrong(format!("the subject {name} seems to exist"), FRONT_DECODES)),
+    }
+}
+
+async fn latency(probe: &Probe<'_>, first: Duration) -> Result<CheckOutcome, Problem> {
+    let warm = probe.median(cheapest()).await?;
+    Ok(CheckOutcome::Passed(format!(
+        "{} for the first request, with connection and any cold start; then {}",
+        millis(first),
+        millis(warm)
+    )))
+}

@@ -1,0 +1,128 @@
+//! The outcome of each check.
+
+use super::function::StackFunction;
+use crate::failure::{Exit, Failure};
+use crate::output::{plain, table};
+use registrar_api::{ErrorBody, ErrorCode};
+use registrar_client::{Error, ErrorKind};
+use serde_json::{Value, json};
+
+/// What is wrong, and what to look at.
+#[derive(Clone, Debug)]
+pub(crate) struct Problem {
+    pub(super) kind: ErrorKind,
+    pub(super) seen: String,
+    pub(super) cause: &'static str,
+    /// The error of the response, if the registry itself has written it.
+    pub(super) body: Option<ErrorBody>,
+    /// The function that has failed, if the registry runs on Lambda.
+    pub(super) function: Option<StackFunction>,
+}
+
+impl Problem {
+    /// A response that is a success, but not the right one.
+    pub(super) fn wrong(seen: impl Into<String>, cause: &'static str) -> Self {
+        Self::new(ErrorKind::Conflict.because(seen), cause)
+    }
+
+    pub(super) fn new(error: Error, cause: &'static str) -> Self {
+        Self { kind: error.kind, seen: error.message, cause, body: None, function: None }
+    }
+
+    pub(super) fn in_function(self, function: StackFunction) -> Self {
+        Self { function: Some(function), ..self }
+    }
+
+    fn likely_cause(&self) -> String {
+        match self.function {
+            Some(function) => format!("{}; in a stack on AWS, look at {}", self.cause, function.description()),
+            None => self.cause.to_owned(),
+        }
+    }
+
+    pub(super) fn error(&self) -> Error {
+        self.kind.because(&self.seen)
+    }
+
+    pub(super) fn code(&self) -> Option<ErrorCode> {
+        self.body.as_ref()?.code()
+    }
+
+    /// Returns whether the error of the registry repeats this text.
+    pub(super) fn quotes(&self, text: &str) -> bool {
+        self.body.as_ref().is_some_and(|body| body.message.contains(text))
+    }
+
+    /// The user has named no subject, so a 404 or 409 is a failure like any other.
+    pub(crate) fn exit(&self) -> Exit {
+        match (self.kind, Failure::from(self.error()).exit) {
+            (ErrorKind::Refused { .. }, Exit::NotFound | Exit::Finding) => Exit::Failed,
+            (_, exit) => exit,
+        }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) enum CheckOutcome {
+    Passed(String),
+    Warning(String),
+    LeftOut(String),
+    Failed(Problem),
+}
+
+#[derive(Debug)]
+pub(crate) struct DoctorCheck {
+    pub(crate) name: &'static str,
+    pub(crate) outcome: CheckOutcome,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct DoctorReport {
+    pub(crate) checks: Vec<DoctorCheck>,
+}
+
+impl DoctorReport {
+    pub(super) fn note(&mut self, name: &'static str, outcome: CheckOutcome) {
+        self.checks.push(DoctorCheck { name, outcome });
+    }
+
+    /// Returns whether the check has not failed.
+    pub(super) fn add(&mut self, name: &'static str, result: Result<CheckOutcome, Problem>) -> bool {
+        let has_passed = result.is_ok();
+        self.note(name, result.unwrap_or_else(CheckOutcome::Failed));
+        has_passed
+    }
+
+    pub(crate) fn json(&self) -> Value {
+        let entry = |check: &DoctorCheck| {
+            let (status, detail, cause) = check.outcome.parts();
+            json!({"check": check.name, "status": status, "detail": detail, "likelyCause": cause})
+        };
+        self.checks.iter().map(entry).collect()
+    }
+
+    pub(crate) fn text(&self) -> String {
+        let mut rows = Vec::new();
+        for check in &self.checks {
+            let (status, detail, cause) = check.outcome.parts();
+            rows.push([status.to_owned(), check.name.to_owned(), plain(&detail.into())]);
+            rows.extend(cause.map(|cause| [String::new(), "likely cause".to_owned(), cause]));
+        }
+        table(&rows)
+    }
+}
+
+impl CheckOutcome {
+    pub(super) fn left_out(why: &str) -> Self {
+        Self::LeftOut(why.to_owned())
+    }
+
+    fn parts(&self) -> (&'static str, &str, Option<String>) {
+        match self {
+            Self::Passed(detail) => ("ok", detail, None),
+            Self::Warning(detail) => ("warning", detail, None),
+            Self::LeftOut(detail) => ("left out", detail, None),
+            Self::Failed(problem) => ("failed", &problem.seen, Some(problem.likely_cause())),
+        }
+    }
+}

@@ -1,0 +1,217 @@
+//! The temporary context and API key of `doctor --write`, and their removal.
+
+use super::probe::{Permissions, Probe};
+use super::report::{CheckOutcome, Problem};
+use super::sample::{SampleFormat, has_doc};
+use registrar_access::Action;
+use registrar_api::{ErrorCode, RegisterSchemaResponse};
+use registrar_client::{ErrorKind, calls};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
+
+/// Subjects whose names begin with this are deleted first, because a schema cannot be deleted while another refers to it.
+pub(super) const REFERRER: &str = "referrer";
+/// The key expires by itself if this process is killed.
+const KEY_SECONDS: u32 = 900;
+const FRONT_KEEPS: &str = "the gateway: it caches lists, or does not pass a DELETE or its query on";
+const ROLE: &str =
+    "the role: --write needs the role operator on the whole registry, so that it can remove what it writes";
+
+pub(super) struct ScratchContext<'a> {
+    pub(super) probe: &'a Probe<'a>,
+    /// The language of most checks.
+    pub(super) sample: SampleFormat,
+    /// All languages that the registry accepts.
+    pub(super) samples: Vec<SampleFormat>,
+    /// With its dot.
+    pub(super) context: String,
+    /// Who the caller is, and whether it may manage keys.
+    pub(super) caller: Permissions,
+    /// The subjects for which a registration was sent.
+    subjects: Mutex<BTreeSet<String>>,
+    /// Set before a key is requested, since the response may be lost.
+    may_have_key: AtomicBool,
+}
+
+/// An API key with the role developer in the scratch context, or why there is none.
+pub(super) enum ScratchKey {
+    Created(String),
+    NotNeeded,
+    Unavailable(&'static str),
+}
+
+impl<'a> ScratchContext<'a> {
+    pub(super) async fn prepare(probe: &'a Probe<'a>) -> Result<Self, Problem> {
+        let samples = SampleFormat::among(&probe.optional(calls::schema_types()).await?.unwrap_or_default());
+        let scratch = Self {
+            probe,
+            // If the registry names no language, its refusal of Avro says why.
+            sample: samples.first().copied().unwrap_or(SampleFormat::Avro),
+            samples,
+            context: format!(".doctor-{:012x}", fastrand::u64(..1 << 48)),
+            caller: probe.permissions(Action::ManageKeys, "").await?,
+            subjects: Mutex::default(),
+            may_have_key: AtomicBool::new(false),
+        };
+        scratch.check_permissions().await?;
+        Ok(scratch)
+    }
+
+    /// Nothing is written that could not be removed.
+    async fn check_permissions(&self) -> Result<(), Problem> {
+        let (subject, context) = (self.named("any"), self.named(""));
+        for (action, resource) in [
+            (Action::RegisterSchema, &subject),
+            (Action::DeleteSubject, &subject),
+            (Action::DeletePermanently, &subject),
+            (Action::ChangeContext, &context),
+        ] {
+            if self.probe.is_denied(action, resource).await? {
+                let seen = format!("nothing is written, because the principal lacks {}", action.name());
+                return Err(Problem { kind: ErrorKind::Denied, ..Problem::wrong(seen, ROLE) });
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn is_registrar(&self) -> bool {
+        !matches!(self.caller, Permissions::Unknown)
+    }
+
+    fn key_principal(&self) -> &str {
+        self.context.trim_start_matches('.')
+    }
+
+    pub(super) async fn create_key(&self) -> Result<ScratchKey, Problem> {
+        const DENIED: ScratchKey =
+            ScratchKey::Unavailable("it needs a temporary API key, which only an administrator may create");
+        match &self.caller {
+            Permissions::Judged(verdict) if verdict.allowed => {}
+            Permissions::Judged(_) => return Ok(DENIED),
+            Permissions::Unchecked | Permissions::Unknown => return Ok(ScratchKey::NotNeeded),
+        }
+        let body = json!({
+            "principal": self.key_principal(),
+            "roles": [format!("developer={}", self.named("*"))],
+            "description": "Temporary key of registrar doctor",
+            "expiresInSeconds": KEY_SECONDS,
+        });
+        self.may_have_key.store(true, Relaxed);
+        match self.probe.call(calls::create_key(body)).await {
+            Err(problem) if problem.body.is_some() && problem.error().is_denied() => {
+                self.may_have_key.store(false, Relaxed);
+                Ok(DENIED)
+            }
+            created => match created?.key.as_deref() {
+                Some(key) => Ok(ScratchKey::Created(key.to_owned())),
+                None => Err(Problem::wrong("the response has no key", "the gateway: it changes bodies")),
+            },
+        }
+    }
+
+    pub(super) async fn revoke_key(&self) -> Result<(), Problem> {
+        if !self.may_have_key.load(Relaxed) {
+            return Ok(());
+        }
+        for key in self.probe.call(calls::keys()).await? {
+            if key.principal.trim_start_matches("key:") == self.key_principal() {
+                self.probe.call(calls::revoke_key(&key.id)).await?;
+            }
+        }
+        self.may_have_key.store(false, Relaxed);
+        Ok(())
+    }
+
+    pub(super) fn named(&self, name: &str) -> String {
+        format!(":{}:{name}", self.context)
+    }
+
+    pub(super) async fn register(&self, name: &str, doc: &str) -> Result<u32, Problem> {
+        self.register_request(name, self.sample.request(doc)).await
+    }
+
+    pub(super) async fn register_request(&self, name: &str, request: Value) -> Result<u32, Problem> {
+        self.subjects.lock().unwrap_or_else(PoisonError::into_inner).insert(self.named(name));
+        let call = calls::register(self.named(name), request);
+        let registered = self.probe.call(call.read_as::<RegisterSchemaResponse<'_>>().whole()).await?;
+        Ok(registered.typed.id)
+    }
+
+    /// Checks that the latest version and the schema with this id are what was registered.
+    pub(super) async fn read_back(&self, name: &str, id: u32, doc: &str, cause: &'static str) -> Result<(), Problem> {
+        let subject = self.named(name);
+        let latest = self.probe.call(calls::version(&subject, "latest").whole()).await?.json;
+        let by_id = self.probe.call(calls::schema_by_id(id).with("subject", &subject).whole()).await?.json;
+        if latest["subject"] != subject.as_str()
+            || latest["id"] != id
+            || !has_doc(&latest, doc)
+            || !has_doc(&by_id, doc)
+        {
+            return Err(Problem::wrong(
+                format!("what is read from {subject} is not what was registered with id {id}"),
+                cause,
+            ));
+        }
+        Ok(())
+    }
+
+    /// A registry that ignores the prefix lists other subjects too.
+    async fn listed(&self) -> Result<Vec<String>, Problem> {
+        self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await
+    }
+
+    /// Tries both removals, even if one fails.
+    pub(super) async fn remove(&self) -> Result<CheckOutcome, Problem> {
+        let revoked = self.revoke_key().await;
+        let left =
+            |what: &str, problem: Problem| Problem { seen: format!("{what} is left: {}", problem.seen), ..problem };
+        let outcome = self.remove_context().await.map_err(|problem| left(&self.context, problem))?;
+        revoked.map_err(|problem| left(&format!("the API key of {}", self.key_principal()), problem))?;
+        Ok(outcome)
+    }
+
+    async fn remove_context(&self) -> Result<CheckOutcome, Problem> {
+        let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        // A front that changes names has made other subjects than those that were sent.
+        let listed = self.listed().await?;
+        let is_scratch = |subject: &String| subject.starts_with(&self.named(""));
+        if listed.iter().all(is_scratch) {
+            subjects = listed.into_iter().collect();
+        }
+        let mut subjects = Vec::from_iter(subjects);
+        subjects.sort_by_key(|subject| !subject.starts_with(&self.named(REFERRER)));
+        for subject in subjects {
+            for permanent in [false, true] {
+                match self.probe.call(calls::delete_subject(&subject).flag("permanent", permanent)).await {
+                    Err(problem)
+                        if !matches!(
+                            problem.code(),
+                            Some(ErrorCode::SubjectNotFound | ErrorCode::SubjectSoftDeleted)
+                        ) =>
+                    {
+                        return Err(problem);
+                    }
+                    _ => {}
+                }
+            }
+        }
+        if let Some(subject) = self.listed().await?.into_iter().find(is_scratch) {
+            return Err(Problem::wrong(format!("{subject} is still listed after its delete"), FRONT_KEEPS));
+        }
+        let contexts = self.probe.optional(calls::contexts()).await?.unwrap_or_default();
+        if contexts.contains(&self.context)
+            && self.probe.optional(calls::delete_context(&self.context)).await?.is_none()
+        {
+            return Ok(CheckOutcome::Warning(format!(
+                "{} is empty, but this registry cannot delete a context",
+                self.context
+            )));
+        }
+        Ok(CheckOutcome::Passed(format!(
+            "{} is removed; audit events, refusals and changes in a feed remain",
+            self.context
+        )))
+    }
+}

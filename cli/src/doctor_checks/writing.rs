@@ -1,0 +1,210 @@
+//! The checks that register schemas, in a context of their own that is removed afterwards.
+
+use super::causes::{FRONT_DECODES, refused};
+use super::probe::{Probe, millis};
+use super::report::{CheckOutcome, DoctorReport, Problem};
+use super::sample::has_doc;
+use super::scratch::{ScratchContext, ScratchKey};
+use super::{OptionalChecks, feed, formats, invalidation, lookups, refusals, web_ui};
+use bytes::Bytes;
+use flate2::read::GzDecoder;
+use futures_util::future::join_all;
+use http::Request;
+use http::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING};
+use registrar_api::ErrorCode;
+use registrar_client::{ErrorKind, calls};
+use registrar_server::Signals;
+use std::collections::BTreeSet;
+use std::io::Read;
+use std::time::Instant;
+
+/// More than one item of DynamoDB holds even after compression, and less than a load balancer lets through in base64.
+const LARGE_BYTES: usize = 650_000;
+const WRITERS: usize = 8;
+const ROUNDS: usize = 5;
+pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
+     REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
+pub(super) const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
+
+pub(super) async fn check(probe: &Probe<'_>, extras: &OptionalChecks, report: &mut DoctorReport) {
+    let scratch = match ScratchContext::prepare(probe).await {
+        Ok(scratch) => scratch,
+        Err(problem) => {
+            report.note("writes", CheckOutcome::Failed(problem));
+            return;
+        }
+    };
+    let interrupted = async {
+        match Signals::new() {
+            Ok(mut signals) => signals.wait().await,
+            // The default action of a signal then stays, which is to end the process.
+            Err(_) => std::future::pending().await,
+        }
+    };
+    let is_complete = tokio::select! {
+        () = Box::pin(scratch.check_all(extras, report)) => true,
+        () = interrupted => false,
+    };
+    if !is_complete {
+        let problem = Problem {
+            kind: ErrorKind::Other,
+            ..Problem::wrong("the checks are incomplete", "a signal has ended them")
+        };
+        report.note("writes", CheckOutcome::Failed(problem));
+    }
+    report.add("clean-up", scratch.remove().await);
+}
+
+impl ScratchContext<'_> {
+    async fn check_all(&self, extras: &OptionalChecks, report: &mut DoctorReport) {
+        if !report.add("write latency", self.latency().await) {
+            report.note("the other checks", CheckOutcome::left_out("they need a registration that succeeds"));
+            return;
+        }
+        // Not earlier, because the write function of a new stack turns the feed on when it first starts.
+        let cursor = feed::end(self.probe).await;
+        report.add("read-your-writes", self.read_your_writes().await);
+        report.add("encoded subjects", self.encoded_subjects().await);
+        report.add("large schema", self.large_schema().await);
+        report.add("gzip", self.gzip().await);
+        report.add("concurrency", self.concurrency().await);
+        report.add("lookup", lookups::check_lookup(self).await);
+        report.add("compatibility", lookups::check_compatibility(self).await);
+        formats::check(self, report).await;
+        report.add("deletion", invalidation::check_deletion(self).await);
+        if self.is_registrar() {
+            Box::pin(self.check_extensions(extras, report)).await;
+        } else {
+            report.note(
+                "extensions",
+                CheckOutcome::left_out("only a registrar has the codecs, refusals, web UI and API keys"),
+            );
+        }
+        match cursor {
+            Ok(Some(cursor)) => feed::check(self.probe, cursor, &self.named("reads"), extras.patience, report).await,
+            Ok(None) => report.note("feed", CheckOutcome::left_out("it is off (REGISTRAR_CHANGES; on AWS, Changes)")),
+            Err(problem) if problem.error().is_denied() => {
+                report.note("feed", CheckOutcome::left_out("the principal may not read it"));
+            }
+            Err(problem) => report.note("feed", CheckOutcome::Failed(problem)),
+        }
+        // Before the clean-up, so that there are schemas to list.
+        if let Some(idle) = &extras.idle {
+            report.add("idle", idle.check(self.probe).await);
+        } else {
+            report.note(
+                "idle",
+                CheckOutcome::left_out("--idle 75 checks a read after idle connections have been closed"),
+            );
+        }
+    }
+
+    /// Checks what registrar adds to Confluent's API.
+    async fn check_extensions(&self, extras: &OptionalChecks, report: &mut DoctorReport) {
+        report.add("codecs", formats::check_codecs(self).await);
+        report.add("refusals", refusals::check(self, extras.patience).await);
+        let key = self.create_key().await.unwrap_or_else(|problem| {
+            report.note("API key", CheckOutcome::Failed(problem));
+            ScratchKey::Unavailable("it needs a temporary API key, whose creation has failed")
+        });
+        web_ui::check(self, &key, report).await;
+        report.add("revocation", invalidation::check_revocation(self, &key, &extras.destination).await);
+    }
+
+    async fn latency(&self) -> Result<CheckOutcome, Problem> {
+        let mut times = Vec::new();
+        for round in 0..=ROUNDS {
+            let began = Instant::now();
+            self.register("latency", &format!("latency {round}")).await?;
+            times.push(began.elapsed());
+        }
+        times[1..].sort();
+        let (first, warm) = (millis(times[0]), millis(times[1 + ROUNDS / 2]));
+        Ok(CheckOutcome::Passed(format!("{first} for the first registration, with any cold start; then {warm}")))
+    }
+
+    async fn read_your_writes(&self) -> Result<CheckOutcome, Problem> {
+        for round in 0..ROUNDS {
+            let doc = format!("read {round}");
+            self.read_back("reads", self.register("reads", &doc).await?, &doc, TWO_REGISTRIES).await?;
+        }
+        Ok(CheckOutcome::Passed(format!("each of {ROUNDS} new versions was read at once")))
+    }
+
+    async fn encoded_subjects(&self) -> Result<CheckOutcome, Problem> {
+        for name in ["acme/orders/v1/order.proto", "a b+c&d=e?f#g", "100%2F", "gr\u{f6}\u{df}e"] {
+            let id = match self.register(name, name).await {
+                Err(problem) if problem.code() == Some(ErrorCode::InvalidSubject) => {
+                    return Ok(CheckOutcome::LeftOut("the registry accepts only strict subject names".to_owned()));
+                }
+                Err(problem) if !problem.error().is_transient() => Err(Problem::wrong(problem.seen, FRONT_DECODES)),
+                other => other,
+            };
+            self.read_back(name, id?, name, FRONT_DECODES).await?;
+        }
+        Ok(CheckOutcome::Passed("subjects with /, %, ?, # and letters beyond ASCII are stored unchanged".to_owned()))
+    }
+
+    async fn large_schema(&self) -> Result<CheckOutcome, Problem> {
+        let doc: String = std::iter::repeat_with(fastrand::alphanumeric).take(LARGE_BYTES).collect();
+        let id = match self.register("large", &doc).await {
+            // The operator has chosen this limit, and the whole request has reached the registry.
+            Err(problem)
+                if matches!(problem.code(), Some(ErrorCode::SchemaTooLarge | ErrorCode::ContentRuleBroken)) =>
+            {
+                return Ok(CheckOutcome::LeftOut(
+                    "a content rule or a size limit of the registry refuses it".to_owned(),
+                ));
+            }
+            registered => registered?,
+        };
+        self.read_back("large", id, &doc, FRONT_RECODES).await?;
+        Ok(CheckOutcome::Passed(format!("{} KB were registered and read back", LARGE_BYTES / 1_000)))
+    }
+
+    async fn gzip(&self) -> Result<CheckOutcome, Problem> {
+        let doc = "This text can be compressed. ".repeat(500);
+        self.register("gzip", &doc).await?;
+        let request = Request::get(calls::version(self.named("gzip"), 1).path).header(ACCEPT_ENCODING, "gzip");
+        // A REST API chooses by this header whether it passes a binary response on.
+        let request = request.header(ACCEPT, "application/json");
+        let request =
+            request.body(Bytes::new()).map_err(|error| Problem::wrong(error.to_string(), "a fault of this program"))?;
+        let response = self.probe.exchange(request).await?;
+        if !response.status().is_success() {
+            return Err(refused(&response));
+        }
+        let is_compressed = response.headers().get(CONTENT_ENCODING).is_some_and(|coding| coding == "gzip");
+        let sent = &response.body()[..];
+        let body: Box<dyn Read> = if is_compressed { Box::new(GzDecoder::new(sent)) } else { Box::new(sent) };
+        match serde_json::from_reader(body.take(LARGE_BYTES as u64)) {
+            Ok(version) if has_doc(&version, &doc) && is_compressed => {
+                Ok(CheckOutcome::Passed("a compressed response arrives whole".to_owned()))
+            }
+            Ok(version) if has_doc(&version, &doc) => {
+                Ok(CheckOutcome::LeftOut("the registry does not compress its responses".to_owned()))
+            }
+            Ok(_) => Err(Problem::wrong("the response is not the registered schema", FRONT_RECODES)),
+            Err(error) => Err(Problem::wrong(format!("the response cannot be read: {error}"), FRONT_RECODES)),
+        }
+    }
+
+    /// Writers of one schema must all get one id, and writers of different schemas a version and an id each.
+    async fn concurrency(&self) -> Result<CheckOutcome, Problem> {
+        let docs: Vec<_> = (0..WRITERS).map(|writer| format!("writer {writer}")).collect();
+        // Every request ends before the next step, so that none of them can follow the clean-up.
+        let ids = |results: Vec<Result<u32, Problem>>| results.into_iter().collect::<Result<BTreeSet<_>, _>>();
+        let same = ids(join_all(docs.iter().map(|_| self.register("same", "same"))).await)?.len();
+        let different = ids(join_all(docs.iter().map(|doc| self.register("different", doc))).await)?.len();
+        let versions = self.probe.call(calls::versions(self.named("different"))).await?.len();
+        if (same, different, versions) != (1, WRITERS, WRITERS) {
+            let seen = format!(
+                "{WRITERS} writers of one schema got {same} ids; of {WRITERS} schemas, {different} ids and {versions} versions"
+            );
+            return Err(Problem::wrong(seen, TWO_REGISTRIES));
+        }
+        Ok(CheckOutcome::Passed(format!(
+            "{WRITERS} writers got one id for one schema, and {WRITERS} versions for {WRITERS} schemas"
+        )))
+    }
+}

@@ -1,0 +1,140 @@
+//! Input that is read as it arrives, and output that is written in large pieces.
+
+use crate::failure::Failure;
+use registrar_text::TextStream;
+use std::fs::File;
+use std::io::{ErrorKind, Read, Write};
+use std::path::Path;
+
+/// Most bytes that are held at once. A dump of the longest message fits.
+pub(crate) const MAX_HELD_BYTES: usize = 32 << 20;
+/// Files that were joined have one each.
+pub(crate) const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+const CHUNK_BYTES: usize = 64 << 10;
+
+/// What is not yet written to stdout.
+#[derive(Default)]
+pub(crate) struct OutputBuffer(pub(crate) Vec<u8>);
+
+impl OutputBuffer {
+    pub(crate) fn flush(&mut self) -> Result<(), Failure> {
+        let mut stdout = std::io::stdout().lock();
+        let written = stdout.write_all(&self.0).and_then(|()| stdout.flush());
+        self.0.clear();
+        Ok(written.map_err(|error| format!("cannot print the result: {error}"))?)
+    }
+
+    pub(crate) fn flush_if_full(&mut self) -> Result<(), Failure> {
+        if self.0.len() >= 4 * CHUNK_BYTES { self.flush() } else { Ok(()) }
+    }
+}
+
+/// The part of a file or of stdin that has arrived and is not yet used.
+pub(crate) struct InputBuffer {
+    pub(crate) name: String,
+    reader: Box<dyn Read>,
+    buffer: Vec<u8>,
+    start: usize,
+    /// Whether the input has ended.
+    pub(crate) is_all: bool,
+}
+
+impl InputBuffer {
+    /// Opens a file, or stdin for `-`. A byte order mark is followed if the input `may_be_text`.
+    pub(crate) fn open(path: &Path, may_be_text: bool) -> Result<Self, Failure> {
+        let (name, reader): (_, Box<dyn Read>) = if path == Path::new("-") {
+            ("stdin".to_owned(), Box::new(std::io::stdin()))
+        } else {
+            let name = path.display().to_string();
+            let file = File::open(path).map_err(|error| format!("{name}: {error}"))?;
+            (name, Box::new(file))
+        };
+        let reader: Box<dyn Read> = if may_be_text { Box::new(TextStream::new(reader)) } else { reader };
+        Ok(Self { name, reader, buffer: Vec::new(), start: 0, is_all: false })
+    }
+
+    pub(crate) fn bytes(&self) -> &[u8] {
+        &self.buffer[self.start..]
+    }
+
+    pub(crate) fn consume(&mut self, length: usize) {
+        self.start += length;
+    }
+
+    /// Waits for more input or for its end. What was printed is written first, so that a live topic is shown at once.
+    pub(crate) fn more(&mut self, out: &mut OutputBuffer) -> Result<(), Failure> {
+        out.flush()?;
+        self.buffer.drain(..std::mem::take(&mut self.start));
+        let held = self.buffer.len();
+        if held > MAX_HELD_BYTES {
+            return Err(format!("{}: more than {MAX_HELD_BYTES} bytes in one piece", self.name).into());
+        }
+        // Callers search from the start again, so a long piece is doubled while the input keeps up.
+        while self.read_chunk()? == CHUNK_BYTES && self.buffer.len() < (2 * held).min(MAX_HELD_BYTES) {}
+        Ok(())
+    }
+
+    fn read_chunk(&mut self) -> Result<usize, Failure> {
+        let end = self.buffer.len();
+        self.buffer.resize(end + CHUNK_BYTES, 0);
+        let count = loop {
+            match self.reader.read(&mut self.buffer[end..]) {
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                read => break read.map_err(|error| format!("{}: {error}", self.name))?,
+            }
+        };
+        self.buffer.truncate(end + count);
+        self.is_all = count == 0;
+        Ok(count)
+    }
+
+    /// Waits until so many bytes are there. Returns false if the input has fewer.
+    pub(crate) fn has(&mut self, length: usize, out: &mut OutputBuffer) -> Result<bool, Failure> {
+        while self.bytes().len() < length && !self.is_all {
+            self.more(out)?;
+        }
+        Ok(self.bytes().len() >= length)
+    }
+
+    /// Waits until `find` sees the length of a piece. At the end of the input, the rest is the piece.
+    pub(crate) fn until(
+        &mut self,
+        out: &mut OutputBuffer,
+        find: impl Fn(&[u8]) -> Option<usize>,
+    ) -> Result<usize, Failure> {
+        loop {
+            if let Some(length) = find(self.bytes()).or(self.is_all.then(|| self.bytes().len())) {
+                return Ok(length);
+            }
+            self.more(out)?;
+        }
+    }
+
+    /// Returns where the line that begins at `start` ends, with its LF, CRLF or CR. A line also ends before a byte order mark.
+    pub(crate) fn line_end(&mut self, start: usize, out: &mut OutputBuffer) -> Result<usize, Failure> {
+        let mut end = self.until(out, |bytes| {
+            let first = start + bytes[start..].iter().position(|byte| !byte.is_ascii_graphic())?;
+            (first..bytes.len())
+                .find(|&at| matches!(bytes[at], b'\n' | b'\r') || bytes[at..].starts_with(BYTE_ORDER_MARK))
+        })?;
+        let text_end = end;
+        // CRLF that was converted once more has two carriage returns.
+        while end < text_end + 2 && self.bytes().get(end) == Some(&b'\r') {
+            end += 1;
+            self.has(end + 1, out)?;
+        }
+        Ok(if self.bytes().get(end) == Some(&b'\n') { end + 1 } else { end.min(text_end + 1) })
+    }
+
+    /// Skips white space, and returns the length of the next JSON value; `None` at the end.
+    pub(crate) fn next_json(&mut self, out: &mut OutputBuffer) -> Result<Option<usize>, Failure> {
+        while self.has(1, out)? {
+            match self.bytes() {
+                [b' ' | b'\n' | b'\r' | b'\t', ..] => self.consume(1),
+                bytes if bytes.starts_with(BYTE_ORDER_MARK) => self.consume(BYTE_ORDER_MARK.len()),
+                _ => return self.until(out, registrar_codecs::json_length).map(Some),
+            }
+        }
+        Ok(None)
+    }
+}

@@ -1,0 +1,134 @@
+//! The schemas that `decode` has met. Each is fetched and compiled once.
+
+use super::glue::IdTable;
+use super::schemas::{FetchedSchema, SchemaFlags};
+use super::topic::fetch_for_topic;
+use super::unfit;
+use crate::client::ServerFlags;
+use crate::failure::{Exit, Failure};
+use registrar_client::RegistryClient;
+use registrar_codecs::{Codec, Guid, SchemaKey, SchemaType};
+use registrar_text::{Comments, MAX_BYTES};
+use std::collections::HashMap;
+use std::path::Path;
+use std::rc::Rc;
+use tokio::runtime::Handle;
+
+/// How a message names its schema.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum SchemaSelector {
+    /// `None` for a version of the subject.
+    Value(Option<SchemaKey>),
+    /// The flags that override the schema of values do not apply to keys.
+    Key(SchemaKey),
+    Glue(Guid),
+}
+
+type Topic = Option<Rc<str>>;
+
+pub(crate) struct SchemaCache<'a> {
+    pub(crate) flags: &'a SchemaFlags,
+    server: &'a ServerFlags,
+    runtime: &'a Handle,
+    /// A container file needs no registry, so it is opened at its first use.
+    client: Option<Rc<RegistryClient>>,
+    id_table: Option<IdTable>,
+    /// The topic of the current record, unless the input has none or `--subject` overrides it.
+    topic: Topic,
+    known: HashMap<(Topic, SchemaSelector), Result<Rc<FetchedSchema>, Failure>>,
+    reader: Option<Rc<FetchedSchema>>,
+}
+
+impl<'a> SchemaCache<'a> {
+    pub(crate) fn new(
+        flags: &'a SchemaFlags,
+        server: &'a ServerFlags,
+        runtime: &'a Handle,
+        id_table: Option<IdTable>,
+    ) -> Self {
+        Self { flags, server, runtime, client: None, id_table, topic: None, known: HashMap::new(), reader: None }
+    }
+
+    fn client(&mut self) -> Result<Rc<RegistryClient>, Failure> {
+        let client = match self.client.take() {
+            Some(client) => client,
+            None => self.runtime.block_on(self.server.open())?.into(),
+        };
+        Ok(Rc::clone(self.client.insert(client)))
+    }
+
+    /// Names the topic of the following records.
+    pub(crate) fn set_topic(&mut self, topic: Option<&str>) {
+        if !self.flags.has_subject() && self.topic.as_deref() != topic {
+            self.topic = topic.map(Rc::from);
+        }
+    }
+
+    pub(crate) fn get(&mut self, named: SchemaSelector) -> Result<Rc<FetchedSchema>, Failure> {
+        let key = (self.topic.clone(), named);
+        if let Some(known) = self.known.get(&key) {
+            return known.clone();
+        }
+        let fetched = self.fetch(named).map(Rc::new);
+        self.known.insert(key, fetched.clone());
+        fetched
+    }
+
+    fn fetch(&mut self, named: SchemaSelector) -> Result<FetchedSchema, Failure> {
+        let written_id = match named {
+            SchemaSelector::Key(SchemaKey::Id(id)) => Some(("key", id)),
+            SchemaSelector::Value(Some(SchemaKey::Id(id))) if !self.flags.is_chosen() => Some(("value", id)),
+            _ => None,
+        };
+        if let (Some(topic), Some((part, id))) = (self.topic.clone(), written_id) {
+            let client = self.client()?;
+            return self.runtime.block_on(fetch_for_topic(&client, &topic, part, id));
+        }
+        let (flags, key) = match named {
+            SchemaSelector::Value(key) => (self.flags.clone(), key),
+            SchemaSelector::Key(key) => (self.flags.clone(), Some(key)),
+            SchemaSelector::Glue(uuid) => {
+                let no_table = "the message is a frame of AWS Glue; give the id table of its import with --id-table";
+                let unknown = || Exit::NotFound.because(format!("the id table has no version {uuid} of AWS Glue"));
+                let (id, subject) =
+                    self.id_table.as_ref().ok_or_else(|| unfit(no_table))?.get(&uuid).ok_or_else(unknown)?;
+                (SchemaFlags::in_subject(subject, None), Some(SchemaKey::Id(*id)))
+            }
+        };
+        let client = self.client()?;
+        self.runtime.block_on(flags.fetch(&client, key))
+    }
+
+    /// Returns the schema that `--reader` names. A file is of the language of the first message.
+    pub(crate) fn reader(&mut self, source: &str, language: SchemaType) -> Result<Rc<FetchedSchema>, Failure> {
+        if let Some(reader) = &self.reader {
+            return Ok(Rc::clone(reader));
+        }
+        // No record can be read without it, so --keep-going must not go on.
+        let fatal = |failure: Failure| {
+            let exit =
+                if matches!(failure.exit, Exit::Denied | Exit::Unavailable) { failure.exit } else { Exit::Usage };
+            exit.because(format!("--reader {source}: {failure}"))
+        };
+        let reader = self.read(source, language).map_err(fatal)?;
+        Ok(Rc::clone(self.reader.insert(reader.into())))
+    }
+
+    fn read(&mut self, source: &str, language: SchemaType) -> Result<FetchedSchema, Failure> {
+        let (flags, key) = match source.split_once(':') {
+            Some(("subject", rest)) => {
+                let (subject, version) = rest.rsplit_once('@').unwrap_or((rest, "latest"));
+                (SchemaFlags::in_subject(subject, Some(version)), None)
+            }
+            Some(("id", id)) => (self.flags.clone(), Some(SchemaKey::Id(super::schemas::id(id)?))),
+            _ => {
+                let comments = if language == SchemaType::Protobuf { Comments::Slashes } else { Comments::None };
+                let text =
+                    registrar_text::read(Path::new(source), comments, MAX_BYTES).map_err(|error| error.to_string())?;
+                return Ok(FetchedSchema::unregistered(Codec::new(language, &text, &[]).map_err(unfit)?, language));
+            }
+        };
+        let client = self.client()?;
+        self.runtime.block_on(flags.fetch(&client, key))
+    }
+}

@@ -1,0 +1,127 @@
+//! A principal, an action and a resource as Cedar's entities, and Cedar's response as a verdict.
+
+use crate::Policies;
+use cedar_policy::{
+    Authorizer, Context, Decision, Entities, Entity, EntityId, EntityTypeName, EntityUid, Request, Response,
+    RestrictedExpression,
+};
+use registrar_access::{Action, CustomPolicies, CustomVerdict, Principal, Resource};
+use registrar_model::ContextName;
+use std::error::Error;
+use std::sync::Arc;
+
+type Fallible<T> = Result<T, Box<dyn Error>>;
+
+/// The types of the schema.
+#[derive(Debug)]
+pub(crate) struct EntityTypes {
+    action: EntityTypeName,
+    principal: EntityTypeName,
+    group: EntityTypeName,
+    registry: EntityTypeName,
+    context: EntityTypeName,
+    subject: EntityTypeName,
+}
+
+impl EntityTypes {
+    pub(crate) fn new() -> Fallible<Self> {
+        Ok(Self {
+            action: "Action".parse()?,
+            principal: "Principal".parse()?,
+            group: "Group".parse()?,
+            registry: "Registry".parse()?,
+            context: "Context".parse()?,
+            subject: "Subject".parse()?,
+        })
+    }
+
+    /// The entity of a resource, with all its ancestors as parents.
+    fn entity(&self, resource: Resource<'_>) -> Fallible<Entity> {
+        let registry = uid(&self.registry, "registry");
+        let context = |name: &ContextName| uid(&self.context, name.as_str());
+        Ok(match resource {
+            Resource::Registry => Entity::with_uid(registry),
+            Resource::Context(name) => {
+                Entity::new_with_tags(context(name), [text("name", name.as_str())], [registry], [])?
+            }
+            Resource::Subject(subject) => {
+                let attributes = [text("name", subject.name()), text("contextName", subject.context().as_str())];
+                Entity::new_with_tags(
+                    uid(&self.subject, &subject.to_string()),
+                    attributes,
+                    [context(subject.context()), registry],
+                    [],
+                )?
+            }
+        })
+    }
+}
+
+fn uid(of: &EntityTypeName, id: &str) -> EntityUid {
+    EntityUid::from_type_name_and_id(of.clone(), EntityId::new(id))
+}
+
+fn text(name: &str, value: &str) -> (String, RestrictedExpression) {
+    (name.to_owned(), RestrictedExpression::new_string(value.to_owned()))
+}
+
+#[derive(Debug)]
+pub(crate) struct PolicyEvaluator {
+    policies: Arc<Policies>,
+    principal: Entity,
+}
+
+impl PolicyEvaluator {
+    pub(crate) fn new(policies: Arc<Policies>, principal: &Principal) -> Fallible<Self> {
+        let principal = Entity::new_with_tags(
+            uid(&policies.types.principal, principal.name()),
+            [text("name", principal.name()), text("method", principal.method().name())],
+            principal.groups().iter().map(|group| uid(&policies.types.group, group)),
+            principal.attributes.iter().map(|(name, value)| text(name, value)),
+        )?;
+        Ok(Self { policies, principal })
+    }
+
+    fn ask(&self, action: Action, resource: Resource<'_>) -> Fallible<Response> {
+        let Policies { set, types } = &*self.policies;
+        let resource = types.entity(resource)?;
+        let request = Request::new(
+            self.principal.uid(),
+            uid(&types.action, action.name()),
+            resource.uid(),
+            Context::empty(),
+            None,
+        )?;
+        let entities = Entities::from_entities([self.principal.clone(), resource], None)?;
+        let response = Authorizer::new().is_authorized(&request, set, &entities);
+        // Cedar would skip such a policy, and it may be a `forbid`.
+        let failed = response.diagnostics().errors().next().map(ToString::to_string);
+        failed.map_or(Ok(response), |error| Err(error.into()))
+    }
+}
+
+impl CustomPolicies for PolicyEvaluator {
+    fn evaluate(&self, action: Action, resource: Resource<'_>) -> CustomVerdict {
+        let response = match self.ask(action, resource) {
+            Ok(response) => response,
+            Err(error) => return InvalidPolicies(error.to_string()).evaluate(action, resource),
+        };
+        let mut names: Vec<String> = response.diagnostics().reason().map(ToString::to_string).collect();
+        names.sort();
+        match response.decision() {
+            Decision::Allow => CustomVerdict::Permit(names),
+            Decision::Deny if names.is_empty() => CustomVerdict::Silent,
+            Decision::Deny => CustomVerdict::Forbid(names),
+        }
+    }
+}
+
+/// Policies that cannot be evaluated, with the reason. They forbid everything.
+#[derive(Debug)]
+pub struct InvalidPolicies(pub String);
+
+impl CustomPolicies for InvalidPolicies {
+    fn evaluate(&self, _: Action, _: Resource<'_>) -> CustomVerdict {
+        CustomVerdict::Forbid(vec![format!("that cannot be evaluated ({})", self.0)])
+    }
+}

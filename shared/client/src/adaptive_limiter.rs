@@ -1,0 +1,219 @@
+//! The pace that all calls to one registry share, so that they slow down together when it refuses some.
+//!
+//! Nothing is limited at first. A refusal halves the number of requests in flight, and their rate too if it is a 429 or that
+//! number is down to one. Each accepted request gives a little back, which leaves part of the registry's limit to its other clients.
+
+use std::collections::VecDeque;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::sync::Notify;
+use tokio::time::{Instant, sleep_until};
+
+const FIRST_PAUSE: Duration = Duration::from_millis(200);
+pub(crate) const MAX_PAUSE: Duration = Duration::from_secs(30);
+/// The limits end after this long without a refusal, at a request that can be repeated.
+const MEMORY: Duration = Duration::from_mins(1);
+const SECOND: Duration = Duration::from_secs(1);
+/// Requests a second. A command that is refused at its start has not measured anything yet.
+const LEAST_FIRST_RATE: f64 = 20.0;
+const LEAST_RATE: f64 = 1.0;
+/// What an accepted request adds to the rate, which therefore grows by a tenth each second.
+const RATE_STEP: f64 = 0.1;
+/// The window grows by one after it was used this often.
+const ROUNDS_PER_STEP: f64 = 20.0;
+
+/// Returns the pause of one call after a failed round, counted from 0.
+pub(crate) fn backoff(round: u16) -> Duration {
+    (FIRST_PAUSE * 2_u32.saturating_pow(round.into())).mul_f64(0.5 + fastrand::f64()).min(MAX_PAUSE)
+}
+
+/// The limit that a refusal points to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Overload {
+    Rate,
+    Concurrency,
+}
+
+impl Overload {
+    /// For how long a registry that has accepted requests may refuse all before it counts as down. Quotas are often by the minute.
+    const fn patience(self) -> Duration {
+        Duration::from_secs(match self {
+            Self::Rate => 65,
+            Self::Concurrency => 10,
+        })
+    }
+}
+
+#[derive(Default)]
+pub(crate) struct AdaptiveLimiter {
+    state: Mutex<State>,
+    /// Requests wait here in the order of their arrival.
+    queue: tokio::sync::Mutex<()>,
+    ended: Notify,
+}
+
+#[derive(Default)]
+struct State {
+    in_flight: u32,
+    /// Whether the request in flight must stay the only one.
+    is_exclusive: bool,
+    accepted: u64,
+    last_accepted: Option<Instant>,
+    /// When the requests of the last second were accepted.
+    recent: VecDeque<Instant>,
+    /// How often the limits have fallen. Requests that were in flight together lower them once.
+    falls: u64,
+    limits: Option<Limits>,
+}
+
+struct Limits {
+    /// The most requests in flight.
+    window: f64,
+    /// The most requests a second.
+    rate: Option<f64>,
+    not_before: Instant,
+    refused_at: Instant,
+    /// The number of accepted requests at the last fall.
+    accepted: u64,
+}
+
+enum Wait {
+    Until(Instant),
+    ForAnother,
+}
+
+impl State {
+    fn admit(&mut self, is_repeatable: bool, now: Instant) -> Result<u64, Wait> {
+        if is_repeatable {
+            self.limits.take_if(|limits| now > limits.refused_at + MEMORY);
+        }
+        if let Some(limits) = &mut self.limits {
+            // A 502 ends a call that cannot be repeated, so our other requests must not cause one.
+            let window = if self.is_exclusive || !is_repeatable { 1.0 } else { limits.window };
+            if f64::from(self.in_flight + 1) > window {
+                return Err(Wait::ForAnother);
+            }
+            if now < limits.not_before {
+                return Err(Wait::Until(limits.not_before));
+            }
+            limits.not_before = now + limits.rate.map_or(Duration::ZERO, |rate| SECOND.div_f64(rate));
+            self.is_exclusive = !is_repeatable;
+        }
+        self.in_flight += 1;
+        Ok(self.falls)
+    }
+
+    /// Returns the time since the last accepted request, unless the registry counts as down.
+    fn passing_for(&self, overload: Overload) -> Option<Duration> {
+        Some(self.last_accepted?.elapsed()).filter(|&time| time < overload.patience())
+    }
+
+    fn measured_rate(&mut self, now: Instant) -> f64 {
+        while self.recent.front().is_some_and(|&then| now > then + SECOND) {
+            self.recent.pop_front();
+        }
+        u32::try_from(self.recent.len()).unwrap_or(u32::MAX).into()
+    }
+}
+
+impl AdaptiveLimiter {
+    /// Waits until a request may be sent.
+    pub(crate) async fn admit(&self, is_repeatable: bool) -> Permit<'_> {
+        let _first_in_line = self.queue.lock().await;
+        loop {
+            let admitted = self.state().admit(is_repeatable, Instant::now());
+            match admitted {
+                Ok(falls) => return Permit { pace: self, falls },
+                Err(Wait::Until(time)) => sleep_until(time).await,
+                Err(Wait::ForAnother) => self.ended.notified().await,
+            }
+        }
+    }
+
+    /// Returns how many requests the registry has accepted.
+    pub(crate) fn accepted(&self) -> u64 {
+        self.state().accepted
+    }
+
+    /// Whether the registry has accepted a request so recently that this refusal is likely to pass.
+    pub(crate) fn is_passing(&self, overload: Overload) -> bool {
+        self.state().passing_for(overload).is_some()
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// A request in flight.
+pub(crate) struct Permit<'a> {
+    pace: &'a AdaptiveLimiter,
+    falls: u64,
+}
+
+impl Permit<'_> {
+    /// Raises the limits. Returns whether there are any.
+    pub(crate) fn accepted(self) -> bool {
+        let state = &mut *self.pace.state();
+        let now = Instant::now();
+        state.accepted += 1;
+        state.last_accepted = Some(now);
+        state.recent.push_back(now);
+        let measured = state.measured_rate(now);
+        let Some(limits) = &mut state.limits else { return false };
+        limits.window += 1.0 / (ROUNDS_PER_STEP * limits.window);
+        // A rate that is not used says nothing about the registry.
+        if let Some(rate) = &mut limits.rate
+            && *rate < 4.0 * measured
+        {
+            *rate += RATE_STEP;
+        }
+        true
+    }
+
+    /// Lowers the limits, and holds all requests back for the time that the registry has asked for.
+    pub(crate) fn refused(self, overload: Overload, asked: Option<Duration>) {
+        let state = &mut *self.pace.state();
+        let now = Instant::now();
+        let measured = state.measured_rate(now);
+        let passing_for = state.passing_for(overload);
+        // If nothing is accepted, a slower pace would only delay the end of the command.
+        let falls =
+            state.limits.as_ref().is_none_or(|limits| self.falls == state.falls && limits.accepted < state.accepted);
+        let first =
+            Limits { window: state.in_flight.into(), rate: None, not_before: now, refused_at: now, accepted: 0 };
+        let limits = state.limits.get_or_insert(first);
+        limits.refused_at = now;
+        // While a quota is used up, ever fewer requests ask whether it is back.
+        if let Some(time) = passing_for {
+            limits.not_before = limits.not_before.max(now + asked.unwrap_or_default().max((time / 8).min(2 * SECOND)));
+        }
+        if !falls {
+            return;
+        }
+        limits.not_before = limits.not_before.max(now + asked.unwrap_or_default());
+        state.falls += 1;
+        limits.accepted = state.accepted;
+        // Some proxies limit a rate with 503.
+        let is_rate = overload == Overload::Rate || limits.window < 2.0;
+        limits.window = (limits.window / 2.0).max(1.0);
+        if is_rate {
+            limits.rate =
+                Some(limits.rate.map_or((measured / 2.0).max(LEAST_FIRST_RATE), |rate| (rate / 2.0).max(LEAST_RATE)));
+        }
+    }
+
+    /// Ends the limits, or each waiting request would run into its timeout after the one before it.
+    pub(crate) fn lost(self) {
+        self.pace.state().limits = None;
+    }
+}
+
+impl Drop for Permit<'_> {
+    fn drop(&mut self) {
+        let mut state = self.pace.state();
+        state.in_flight -= 1;
+        state.is_exclusive = false;
+        self.pace.ended.notify_one();
+    }
+}

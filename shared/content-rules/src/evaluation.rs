@@ -1,0 +1,160 @@
+//! Applying rules to a schema.
+
+use crate::cel_rule::CelScope;
+use crate::check::{self, CompiledRule};
+use crate::lint::{self, History};
+use crate::view::SchemaView;
+use crate::view_json;
+use crate::violation::{Finding, Undecided, Violation};
+use registrar_formats::{Budget, Schema, SchemaType};
+use registrar_model::{ContentRule, SchemaContent, Subject};
+use serde_json::Value;
+
+/// Only the pages that are used take memory.
+const STACK_BYTES: usize = 64 << 20;
+/// Most places that one rule reports. A last violation counts the others.
+const MAX_PLACES: usize = 20;
+/// Most steps for reading one rule.
+const READING_STEPS: u64 = 1_000_000;
+
+/// A schema that rules are applied to.
+#[derive(Clone, Copy, Debug)]
+pub struct RuleInput<'a> {
+    /// The subject that it is for.
+    pub subject: &'a Subject,
+    /// The schema as it would be stored.
+    pub content: &'a SchemaContent,
+    /// The same, parsed.
+    pub schema: &'a Schema,
+    /// The earlier versions. Only rules of the type `Lint` look at them.
+    pub history: &'a History,
+}
+
+/// The result of [`judge`].
+#[derive(Debug)]
+pub struct RuleResults {
+    /// Those of severity ERROR first.
+    pub violations: Vec<Violation>,
+    /// Whether more steps could give another result.
+    pub is_out_of_steps: bool,
+}
+
+/// Checks that a rule can be applied. The error says what is wrong with its `config`.
+pub fn verify(rule: &ContentRule) -> Result<(), String> {
+    let read = stacker::grow(STACK_BYTES, || CompiledRule::of(rule, &mut Budget::new(READING_STEPS)).map(drop));
+    read.map_err(|undecided| match undecided {
+        Undecided::OutOfSteps => format!("reading config takes more than {READING_STEPS} steps"),
+        Undecided::Because(reason) => reason,
+    })
+}
+
+/// Applies rules within `steps` for all of them. A rule without a verdict counts as broken: otherwise a schema could evade a
+/// rule by its size. Rules of severity ERROR come first, so that a warning never takes the steps that they need.
+pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> RuleResults {
+    let mut rules: Vec<_> = rules.iter().collect();
+    rules.sort_by_key(|rule| rule.severity);
+    stacker::grow(STACK_BYTES, || {
+        let (mut budget, mut parts) = (Budget::new(steps), SchemaViews { trial, view: None, outline: None, cel: None });
+        let mut judged = RuleResults { violations: Vec::new(), is_out_of_steps: false };
+        for rule in rules {
+            let found = CompiledRule::of(rule, &mut budget).and_then(|check| parts.apply(&check, &mut budget));
+            let mut found = found.unwrap_or_else(|undecided| {
+                judged.is_out_of_steps |= matches!(undecided, Undecided::OutOfSteps);
+                vec![Finding::whole(match undecided {
+                    Undecided::OutOfSteps => {
+                        format!("the rules take more than {steps} steps (REGISTRAR_MAX_CHECK_STEPS)")
+                    }
+                    Undecided::Because(reason) => format!("the rule has no verdict: {reason}"),
+                })]
+            });
+            if found.len() > MAX_PLACES {
+                let others = found.drain(MAX_PLACES..).count();
+                found.push(Finding::whole(format!("and {others} more")));
+            }
+            let violation = |Finding { path, message }| Violation {
+                rule: rule.name.clone(),
+                severity: rule.severity,
+                path,
+                message,
+            };
+            judged.violations.extend(found.into_iter().map(violation));
+        }
+        judged
+    })
+}
+
+/// The forms of the schema. Each is made when the first rule needs it.
+struct SchemaViews<'a> {
+    trial: RuleInput<'a>,
+    view: Option<SchemaView>,
+    outline: Option<Value>,
+    cel: Option<CelScope>,
+}
+
+impl SchemaViews<'_> {
+    fn apply(&mut self, check: &CompiledRule, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
+        let RuleInput { subject, content, schema, history } = self.trial;
+        let whole = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));
+        Ok(match check {
+            CompiledRule::MaxSize(most) => {
+                let size = content.text.len();
+                whole(size as u64 > *most, format!("the schema has {size} bytes, more than {most}"))
+            }
+            CompiledRule::Regex { pattern, must_match } => {
+                let verb = if *must_match { "does not match" } else { "matches the forbidden" };
+                let message = format!("the schema {verb} '{}'", pattern.shown());
+                whole(pattern.is_in(&content.text, budget)? != *must_match, message)
+            }
+            CompiledRule::Naming(named, pattern) => {
+                check::naming((*named, pattern), self.view(budget)?, subject.name(), budget)?
+            }
+            CompiledRule::FieldRequired { fields, top_level } => {
+                let view = self.view(budget)?;
+                // `view` has paid for the first name.
+                budget.spend(view.fields.len().saturating_mul(fields.len().saturating_sub(1)))?;
+                fields.iter().filter_map(|field| check::field_required(field, *top_level, view)).collect()
+            }
+            CompiledRule::FieldType { field, types, is_required } => {
+                let view = self.view(budget)?;
+                budget.spend(view.fields.iter().filter(|entry| entry.name == *field).count() * types.len())?;
+                check::field_type(field, types, *is_required, view)
+            }
+            CompiledRule::JsonSchema { schema, of_outline }
+                if *of_outline || content.schema_type == SchemaType::Protobuf =>
+            {
+                Vec::from_iter(schema.apply(self.outline(budget)?, budget)?)
+            }
+            CompiledRule::JsonSchema { schema, .. } => {
+                Vec::from_iter(schema.apply(&view_json::document(content, budget)?, budget)?)
+            }
+            CompiledRule::Cel(rule) => {
+                let scope = match self.cel.take() {
+                    Some(scope) => scope,
+                    None => CelScope::new(self.outline(budget)?, subject)?,
+                };
+                Vec::from_iter(rule.apply(self.cel.insert(scope), budget)?)
+            }
+            CompiledRule::Lint(chosen) => lint::apply(chosen, history, schema, &self.view(budget)?.outline, budget)?,
+        })
+    }
+
+    /// Takes a step for each type and field, since each caller looks at all of them.
+    fn view(&mut self, budget: &mut Budget) -> Result<&SchemaView, Undecided> {
+        let view = match self.view.take() {
+            Some(view) => view,
+            None => SchemaView::of(self.trial.schema, self.trial.content, budget)?,
+        };
+        let view = self.view.insert(view);
+        budget.spend(view.types.len() + view.fields.len())?;
+        Ok(view)
+    }
+
+    fn outline(&mut self, budget: &mut Budget) -> Result<&Value, Undecided> {
+        let content = self.trial.content;
+        let outline = match self.outline.take() {
+            Some(outline) => outline,
+            None => view_json::outline(self.view(budget)?, content, budget)?,
+        };
+        Ok(self.outline.insert(outline))
+    }
+}

@@ -1,0 +1,30 @@
+//! Reading the feed for a consumer that goes on after a gap, since nobody is there to handle an error.
+
+use crate::DeliveryError;
+use registrar_store::{FeedCursor, FeedEntry, FeedError, Store};
+
+/// What lies after the cursor of a consumer.
+#[derive(Debug)]
+pub enum Backlog {
+    /// The next changes; none at the end of the feed.
+    Changes(Vec<FeedEntry>),
+    /// Changes are missing, and the feed goes on at this cursor.
+    Gap(FeedCursor),
+    /// The feed is off.
+    Off,
+}
+
+/// Reads up to `limit` changes after a stored cursor.
+pub async fn unread(store: &Store, cursor: &str, limit: usize) -> Result<Backlog, DeliveryError> {
+    let cursor = FeedCursor::parse(cursor)
+        .ok_or_else(|| DeliveryError::Progress(format!("the stored cursor '{cursor}' cannot be read")))?;
+    let read = match store.backlog(cursor, limit).await {
+        Err(FeedError::Gone) => Ok(Backlog::Gap(store.cursor_after_gap(cursor).await?)),
+        page => page.map(|page| Backlog::Changes(page.changes)),
+    };
+    match read {
+        Ok(unread) => Ok(unread),
+        Err(FeedError::Store(error)) => Err(error.into()),
+        Err(_) => Ok(Backlog::Off),
+    }
+}

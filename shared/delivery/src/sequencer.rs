@@ -1,0 +1,31 @@
+//! The consumer that all others wait for: it moves changes from the outbox to the log.
+
+use crate::{Consumer, DeliveryError, NextPoll};
+use futures_util::future::BoxFuture;
+use registrar_store::Store;
+
+/// The transactions of one step.
+const ROUNDS: usize = 20;
+
+/// Gives committed changes their numbers. It needs no lease, and calls no table while the feed is known to be off.
+#[derive(Clone, Copy, Debug)]
+pub struct Sequencer {
+    /// How long the log keeps a change.
+    pub days: u64,
+}
+
+impl Consumer for Sequencer {
+    fn name(&self) -> String {
+        "the numbering of changes".to_owned()
+    }
+
+    fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>> {
+        Box::pin(async move {
+            if !store.expects_feed() {
+                return Ok(NextPoll::Idle);
+            }
+            let is_done = store.number_changes(self.days, ROUNDS).await?;
+            Ok(if is_done { NextPoll::Idle } else { NextPoll::Again })
+        })
+    }
+}

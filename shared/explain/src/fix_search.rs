@@ -1,0 +1,318 @@
+//! Edits are applied to a copy, which then takes the whole check: each version that the level regards, in each of its directions.
+
+use crate::edits;
+use crate::explanation::Version;
+use crate::fix::{Fix, FixCaveat, diffs};
+use crate::planned_edit::{AllowedEdits, EditKind, PlannedEdit};
+use crate::rename::Rename;
+use crate::request::AdviceRequest;
+use registrar_formats::review::{Cause, Direction, causes, links, losses, outline};
+use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
+use registrar_model::Level;
+use std::collections::{BTreeSet, HashSet};
+
+/// An edit can uncover further causes, as within a record that gets its alias.
+const MAX_ROUNDS: usize = 4;
+
+/// The search for the edits of one schema, within one budget.
+pub(crate) struct FixSearch<'a> {
+    question: &'a AdviceRequest<'a>,
+    budget: Budget,
+    pub(crate) is_cut_short: bool,
+}
+
+/// A copy of the text, with its edits and what the check says about it.
+#[derive(Clone)]
+struct CandidateFix {
+    text: String,
+    schema: Schema,
+    planned_edits: Vec<PlannedEdit>,
+    renames: Vec<Rename>,
+    /// The breaks and the losses of old values, each with the age of its earlier version.
+    causes: Vec<(usize, Cause)>,
+}
+
+impl CandidateFix {
+    fn passes(&self) -> bool {
+        self.causes.iter().all(|(_, cause)| cause.difference.is_none())
+    }
+
+    fn guesses(&self) -> BTreeSet<Rename> {
+        self.open_causes().filter_map(|(_, cause)| Rename::guessed(cause)).collect()
+    }
+
+    /// What was lost between older versions is no part of this change.
+    fn open_causes(&self) -> impl Iterator<Item = &(usize, Cause)> {
+        self.causes.iter().filter(|(age, cause)| *age == 0 || cause.difference.is_some())
+    }
+
+    /// Returns one cure for each declaration, unless that was tried.
+    fn plan_next_edits(&self, allowed_edits: AllowedEdits) -> Vec<PlannedEdit> {
+        let tried: HashSet<_> =
+            self.planned_edits.iter().map(|planned_edit| (&planned_edit.site, &planned_edit.edit_kind)).collect();
+        let mut sites = HashSet::new();
+        let mut planned_edits: Vec<_> =
+            self.open_causes().filter_map(|(age, cause)| PlannedEdit::of(cause, *age, allowed_edits)).collect();
+        planned_edits.retain(|planned_edit| {
+            !tried.contains(&(&planned_edit.site, &planned_edit.edit_kind)) && sites.insert(planned_edit.site.clone())
+        });
+        planned_edits
+    }
+
+    /// An edit can also have an effect that nobody has meant: with an alias, a field may read old values in another unit.
+    fn effects(&self, original: &Self) -> Vec<String> {
+        let known: HashSet<_> = original.causes.iter().map(|(_, cause)| (cause.kind, &cause.site)).collect();
+        let losses =
+            self.causes.iter().map(|(_, cause)| cause).filter(|cause| !known.contains(&(cause.kind, &cause.site)));
+        let mut all: Vec<_> =
+            self.planned_edits.iter().filter_map(|planned_edit| planned_edit.effect.clone()).collect();
+        if all.is_empty() {
+            all.extend(losses.map(|cause| format!("old values of {} are read differently", cause.name)));
+            all.dedup();
+        }
+        all
+    }
+}
+
+impl<'a> FixSearch<'a> {
+    pub(crate) fn new(question: &'a AdviceRequest<'a>) -> Self {
+        Self { question, budget: Budget::default(), is_cut_short: false }
+    }
+
+    /// Whether the schema passes as it is under other settings.
+    pub(crate) fn passes(&mut self, level: Level, policy: Policy) -> bool {
+        let AdviceRequest { new, earlier, .. } = self.question;
+        let count = if self.question.level.is_transitive() && !level.is_transitive() { 1 } else { earlier.len() };
+        earlier.iter().take(count).all(|old| {
+            [Direction::Backward, Direction::Forward].into_iter().all(|direction| {
+                self.differences((&new.schema, old), direction, level, policy).is_some_and(|found| found.is_empty())
+            })
+        })
+    }
+
+    /// Whether the policy LENIENT accepts the schema, and hides no break of a declared property by that.
+    pub(crate) fn is_fixed_by_lenient(&mut self) -> bool {
+        let AdviceRequest { new, earlier, level, .. } = *self.question;
+        if new.schema.schema_type() != SchemaType::Json || !self.passes(level, Policy::Lenient) {
+            return false;
+        }
+        earlier.iter().all(|old| {
+            let old = [(&old.schema, old.references.as_slice())];
+            let lost = losses((&new.schema, &new.references), &old, level, Policy::Lenient, &mut self.budget);
+            lost.found.is_empty() && lost.exceeded.is_none()
+        })
+    }
+
+    /// Returns `None` if the two cannot be compared.
+    fn differences(
+        &mut self,
+        (new, old): (&Schema, &Version),
+        direction: Direction,
+        level: Level,
+        policy: Policy,
+    ) -> Option<Vec<Difference>> {
+        if !direction.arrange(level.checks_backward(), level.checks_forward()).0 {
+            return Some(Vec::new());
+        }
+        if new.schema_type() != old.schema.schema_type() {
+            return None;
+        }
+        let (reader, writer) = direction.arrange(new, &old.schema);
+        let found = compatibility_within(&mut self.budget, policy, self.question.protobuf, reader, writer);
+        self.is_cut_short |= found.is_err();
+        found.ok()
+    }
+
+    fn spend(&mut self, steps: usize) -> Option<()> {
+        self.is_cut_short |= self.budget.spend(steps).is_err();
+        (!self.is_cut_short).then_some(())
+    }
+
+    fn causes_of(&mut self, schema: &Schema) -> Option<Vec<(usize, Cause)>> {
+        let AdviceRequest { new, earlier, level, policy, .. } = *self.question;
+        let mut all = Vec::new();
+        for (age, old) in earlier.iter().enumerate() {
+            for direction in [Direction::Backward, Direction::Forward] {
+                let differences = self.differences((schema, old), direction, level, policy)?;
+                if differences.is_empty() && direction == Direction::Forward {
+                    continue;
+                }
+                let found = causes(
+                    (schema, &new.references),
+                    (&old.schema, &old.references),
+                    direction,
+                    &differences,
+                    &mut self.budget,
+                );
+                // The search for losses ends in silence at the end of the budget, so it counts only if some is left.
+                self.spend(schema.text().len() + old.schema.text().len())?;
+                all.extend(found.breaks.into_iter().map(|cause| (age, cause)));
+                if direction == Direction::Backward {
+                    all.extend(found.losses.into_iter().map(|cause| (age, cause)));
+                }
+            }
+        }
+        Some(all)
+    }
+
+    fn original(&mut self) -> Option<CandidateFix> {
+        let AdviceRequest { new, text, .. } = *self.question;
+        // A Protobuf serializer may have sent a descriptor in base64.
+        let text = if links(new.schema.schema_type(), text).is_ok() { text } else { new.schema.text() };
+        let causes = self.causes_of(&new.schema)?;
+        Some(CandidateFix {
+            text: text.to_owned(),
+            schema: new.schema.clone(),
+            planned_edits: Vec::new(),
+            renames: Vec::new(),
+            causes,
+        })
+    }
+
+    /// Returns `None` if the result is no valid schema. Cures that cannot be applied are left out.
+    fn apply_edits(&mut self, draft: &CandidateFix, planned_edits: Vec<PlannedEdit>) -> Option<CandidateFix> {
+        let AdviceRequest { new, earlier, .. } = *self.question;
+        let result = edits::applied(new.schema.schema_type(), &draft.text, planned_edits, earlier, &mut self.budget);
+        self.is_cut_short |= result.is_err();
+        let (text, applied) = result.ok()?;
+        if applied.is_empty() {
+            return Some(draft.clone());
+        }
+        let schema = new.with_text(&text)?;
+        let causes = self.causes_of(&schema)?;
+        Some(CandidateFix {
+            text,
+            schema,
+            planned_edits: [draft.planned_edits.clone(), applied].concat(),
+            renames: draft.renames.clone(),
+            causes,
+        })
+    }
+
+    fn renamed(&mut self, original: &CandidateFix, renames: &[Rename]) -> Option<CandidateFix> {
+        if renames.is_empty() || original.schema.schema_type() != SchemaType::Avro {
+            return Some(original.clone());
+        }
+        let new = outline(&original.schema).ok()?;
+        let mut planned_edits = Vec::new();
+        let mut used = Vec::new();
+        let mut seen = HashSet::new();
+        for old in self.question.earlier {
+            self.spend(renames.len() * original.schema.text().len())?;
+            let old = outline(&old.schema).ok()?;
+            for rename in renames {
+                for planned_edit in rename.aliases(&new, &old, renames) {
+                    // The values of one old field cannot go to two new ones.
+                    if seen.insert((planned_edit.site.owner.clone(), planned_edit.edit_kind.clone())) {
+                        planned_edits.push(planned_edit);
+                        used.push(rename.clone());
+                    }
+                }
+            }
+        }
+        Some(CandidateFix { renames: used, ..self.apply_edits(original, planned_edits)? })
+    }
+
+    /// This comes before other edits, because a field that has taken another's number looks like a change of type.
+    fn restore_numbers(&mut self, original: &CandidateFix) -> Option<CandidateFix> {
+        let earlier = self.question.earlier.iter().map(|old| outline(&old.schema).ok()).collect::<Option<Vec<_>>>()?;
+        let planned_edits = edits::plan_old_numbers(&outline(&original.schema).ok()?, &earlier);
+        let count = planned_edits.len();
+        // With only some of these edits, two fields would share a number.
+        self.apply_edits(original, planned_edits).filter(|draft| draft.planned_edits.len() == count)
+    }
+
+    /// Undoing a change is no advice. A union with the old type does that if the new type is only a part of the old one.
+    fn undoes_change(&mut self, draft: &CandidateFix) -> bool {
+        let Some(latest) = self.question.earlier.first() else { return false };
+        if draft.schema.text() == latest.schema.text() {
+            return true;
+        }
+        draft.planned_edits.iter().all(|planned_edit| planned_edit.edit_kind == EditKind::Widen)
+            && self
+                .differences((&draft.schema, latest), Direction::Forward, Level::Forward, Policy::Strict)
+                .is_some_and(|differences| differences.is_empty())
+    }
+
+    /// Returns an edited draft that passes.
+    fn search_for_fix(&mut self, mut draft: CandidateFix, allowed_edits: AllowedEdits) -> Option<CandidateFix> {
+        for _ in 0..MAX_ROUNDS {
+            let count = draft.planned_edits.len();
+            draft = self.apply_edits(&draft, draft.plan_next_edits(allowed_edits))?;
+            if draft.planned_edits.len() == count {
+                break;
+            }
+        }
+        (draft.passes() && !draft.planned_edits.is_empty()).then_some(draft)
+    }
+
+    /// Does what `--fix` would do if the user named the guessed renames too.
+    fn with_guesses(&mut self, original: &CandidateFix, start: &CandidateFix) -> Option<CandidateFix> {
+        let mut renames = self.question.renames.to_vec();
+        let mut draft = start.clone();
+        for _ in 0..MAX_ROUNDS {
+            let further: Vec<_> = draft.guesses().into_iter().filter(|guess| !renames.contains(guess)).collect();
+            if further.is_empty() {
+                break;
+            }
+            renames.extend(further);
+            draft = self.renamed(original, &renames)?;
+        }
+        if draft.text == start.text { None } else { self.search_for_fix(draft, AllowedEdits::Harmless) }
+    }
+
+    /// Returns the edits that pass, the most harmless first.
+    pub(crate) fn edits(&mut self) -> Vec<Fix> {
+        let Some(original) = self.original() else { return Vec::new() };
+        let start = if original.schema.schema_type() == SchemaType::Protobuf {
+            self.restore_numbers(&original)
+        } else {
+            self.renamed(&original, self.question.renames)
+        };
+        let Some(start) = start else { return Vec::new() };
+        let mut drafts = Vec::from_iter(self.search_for_fix(start.clone(), AllowedEdits::Harmless));
+        if drafts.is_empty() {
+            drafts.extend(self.with_guesses(&original, &start));
+            if !start.passes() {
+                drafts.extend(
+                    self.search_for_fix(start, AllowedEdits::Costly).filter(|draft| !self.undoes_change(draft)),
+                );
+            }
+        }
+        drafts.into_iter().map(|draft| self.fix(draft, &original)).collect()
+    }
+
+    fn fix(&self, draft: CandidateFix, original: &CandidateFix) -> Fix {
+        let effects = draft.effects(original);
+        let objection = if !effects.is_empty() {
+            Some(FixCaveat::Effects(effects))
+        } else if draft.renames.iter().any(|one| !self.question.renames.contains(one)) {
+            Some(FixCaveat::Guess(draft.renames.clone()))
+        } else {
+            None
+        };
+        let schema_type = draft.schema.schema_type();
+        let (diff, shown) = diffs(schema_type, &original.text, &draft.text);
+        let planned_edits = draft
+            .planned_edits
+            .iter()
+            .map(|planned_edit| (planned_edit.site.clone(), planned_edit.instruction(schema_type)))
+            .collect();
+        let renumbered = draft
+            .planned_edits
+            .iter()
+            .filter(|planned_edit| matches!(planned_edit.edit_kind, EditKind::SetNumber { .. }));
+        let renumbered = renumbered.map(|planned_edit| planned_edit.site.clone()).collect();
+        let is_of_file = self.question.is_as_written;
+        Fix {
+            schema: draft.text,
+            diff,
+            shown,
+            objection,
+            renames: draft.renames,
+            is_of_file,
+            planned_edits,
+            renumbered,
+        }
+    }
+}

@@ -1,0 +1,153 @@
+//! A check that asks for advice, and the settings under which its schema would pass as it is.
+
+use crate::advice::{Advice, Suggestions};
+use crate::explanation::Version;
+use crate::fix_search::FixSearch;
+use crate::rename::Rename;
+use registrar_access::Action;
+use registrar_formats::{Policy, ProtobufRules};
+use registrar_model::Level;
+use registrar_text::Command;
+
+/// A check of one schema.
+pub struct AdviceRequest<'a> {
+    /// The new version.
+    pub new: &'a Version,
+    /// Its text.
+    pub text: &'a str,
+    /// Whether the user has written that text, and not IDL or YAML.
+    pub is_as_written: bool,
+    /// All versions that the level regards, the newest first.
+    pub earlier: &'a [Version],
+    /// The level.
+    pub level: Level,
+    /// The policy for JSON Schema.
+    pub policy: Policy,
+    /// The rules for Protobuf.
+    pub protobuf: ProtobufRules,
+    /// The renames that the user has named.
+    pub renames: &'a [Rename],
+    /// What the user can change besides the schema.
+    pub situation: &'a SettingSources,
+}
+
+/// Where the settings of a check come from.
+#[derive(Clone, Debug)]
+pub struct SettingSources {
+    /// Where the level is changed.
+    pub level: SettingPlace,
+    /// Where the policy is changed.
+    pub policy: SettingPlace,
+    /// The subject. `None` for a check without a registry.
+    pub subject: Option<String>,
+    /// The file, or a placeholder.
+    pub file: String,
+    /// The user's [`SOURCE_FLAGS`](crate::SOURCE_FLAGS).
+    pub flags: Vec<String>,
+}
+
+/// The place that decides a setting. A change anywhere else would have no effect, or be undone.
+#[derive(Clone, Debug)]
+pub enum SettingPlace {
+    /// The configuration of this subject.
+    Subject(String),
+    /// The flags of the command.
+    Flag,
+    /// This `registrar.toml`, in this line if it names the setting.
+    Project(String, Option<usize>),
+    /// The `subject.json` beside the file.
+    Manifest,
+}
+
+impl AdviceRequest<'_> {
+    /// Returns the edits that pass, and for a refused schema also the ways out.
+    pub fn advice(&self) -> Suggestions {
+        let mut search = FixSearch::new(self);
+        let advice =
+            if search.passes(self.level, self.policy) { Suggestions::default() } else { self.ways_out(&mut search) };
+        Suggestions { edits: search.edits(), is_cut_short: search.is_cut_short, ..advice }
+    }
+
+    /// The same for a schema that is refused for a change in an import, which no edit of its own text cures.
+    pub fn advice_without_edits(&self) -> Suggestions {
+        self.ways_out(&mut FixSearch::new(self))
+    }
+
+    /// Returns the strictest other level under which the change passes.
+    fn other_level(&self, search: &mut FixSearch<'_>) -> Level {
+        let levels: &[Level] = if self.level.is_transitive() {
+            &[Level::Full, Level::BackwardTransitive, Level::ForwardTransitive, Level::Backward, Level::Forward]
+        } else {
+            &[Level::Backward, Level::Forward]
+        };
+        levels
+            .iter()
+            .copied()
+            .find(|&level| level != self.level && search.passes(level, self.policy))
+            .unwrap_or(Level::None)
+    }
+
+    /// Returns the ways out, the safest first.
+    fn ways_out(&self, search: &mut FixSearch<'_>) -> Suggestions {
+        let mut ways_out = Vec::new();
+        let is_fixed_by_lenient = search.is_fixed_by_lenient();
+        if is_fixed_by_lenient {
+            ways_out.push(self.situation.policy.change(
+                "If producers write only declared properties, use the policy LENIENT".to_owned(),
+                ("policy", "LENIENT"),
+                ["--set", "compatibilityPolicy=LENIENT"],
+                "--lenient",
+            ));
+        }
+        let level = self.other_level(search);
+        let ends_checks = level == Level::None;
+        if ends_checks && let SettingSources { subject: Some(subject), file, flags, .. } = self.situation {
+            let command = Command::new("register", &["NEW-SUBJECT", file]).flags(flags);
+            let advice =
+                Advice::run("A new topic can use this schema as it is", command, Action::RegisterSchema, subject);
+            ways_out.push(Advice::Fallback { advice: Box::new(advice), ends_checks: false });
+        }
+        // A project lets one break pass with `accept`. NONE would end the checks of all its subjects.
+        if !(ends_checks && matches!(self.situation.level, SettingPlace::Project(..))) {
+            ways_out.push(Advice::Fallback { advice: Box::new(self.change_level(level)), ends_checks });
+        }
+        Suggestions { ways_out, is_fixed_by_lenient, ..Suggestions::default() }
+    }
+
+    fn change_level(&self, level: Level) -> Advice {
+        let name = level.name();
+        let caveat = if level == Level::None {
+            "checks nothing"
+        } else if self.level.checks_backward() && !level.checks_backward() {
+            "lets new consumers fail on old records"
+        } else if self.level.checks_forward() && !level.checks_forward() {
+            "lets old consumers fail on new records"
+        } else {
+            "checks only against the latest version"
+        };
+        let purpose = format!("It would be accepted at the level {name}, which {caveat}");
+        self.situation.level.change(purpose, ("level", name), ["--level", name], &format!("--level {name}"))
+    }
+}
+
+impl SettingPlace {
+    /// Takes a setting as `registrar.toml`, the command `config` and the command `check` spell it.
+    fn change(
+        &self,
+        purpose: String,
+        setting: (&'static str, &'static str),
+        of_config: [&str; 2],
+        of_check: &str,
+    ) -> Advice {
+        match self {
+            Self::Subject(subject) => {
+                Advice::run(purpose, Command::new("config", &[subject]).flags(of_config), Action::UpdateConfig, subject)
+            }
+            Self::Flag => Advice::Note(format!("{purpose}; check with: {of_check}")),
+            Self::Project(file, line) => Advice::Set { purpose, file: file.clone(), line: *line, setting },
+            Self::Manifest => Advice::Note(format!(
+                "{purpose}; set that as the compatibilityLevel in the subject.json of its folder."
+            )),
+        }
+    }
+}

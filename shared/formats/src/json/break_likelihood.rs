@@ -1,0 +1,52 @@
+//! Which of the changes below a combination is to blame. The check says only that the combination as a whole does not fit.
+
+use crate::json_text::{KeyOrder, Value};
+use std::collections::HashSet;
+
+/// How likely a change is to make the reader refuse a value.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum BreakLikelihood {
+    Harmless,
+    Possible,
+    Likely,
+}
+
+impl BreakLikelihood {
+    pub(super) fn likely_if(narrows: bool) -> Self {
+        if narrows { Self::Likely } else { Self::Harmless }
+    }
+
+    /// Judges the reader's and the writer's value of a keyword, which differ.
+    pub(super) fn of_keyword(keyword: &str, (reader, writer): (Option<Value<'_>>, Option<Value<'_>>)) -> Self {
+        let Some(reader) = reader else { return Self::Harmless };
+        let number = |value: Value<'_>| value.as_number()?.parse::<f64>().ok();
+        let bounds = number(reader).zip(writer.and_then(number));
+        match keyword {
+            "maximum" | "exclusiveMaximum" | "maxLength" | "maxItems" | "maxProperties" => {
+                Self::likely_if(bounds.is_none_or(|(read, written)| read < written))
+            }
+            "minimum" | "exclusiveMinimum" | "minLength" | "minItems" | "minProperties" => {
+                Self::likely_if(bounds.is_none_or(|(read, written)| read > written))
+            }
+            "type" | "enum" | "anyOf" | "oneOf" => {
+                let mut read = choices(reader);
+                if keyword == "type" && read.contains("\"number\"") {
+                    read.insert("\"integer\"".to_owned());
+                }
+                Self::likely_if(writer.is_none_or(|writer| !choices(writer).is_subset(&read)))
+            }
+            "additionalProperties" | "additionalItems" | "items" | "schema" => {
+                Self::likely_if(reader.as_bool() != Some(true))
+            }
+            "const" | "pattern" | "multipleOf" => Self::Likely,
+            "allOf" | "not" | "uniqueItems" | "prefixItems" | "patternProperties" | "dependencies"
+            | "dependentRequired" | "dependentSchemas" | "$ref" => Self::Possible,
+            _ => Self::Harmless,
+        }
+    }
+}
+
+fn choices(value: Value<'_>) -> HashSet<String> {
+    let items: Vec<_> = if value.as_str().is_some() { vec![value] } else { value.items().collect() };
+    items.into_iter().map(|item| item.to_text(KeyOrder::Kept)).collect()
+}

@@ -1,0 +1,59 @@
+//! A comparison that takes each pair of messages from a memo, and adds those that it lacks.
+
+use super::compat::{MessagePair, Side, compare_one};
+use super::names::Origin;
+use super::oneofs::Rules;
+use super::pair_memo::{PairKey, PairMemo, PairResult};
+use crate::{Budget, Difference, Exceeded};
+
+pub(super) struct MemoizedComparison<'c, 'a> {
+    /// The old and the new schema.
+    pub(super) sides: (&'c Side<'a>, &'c Side<'a>),
+    /// The numbers that the pool has for the imports of each, and last for its own file.
+    pub(super) identities: [&'c [usize]; 2],
+    pub(super) rules: Rules,
+    pub(super) has_edition: bool,
+}
+
+impl MemoizedComparison<'_, '_> {
+    /// The verdict is that of a comparison without a memo. The list has each difference once.
+    pub(super) fn compare(&self, memo: &mut PairMemo, budget: &mut Budget) -> Result<Vec<Difference>, Exceeded> {
+        let mut top = PairResult::default();
+        let mut waiting = vec![None::<(usize, MessagePair<'_>)>];
+        while let Some(next) = waiting.pop() {
+            let found = compare_one(self.sides, next.as_ref().map(|(_, pair)| pair), self.rules, budget);
+            // The pairs that are still waiting would count as compatible.
+            let (differences, inner) = found.inspect_err(|_| *memo = PairMemo::default())?;
+            let mut uses = Vec::new();
+            for pair in inner {
+                let Some(key) = self.key(&pair) else { continue };
+                let (place, is_new) = memo.place(key);
+                uses.push(place);
+                if is_new {
+                    waiting.push(Some((place, pair)));
+                }
+            }
+            match next {
+                Some((place, _)) => memo.pairs[place] = PairResult { differences, uses },
+                None => top = PairResult { differences, uses },
+            }
+        }
+        Ok(memo.differences_from(&top))
+    }
+
+    /// Returns `None` for a message that is the same in both schemas, with all that it uses.
+    fn key(&self, pair: &MessagePair<'_>) -> Option<PairKey> {
+        let pooled = |origin, identities: &[usize]| match origin {
+            Origin::Local => Origin::Reference(identities[identities.len() - 1]),
+            Origin::Reference(index) => Origin::Reference(identities[index]),
+            Origin::BuiltIn(_) => origin,
+        };
+        let files = [pooled(pair.old.origin, self.identities[0]), pooled(pair.new.origin, self.identities[1])];
+        (files[0] != files[1]).then(|| PairKey {
+            files,
+            local_name: pair.local_name.clone(),
+            rules: self.rules,
+            has_edition: self.has_edition,
+        })
+    }
+}

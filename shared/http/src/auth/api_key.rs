@@ -1,0 +1,74 @@
+//! Keys: `rk_<id>_<secret>`. A secret has 256 random bits, so one round of SHA-256 protects it.
+
+use crate::protocol::random::random;
+use crate::protocol::request_error::RequestError;
+use registrar_model::Sha256Hash;
+use registrar_store::{KeyId, KeyItem, SecretHash};
+use ring::digest::{Context, SHA256};
+use subtle::ConstantTimeEq;
+
+pub(super) const PREFIX: &str = "rk_";
+
+/// A key with its secret. It has no `Debug`, so that it cannot be logged.
+pub(crate) struct ApiKey {
+    pub(crate) id: KeyId,
+    secret: [u8; 32],
+}
+
+impl ApiKey {
+    /// A new secret for an id, and what the table gets of it.
+    pub(crate) fn generate(id: KeyId) -> Result<(Self, SecretHash), RequestError> {
+        let (key, salt) = (Self { id, secret: random()? }, random()?);
+        let hash = key.hash(&salt);
+        Ok((key, SecretHash { salt, hash }))
+    }
+
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let (id, secret) = text.strip_prefix(PREFIX)?.split_once('_')?;
+        Self::of_basic(id, secret)
+    }
+
+    /// The user may have the prefix of the whole key.
+    pub(super) fn of_basic(user: &str, password: &str) -> Option<Self> {
+        Some(Self {
+            id: KeyId::parse(user.strip_prefix(PREFIX).unwrap_or(user))?,
+            secret: Sha256Hash::parse(password)?.0,
+        })
+    }
+
+    /// The whole key, for the one answer that has it.
+    pub(crate) fn reveal(&self) -> String {
+        format!("{PREFIX}{}_{}", self.id, Sha256Hash(self.secret))
+    }
+
+    /// Checks the secret in constant time, and then the expiry. `now` is in milliseconds.
+    pub(super) fn check(&self, stored: Option<&KeyItem>, now: u64) -> Result<SecretHash, RequestError> {
+        valid_secret(stored, now, |stored| bool::from(self.hash(&stored.salt).ct_eq(&stored.hash)))
+    }
+
+    fn hash(&self, salt: &[u8; 16]) -> [u8; 32] {
+        let (mut context, mut hash) = (Context::new(&SHA256), [0; 32]);
+        context.update(salt);
+        context.update(&self.secret);
+        hash.copy_from_slice(context.finish().as_ref());
+        hash
+    }
+}
+
+/// Returns the secret of a key that matches, if it is valid now.
+pub(super) fn valid_secret(
+    stored: Option<&KeyItem>,
+    now: u64,
+    matches: impl Fn(&SecretHash) -> bool,
+) -> Result<SecretHash, RequestError> {
+    let current = Some(stored.map(|key| key.secret).unwrap_or_default()).filter(&matches);
+    let previous = stored.and_then(|key| key.previous).filter(|(secret, until)| matches(secret) && now < *until);
+    match (stored, current.or(previous.map(|(secret, _)| secret))) {
+        (None, _) => Err(RequestError::Unauthenticated("no key has this id")),
+        (_, None) => Err(RequestError::Unauthenticated("the key has another secret")),
+        (Some(key), _) if key.expires.is_some_and(|end| now >= end) => {
+            Err(RequestError::Unauthenticated("the key has expired"))
+        }
+        (_, Some(secret)) => Ok(secret),
+    }
+}

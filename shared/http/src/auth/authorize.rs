@@ -1,0 +1,312 @@
+//! The way of one request through the gate.
+
+use super::api_key::ApiKey;
+use super::callers::CallerCache;
+use super::credentials::PresentedCredentials;
+use super::limits::RateLimiter;
+use super::{Caller, GateOptions, ShownKey};
+use crate::protocol::reply::{Delay, Reply};
+use crate::protocol::request_error::RequestError;
+use crate::protocol::{path, request_id};
+use futures_util::future::join;
+use http::request::Parts;
+use registrar_access::{AuthMethod, Principal};
+use registrar_registry::{Forbidden, Permissions, Registry, RegistryError};
+use registrar_store::{AccessItems, ByteCache, Deadline, KeyId, ProtocolStep, Store, TimeLimit};
+use std::borrow::Cow;
+use std::pin::pin;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+/// The unit in which the last use of a key is noted.
+pub const DAY_MILLIS: u64 = 86_400_000;
+/// The target of the lines by which the read function tells of a key's use.
+pub const KEY_USE: &str = "registrar::key_use";
+const ACCESS: &str = "registrar::access";
+const SECOND: Duration = Duration::from_secs(1);
+
+/// The gate of a registry that is not open.
+pub(crate) struct Authorizer {
+    options: GateOptions,
+    may_write: bool,
+    callers: CallerCache,
+    requests: RateLimiter,
+    guesses: RateLimiter,
+    denials: RateLimiter,
+    /// When the use of each key is to be noted next, in milliseconds.
+    next_notes: ByteCache<KeyId, u64>,
+}
+
+impl Authorizer {
+    pub(crate) fn new(options: &GateOptions, may_write: bool) -> Self {
+        Self {
+            options: options.clone(),
+            may_write,
+            callers: CallerCache::new(),
+            requests: RateLimiter::new(options.requests_per_second, options.requests_per_second),
+            guesses: RateLimiter::new(1, 10),
+            denials: RateLimiter::new(1, 20),
+            next_notes: ByteCache::new(1 << 20),
+        }
+    }
+
+    /// Reads the policy and the keys, so that a first request need not wait for them. Returns whether the table has a policy.
+    pub(crate) async fn preload(&self, store: &Store) -> Result<bool, RequestError> {
+        self.callers.preload(&self.options, store).await
+    }
+
+    /// Answers a request by `response`, which gets a registry with the permissions of the caller. It may be called a second time,
+    /// if the first has written nothing.
+    pub(crate) async fn authorize<F>(
+        &self,
+        parts: &Parts,
+        registry: &Registry,
+        response: impl Fn(Registry, Caller) -> F,
+    ) -> Result<Reply, RequestError>
+    where
+        F: Future<Output = Result<Reply, RequestError>>,
+    {
+        let now = registry.store().runtime().clock.now();
+        let judged =
+            async { self.authorize_attempt(&self.options.proof(parts, now).await?, parts, registry, &response).await }
+                .await;
+        self.keep_policy_current(registry.store()).await;
+        let refusal = match judged {
+            Ok(judged) => return self.finish(judged, None, parts, registry.store()),
+            Err(refusal) => refusal,
+        };
+        if let Some(why) = refusal.about_credentials()
+            && self.options.only_reports()
+        {
+            let judged = Box::pin(self.authorize_attempt(
+                &PresentedCredentials::Principal(Principal::anonymous()),
+                parts,
+                registry,
+                &response,
+            ))
+            .await?;
+            return self.finish(judged, Some(why), parts, registry.store());
+        }
+        Err(self.reject(refusal, parts, registry.store()))
+    }
+
+    /// Reads a policy that the request has written or noticed. Without it, no caller could be judged if an outage began now.
+    async fn keep_policy_current(&self, store: &Store) {
+        if !store.has_outage_watch() || !self.callers.is_policy_outdated() || store.is_down() {
+            return;
+        }
+        let store = store.for_request(&Deadline::new(TimeLimit::Within(SECOND)));
+        if let Err(failure) = Box::pin(self.callers.reload_policy(&self.options, &store)).await {
+            tracing::debug!(?failure, "the changed policy is left for the next request to read");
+        }
+    }
+
+    /// Lets a known key through without a read, if `accepts` does. That gets the items that it has to confirm. `None` leaves the
+    /// request to [`Authorizer::authorize`], which also gives every refusal.
+    pub(crate) fn authorize_without_read(
+        &self,
+        parts: &Parts,
+        now: u64,
+        accepts: impl FnOnce(&Caller, Option<&AccessItems>) -> bool,
+    ) -> Option<Caller> {
+        let caller = self.callers.remembered(&self.options.key_at_once(parts)?, &self.options, now)?;
+        let is_use_noted = self.next_notes.get(&caller.items.key.as_ref()?.id).is_some_and(|next| now < next);
+        let unconfirmed = (self.options.cache_seconds == 0).then_some(&*caller.items);
+        (is_use_noted && accepts(&caller, unconfirmed) && self.limit(&caller, parts, now).is_ok()).then_some(caller)
+    }
+
+    /// Checks only the credentials, so that the body of a stranger takes no memory.
+    pub(crate) async fn check_credentials(&self, parts: &Parts, store: &Store) -> Result<(), RequestError> {
+        let check = async {
+            let proof = self.options.proof(parts, store.runtime().clock.now()).await?;
+            if self.callers.remembered(&proof, &self.options, store.runtime().now_millis()).is_none() {
+                self.read_caller(&proof, store).await?;
+            }
+            Ok(())
+        };
+        if self.options.only_reports() {
+            return Ok(());
+        }
+        let checked = check.await;
+        self.keep_policy_current(store).await;
+        checked.map_err(|refusal| self.reject(refusal, parts, store))
+    }
+
+    /// Checks a key for a new session, also with `report-only`. `secret` may be the whole key.
+    pub(crate) async fn sign_in(
+        &self,
+        id: &str,
+        secret: &str,
+        parts: &Parts,
+        store: &Store,
+    ) -> Result<ShownKey, RequestError> {
+        let check = async {
+            let key = ApiKey::parse(secret).or_else(|| ApiKey::of_basic(id, secret));
+            let key = key.ok_or(RequestError::Unauthenticated("the form has no id and secret of a key"))?;
+            let stored = store.access_items(Some(key.id)).await?.key;
+            let secret = key.check(stored.as_ref(), store.runtime().now_millis())?;
+            Ok(ShownKey { id: key.id.0, salt: u128::from_be_bytes(secret.salt) })
+        };
+        let checked = check.await;
+        self.keep_policy_current(store).await;
+        checked.map_err(|refusal| self.reject(refusal, parts, store))
+    }
+
+    async fn authorize_attempt<F>(
+        &self,
+        proof: &PresentedCredentials,
+        parts: &Parts,
+        registry: &Registry,
+        answer: &impl Fn(Registry, Caller) -> F,
+    ) -> Result<AuthorizedRequest, RequestError>
+    where
+        F: Future<Output = Result<Reply, RequestError>>,
+    {
+        let (store, now) = (registry.store(), registry.store().runtime().now_millis());
+        let mut remembered = self.callers.remembered(proof, &self.options, now);
+        loop {
+            let (caller, store) = match remembered.take() {
+                Some(caller) if self.options.cache_seconds > 0 => (caller, store.clone()),
+                Some(caller) => (caller.clone(), store.clone().authorized_by(caller.items)),
+                None => Box::pin(self.read_caller(proof, store)).await?,
+            };
+            self.limit(&caller, parts, now)?;
+            let are_waived = self.options.only_reports();
+            let permissions = Arc::new(Permissions {
+                effective: Arc::clone(&caller.permissions),
+                are_waived,
+                denial: OnceLock::new(),
+            });
+            let key = caller.items.key.as_ref().map(|key| key.id);
+            let registry = registry.clone().with_store(|_| store.clone()).with_permissions(Arc::clone(&permissions));
+            // The secret is right for the key as the process knows it. The note does no harm if that turns out to be revoked.
+            let note = async {
+                if let Some(key) = key.filter(|key| self.next_notes.get(key).is_none_or(|next| now >= next)) {
+                    Box::pin(self.note_use(key, now, &store)).await;
+                }
+            };
+            let (outcome, ()) = join(pin!(answer(registry, caller)), note).await;
+            // Without a pending authorization it holds, so there are two rounds at most.
+            if !store.enabled(ProtocolStep::AccessBeforeAnswer) || store.authorization_holds().await? {
+                return Ok(AuthorizedRequest { permissions, outcome });
+            }
+        }
+    }
+
+    /// During an outage the last known caller goes on unconfirmed, which is enough only for a cached response.
+    async fn read_caller(&self, proof: &PresentedCredentials, store: &Store) -> Result<(Caller, Store), RequestError> {
+        match self.callers.read(proof, &self.options, store).await {
+            Err(failure) if failure.is_of_outage() => {
+                let caller =
+                    self.callers.last_known(proof, &self.options, store.runtime().now_millis()).ok_or(failure)?;
+                Ok((caller.clone(), store.clone().authorized_by(caller.items)))
+            }
+            read => Ok((read?, store.clone())),
+        }
+    }
+
+    fn limit(&self, caller: &Caller, parts: &Parts, now: u64) -> Result<(), RequestError> {
+        let limit = self.options.requests_per_second;
+        let is_free = limit == 0 || self.options.only_reports();
+        if is_free || self.requests.take(&self.counted_as(&caller.permissions.principal, parts), now).is_some() {
+            return Ok(());
+        }
+        Err(RequestError::OverRate(limit))
+    }
+
+    /// Strangers count by their address, so that one cannot use up the rate of all.
+    fn counted_as<'a>(&self, principal: &'a Principal, parts: &Parts) -> Cow<'a, str> {
+        let address = (principal.method() == AuthMethod::Anonymous).then(|| self.options.source(parts)).flatten();
+        address.map_or(principal.name().into(), |address| address.to_string().into())
+    }
+
+    /// `unproven` says what was wrong with the credentials of a request that was let through.
+    fn finish(
+        &self,
+        judged: AuthorizedRequest,
+        unproven: Option<&str>,
+        parts: &Parts,
+        store: &Store,
+    ) -> Result<Reply, RequestError> {
+        let AuthorizedRequest { permissions, outcome } = judged;
+        let (principal, now) = (&permissions.effective.principal, store.runtime().now_millis());
+        if let Err(RequestError::Registry(RegistryError::Forbidden(forbidden))) = &outcome {
+            self.log_denial(principal, &reason(forbidden), parts, now);
+            return if principal.method() == AuthMethod::Anonymous {
+                Err(RequestError::NoCredentials)
+            } else {
+                outcome
+            };
+        }
+        let denial = permissions.denial.get().map(reason);
+        if permissions.are_waived {
+            let why = unproven.map(str::to_owned).or(denial);
+            self.log(if why.is_some() { "would be denied" } else { "permitted" }, principal, why.as_deref(), parts, 0);
+        } else if let Some(why) = denial
+            && (outcome.is_err() || !parts.method.is_safe())
+        {
+            // It was answered as missing, or within a batch. A read that succeeds has only left something out.
+            self.log_denial(principal, &why, parts, now);
+        }
+        outcome
+    }
+
+    fn reject(&self, refusal: RequestError, parts: &Parts, store: &Store) -> RequestError {
+        if let Some(why) = refusal.about_credentials() {
+            self.log_denial(&Principal::anonymous(), why, parts, store.runtime().now_millis());
+        }
+        refusal
+    }
+
+    /// How long the response to wrong credentials waits.
+    pub(crate) fn delay(&self, parts: &Parts, now: u64) -> Option<Delay> {
+        self.guesses.take(&self.counted_as(&Principal::anonymous(), parts), now).is_none().then_some(Delay(SECOND))
+    }
+
+    fn log_denial(&self, principal: &Principal, why: &str, parts: &Parts, now: u64) {
+        if let Some(left_out) = self.denials.take(&self.counted_as(principal, parts), now) {
+            self.log("denied", principal, Some(why), parts, left_out);
+        }
+    }
+
+    fn log(&self, verdict: &str, principal: &Principal, why: Option<&str>, parts: &Parts, left_out: u64) {
+        tracing::info!(
+            target: ACCESS,
+            principal = principal.name(),
+            source = self.options.source(parts).map(display),
+            method = %parts.method,
+            path = path::for_log(parts),
+            why,
+            request_id = request_id::text(&parts.headers),
+            left_out = (left_out > 0).then_some(left_out),
+            "{verdict}"
+        );
+    }
+
+    /// A failure does not fail the request. A request a minute later tries again.
+    async fn note_use(&self, key: KeyId, now: u64, store: &Store) {
+        let day = now / DAY_MILLIS;
+        self.next_notes.insert(key, now + 60_000, 0);
+        if !self.may_write {
+            tracing::info!(target: KEY_USE, key_id = %key, day, "a key was used");
+        } else if let Err(error) =
+            store.for_request(&Deadline::new(TimeLimit::Within(SECOND))).note_key_use(key, day).await
+        {
+            if !store.is_down() {
+                tracing::warn!(%error, key_id = %key, "the use of a key was not recorded");
+            }
+            return;
+        }
+        self.next_notes.insert(key, (day + 1) * DAY_MILLIS, 0);
+    }
+}
+
+/// A request whose caller was confirmed.
+struct AuthorizedRequest {
+    permissions: Arc<Permissions>,
+    outcome: Result<Reply, RequestError>,
+}
+
+fn reason(forbidden: &Forbidden) -> String {
+    format!("{} on {}", forbidden.action.name(), forbidden.resource.as_deref().unwrap_or("a hidden subject"))
+}

@@ -1,0 +1,222 @@
+//! From a proof to permissions: by a read of key and epoch, or by what the process has read before.
+
+use super::GateOptions;
+use super::credentials::PresentedCredentials;
+use super::policy::CompiledPolicy;
+use crate::protocol::cursor::CursorKey;
+use crate::protocol::request_error::RequestError;
+use registrar_access::{AuthMethod, EffectivePermissions, Principal};
+use registrar_store::{AccessItems, ByteCache, Epoch, KeyId, KeyItem, PolicyItem, ProtocolStep, Store};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// For some thousand keys.
+const CACHE_BYTES: usize = 8 << 20;
+
+/// The sender of a request, with all that it was judged by.
+#[derive(Clone)]
+pub(crate) struct Caller {
+    pub(crate) permissions: Arc<EffectivePermissions>,
+    pub(crate) policy: Arc<CompiledPolicy>,
+    pub(crate) items: Arc<AccessItems>,
+    /// When the read of the items began, in milliseconds.
+    read_at: u64,
+}
+
+impl Caller {
+    /// The caller for a proof, unless the proof is wrong or the process has seen the key or the policy change.
+    fn accept(self, proof: &PresentedCredentials, options: &GateOptions, now: u64) -> Option<Self> {
+        if self.items.is_outdated() {
+            return None;
+        }
+        match proof {
+            PresentedCredentials::Key(_) | PresentedCredentials::ShownKey(_) => {
+                proof.check_key(self.items.key.as_ref(), now).ok().map(|()| self)
+            }
+            PresentedCredentials::Principal(principal) => {
+                Some(Self { permissions: Arc::new(self.policy.permissions(principal.clone(), options)), ..self })
+            }
+        }
+    }
+}
+
+/// What the process has read last.
+pub(super) struct CallerCache {
+    /// By key. The entry without a key is for all other principals, each of which replaces its permissions.
+    known: ByteCache<Option<KeyId>, Caller>,
+    policy: Mutex<Option<Arc<CompiledPolicy>>>,
+    newest_policy: Mutex<Option<NewestPolicy>>,
+}
+
+/// The policy by which all callers are judged during an outage, and the read that tells whether it has changed since.
+#[derive(Clone)]
+struct NewestPolicy {
+    policy: Arc<CompiledPolicy>,
+    items: Arc<AccessItems>,
+}
+
+impl PresentedCredentials {
+    fn key_id(&self) -> Option<KeyId> {
+        match self {
+            Self::Key(key) => Some(key.id),
+            Self::ShownKey(key) => Some(key.id()),
+            Self::Principal(_) => None,
+        }
+    }
+
+    fn check_key(&self, stored: Option<&KeyItem>, now: u64) -> Result<(), RequestError> {
+        match self {
+            Self::Key(key) => key.check(stored, now).map(drop),
+            Self::ShownKey(key) => key.check(stored, now),
+            Self::Principal(_) => Ok(()),
+        }
+    }
+}
+
+impl CallerCache {
+    pub(super) fn new() -> Self {
+        Self { known: ByteCache::new(CACHE_BYTES), policy: Mutex::default(), newest_policy: Mutex::default() }
+    }
+
+    /// Notes the policy and the keys that the table has at the start. Returns whether it has a policy.
+    pub(super) async fn preload(&self, options: &GateOptions, store: &Store) -> Result<bool, RequestError> {
+        let (stored, guesses) = store.access_items_at_start().await?;
+        let policy = self.compiled(&stored, options)?;
+        for items in guesses {
+            let principal = items.key.as_ref().map_or_else(|| Ok(Principal::anonymous()), principal_of);
+            let permissions = Arc::new(policy.permissions(principal.map_err(RequestError::Internal)?, options));
+            // As old as can be, so that `cache_seconds` never spares it the first read.
+            self.keep(Caller { permissions, policy: Arc::clone(&policy), items: Arc::new(items), read_at: 0 });
+        }
+        Ok(stored.epoch.number > 0)
+    }
+
+    fn newest_policy(&self) -> MutexGuard<'_, Option<NewestPolicy>> {
+        self.newest_policy.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn keep_policy(&self, read: NewestPolicy) {
+        let mut newest = self.newest_policy();
+        // Reads may end in any order.
+        if !read.items.is_policy_outdated() {
+            *newest = Some(read);
+        }
+    }
+
+    /// Whether the process knows of a policy that it has not read, as after its own edit.
+    pub(super) fn is_policy_outdated(&self) -> bool {
+        self.newest_policy().as_ref().is_some_and(|newest| newest.items.is_policy_outdated())
+    }
+
+    pub(super) async fn reload_policy(&self, options: &GateOptions, store: &Store) -> Result<(), RequestError> {
+        let items = Arc::new(store.access_items(None).await?);
+        let policy = self.policy(&items.epoch, options, store).await?;
+        self.keep_policy(NewestPolicy { policy, items });
+        Ok(())
+    }
+
+    fn keep(&self, caller: Caller) {
+        self.keep_policy(NewestPolicy { policy: Arc::clone(&caller.policy), items: Arc::clone(&caller.items) });
+        let key = caller.items.key.as_ref();
+        let bytes = 2_048 + 4 * key.map_or(0, KeyItem::stored_size);
+        self.known.insert(key.map(|key| key.id), caller, bytes);
+    }
+
+    /// The caller by an earlier read, if that accepts the proof. Without `cache_seconds` it has to be confirmed.
+    pub(super) fn remembered(&self, proof: &PresentedCredentials, options: &GateOptions, now: u64) -> Option<Caller> {
+        let known = self.known.get(&proof.key_id())?;
+        let is_recent = now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
+        if options.cache_seconds == 0 || is_recent { known.accept(proof, options, now) } else { None }
+    }
+
+    /// The caller for an outage: its key as it was last read, however long ago, under the newest policy that the process has.
+    pub(super) fn last_known(&self, proof: &PresentedCredentials, options: &GateOptions, now: u64) -> Option<Caller> {
+        let mut known = self.known.get(&proof.key_id())?;
+        if known.items.is_policy_outdated() {
+            let newest = self.newest_policy().clone()?;
+            if let Some(key) = &known.items.key {
+                known.permissions = Arc::new(newest.policy.permissions(principal_of(key).ok()?, options));
+            }
+            known.items = Arc::new(known.items.with_policy_of(&newest.items));
+            known.policy = newest.policy;
+        }
+        known.accept(proof, options, now)
+    }
+
+    /// The caller by a read that begins now.
+    pub(super) async fn read(
+        &self,
+        proof: &PresentedCredentials,
+        options: &GateOptions,
+        store: &Store,
+    ) -> Result<Caller, RequestError> {
+        let (id, read_at) = (proof.key_id(), store.runtime().now_millis());
+        let items = Arc::new(store.access_items(id).await?);
+        // A wrong secret alone removes nothing, so that a stranger cannot cause reads for the owner of the key.
+        if self.known.get(&id).is_some_and(|known| known.items.key != items.key) {
+            self.known.remove(&id);
+        }
+        let principal = match proof {
+            PresentedCredentials::Key(_) | PresentedCredentials::ShownKey(_) => {
+                proof.check_key(items.key.as_ref(), read_at)?;
+                items
+                    .key
+                    .as_ref()
+                    .map_or(Err(RequestError::NoCredentials), |key| principal_of(key).map_err(RequestError::Internal))?
+            }
+            PresentedCredentials::Principal(principal) => principal.clone(),
+        };
+        let policy = self.policy(&items.epoch, options, store).await?;
+        let caller = Caller { permissions: Arc::new(policy.permissions(principal, options)), policy, items, read_at };
+        self.keep(caller.clone());
+        Ok(caller)
+    }
+
+    /// The policy of this epoch, or of a later one.
+    async fn policy(
+        &self,
+        epoch: &Epoch,
+        options: &GateOptions,
+        store: &Store,
+    ) -> Result<Arc<CompiledPolicy>, RequestError> {
+        let cached = || self.policy.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(cached) =
+            cached().clone().filter(|cached| store.confirms(ProtocolStep::PolicyByEpoch, cached.epoch == *epoch))
+        {
+            return Ok(cached);
+        }
+        let (mut stored, mut budget) = (store.policy().await?, store.retry_budget());
+        // Single reads may see a part of a transaction.
+        while stored.epoch.number < epoch.number {
+            budget.conflict("read the policy").await?;
+            stored = store.policy().await?;
+        }
+        self.compiled(&stored, options)
+    }
+
+    fn compiled(&self, stored: &PolicyItem, options: &GateOptions) -> Result<Arc<CompiledPolicy>, RequestError> {
+        // Under the lock, so that requests at the same time compile it once.
+        let mut cached = self.policy.lock().unwrap_or_else(PoisonError::into_inner);
+        let same = cached.take().filter(|cached| cached.epoch == stored.epoch);
+        Ok(Arc::clone(cached.insert(same.map_or_else(|| CompiledPolicy::new(stored, options).map(Arc::new), Ok)?)))
+    }
+}
+
+/// The principal of a key. The error names the invalid member.
+pub(crate) fn principal_of(key: &KeyItem) -> Result<Principal, String> {
+    let principal = Principal::new(AuthMethod::Key, &key.principal);
+    let mut principal =
+        principal.ok_or("a principal has 1 to 512 bytes and no control character")?.in_groups(&key.groups);
+    principal.grants = key.roles.iter().map(|role| role.parse()).collect::<Result<_, _>>()?;
+    principal.attributes.clone_from(&key.attributes);
+    Ok(principal)
+}
+
+/// The cursor of a list is encrypted under custom policies, with which it may name a hidden subject.
+pub(crate) fn sealing(caller: Option<&Caller>) -> CursorKey<'_> {
+    scan_cursor_key(caller.filter(|caller| caller.policy.has_custom_policies()))
+}
+
+/// The cursor of a scan is encrypted for every caller, since it is the key of any item of the table.
+pub(crate) fn scan_cursor_key(caller: Option<&Caller>) -> CursorKey<'_> {
+    caller.map(|caller| (&caller.policy.seal, caller.permissions.principal.name()))
+}

@@ -1,0 +1,196 @@
+//! From the headers and the connection of a request to the one proof of who sends it.
+
+use super::api_key::{ApiKey, PREFIX};
+use super::{AccessMode, GateOptions, ShownKey, UiUser};
+use crate::protocol::request_error::RequestError;
+use crate::protocol::request_error::RequestError::Unauthenticated;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use http::HeaderMap;
+use http::request::Parts;
+use ipnet::IpNet;
+use registrar_access::{AuthMethod, Principal};
+use registrar_identity::AuthenticationError;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+use std::time::SystemTime;
+
+/// A token with some hundred groups fits.
+const MAX_HEADER_BYTES: usize = 16 << 10;
+
+/// An extension of a request: what its transport knows of the sender. No client can set it.
+#[derive(Clone, Debug, Default)]
+pub struct Peer {
+    /// The other end of the connection.
+    pub address: Option<IpAddr>,
+    /// The client certificate in DER, which the transport has verified.
+    pub certificate: Option<Arc<[u8]>>,
+    /// The principal that IAM or an authorizer has named, or the owner of the data.
+    pub principal: Option<Principal>,
+}
+
+/// What a request shows.
+pub(super) enum PresentedCredentials {
+    /// A key, which is still to be checked against the table.
+    Key(ApiKey),
+    /// A key that a session names, likewise.
+    ShownKey(ShownKey),
+    /// Anything else, which is checked already.
+    Principal(Principal),
+}
+
+impl From<AuthenticationError> for RequestError {
+    #[expect(clippy::use_self, reason = "docs/reference/errors.md names the text to search for")]
+    fn from(refused: AuthenticationError) -> Self {
+        match refused {
+            AuthenticationError::Invalid(why) => Unauthenticated(why),
+            AuthenticationError::Unavailable(why) => Self::Unavailable(why),
+            AuthenticationError::Busy => RequestError::TooManyPasswords,
+        }
+    }
+}
+
+impl GateOptions {
+    /// The first source that a request uses decides.
+    pub(super) async fn proof(&self, parts: &Parts, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
+        if let Some(ui_user) = parts.extensions.get() {
+            return self.of_visitor(ui_user);
+        }
+        let peer = parts.extensions.get::<Peer>();
+        let trusted = match self.mode {
+            Some(AccessMode::Iam) => AuthMethod::Iam,
+            Some(AccessMode::Authorizer) => AuthMethod::Authorizer,
+            _ => AuthMethod::Owner,
+        };
+        if let Some(named) = peer.and_then(|peer| peer.principal.as_ref()).filter(|named| named.method() == trusted) {
+            return Ok(PresentedCredentials::Principal(named.clone()));
+        }
+        if trusted != AuthMethod::Owner {
+            return Err(RequestError::NoCredentials);
+        }
+        match (single(&parts.headers, "authorization")?, single(&parts.headers, "x-api-key")?) {
+            (Some(_), Some(_)) => Err(Unauthenticated("both Authorization and X-API-Key")),
+            (None, Some(key)) => whole_key(key),
+            (Some(value), None) => match value.split_once(' ') {
+                Some((scheme, rest)) if scheme.eq_ignore_ascii_case("bearer") => self.bearer(rest.trim(), now).await,
+                Some((scheme, rest)) if scheme.eq_ignore_ascii_case("basic") => {
+                    self.basic(rest.trim(), parts, now).await
+                }
+                _ => Err(Unauthenticated("the scheme is not Basic or Bearer")),
+            },
+            (None, None) => self.of_connection(&parts.headers, peer).map(PresentedCredentials::Principal),
+        }
+    }
+
+    /// The key of a request that [`GateOptions::proof`] would find, if that needs no waiting. `None` for all other requests.
+    pub(super) fn key_at_once(&self, parts: &Parts) -> Option<PresentedCredentials> {
+        let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
+        if self.mode != Some(AccessMode::Keys) || is_named {
+            return None;
+        }
+        let key = match (single(&parts.headers, "authorization").ok()?, single(&parts.headers, "x-api-key").ok()?) {
+            (None, Some(key)) => ApiKey::parse(key),
+            (Some(value), None) => match value.split_once(' ')? {
+                ("Bearer", token) => ApiKey::parse(token),
+                ("Basic", encoded) => {
+                    let mut decoded = [0; 96];
+                    let length = STANDARD.decode_slice(encoded, &mut decoded).ok()?;
+                    let (user, password) = str::from_utf8(&decoded[..length]).ok()?.split_once(':')?;
+                    ApiKey::of_basic(user, password)
+                }
+                _ => None,
+            },
+            _ => None,
+        };
+        key.map(PresentedCredentials::Key)
+    }
+
+    /// A session counts in every mode: no gateway names the people who use the pages.
+    fn of_visitor(&self, ui_user: &UiUser) -> Result<PresentedCredentials, RequestError> {
+        let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));
+        match ui_user {
+            UiUser::Key(key) => Ok(PresentedCredentials::ShownKey(*key)),
+            UiUser::Person(person) => person.principal(self.issuers.as_deref()).map(PresentedCredentials::Principal),
+            UiUser::Anonymous if self.anonymous_read && !has_gateway => {
+                Ok(PresentedCredentials::Principal(Principal::anonymous()))
+            }
+            UiUser::Anonymous => Err(RequestError::NoCredentials),
+        }
+    }
+
+    async fn bearer(&self, token: &str, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
+        let Some(issuers) = self.issuers.as_ref().filter(|_| !token.starts_with(PREFIX)) else {
+            return whole_key(token);
+        };
+        Ok(PresentedCredentials::Principal(Box::pin(issuers.verify(token, now)).await?))
+    }
+
+    /// The first colon ends the user (RFC 7617).
+    async fn basic(&self, encoded: &str, parts: &Parts, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
+        let text = STANDARD.decode(encoded).ok().and_then(|bytes| String::from_utf8(bytes).ok()).unwrap_or_default();
+        let (user, password) = text.split_once(':').ok_or(Unauthenticated("Basic is not USER:PASSWORD in base64"))?;
+        if let Some(key) = ApiKey::of_basic(user, password) {
+            return Ok(PresentedCredentials::Key(key));
+        }
+        let users =
+            self.htpasswd.as_ref().ok_or(Unauthenticated("user and password are not id and secret of a key"))?;
+        Ok(PresentedCredentials::Principal(
+            Box::pin(users.verify(user, password.as_bytes(), self.source(parts), now)).await?,
+        ))
+    }
+
+    fn of_connection(&self, headers: &HeaderMap, peer: Option<&Peer>) -> Result<Principal, RequestError> {
+        let address = peer.and_then(|peer| peer.address);
+        if address.is_some_and(|address| is_among(address, &self.proxies))
+            && let Some(name) = single(headers, "x-forwarded-user")?
+        {
+            let groups = single(headers, "x-forwarded-groups")?.unwrap_or_default().split(',').map(str::trim);
+            let principal =
+                Principal::new(AuthMethod::Proxy, name).ok_or(Unauthenticated("the proxy names no valid user"))?;
+            return Ok(principal.in_groups(groups.filter(|group| !group.is_empty())));
+        }
+        // The certificate of a proxy says nothing of the client behind it.
+        let is_proxy = address.is_some_and(|address| self.is_proxy(address));
+        match (peer.filter(|_| !is_proxy).and_then(|peer| peer.certificate.as_ref()), &self.certificate_rules) {
+            (Some(certificate), Some(rules)) => Ok(rules.principal(certificate)?),
+            _ if self.anonymous_read => Ok(Principal::anonymous()),
+            _ => Err(RequestError::NoCredentials),
+        }
+    }
+
+    /// The address of the client. A proxy that the settings name adds it at the end of `X-Forwarded-For`.
+    pub(super) fn source(&self, parts: &Parts) -> Option<IpAddr> {
+        let address = parts.extensions.get::<Peer>()?.address?.to_canonical();
+        let forwarded = parts.headers.get_all("x-forwarded-for").iter().next_back().filter(|_| self.is_proxy(address));
+        forwarded.and_then(|list| Peer::parse_address(list.to_str().ok()?.rsplit(',').next()?)).or(Some(address))
+    }
+
+    fn is_proxy(&self, address: IpAddr) -> bool {
+        is_among(address, &self.proxies) || is_among(address, &self.forwarders)
+    }
+}
+
+impl Peer {
+    /// Reads an entry of `X-Forwarded-For`, to which some load balancers add the port.
+    pub fn parse_address(text: &str) -> Option<IpAddr> {
+        let text = text.trim();
+        text.parse().or_else(|_| text.parse().map(|address: SocketAddr| address.ip())).ok()
+    }
+}
+
+fn is_among(address: IpAddr, ranges: &[IpNet]) -> bool {
+    ranges.iter().any(|range| range.contains(&address.to_canonical()))
+}
+
+fn whole_key(text: &str) -> Result<PresentedCredentials, RequestError> {
+    ApiKey::parse(text).map(PresentedCredentials::Key).ok_or(Unauthenticated("the key is not rk_ID_SECRET"))
+}
+
+/// Two servers on the way might choose different ones of a repeated header.
+fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, RequestError> {
+    let mut values = headers.get_all(name).iter();
+    let Some(value) = values.next() else { return Ok(None) };
+    let text =
+        str::from_utf8(value.as_bytes()).ok().filter(|text| text.len() <= MAX_HEADER_BYTES && values.next().is_none());
+    text.map(Some).ok_or(Unauthenticated("a header with credentials is repeated, too long or no text"))
+}

@@ -1,0 +1,21 @@
+//! The one layer that finds out who sends a request and what that principal may do (`docs/security/authorization.md`).
+//!
+//! `authorize` is the way of a request through it. `credentials` reads headers and connection, `callers` reads key and policy.
+//! The rule of each route is in `service::rule`.
+
+pub(crate) mod api_key;
+mod authorize;
+mod callers;
+mod credentials;
+mod limits;
+mod options;
+pub(crate) mod policy;
+mod ui_user;
+
+pub(crate) use authorize::Authorizer;
+pub use authorize::{DAY_MILLIS, KEY_USE};
+pub(crate) use callers::{Caller, principal_of, scan_cursor_key, sealing};
+pub use credentials::Peer;
+pub(crate) use limits::RateLimiter;
+pub use options::{AccessMode, GateOptions};
+pub use ui_user::{NamedPerson, ShownKey, UiUser};

@@ -1,0 +1,58 @@
+//! The grants and custom policies of the table and of the settings, compiled once for each epoch.
+
+use super::GateOptions;
+use crate::protocol::cursor::CursorCipher;
+use crate::protocol::request_error::RequestError;
+use registrar_access::{AuthMethod, CustomPolicies, EffectivePermissions, Grant, Grants, Principal, Role};
+use registrar_cedar::{InvalidPolicies, Policies};
+use registrar_store::{Epoch, PolicyItem};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// Grants as JSON has them: roles by principal or group.
+pub(crate) type GrantTexts = BTreeMap<String, Vec<String>>;
+
+/// Reads grants from JSON. An empty text has none.
+pub(crate) fn grant_texts(json: &str) -> Result<GrantTexts, String> {
+    if json.is_empty() { Ok(GrantTexts::new()) } else { serde_json::from_str(json).map_err(|error| error.to_string()) }
+}
+
+pub(crate) fn parse_grants(json: &str) -> Result<Grants, String> {
+    Grants::parse(&grant_texts(json)?)
+}
+
+/// The policy of one epoch.
+pub(crate) struct CompiledPolicy {
+    pub(super) epoch: Epoch,
+    grants: Vec<Grants>,
+    own: Option<Result<Arc<Policies>, String>>,
+    pub(super) seal: CursorCipher,
+}
+
+impl CompiledPolicy {
+    /// A text that this version cannot read permits nothing, and an administrator's key can replace it.
+    pub(super) fn new(stored: &PolicyItem, options: &GateOptions) -> Result<Self, RequestError> {
+        let log = |why: &String| tracing::error!(why, "the policy is invalid");
+        let grants = options.grants.iter().cloned().chain(parse_grants(&stored.grants).inspect_err(log)).collect();
+        let sources = [("file", options.policy_text.trim()), ("table", stored.cedar.trim())];
+        let own = sources.iter().any(|(_, text)| !text.is_empty()).then(|| Policies::parse(&sources).inspect_err(log));
+        Ok(Self { epoch: stored.epoch, grants, own, seal: CursorCipher::new(&stored.epoch)? })
+    }
+
+    pub(super) fn has_custom_policies(&self) -> bool {
+        self.own.is_some()
+    }
+
+    pub(crate) fn permissions(&self, mut principal: Principal, options: &GateOptions) -> EffectivePermissions {
+        let granted: Vec<Grant> = self.grants.iter().flat_map(|grants| grants.of(&principal)).cloned().collect();
+        principal.grants.extend(granted);
+        if options.anonymous_read && principal.method() == AuthMethod::Anonymous {
+            principal.grants.push(Grant::everywhere(Role::Viewer));
+        }
+        let own = self.own.as_ref().map(|own| match own {
+            Ok(policies) => policies.for_principal(&principal),
+            Err(why) => Box::new(InvalidPolicies(why.clone())) as Box<dyn CustomPolicies>,
+        });
+        EffectivePermissions { principal, own }
+    }
+}

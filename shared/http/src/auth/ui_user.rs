@@ -1,0 +1,71 @@
+//! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the gate judges it anew for each
+//! call.
+
+use crate::protocol::request_error::RequestError;
+use crate::protocol::request_error::RequestError::Unauthenticated;
+use registrar_access::{AuthMethod, Principal};
+use registrar_identity::Issuers;
+use registrar_store::{KeyId, KeyItem};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// An extension of the calls of a page. No client can set it.
+#[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum UiUser {
+    /// Somebody who has not signed in.
+    #[default]
+    Anonymous,
+    /// Somebody who has shown a key.
+    Key(ShownKey),
+    /// Somebody whom an issuer has named.
+    Person(NamedPerson),
+}
+
+/// A key, and which of its secrets was shown.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, Serialize)]
+pub struct ShownKey {
+    pub(super) id: u64,
+    /// Each secret has its own, and it tells nothing of the secret.
+    pub(super) salt: u128,
+}
+
+impl ShownKey {
+    pub(super) fn id(self) -> KeyId {
+        KeyId(self.id)
+    }
+
+    /// Holds as long as the secret itself would.
+    pub(super) fn check(self, stored: Option<&KeyItem>, now: u64) -> Result<(), RequestError> {
+        super::api_key::valid_secret(stored, now, |secret| secret.salt == self.salt.to_be_bytes()).map(drop)
+    }
+}
+
+/// What an ID token said, without the prefixes of the method. Roles come from the grants at each call.
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
+pub struct NamedPerson {
+    name: String,
+    groups: Vec<String>,
+    attributes: BTreeMap<String, String>,
+}
+
+impl From<Principal> for NamedPerson {
+    fn from(principal: Principal) -> Self {
+        let bare = |name: &str| name.split_once(':').map_or(name, |(_, rest)| rest).to_owned();
+        let groups = principal.groups().iter().map(|group| bare(group)).collect();
+        Self { name: bare(principal.name()), groups, attributes: principal.attributes }
+    }
+}
+
+impl NamedPerson {
+    /// Fails once the issuer no longer signs people in.
+    pub(super) fn principal(&self, issuers: Option<&Issuers>) -> Result<Principal, RequestError> {
+        let issuer = self.name.split(':').next().unwrap_or_default();
+        let principal = Principal::new(AuthMethod::Jwt, &self.name)
+            .filter(|_| issuers.is_some_and(|issuers| issuers.sign_in_names().contains(&issuer)));
+        let mut principal =
+            principal.ok_or(Unauthenticated("the issuer of the session is gone"))?.in_groups(&self.groups);
+        principal.attributes.clone_from(&self.attributes);
+        Ok(principal)
+    }
+}

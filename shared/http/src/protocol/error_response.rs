@@ -1,0 +1,32 @@
+//! An error as it is answered.
+
+use http::StatusCode;
+use registrar_api::{ErrorBody, ErrorCode};
+
+/// An error answer: code and message for the client, and a detail for the log only.
+#[derive(Debug)]
+pub(crate) struct ErrorResponse {
+    pub(crate) code: ErrorCode,
+    pub(crate) message: String,
+    pub(crate) detail: Option<String>,
+}
+
+impl ErrorResponse {
+    pub(crate) fn new(code: ErrorCode, message: impl Into<String>) -> Self {
+        Self { code, message: message.into(), detail: None }
+    }
+
+    pub(crate) fn logged(code: ErrorCode, message: impl Into<String>, detail: &str) -> Self {
+        Self { code, message: message.into(), detail: Some(detail.to_owned()) }
+    }
+
+    /// A bug or a panic.
+    pub(crate) fn internal(detail: &str) -> Self {
+        Self::logged(ErrorCode::Internal, "Internal Server Error", detail)
+    }
+
+    /// The status and the body.
+    pub(crate) fn into_parts(self) -> (StatusCode, ErrorBody) {
+        (self.code.status(), ErrorBody { error_code: self.code.number(), message: self.message })
+    }
+}

@@ -1,0 +1,47 @@
+//! When a cached response may be sent without a confirmation, because the table is down (`docs/operate/outages.md`).
+
+use super::RoutedRequest;
+use registrar_store::ReadSet;
+use std::sync::Arc;
+
+/// What a response was read from.
+pub(super) struct LastGood {
+    read_set: Arc<ReadSet>,
+    /// Whether a new version can make it untrue.
+    follows_latest: bool,
+    /// When its reads began, in milliseconds.
+    pub(super) made: u64,
+}
+
+impl LastGood {
+    pub(super) fn new(read_set: Arc<ReadSet>, routed: &RoutedRequest, body: &[u8], made: u64) -> Self {
+        let names_latest =
+            routed.params.iter().any(|(name, value)| *name == "version" && value.parse::<u32>().is_err());
+        let follows_latest =
+            names_latest || routed.route.about.id == "getLatestWithMetadata" || may_refer_to_latest(body);
+        Self { read_set, follows_latest, made }
+    }
+
+    /// Whether the process has seen nothing that makes the response untrue.
+    pub(super) fn holds(&self) -> bool {
+        if self.follows_latest { self.read_set.is_unchanged() } else { self.read_set.has_same_versions() }
+    }
+
+    pub(super) fn memory(&self) -> usize {
+        self.read_set.memory()
+    }
+}
+
+/// A body in a form that only the lenient reader of requests understands counts as if it did.
+fn may_refer_to_latest(body: &[u8]) -> bool {
+    #[derive(serde::Deserialize)]
+    struct Sent {
+        references: Option<Vec<Reference>>,
+    }
+    #[derive(serde::Deserialize)]
+    struct Reference {
+        version: i32,
+    }
+    let has_only_numbers = |sent: Sent| sent.references.iter().flatten().all(|reference| reference.version > 0);
+    !body.is_empty() && !serde_json::from_slice(body).is_ok_and(has_only_numbers)
+}

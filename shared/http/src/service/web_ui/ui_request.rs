@@ -1,0 +1,190 @@
+//! One request for a page, and all that the pages can do for it.
+
+use super::{Mount, ServedPages};
+use crate::protocol::reply::Reply;
+use crate::protocol::request_error::RequestError;
+use crate::protocol::{media_type, request_id};
+use crate::{HttpOptions, HttpService, Peer, UiUser};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use http::header::{CONTENT_TYPE, HeaderName, HeaderValue, IF_MATCH, IF_NONE_MATCH};
+use http::request::Parts;
+use http::{Method, Request, Response, Uri};
+use registrar_access::{Action, AuthMethod, Resource};
+use registrar_registry::{Registry, Settings};
+use std::sync::{Mutex, PoisonError};
+use std::time::SystemTime;
+
+/// A request for a page. The pages read and change the registry only by [`UiRequest::call`], so every rule of a route holds for them.
+#[derive(Clone)]
+pub struct UiRequest<'a> {
+    pub(crate) service: &'a HttpService,
+    pub(crate) served: &'a ServedPages,
+    pub(crate) request: &'a Parts,
+    pub(crate) path: &'a str,
+    /// With the deadline of the request.
+    pub(crate) registry: Registry,
+    /// The header that makes its calls conditional.
+    pub(crate) condition: Option<(HeaderName, HeaderValue)>,
+}
+
+/// The permissions of a visitor at the start of a request. They decide what a page offers; each call is judged by itself.
+#[derive(Clone, Debug)]
+pub struct UiPermissions(Registry);
+
+impl UiPermissions {
+    /// Whether a call that needs this right would be let through.
+    pub fn may(&self, action: Action, resource: Resource<'_>) -> bool {
+        self.0.require_permission(action, resource).is_ok()
+    }
+
+    /// Whether the visitor may read the audit events of anything.
+    pub fn may_audit(&self) -> bool {
+        self.0.may_read_some_events()
+    }
+
+    /// The name of the principal; `None` unless the visitor has signed in.
+    pub fn principal(&self) -> Option<&str> {
+        let principal = &self.0.permissions()?.effective.principal;
+        (principal.method() != AuthMethod::Anonymous).then(|| principal.name())
+    }
+}
+
+impl<'a> UiRequest<'a> {
+    /// The request of the browser.
+    pub fn request(&self) -> &'a Parts {
+        self.request
+    }
+
+    /// Its path below `/ui`, as it was sent.
+    pub fn path(&self) -> &'a str {
+        self.path
+    }
+
+    /// What is in front of `/ui` in the address that the browser has asked for.
+    pub fn mount(&self) -> Mount {
+        let direct = || Mount { prefix: self.options().base_path.clone(), has_api: true };
+        self.request.extensions.get().cloned().unwrap_or_else(direct)
+    }
+
+    /// The pages of the program, with their key.
+    pub fn served(&self) -> &'a ServedPages {
+        self.served
+    }
+
+    /// The options of the service.
+    pub fn options(&self) -> &'a HttpOptions {
+        &self.service.shared.options
+    }
+
+    /// The settings of the registry.
+    pub fn settings(&self) -> &Settings {
+        self.registry.settings()
+    }
+
+    /// The time.
+    pub fn now(&self) -> SystemTime {
+        self.registry.store().runtime().clock.now()
+    }
+
+    /// As [`Registry::admit`], but the page queues with other pages and not with serializers. `usize::MAX` stands for long work
+    /// on texts that were admitted before.
+    pub async fn admit(&self, bytes: usize) {
+        if bytes > self.settings().long_work_bytes {
+            self.registry.admit_browsing().await;
+        }
+        if bytes != usize::MAX {
+            self.registry.admit(bytes).await;
+        }
+    }
+
+    /// The same visit, whose calls mean exactly the subjects that they name.
+    #[must_use]
+    pub fn without_aliases(&self) -> Self {
+        Self { registry: self.registry.without_aliases(), ..self.clone() }
+    }
+
+    /// The same visit, whose writes of a setting hold only if it still has this `ETag`, or with `None` if nothing is set.
+    #[must_use]
+    pub fn if_unchanged(&self, tag: Option<&str>) -> Self {
+        // A text that is no header value is no tag of ours, so it matches nothing.
+        let matches = |tag| (IF_MATCH, HeaderValue::from_str(tag).unwrap_or(HeaderValue::from_static("")));
+        Self { condition: Some(tag.map_or((IF_NONE_MATCH, HeaderValue::from_static("*")), matches)), ..self.clone() }
+    }
+
+    /// Calls a route as the visitor. `target` is a path with its query, without the base path.
+    pub fn call<'c>(
+        &'c self,
+        ui_user: &'c UiUser,
+        method: Method,
+        target: &'c str,
+        body: Bytes,
+    ) -> BoxFuture<'c, Response<Bytes>> {
+        Box::pin(async move {
+            let mut parts = self.parts(ui_user);
+            let Ok(uri) = Uri::try_from(format!("{}{target}", self.options().base_path)) else {
+                return self.refusal(&parts, RequestError::BadRequest("A name is too long".to_owned()));
+            };
+            (parts.method, parts.uri) = (method, uri);
+            parts.headers.extend(self.condition.clone());
+            let span = self.service.start_span(&parts.method, &parts.headers);
+            self.admit(body.len()).await;
+            let reply = self.service.reply(&parts, body, self.registry.clone(), &span).await;
+            self.admit(reply.len()).await;
+            span.end(reply.response(&parts, self.options()))
+        })
+    }
+
+    /// Sends the visitor through the gate. The error is the response that a call would get.
+    pub fn load_permissions<'c>(
+        &'c self,
+        ui_user: &'c UiUser,
+    ) -> BoxFuture<'c, Result<UiPermissions, Response<Bytes>>> {
+        Box::pin(async move {
+            let Some(gate) = &self.service.shared.gate else { return Ok(UiPermissions(self.registry.clone())) };
+            let (parts, judged) = (self.parts(ui_user), Mutex::new(self.registry.clone()));
+            let keep = |registry, _| {
+                *judged.lock().unwrap_or_else(PoisonError::into_inner) = registry;
+                std::future::ready(Ok(Reply::ok(media_type::PREFERRED, Bytes::new())))
+            };
+            gate.authorize(&parts, &self.registry, keep).await.map_err(|failure| self.refusal(&parts, failure))?;
+            Ok(UiPermissions(judged.into_inner().unwrap_or_else(PoisonError::into_inner)))
+        })
+    }
+
+    /// Checks a key: its id and its secret, or all of it as `secret`. The error is the response that a call would get, with its
+    /// [`Delay`](crate::protocol::reply::Delay).
+    pub fn sign_in<'c>(&'c self, id: &'c str, secret: &'c str) -> BoxFuture<'c, Result<UiUser, Response<Bytes>>> {
+        Box::pin(async move {
+            let parts = self.parts(&UiUser::Anonymous);
+            let shown = match &self.service.shared.gate {
+                Some(gate) => gate.sign_in(id, secret, &parts, self.registry.store()).await,
+                None => Err(RequestError::Open),
+            };
+            shown.map(UiUser::Key).map_err(|failure| self.refusal(&parts, failure))
+        })
+    }
+
+    /// The head of a call. Of the browser's request it has only what names request and address, so no credentials.
+    pub(crate) fn parts(&self, ui_user: &UiUser) -> Parts {
+        let (mut parts, ()) = Request::new(()).into_parts();
+        (parts.method, parts.uri) = (self.request.method.clone(), self.request.uri.clone());
+        for name in [request_id::NAME, HeaderName::from_static("x-forwarded-for")] {
+            for value in self.request.headers.get_all(&name) {
+                parts.headers.append(&name, value.clone());
+            }
+        }
+        parts.headers.insert(CONTENT_TYPE, HeaderValue::from_static(media_type::PREFERRED));
+        let address = self.request.extensions.get::<Peer>().and_then(|peer| peer.address);
+        parts.extensions.insert(Peer { address, ..Peer::default() });
+        parts.extensions.insert(ui_user.clone());
+        parts
+    }
+
+    fn refusal(&self, parts: &Parts, failure: RequestError) -> Response<Bytes> {
+        let mut parts = parts.clone();
+        // A response to HEAD would have no message.
+        parts.method = Method::POST;
+        self.service.refuse(&parts, failure, None).response(&parts, self.options())
+    }
+}

@@ -1,0 +1,70 @@
+//! The senders of events that a function accepts (`docs/operate/aws-access.md`, "Who can invoke the functions").
+
+use crate::event::EventSource;
+use registrar_http::AccessMode;
+use registrar_settings::declared;
+use serde_json::Value;
+use strum::{Display, EnumString, VariantArray};
+
+/// A list of fronts, separated by commas.
+pub(crate) const VARIABLE: &str = declared::REGISTRAR_FRONTS.name();
+
+/// A sender of events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub enum AcceptedSource {
+    /// A REST API of API Gateway.
+    RestApi,
+    /// The URL of the function.
+    FunctionUrl,
+    /// An application load balancer.
+    LoadBalancer,
+    /// The subscription of the read function's log.
+    KeyUseLog,
+    /// The schedule by which audit events are copied.
+    AuditSchedule,
+}
+
+impl AcceptedSource {
+    /// Returns `None` for an HTTP API, which is never served.
+    pub(crate) fn of(source: EventSource) -> Option<Self> {
+        match source {
+            EventSource::Rest => Some(Self::RestApi),
+            EventSource::FunctionUrl => Some(Self::FunctionUrl),
+            EventSource::Alb => Some(Self::LoadBalancer),
+            EventSource::HttpApi => None,
+        }
+    }
+
+    /// Returns each front of which the event has a member that no other front sends. An event of AWS has one.
+    pub(crate) fn marked_in(event: &Value) -> impl Iterator<Item = Self> {
+        let context = &event["requestContext"];
+        Self::VARIANTS.iter().copied().filter(move |front| match front {
+            Self::RestApi => !context["identity"].is_null(),
+            Self::FunctionUrl => !context["http"].is_null() || !event["rawPath"].is_null(),
+            Self::LoadBalancer => !context["elb"].is_null(),
+            Self::KeyUseLog => !event["awslogs"].is_null(),
+            Self::AuditSchedule => event["source"] == "aws.events" && event["detail-type"] == "Scheduled Event",
+        })
+    }
+}
+
+/// Reads the value of [`VARIABLE`]. `writes` says whether the function may write the table.
+pub(crate) fn parse(value: &str, mode: AccessMode, writes: bool) -> Result<Vec<AcceptedSource>, String> {
+    let front = |name: &str| match name.parse() {
+        Ok(AcceptedSource::FunctionUrl | AcceptedSource::LoadBalancer)
+            if matches!(mode, AccessMode::Iam | AccessMode::Authorizer) =>
+        {
+            Err(format!("{VARIABLE}: {name} needs REGISTRAR_ACCESS=keys"))
+        }
+        Ok(AcceptedSource::KeyUseLog | AcceptedSource::AuditSchedule) if !writes => {
+            Err(format!("{VARIABLE}: {name} is only for the write function, and not for a replica"))
+        }
+        Ok(front) => Ok(front),
+        Err(_) => {
+            let names: Vec<_> = AcceptedSource::VARIANTS.iter().map(AcceptedSource::to_string).collect();
+            Err(format!("{VARIABLE}: '{name}' is not one of {}", names.join(", ")))
+        }
+    };
+    value.split(',').map(str::trim).map(front).collect()
+}

@@ -1,0 +1,73 @@
+//! How long a page may become. The parts whose length depends on stored data or on a form share one budget for each request.
+//!
+//! The rest of a page has lists of a fixed length and names of a bounded length, and fits beside them.
+
+use http::header::ACCEPT_ENCODING;
+use registrar_http::{ResponseLimit, UiRequest};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+/// Most bytes of a page, which is about what a Lambda function can send.
+pub(crate) const MAX_PAGE_BYTES: usize = 6_000_000;
+
+/// The bytes that are left.
+pub(crate) struct ByteBudget(AtomicUsize);
+
+impl ByteBudget {
+    /// A front may take less than a whole page, unless that is compressed.
+    pub(crate) fn of(ui_request: &UiRequest<'_>) -> Self {
+        let request = ui_request.request();
+        let mut encodings = request.headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
+        let is_compressed = ui_request.options().gzip && encodings.any(|names| names.contains("gzip"));
+        let limit = request.extensions.get::<ResponseLimit>().filter(|_| !is_compressed);
+        let page = limit.map_or(MAX_PAGE_BYTES, |limit| limit.0.min(MAX_PAGE_BYTES));
+        Self((page - page / 6).into())
+    }
+
+    pub(crate) fn left(&self) -> usize {
+        self.0.load(Relaxed)
+    }
+
+    /// Takes so many bytes, if they are left.
+    pub(crate) fn take(&self, bytes: usize) -> bool {
+        self.0.fetch_update(Relaxed, Relaxed, |left| left.checked_sub(bytes)).is_ok()
+    }
+
+    /// Takes room for as much of a text as fits, and returns that start of it.
+    pub(crate) fn take_start<'t>(&self, text: &'t str) -> &'t str {
+        let (left, mut used) = (self.left(), 0);
+        let overflows = |byte| {
+            used += escaped_byte(byte);
+            used > left
+        };
+        let start = &text[..text.floor_char_boundary(text.bytes().position(overflows).unwrap_or(text.len()))];
+        if self.take(of_text(start)) { start } else { "" }
+    }
+}
+
+/// Returns the room that a text takes once it is escaped.
+pub(crate) fn of_text(text: &str) -> usize {
+    text.bytes().map(escaped_byte).sum()
+}
+
+/// Returns the room that markup takes.
+pub(crate) fn of_markup(markup: &str) -> usize {
+    markup.bytes().map(sent_byte).sum()
+}
+
+fn escaped_byte(byte: u8) -> usize {
+    match byte {
+        b'"' => "&quot;".len(),
+        b'&' => "&amp;".len(),
+        b'<' | b'>' => "&lt;".len(),
+        other => sent_byte(other),
+    }
+}
+
+/// Lambda sends a page as a string of JSON.
+fn sent_byte(byte: u8) -> usize {
+    match byte {
+        b'"' | b'\\' | b'\n' | b'\r' | b'\t' => 2,
+        ..b' ' => r"\u0000".len(),
+        _ => 1,
+    }
+}

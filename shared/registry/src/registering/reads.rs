@@ -1,0 +1,181 @@
+//! The second read of a registration, after the head: all that the decision and the transaction rest on, in one round
+//! trip (a batch and a query side by side if every version counts).
+
+use super::registration::{FirstLookup, Registration};
+use crate::Registry;
+use crate::retry::{Abort, confirm};
+use futures_util::future::try_join;
+use registrar_model::{Level, SchemaId, Sha256Hash, Version};
+use registrar_store::{ContentIds, FetchedItems, Key, Lookup, ProtocolStep, VersionRow};
+
+/// What the decision about a registration rests on.
+#[derive(Debug)]
+pub(crate) struct RegistrationReads {
+    pub(crate) lookup: Option<Lookup>,
+    /// Live versions to compare with, oldest first.
+    pub(crate) earlier_versions: Vec<VersionRow>,
+    /// The latest live version, unless the head shows none.
+    pub(crate) latest: Option<VersionRow>,
+    /// The hash of the version that the new one follows, or writes over.
+    pub(crate) before: Option<Sha256Hash>,
+    pub(crate) ids: ContentIds,
+    /// Soft-deleted versions with the id of the new one, which replaces those that nothing refers to.
+    pub(crate) replaced: Vec<VersionRow>,
+    /// The hash of the content that an import's id has already, or the id that an earlier attempt has drawn.
+    pub(crate) taken_by: Option<Sha256Hash>,
+    /// The version that an import writes over.
+    pub(crate) overwritten: Option<VersionRow>,
+}
+
+impl Registry {
+    /// Adds metadata and rules, and reads what the decision rests on. An import is stored as it was given.
+    pub(super) async fn inherit_and_read_versions(
+        &self,
+        registration: &mut Registration<'_>,
+    ) -> Result<RegistrationReads, Abort> {
+        if registration.import.is_some() {
+            return self.read_for_registration(registration).await;
+        }
+        if !registration.needs_latest() {
+            registration.populate(None)?;
+            return self.read_for_registration(registration).await;
+        }
+        let mut reads = self.read_for_registration(registration).await?;
+        let disabled = self.disabled_predecessor(&registration.state.subject, &registration.state.head).await?;
+        let latest = match (disabled, reads.latest.take()) {
+            (Some(row), _) => row.content,
+            (None, Some(mut row)) => {
+                self.fill_content(registration.state.subject.context(), &mut row).await?;
+                row.content
+            }
+            (None, None) => None,
+        };
+        if registration.populate(latest.as_ref())? {
+            reads = self.read_for_registration(registration).await?;
+        }
+        Ok(reads)
+    }
+
+    /// Reads the evidence. It is a conflict if something shows that the head is no longer current.
+    pub(super) async fn read_for_registration(
+        &self,
+        registration: &Registration<'_>,
+    ) -> Result<RegistrationReads, Abort> {
+        let keys = registration.keys();
+        if registration.reads_all() {
+            let all = self.store.versions(&registration.state.subject);
+            let (fetched, all) = try_join(self.store.fetch(keys), all).await?;
+            return self.reads(registration, &fetched, Some(all));
+        }
+        let fetched = self.store.fetch(keys).await?;
+        self.reads(registration, &fetched, None)
+    }
+
+    /// The evidence in the items that were read; `all` are the rows of the subject, if every version counts.
+    fn reads(
+        &self,
+        registration: &Registration<'_>,
+        fetched: &FetchedItems,
+        all: Option<Vec<VersionRow>>,
+    ) -> Result<RegistrationReads, Abort> {
+        let Registration { state, candidate, version, .. } = registration;
+        let (subject, head, hash) = (&state.subject, &state.head, candidate.keys.hash);
+        let context = subject.context();
+        self.store.check_ids(fetched)?;
+        let lookup = fetched.lookup(subject, candidate.keys.equality)?;
+        // Another writer wrote the row if it is newer than the head, or not the one that was read before.
+        let is_new =
+            |lookup: &Lookup| lookup.created_at_revision > head.revision || registration.is_registered_since(lookup);
+        confirm(self.store.confirms(ProtocolStep::LookupAgain, !lookup.as_ref().is_some_and(is_new)))?;
+        let earlier_versions = self.earlier_versions_among(registration, fetched, all.as_deref())?;
+        let latest = match registration.latest() {
+            Some(latest) => Some(fetched.version(subject, latest)?.ok_or(Abort::Conflict)?),
+            None => None,
+        };
+        confirm(latest.as_ref().is_none_or(|row| !row.state.is_disabled()))?;
+        let ids = ContentIds::read(fetched, subject, hash, registration.import)?;
+        let taken_by = registration.claimed_id().map(|id| fetched.schema_hash(context, id)).transpose()?.flatten();
+        let overwritten = if registration.import.is_some() { fetched.version(subject, *version)? } else { None };
+        let candidates = match (all, &lookup) {
+            (Some(rows), _) => rows,
+            (None, Some(lookup)) => fetched.version(subject, lookup.version)?.into_iter().collect(),
+            (None, None) => Vec::new(),
+        };
+        let id = registration.import.or(ids.current());
+        let replaced = candidates
+            .into_iter()
+            .filter(|row| Some(row.id) == id && row.version < *version && !row.is_live(head))
+            .filter(|row| row.hash == hash && row.created_at_revision <= head.revision)
+            .collect();
+        let before = overwritten.as_ref().or(latest.as_ref()).map(|row| row.hash);
+        Ok(RegistrationReads { lookup, earlier_versions, latest, before, ids, replaced, taken_by, overwritten })
+    }
+
+    fn earlier_versions_among(
+        &self,
+        registration: &Registration<'_>,
+        fetched: &FetchedItems,
+        all: Option<&[VersionRow]>,
+    ) -> Result<Vec<VersionRow>, Abort> {
+        let Registration { state, config, .. } = registration;
+        let head = &state.head;
+        if registration.compares_all() && head.live > 0 {
+            let live = all.unwrap_or_default().iter().filter(|row| row.is_live(head)).cloned().collect();
+            return self.snapshot(head, live, false);
+        }
+        let compares = registration.compares && (config.level != Level::None || config.validate_fields);
+        match registration.latest().filter(|_| compares) {
+            Some(latest) => Ok(vec![fetched.version(&state.subject, latest)?.ok_or(Abort::Conflict)?]),
+            None => Ok(Vec::new()),
+        }
+    }
+}
+
+impl Registration<'_> {
+    fn compares_all(&self) -> bool {
+        self.compares && self.config.compares_all()
+    }
+
+    fn reads_all(&self) -> bool {
+        let live = self.state.head.live > 0;
+        (self.compares_all() && live) || self.lookup.row().is_some_and(|lookup| lookup.several)
+    }
+
+    /// The latest live version, for the comparison and for its metadata and rules.
+    fn latest(&self) -> Option<Version> {
+        self.state.head.latest.filter(|_| self.state.head.live > 0 && self.import.is_none())
+    }
+
+    fn keys(&self) -> Vec<Key> {
+        let subject = &self.state.subject;
+        let context = subject.context();
+        let hash = self.candidate.keys.hash;
+        let version = |version: Version| Key::Version(subject.clone(), version);
+        let mut keys = ContentIds::keys(subject, hash, self.import);
+        keys.push(Key::Lookup(subject.clone(), self.candidate.keys.equality));
+        keys.push(Key::Layout);
+        keys.extend(self.latest().map(version));
+        keys.extend(self.lookup.row().map(|lookup| version(lookup.version)));
+        keys.extend(self.import.map(|_| version(self.version)));
+        keys.extend(self.claimed_id().map(|id| Key::Schema(context.clone(), id)));
+        keys
+    }
+
+    /// The id that an import names, or that an earlier attempt has drawn.
+    fn claimed_id(&self) -> Option<SchemaId> {
+        self.import.or_else(|| self.reservations.drawn())
+    }
+
+    /// Whether the lookup row shows that the content was registered since it was first read. A live row that was there
+    /// before was passed over on purpose: the request names a version, or its metadata differ.
+    fn is_registered_since(&self, lookup: &Lookup) -> bool {
+        let FirstLookup::Read(first) = &self.lookup else { return false };
+        let first = first.as_ref();
+        let is_other = first.is_none_or(|first| first.version != lookup.version);
+        let head = &self.state.head;
+        let is_live = lookup.is_live(head) && self.import.is_none();
+        let is_new =
+            first.is_none_or(|first| first.created_at_revision != lookup.created_at_revision || !first.is_live(head));
+        (is_other && lookup.hash == self.candidate.keys.hash) || (is_live && is_new)
+    }
+}

@@ -1,0 +1,260 @@
+//! Reads earlier versions from the commits before the base revision.
+//!
+//! Most checks need none. A changed schema needs them in three cases:
+//!
+//! | Case | What is read |
+//! |---|---|
+//! | `lint`, or a transitive level | every version |
+//! | its version in the base revision is invalid | the last valid version |
+//! | the base revision lacks it | the last version of a deleted file, which a registry still has |
+//!
+//! One `git log` names the files of each commit. The commits are then visited from the newest, and a [`Trail`] for each schema
+//! says which of them matter. Listing a commit's tree is the expensive step, so it is avoided where a file's own text suffices.
+//!
+//! For example, a change adds `v3/cluster.proto`, and `v2/cluster.proto` was deleted long ago after 300 edits. The deletion makes
+//! that file a candidate. Its last version declares other types, so it is dropped, and the other 299 are never read.
+
+use super::history::{Comparison, History, Purpose};
+use super::pairing::pair;
+use super::repair::{check_valid, has_valid_version};
+use crate::git::{Commit, Edit, Repository};
+use crate::input::Syntax;
+use crate::search::{Entry, FileSearch, SchemaKey, SchemaSet};
+use crate::text::{LinkedSchema, SchemaText};
+use crate::tree::{decode, is_no_text, real_path, relative, unreadable};
+use registrar_client::Error;
+use registrar_model::SchemaType;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound::{Included, Unbounded};
+use std::path::{Path, PathBuf};
+
+/// Adds the versions before a revision to the histories that need them.
+pub(super) struct HistoryReader<'a> {
+    pub(super) search: &'a FileSearch,
+    pub(super) repository: &'a Repository,
+    pub(super) revision: &'a str,
+    /// The paths of the command, and the old places of files that have moved there.
+    pub(super) paths: Vec<PathBuf>,
+    pub(super) purpose: Purpose,
+}
+
+/// Where older commits may have versions of one schema.
+#[derive(Default)]
+struct Trail {
+    /// The paths that the schema is known to have had.
+    files: BTreeSet<PathBuf>,
+    /// The files that its versions import. A change of one makes another version.
+    imports: BTreeSet<PathBuf>,
+    /// Deleted files that it may have come from. The last version of each decides that.
+    candidates: BTreeSet<PathBuf>,
+}
+
+impl Trail {
+    /// The path that a commit changes may be a link to a folder, or a submodule.
+    fn is_affected_by(&self, path: &Path) -> bool {
+        [&self.files, &self.imports, &self.candidates].iter().any(|files| {
+            files.range::<Path, _>((Included(path), Unbounded)).next().is_some_and(|file| file.starts_with(path))
+        })
+    }
+
+    /// A commit that adds the file may have renamed any file that it deletes. A file that is new today may also have been
+    /// deleted in another folder.
+    fn add_candidates(&mut self, commit: &Commit, history: &History) {
+        let may_rename = commit.files_with(Edit::Added).any(|file| self.files.contains(file));
+        let is_namesake =
+            |file: &Path| history.earlier.is_empty() && file.file_stem() == history.new.own.path().file_stem();
+        self.candidates
+            .extend(commit.files_with(Edit::Deleted).filter(|file| may_rename || is_namesake(file)).cloned());
+    }
+}
+
+impl HistoryReader<'_> {
+    pub(super) fn add_versions(mut self, comparison: &mut Comparison) -> Result<(), Error> {
+        let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        let mut trails = self.start_trails(comparison, &roots)?;
+        let histories = &comparison.histories;
+        // A shallow clone is enough for a new file, so that the usual checkout of CI can add one.
+        if histories.values().any(|history| self.purpose.needs_all_versions(history))
+            || trails.keys().any(|key| !histories[key].earlier.is_empty())
+        {
+            self.repository.check_not_shallow()?;
+        }
+        if trails.is_empty() {
+            return Ok(());
+        }
+        for commit in self.repository.history(self.revision, &roots)? {
+            self.visit(&commit, &mut trails, comparison)?;
+            if trails.is_empty() {
+                break;
+            }
+            if commit.files_with(Edit::Deleted).next().is_some() {
+                for (key, trail) in &mut trails {
+                    trail.add_candidates(&commit, &comparison.histories[key]);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn start_trails(
+        &mut self,
+        comparison: &Comparison,
+        roots: &[PathBuf],
+    ) -> Result<BTreeMap<SchemaKey, Trail>, Error> {
+        let mut trails = BTreeMap::new();
+        let mut importers = BTreeSet::new();
+        for (key, history) in &comparison.histories {
+            let is_declared_new = history.earlier.is_empty() && comparison.former.contains_key(key);
+            if history.is_unchanged || is_declared_new || !self.needs_more(history) {
+                continue;
+            }
+            let old_files = history.earlier.iter().map(|old| old.own.path().to_owned());
+            importers.extend(old_files.clone().filter(|file| !self.needs_no_imports(file)));
+            let files = old_files.chain([history.new.own.path().to_owned()]).collect();
+            trails.insert(key.clone(), Trail { files, ..Trail::default() });
+        }
+        let files = trails.values().flat_map(|trail| &trail.files);
+        let outside: BTreeSet<_> =
+            files.filter(|file| !roots.iter().any(|root| file.starts_with(root))).cloned().collect();
+        self.paths.splice(..0, outside);
+        if !importers.is_empty() {
+            // Only the reader knows the imports of IDL, which a linked schema has inside its text.
+            let imports = self.read_linked(self.revision, &importers)?.imported;
+            for trail in trails.values_mut().filter(|trail| !trail.files.is_disjoint(&importers)) {
+                trail.imports.clone_from(&imports);
+            }
+        }
+        Ok(trails)
+    }
+
+    fn needs_more(&self, history: &History) -> bool {
+        self.purpose.needs_all_versions(history) || (!has_valid_version(history) && history.new.parsed().is_ok())
+    }
+
+    /// The lint rules of Protobuf judge each file alone.
+    fn needs_no_imports(&self, file: &Path) -> bool {
+        self.purpose == Purpose::Lint && Syntax::of(file) == Some(Syntax::Protobuf)
+    }
+
+    /// Adds the versions that a commit has made, and ends the trails of the schemas that need no more.
+    fn visit(
+        &self,
+        commit: &Commit,
+        trails: &mut BTreeMap<SchemaKey, Trail>,
+        comparison: &mut Comparison,
+    ) -> Result<(), Error> {
+        // 1. Find the schemas that the commit concerns. A deletion makes no version.
+        let mut concerned = SchemaSet::default();
+        let mut changed = BTreeSet::new();
+        let mut wanted = BTreeSet::new();
+        for (key, trail) in &*trails {
+            let files = commit.files.iter().filter(|(edit, file)| *edit != Edit::Deleted && trail.is_affected_by(file));
+            let files: Vec<_> = files.map(|(_, file)| file).collect();
+            if !files.is_empty() {
+                changed.extend(files);
+                wanted.extend(trail.files.iter().chain(&trail.candidates).cloned());
+                concerned.entries.insert(key.clone(), comparison.new.entries[key].clone());
+            }
+        }
+        if changed.is_empty() {
+            return Ok(());
+        }
+
+        // 2. Read their files, without the tree if that is enough. The newest valid version always needs its imports.
+        let has_base = |key: &SchemaKey| has_valid_version(&comparison.histories[key]);
+        let old = match self.read_alone(commit, &changed)? {
+            Some(old)
+                if changed.iter().all(|file| self.needs_no_imports(file)) && concerned.entries.keys().all(has_base) =>
+            {
+                old
+            }
+            Some(old) if is_unrelated(&old, &concerned, comparison) => old,
+            _ => self.read_linked(&commit.id, &wanted)?,
+        };
+
+        // 3. Give each schema its versions, and drop the candidates that have turned out to be other schemas.
+        for (key, old_keys) in match_versions(&old, &concerned, comparison) {
+            let Some((trail, history)) = trails.get_mut(key).zip(comparison.histories.get_mut(key)) else { continue };
+            trail.candidates.retain(|file| !changed.contains(file) || is_unreadable(&old, file));
+            for old_key in old_keys {
+                trail.files.insert(old_key.0.clone());
+                if !self.needs_no_imports(&old_key.0) {
+                    trail.imports.extend(old.imported.iter().cloned());
+                }
+                self.add_version(history, &old.entries[old_key].schema);
+            }
+            if !self.needs_more(history) {
+                trails.remove(key);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_version(&self, history: &mut History, version: &LinkedSchema) {
+        let is_known = history.earlier.iter().any(|known| self.purpose.sees_no_change(known, version));
+        if !is_known && (self.purpose.needs_all_versions(history) || check_valid(version, &history.new).is_ok()) {
+            history.earlier.push_front(version.clone());
+        }
+    }
+
+    /// Reads files of a commit without their imports. Returns `None` unless all are plain Protobuf or Avro files.
+    fn read_alone(&self, commit: &Commit, files: &BTreeSet<&PathBuf>) -> Result<Option<SchemaSet>, Error> {
+        let mut set = SchemaSet::default();
+        let here = real_path(Path::new("."))?;
+        for &file in files {
+            let Some(syntax @ (Syntax::Protobuf | Syntax::Avro)) = Syntax::of(file) else { return Ok(None) };
+            let Some(blob) = commit.written.get(file) else { return Ok(None) };
+            let text = match self.repository.content(blob).and_then(|bytes| decode(file, &bytes)) {
+                Err(error) if is_no_text(&error) => continue,
+                content => content.map_err(|error| unreadable(file, &error))?.into_text(),
+            };
+            let own = SchemaText::new(format!("git:{}:{}", commit.id, relative(file, &here)), syntax.language(), text);
+            // It may be a saved response, which only the full reader unpacks.
+            if own.schema_type == SchemaType::Avro && own.record_name().is_none() {
+                return Ok(None);
+            }
+            set.entries.insert((file.clone(), None), Entry::of(LinkedSchema::new(own.into(), Vec::new())));
+        }
+        Ok(Some(set))
+    }
+
+    /// Lists the tree of a revision, and reads these files with their imports.
+    fn read_linked(&self, revision: &str, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Error> {
+        self.search.all_at(self.repository, revision, &self.paths, Some(files))
+    }
+}
+
+/// Returns the keys in `old` of the versions of each concerned schema.
+fn match_versions<'a>(
+    old: &'a SchemaSet,
+    concerned: &'a SchemaSet,
+    comparison: &Comparison,
+) -> Vec<(&'a SchemaKey, Vec<&'a SchemaKey>)> {
+    let mut pairs = pair(concerned, old, &comparison.former, false);
+    let mut matches = Vec::new();
+    for (key, entry) in &concerned.entries {
+        let mut old_keys = pairs.remove(key).unwrap_or_default();
+        // Without a rule, another record at the path of a deleted one has another subject.
+        if comparison.histories[key].earlier.is_empty() && entry.subjects.is_empty() {
+            old_keys.retain(|old_key| old.entries[*old_key].schema.own.record_name() == entry.schema.own.record_name());
+        }
+        matches.push((key, old_keys));
+    }
+    matches
+}
+
+/// Returns whether texts without their imports already show that they are no versions of the concerned schemas. They cannot
+/// show that for a schema whose subject a rule names, or whose import they may be.
+fn is_unrelated(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
+    concerned
+        .entries
+        .iter()
+        .all(|(key, entry)| entry.subjects.is_empty() && comparison.histories[key].earlier.is_empty())
+        && match_versions(old, concerned, comparison).iter().all(|(_, old_keys)| old_keys.is_empty())
+}
+
+/// A file with a syntax error does not show which schema it is, so its version before decides.
+fn is_unreadable(set: &SchemaSet, file: &Path) -> bool {
+    let entry = set.entries.get(&(file.to_owned(), None));
+    entry.is_some_and(|entry| entry.schema.own.links.defined.is_empty() && entry.schema.parsed().is_err())
+}

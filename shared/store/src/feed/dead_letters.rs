@@ -1,0 +1,60 @@
+//! Dead letters: copies of the changes that a receiver has not taken. They never expire.
+
+use super::entry::FeedEntry;
+use super::key::{letters_pk, position_sk};
+use crate::table::attributes::{Attributes, number, text};
+use crate::table::{Change, Item, Range, TransactionOutcome};
+use crate::versions::row::WRITTEN;
+use crate::{Key, Plan, PlanName, Store, StoreError};
+
+const ERROR: &str = "error";
+
+/// A change whose delivery was given up.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DeadLetter {
+    /// The change.
+    pub entry: FeedEntry,
+    /// Why the last attempt failed.
+    pub error: String,
+    /// When that was, in milliseconds since the epoch.
+    pub failed: u64,
+}
+
+impl DeadLetter {
+    fn decode(item: &Item) -> Result<Self, StoreError> {
+        let attributes = Attributes::of(item);
+        let (error, failed) = (attributes.text(ERROR)?.to_owned(), attributes.number(WRITTEN)?);
+        Ok(Self { entry: FeedEntry::decode(item)?, error, failed })
+    }
+}
+
+impl Store {
+    /// Stores a dead letter of a consumer, or replaces that of the same change.
+    pub async fn put_dead_letter(&self, consumer: &str, letter: &DeadLetter) -> Result<(), StoreError> {
+        let mut item = letter.entry.attributes();
+        item.extend([(ERROR, text(letter.error.clone())), (WRITTEN, number(letter.failed))]);
+        let key = Key::DeadLetter(consumer.to_owned(), letter.entry.cursor.position);
+        self.update(key, Change::Put(item), None).await?;
+        Ok(())
+    }
+
+    /// The dead letters of a consumer after a position, in the order of the feed. There are no more if they are fewer than `limit`.
+    pub async fn dead_letters(&self, consumer: &str, after: u64, limit: usize) -> Result<Vec<DeadLetter>, StoreError> {
+        let range =
+            Range { after: Some(position_sk(after)), limit: Some(limit), ..Range::all(letters_pk(consumer), "") };
+        self.query(range).await?.iter().take(limit).map(DeadLetter::decode).collect()
+    }
+
+    /// Removes up to 90 dead letters in one transaction.
+    pub async fn remove_dead_letters(&self, consumer: &str, letters: &[DeadLetter]) -> Result<(), StoreError> {
+        let mut plan = Plan::new(PlanName::Clear);
+        for letter in letters {
+            plan.push(Key::DeadLetter(consumer.to_owned(), letter.entry.cursor.position), Change::Delete, Vec::new());
+        }
+        let mut budget = self.retry_budget();
+        while self.commit(plan.clone()).await? == TransactionOutcome::Conflict {
+            budget.conflict("remove dead letters").await?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,120 @@
+//! A subject and its settings as an operation has read them, and the writes that every transaction on it makes.
+
+use super::directory::{ALIAS, STATE, state_of};
+use super::head::{APART, CONFIG, Head, MODE, REVISION};
+use crate::Layout;
+use crate::protocol::key::{Key, Scope};
+use crate::protocol::plan::{Guard, GuardName, Plan};
+use crate::settings::item::SettingsItem;
+use crate::table::attributes::{number, text};
+use crate::table::{Change, Condition, Edit};
+use registrar_model::{Subject, Version};
+
+/// One copy of a scope's settings as it was read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SettingsSeen {
+    /// Which scope.
+    pub scope: Scope,
+    /// Which of its copies.
+    pub copy: u8,
+    /// Its revision.
+    pub revision: u64,
+    layout: Option<Layout>,
+    held_until: u64,
+    has_feed: bool,
+}
+
+impl SettingsSeen {
+    /// The copy that was read as `item`.
+    pub fn new(scope: Scope, copy: u8, item: &SettingsItem) -> Self {
+        Self {
+            scope,
+            copy,
+            revision: item.revision,
+            layout: item.layout,
+            held_until: item.held_until,
+            has_feed: item.has_feed,
+        }
+    }
+
+    /// Makes the transaction depend on these settings.
+    pub(crate) fn check(&self, plan: &mut Plan) {
+        let guard = Guard::new(GuardName::SettingsRevision, Condition::Counts(REVISION, self.revision));
+        plan.push(Key::Settings(self.scope.clone(), self.copy), Change::Check, vec![guard]);
+        plan.layout = plan.layout.or(self.layout);
+        plan.held_until = plan.held_until.max(self.held_until);
+        if self.scope == Scope::Shared {
+            plan.has_feed = Some(self.has_feed);
+        }
+    }
+}
+
+/// A subject as an operation read it. The transaction depends on it.
+#[derive(Clone, Copy, Debug)]
+pub struct SubjectSnapshot<'a> {
+    /// The subject.
+    pub subject: &'a Subject,
+    /// Its head.
+    pub head: &'a Head,
+    /// The settings consulted.
+    pub settings: &'a [SettingsSeen],
+}
+
+impl SubjectSnapshot<'_> {
+    /// The most actions that the feed adds to the transaction.
+    pub fn feed_actions(&self) -> usize {
+        if self.settings.iter().any(|seen| seen.has_feed) { crate::feed::MOST_ACTIONS } else { 0 }
+    }
+
+    /// The revision of the head after the transaction.
+    pub(crate) fn next_revision(&self) -> u64 {
+        self.head.revision + 1
+    }
+
+    /// Writes the head, under the condition that it is as it was read, together with all settings consulted.
+    pub(crate) fn write_head(&self, plan: &mut Plan, edits: Vec<Edit>, guards: Vec<Guard>) {
+        self.write_only_head(plan, edits, guards);
+        self.settings.iter().for_each(|seen| seen.check(plan));
+    }
+
+    /// As [`SubjectSnapshot::write_head`], without the settings: for a transaction on several subjects, which may share them.
+    pub(crate) fn write_only_head(&self, plan: &mut Plan, mut edits: Vec<Edit>, mut guards: Vec<Guard>) {
+        plan.counts.change_head(self.head, &edits);
+        edits.push(Edit::Set(REVISION, number(self.next_revision())));
+        guards.push(Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, self.head.revision)));
+        plan.push(Key::Head(self.subject.clone()), Change::Update(edits), guards);
+    }
+
+    /// With its last version a subject loses its settings (rest-api.md §6.7). Returns the changes of the head.
+    pub(crate) fn drop_settings(&self, plan: &mut Plan) -> [Edit; 4] {
+        if self.head.config_apart {
+            plan.push(Key::SubjectConfig(self.subject.clone()), Change::Delete, Vec::new());
+        }
+        [CONFIG, APART, ALIAS, MODE].map(Edit::Remove)
+    }
+
+    /// Shows the subject in the lists as having `live` versions and this latest one, unless they show it so already.
+    pub(crate) fn list_as(&self, plan: &mut Plan, live: u64, latest: Option<Version>) {
+        if state_of(live, latest) != state_of(self.head.live, self.head.latest) {
+            let edit = Edit::Set(STATE, text(state_of(live, latest)));
+            plan.push(Key::Directory(self.subject.clone()), Change::Update(vec![edit]), Vec::new());
+        }
+    }
+
+    /// Removes the subject's versions from the lists. The entry stays if the subject has a mode or an alias.
+    pub(crate) fn unlist_versions(&self, plan: &mut Plan) {
+        if self.head.mode.is_none() && self.head.alias().is_none() {
+            return self.unlist(plan);
+        }
+        plan.push(Key::Directory(self.subject.clone()), Change::Update(vec![Edit::Remove(STATE)]), Vec::new());
+    }
+
+    pub(crate) fn unlist(&self, plan: &mut Plan) {
+        plan.push(Key::Directory(self.subject.clone()), Change::Delete, Vec::new());
+    }
+}
+
+/// Sets a version attribute, or removes it.
+pub(crate) fn set_version(name: &'static str, version: Option<Version>) -> Edit {
+    version.map_or(Edit::Remove(name), |version| Edit::Set(name, number(version.get())))
+}
