@@ -18,7 +18,8 @@ pub(super) async fn load(profile: &Profile) -> Result<SdkConfig, String> {
     if config.region().is_some() {
         return Ok(config);
     }
-    let (region, setting) = (AwsEndpoint::DEFAULT_REGION, profile.name_of(Setting::Sigv4Region));
+    let region = AwsEndpoint::DEFAULT_REGION;
+    let setting = profile.name_of(Setting::Sigv4Region);
     note(&format!(
         "warning: no AWS region is set, so {region} is used; set AWS_REGION, a region in the AWS profile, or {setting}"
     ));

@@ -97,7 +97,8 @@ fn client_certificate(profile: &Profile) -> Result<Option<CertifiedKey>, String>
     if profile.get(Setting::ClientCertFile).or(profile.get(Setting::ClientKeyFile)).is_none() {
         return Ok(None);
     }
-    let (chain, key) = (profile.required(Setting::ClientCertFile)?, profile.required(Setting::ClientKeyFile)?);
+    let chain = profile.required(Setting::ClientCertFile)?;
+    let key = profile.required(Setting::ClientKeyFile)?;
     // The error of the parser may quote the key.
     let secret = PrivateKeyDer::from_pem_slice(&read_secret_file(Path::new(key))?)
         .map_err(|_| format!("{key} is not a PEM file of a private key without a password"))?;

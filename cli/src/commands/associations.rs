@@ -80,7 +80,8 @@ enum AssociationsCommand {
 
 impl Associations {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
+        let client = self.server.open().await?;
+        let output = self.server.output;
         let listed = match self.command {
             AssociationsCommand::List { id: Some(id), .. } => associations::by_id(id),
             AssociationsCommand::List { subject: Some(subject), .. } => associations::by_subject(subject),

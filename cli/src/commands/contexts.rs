@@ -51,7 +51,8 @@ enum ContextsCommand {
 
 impl Contexts {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
+        let client = self.server.open().await?;
+        let output = self.server.output;
         match self.command {
             None | Some(ContextsCommand::List) => output.list(client.list(calls::contexts()).await?),
             Some(ContextsCommand::Get { name }) => output.members(&client.extension(calls::context(name)).await?),

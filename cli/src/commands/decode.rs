@@ -48,7 +48,8 @@ impl Decode {
     }
 
     fn decode(&self, runtime: &Handle) -> Result<(), Failure> {
-        let (id_table, output) = (self.id_table.as_deref().map(read_id_table).transpose()?, self.server.output);
+        let id_table = self.id_table.as_deref().map(read_id_table).transpose()?;
+        let output = self.server.output;
         let mut schema = self.schema.clone();
         if schema.may_name_version() {
             runtime.block_on(async { schema.split_version(&self.server.open().await?).await })?;

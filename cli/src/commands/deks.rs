@@ -106,7 +106,8 @@ struct DekName {
 
 impl Deks {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
+        let client = self.server.open().await?;
+        let output = self.server.output;
         let call = match self.command {
             DeksCommand::List { kek, deleted } => {
                 return output.list(client.list(keys::dek_subjects(kek).flag("deleted", deleted)).await?);

@@ -38,7 +38,8 @@ pub(crate) struct Delete {
 
 impl Delete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, subject) = (self.server.open().await?.uncounted(), &self.subject);
+        let client = self.server.open().await?.uncounted();
+        let subject = &self.subject;
         self.alias.check(&client, subject).await?;
         if let Some(count) = self.keep_last {
             return self.prune(&client, count.get()).await;
@@ -91,7 +92,8 @@ impl Delete {
             Ok((subject, version))
                 if subject != self.subject && matches!(failure.exit, Exit::NotFound | Exit::Denied) =>
             {
-                let (why, subject) = (failure.message.trim_end_matches('.'), subject.to_string());
+                let why = failure.message.trim_end_matches('.');
+                let subject = subject.to_string();
                 failure.exit.because(format!(
                     "{why}; to delete one version, write `{} --version {version}`",
                     shell_word(&subject)
@@ -140,7 +142,8 @@ fn confirm(what: &str, question: &str) -> Result<(), Failure> {
     if !std::io::stdin().is_terminal() {
         return Err(Exit::Usage.because(format!("{what} needs --yes if there is no terminal to ask on")));
     }
-    let (question, mut response) = (registrar_text::printable_line(question), String::new());
+    let question = registrar_text::printable_line(question);
+    let mut response = String::new();
     write!(std::io::stderr(), "{question} [y/N] ")
         .and_then(|()| std::io::stdin().read_line(&mut response))
         .map_err(|error| format!("cannot ask: {error}"))?;

@@ -41,12 +41,16 @@ pub(crate) struct Diff {
 impl Diff {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let search = self.sources.search(self.new.path().or(self.old.path()), &[])?;
-        let (old, new) = (self.sources.load(&search, &self.old).await?, self.sources.load(&search, &self.new).await?);
+        let old = self.sources.load(&search, &self.old).await?;
+        let new = self.sources.load(&search, &self.new).await?;
         old.check_comparable(&new)?;
-        let (old, new) = (old.schemas(), new.schemas());
-        let (mut values, mut text) = (Vec::new(), Vec::new());
+        let old = old.schemas();
+        let new = new.schemas();
+        let mut values = Vec::new();
+        let mut text = Vec::new();
         for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
-            let (old, new) = (old.get(key).copied(), new.get(key).copied());
+            let old = old.get(key).copied();
+            let new = new.get(key).copied();
             let mut found = between(old, new)?;
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()

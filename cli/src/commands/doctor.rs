@@ -30,7 +30,8 @@ impl Doctor {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let server = self.server.or_url(self.address);
         let destination = server.destination()?;
-        let (client, addresses) = (destination.open().await?, destination.open_each().await?);
+        let client = destination.open().await?;
+        let addresses = destination.open_each().await?;
         let patience = destination.timeout()?.unwrap_or_default();
         let without_retries = server.destination()?.without_retries();
         let idle = match self.idle {

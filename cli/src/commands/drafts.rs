@@ -81,7 +81,8 @@ struct DraftName {
 
 impl Drafts {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?.uncounted(), self.server.output);
+        let client = self.server.open().await?.uncounted();
+        let output = self.server.output;
         match self.command {
             DraftsCommand::List { subject: None, prefix } => list_all(&client, prefix, output).await,
             DraftsCommand::List { subject: Some(subject), .. } => {

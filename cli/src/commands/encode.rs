@@ -115,7 +115,8 @@ struct EncodeSession<'a> {
 
 impl EncodeSession<'_> {
     fn file(&mut self, path: &Path) -> Result<(), Failure> {
-        let (mut input, mut number) = (InputBuffer::open(path, true)?, 0_u64);
+        let mut input = InputBuffer::open(path, true)?;
+        let mut number = 0_u64;
         while let Some(length) = input.next_json(&mut self.out)? {
             number += 1;
             let done = self.encode(&input.bytes()[..length]);
@@ -127,8 +128,10 @@ impl EncodeSession<'_> {
 
     fn encode(&mut self, json: &[u8]) -> Result<(), Failure> {
         let (message, header) = self.framed(json)?;
-        let (output, is_first) = (self.flags.server.output, std::mem::take(&mut self.is_first));
-        let (start, out) = (self.out.0.len(), &mut self.out.0);
+        let output = self.flags.server.output;
+        let is_first = std::mem::take(&mut self.is_first);
+        let start = self.out.0.len();
+        let out = &mut self.out.0;
         // All messages have the same header.
         if let (Some(header), Output::Table, true) = (&header, output, is_first) {
             note(&format!("the header __key_schema_id or __value_schema_id is {header}"));
@@ -155,7 +158,8 @@ impl EncodeSession<'_> {
 
     /// Returns the message, and its header in hex.
     fn framed(&self, json: &[u8]) -> Result<(Vec<u8>, Option<String>), Failure> {
-        let (flags, schema) = (self.flags, &self.schema);
+        let flags = self.flags;
+        let schema = &self.schema;
         let encoded = schema.codec.encode_text(json, flags.message_type.as_deref(), flags.messages.options());
         let encoded =
             encoded.map_err(|error| if error.is_syntax() { error.to_string().into() } else { refused(&error) })?;

@@ -98,7 +98,8 @@ struct DestinationFlags {
 
 impl Exporters {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
+        let client = self.server.open().await?;
+        let output = self.server.output;
         let change = async |call: Call<Value>, done: &str| {
             let response = client.call(call).await?;
             output.show(&response, &format!("exporter {} is {done}", plain(&response["name"])))

@@ -34,7 +34,8 @@ pub(crate) struct Get {
 
 impl Get {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, scope) = (self.server.open().await?, self.subject.as_ref().map(ToString::to_string));
+        let client = self.server.open().await?;
+        let scope = self.subject.as_ref().map(ToString::to_string);
         let (subject, version) = match self.subject {
             Some(name) if self.id.is_none() => {
                 name.at(&client, self.version).await.map(|(name, at)| (Some(name), at))?

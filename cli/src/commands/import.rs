@@ -133,8 +133,8 @@ fn contexts(text: &str) -> Result<(ContextName, ContextName), &'static str> {
 
 impl Import {
     pub(super) fn of_folder(folder: PathBuf, dry_run: bool, workers: WorkerFlags, target: ServerFlags) -> Self {
-        let (source, mapping) =
-            (SourceFlags { from_folder: Some(folder), ..SourceFlags::default() }, MappingFlags::default());
+        let source = SourceFlags { from_folder: Some(folder), ..SourceFlags::default() };
+        let mapping = MappingFlags::default();
         Self {
             dry_run,
             watch: None,
@@ -150,10 +150,11 @@ impl Import {
     }
 
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (output, MappingFlags { only, skip, skip_file, keep_config, keep_mode, rename, map_context }) =
-            (self.target.output, self.mapping);
+        let output = self.target.output;
+        let MappingFlags { only, skip, skip_file, keep_config, keep_mode, rename, map_context } = self.mapping;
         let mapping = Mapping { skip, skip_file, keep_config, keep_mode, rename, map_context };
-        let (only, complete) = (only.into_iter().map(SubjectGlob).collect(), self.source.complete);
+        let only = only.into_iter().map(SubjectGlob).collect();
+        let complete = self.source.complete;
         let options = ImportOptions {
             dry_run: self.dry_run,
             watch: self.watch,
@@ -220,7 +221,8 @@ fn print_plan(output: Output, plan: &PlanSummary) -> Result<(), Failure> {
 
 fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> Result<(), Failure> {
     let Comparison { counts, differences, written, .. } = comparison;
-    let (seconds, rate) = (time.as_secs_f64(), *written as u128 * 1_000 / time.as_millis().max(1));
+    let seconds = time.as_secs_f64();
+    let rate = *written as u128 * 1_000 / time.as_millis().max(1);
     let mut rows = vec![["COMPARED", "SOURCE", "EQUAL ON TARGET"].map(str::to_owned)];
     rows.extend(
         counts.iter().map(|(&name, count)| [name.to_owned(), count.source.to_string(), count.equal.to_string()]),

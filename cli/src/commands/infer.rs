@@ -155,7 +155,8 @@ impl Infer {
             Some(file) => latest.with_table(&self.table(file, "Column")?),
             None if schema_type == SchemaType::Protobuf || self.message_type.is_some() => {
                 let referenced = client.referenced_texts(Some(subject), typed.references).await?;
-                let (samples, versions) = (self.samples(SchemaType::Avro)?, protobuf_versions(client, subject).await?);
+                let samples = self.samples(SchemaType::Avro)?;
+                let versions = protobuf_versions(client, subject).await?;
                 latest.with_messages(&samples, &referenced, self.message_type.as_deref(), &versions)
             }
             None => latest.with_samples(&self.samples(schema_type)?),

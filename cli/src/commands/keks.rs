@@ -98,7 +98,8 @@ struct KekFlags {
 
 impl Keks {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
+        let client = self.server.open().await?;
+        let output = self.server.output;
         let call = match self.command {
             KeksCommand::List { deleted } => {
                 return output.list(client.list(calls::keks().flag("deleted", deleted)).await?);

@@ -75,7 +75,8 @@ struct NewKey {
 
 impl Keys {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (flags, output) = (&self.flags, self.flags.server.output);
+        let flags = &self.flags;
+        let output = self.flags.server.output;
         match self.command {
             KeysCommand::Create(key) => {
                 let client = open_for_new_key(&flags.destination()?).await?;

@@ -31,8 +31,10 @@ pub(crate) struct Locate {
 
 impl Locate {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
-        let (subject_column, version_column) = (("SUBJECT", "subject"), ("VERSION", "version"));
+        let client = self.server.open().await?;
+        let output = self.server.output;
+        let subject_column = ("SUBJECT", "subject");
+        let version_column = ("VERSION", "version");
         match (self.id, self.subject) {
             (Some(id), subject) => {
                 let call =

@@ -57,7 +57,8 @@ async fn print_table(
     ids: &[u32],
     with_deleted: bool,
 ) -> Result<(), Failure> {
-    let (mut rows, mut named) = (Vec::new(), NAMED);
+    let mut rows = Vec::new();
+    let mut named = NAMED;
     for (at, &id) in ids.iter().enumerate() {
         let mut users = Vec::new();
         // An id comes once for each context in which it refers.

@@ -94,8 +94,11 @@ struct RuleFlags {
 
 impl Rules {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, output) = (self.server.open().await?, self.server.output);
-        let (name, rule_type, description) = (("NAME", "name"), ("TYPE", "rule_type"), ("DESCRIPTION", "description"));
+        let client = self.server.open().await?;
+        let output = self.server.output;
+        let name = ("NAME", "name");
+        let rule_type = ("TYPE", "rule_type");
+        let description = ("DESCRIPTION", "description");
         match self.command {
             RulesCommand::List => output.rows(
                 &client.extension(rules::list()).await?,

@@ -57,7 +57,8 @@ impl Usage {
 
 impl Unused {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, from) = (self.server.open().await?, now().saturating_sub(u64::from(self.days) * DAY_MILLIS));
+        let client = self.server.open().await?;
+        let from = now().saturating_sub(u64::from(self.days) * DAY_MILLIS);
         let subjects = client.list(calls::subjects().flag("deleted", true).with("subjectPrefix", &self.prefix)).await?;
         let found = stream::iter(&subjects).map(|subject| self.of_subject(&client, subject, from));
         let found: Vec<Value> = found.buffered(SIDE_BY_SIDE).try_concat().await?;
@@ -114,11 +115,14 @@ pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &Subjec
     recent.retain(|used| versions.is_empty() || versions.binary_search(&used.version).is_ok());
     for used in recent.iter().take(WARNED_VERSIONS) {
         let by = Some(users(used).join(", ")).filter(|users| !users.is_empty()).map(|users| format!(" by {users}"));
-        let (version, id, day) = (used.version, used.id, plain(&day(used.last_day)));
+        let version = used.version;
+        let id = used.id;
+        let day = plain(&day(used.last_day));
         note(&format!("warning: version {version} (id {id}) was last fetched on {day}{}", by.unwrap_or_default()));
     }
     if recent.len() > WARNED_VERSIONS {
-        let (more, days) = (recent.len() - WARNED_VERSIONS, SubjectUsage::RECENT_DAYS);
+        let more = recent.len() - WARNED_VERSIONS;
+        let days = SubjectUsage::RECENT_DAYS;
         note(&format!("warning: {more} more versions were fetched in the last {days} days"));
     }
 }

@@ -26,7 +26,8 @@ pub(crate) struct Versions {
 impl Versions {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let call = calls::versions(&self.subject).with("deleted", self.deleted);
-        let (client, output) = (self.server.open().await?, self.server.output);
+        let client = self.server.open().await?;
+        let output = self.server.output;
         let numbers = self.subject.or_suggest(&client, client.list(call).await).await?;
         if !output.is_for_person() {
             return output.list(numbers);

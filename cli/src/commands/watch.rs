@@ -63,9 +63,11 @@ impl Watch {
     async fn follow(&self, client: &RegistryClient, hold: u64) -> Result<(), Failure> {
         let mut saved = self.cursor_file.as_deref().map(read_cursor).transpose()?.flatten();
         let mut after = saved.clone().or_else(|| Some(self.from.clone()).filter(|from| from != "oldest"));
-        let (mut has_answered, mut is_down) = (false, false);
+        let mut has_answered = false;
+        let mut is_down = false;
         loop {
-            let (began, wait) = (Instant::now(), (has_answered && !self.once).then_some(hold));
+            let began = Instant::now();
+            let wait = (has_answered && !self.once).then_some(hold);
             let page = match self.page(client, after.as_deref(), wait).await {
                 Err(failure) if failure.exit == Exit::Unavailable && wait.is_some() => {
                     if !std::mem::replace(&mut is_down, true) {
@@ -127,7 +129,8 @@ impl Watch {
     }
 
     fn wants(&self, change: &Change) -> bool {
-        let (subject, outcome) = (change.subject.as_deref().unwrap_or_default(), outcome(&change.kind));
+        let subject = change.subject.as_deref().unwrap_or_default();
+        let outcome = outcome(&change.kind);
         (self.subjects.is_empty() || self.subjects.iter().any(|one| one.matches(subject)))
             && (self.types.is_empty() || self.types.iter().any(|one| one.matches(outcome)))
     }
@@ -135,7 +138,8 @@ impl Watch {
 
 /// Returns a change in one line for people.
 pub(crate) fn describe(change: &Change) -> String {
-    let (data, mut words) = (&change.data, vec![change.time.clone(), outcome(&change.kind).to_owned()]);
+    let data = &change.data;
+    let mut words = vec![change.time.clone(), outcome(&change.kind).to_owned()];
     words.extend(change.subject.clone());
     words.extend(data.version.map(|version| format!("version {version}")));
     words.extend(data.id.map(|id| format!("id {id}")));

@@ -30,7 +30,8 @@ pub(crate) struct Why {
 
 impl Why {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let (client, subject) = (self.server.open().await?.uncounted(), self.subject.to_string());
+        let client = self.server.open().await?.uncounted();
+        let subject = self.subject.to_string();
         let found = client.extension(calls::refusals(&subject)).await?;
         if let Some(id) = &self.schema {
             let schema = found.refusals.iter().find(|one| one.id == *id).and_then(RefusedRequest::schema);
@@ -38,7 +39,8 @@ impl Why {
                 .ok_or_else(|| Exit::NotFound.because(format!("no schema is kept of a request {id} for {subject}")))?;
             return super::get::show_text(self.server.output, &json!(schema), &schema.schema);
         }
-        let (mut entries, mut text) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut text = Vec::new();
         let review = Review::new(&Terminal::Normal);
         for refused in &found.refusals {
             let RefusedRequest { id, operation, principal, error_code, count, .. } = refused;

@@ -41,7 +41,8 @@ pub(crate) struct OptionalChecks {
 ///
 /// If the registry has several addresses, `addresses` has a client for each.
 pub(crate) async fn run(client: &RegistryClient, addresses: &[RegistryClient], extras: OptionalChecks) -> DoctorReport {
-    let (probe, mut report) = (Probe::new(client), DoctorReport::default());
+    let probe = Probe::new(client);
+    let mut report = DoctorReport::default();
     if !reading::check(&probe, addresses, &mut report).await {
         report.note(
             "the other checks",

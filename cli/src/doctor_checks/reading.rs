@@ -101,7 +101,8 @@ async fn credentials(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
 }
 
 async fn permissions(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
-    let (mut roles, mut allowed) = (Vec::new(), Vec::new());
+    let mut roles = Vec::new();
+    let mut allowed = Vec::new();
     for (action, words) in PERMISSIONS {
         let Permissions::Judged(verdict) = probe.permissions(action, ANY_SUBJECT).await? else {
             return Ok(CheckOutcome::LeftOut("only a registrar that requires authentication explains them".to_owned()));

@@ -61,7 +61,8 @@ impl<'a> ScratchContext<'a> {
 
     /// Nothing is written that could not be removed.
     async fn check_permissions(&self) -> Result<(), Problem> {
-        let (subject, context) = (self.named("any"), self.named(""));
+        let subject = self.named("any");
+        let context = self.named("");
         for (action, resource) in [
             (Action::RegisterSchema, &subject),
             (Action::DeleteSubject, &subject),

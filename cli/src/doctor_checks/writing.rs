@@ -119,7 +119,8 @@ impl ScratchContext<'_> {
             times.push(began.elapsed());
         }
         times[1..].sort();
-        let (first, warm) = (millis(times[0]), millis(times[1 + ROUNDS / 2]));
+        let first = millis(times[0]);
+        let warm = millis(times[1 + ROUNDS / 2]);
         Ok(CheckOutcome::Passed(format!("{first} for the first registration, with any cold start; then {warm}")))
     }
 

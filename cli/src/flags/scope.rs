@@ -30,7 +30,8 @@ impl ScopeFlags {
         change: Option<Value>,
         force: bool,
     ) -> Result<(), Failure> {
-        let (client, subject) = (self.server.open().await?, self.subject.as_ref());
+        let client = self.server.open().await?;
+        let subject = self.subject.as_ref();
         let scope = subject.map(ToString::to_string).unwrap_or_default();
         let meant = if self.reset || change.is_some() { None } else { missing_flag(&scope) };
         if self.reset {

@@ -43,7 +43,8 @@ impl Submission {
     ) -> Result<(), Failure> {
         let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
         let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
-        let (search, client) = (self.sources.search(Some(&file), &[])?, self.sources.server.open().await?);
+        let search = self.sources.search(Some(&file), &[])?;
+        let client = self.sources.server.open().await?;
         let subject = search.project.in_context(&subject.to_string());
         let mut schema =
             push::Submission::new(&client, &search, (&subject, &file), &self.references, &Terminal::Normal).await?;

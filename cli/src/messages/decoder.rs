@@ -211,7 +211,8 @@ impl<'a> Decoder<'a> {
     where
         'a: 'm,
     {
-        let (flags, chosen) = (self.flags, self.catalog.flags);
+        let flags = self.flags;
+        let chosen = self.catalog.flags;
         let header = if is_key { header } else { header.or(flags.header.as_deref()) };
         let (named, content) = if flags.bare && !is_key {
             (
@@ -302,8 +303,8 @@ impl<'a> Decoder<'a> {
             return print(self).map_err(|failure| self.damaged(failure, bytes));
         }
         let count = |bytes: &[u8]| bytes.windows(3).filter(|three| *three == REPLACEMENT.as_bytes()).count();
-        let (start, given) =
-            (self.out.0.len(), [part.bytes, part.header].into_iter().flatten().map(count).sum::<usize>());
+        let start = self.out.0.len();
+        let given = [part.bytes, part.header].into_iter().flatten().map(count).sum::<usize>();
         if given == 0 {
             return print(self);
         }
@@ -358,7 +359,8 @@ impl<'a> Decoder<'a> {
             None => self.open(bytes, record.value.header, false)?.ok_or_else(|| self.too_short(bytes))?,
         };
         let reader = self.flags.reader.as_ref().map(|source| self.catalog.reader(source, opened.schema.schema_type));
-        let (reader, start) = (reader.transpose()?, self.out.0.len());
+        let reader = reader.transpose()?;
+        let start = self.out.0.len();
         let message_type = self.content(&opened, reader.as_deref())?;
         if self.flags.reframe {
             let id = opened.schema.id.ok_or_else(|| Exit::Usage.because("--reframe needs a schema with an id"))?;
@@ -404,6 +406,7 @@ impl<'a> Decoder<'a> {
 fn head(schema: Option<&FetchedSchema>, message_type: Option<&str>) -> String {
     let id = Value::from(schema.and_then(|schema| schema.id).map(SchemaId::get));
     let guid = Value::from(schema.and_then(|schema| schema.guid).map(|guid| guid.to_string()));
-    let (language, name) = (Value::from(schema.map(|schema| schema.schema_type.name())), Value::from(message_type));
+    let language = Value::from(schema.map(|schema| schema.schema_type.name()));
+    let name = Value::from(message_type);
     format!(r#""id":{id},"guid":{guid},"schemaType":{language},"messageType":{name},"value":"#)
 }

@@ -145,7 +145,8 @@ impl HistoryFlags {
         search: &FileSearch,
         sources: &[SchemaSource],
     ) -> Result<(SchemaSet, Vec<PathBuf>), Failure> {
-        let (mut all, mut paths) = (SchemaSet::default(), Vec::new());
+        let mut all = SchemaSet::default();
+        let mut paths = Vec::new();
         for source in sources {
             let path =
                 source.path().ok_or_else(|| Exit::Usage.because("--git and several sources need files or folders"))?;

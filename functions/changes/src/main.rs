@@ -23,7 +23,8 @@ const RESERVE: Duration = Duration::from_secs(50);
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), lambda_runtime::Error> {
     let worker = &Worker::start().await?;
-    let (consumers, webhooks) = (&consumers(worker)?, &Webhooks::default());
+    let consumers = &consumers(worker)?;
+    let webhooks = &Webhooks::default();
     let invoke = move |event: LambdaEvent<Value>| async move {
         let left = event.context.deadline().duration_since(SystemTime::now()).unwrap_or_default();
         let errors =

@@ -64,7 +64,8 @@ impl Principal {
 
     /// The sender of a request without credentials.
     pub fn anonymous() -> Self {
-        let (method, (groups, attributes, grants)) = (AuthMethod::Anonymous, Default::default());
+        let method = AuthMethod::Anonymous;
+        let (groups, attributes, grants) = Default::default();
         Self { method, name: method.name().to_owned(), groups, attributes, grants }
     }
 

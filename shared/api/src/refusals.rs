@@ -53,7 +53,8 @@ pub struct RefusedRequest {
 impl RefusedRequest {
     /// The schema of the request, if it is kept.
     pub fn schema(&self) -> Option<SchemaString<'static>> {
-        let (schema, schema_type) = (self.schema.clone()?.into(), self.schema_type.clone()?.into());
+        let schema = self.schema.clone()?.into();
+        let schema_type = self.schema_type.clone()?.into();
         Some(SchemaString { schema, schema_type, references: self.references.clone(), ..SchemaString::default() })
     }
 

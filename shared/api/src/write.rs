@@ -51,7 +51,8 @@ impl Formatter for BytesAsText {
         writer.write_all(b"\"")?;
         for part in text.chunks(127) {
             // A byte that needs an escape leaves one backslash standing before it.
-            let (mut escaped, mut end) = ([b'\\'; 256], 0_u8);
+            let mut escaped = [b'\\'; 256];
+            let mut end = 0_u8;
             for &byte in part {
                 end += BACKSLASHES[usize::from(byte)];
                 escaped[usize::from(end)] = byte;

@@ -7,7 +7,9 @@ pub(crate) const STACK_BYTES: usize = 128 << 20;
 
 /// Refuses a text with a policy that may be too deep.
 pub(crate) fn check(text: &str) -> Result<(), String> {
-    let (mut bytes, mut parts, mut policy) = (text.bytes().peekable(), 0, 1);
+    let mut bytes = text.bytes().peekable();
+    let mut parts = 0;
+    let mut policy = 1;
     while let Some(byte) = bytes.next() {
         match (byte, bytes.peek()) {
             (b'"', _) => {

@@ -61,7 +61,8 @@ impl TokenSource {
         let fail = |kind: ErrorKind, why: &str| kind.because(format!("no token from {url}: {why}"));
         let response = self.client.send(self.request.clone()).await;
         let response = response.map_err(|why| fail(ErrorKind::NoResponse(why.symptom), &reason(&why)))?;
-        let (status, body) = (response.status(), serde_json::from_slice::<Value>(response.body()).unwrap_or_default());
+        let status = response.status();
+        let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
         let Some(text) = body["access_token"].as_str() else {
             let passes = status.is_server_error() || matches!(status.as_u16(), 408 | 429);
             let kind = if passes { ErrorKind::Unavailable } else { ErrorKind::Denied };

@@ -21,7 +21,8 @@ impl RegistryClient {
     /// Reads up to `most` entries of a list that only registrar has, and says whether the list may go on.
     pub async fn first<T: DeserializeOwned>(&self, call: Call<Vec<T>>, most: usize) -> Result<(Vec<T>, bool), Failure> {
         let route = call.path.split('?').next().unwrap_or_default().to_owned();
-        let (mut call, mut items) = (call.with("limit", most.min(PAGE)), Vec::new());
+        let mut call = call.with("limit", most.min(PAGE));
+        let mut items = Vec::new();
         loop {
             let response = self.respond(&call).await?;
             items.extend(self.read_extension(&call, &response)?);
@@ -42,7 +43,9 @@ impl RegistryClient {
 
     async fn all_pages(&self, path: &str) -> Result<Vec<Value>, Failure> {
         let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
-        let (mut next, mut items, mut seen) = (path.to_owned(), Vec::new(), HashSet::new());
+        let mut next = path.to_owned();
+        let mut items = Vec::new();
+        let mut seen = HashSet::new();
         let mut reader = PageReader::new(path);
         loop {
             let call = Call::new(Method::GET, &next, None);

@@ -48,7 +48,8 @@ impl crate::TypedClient<'_> {
         references: Vec<SchemaReference<'_>>,
     ) -> Result<Vec<NamedText>, crate::Error> {
         let mut pending = steps(Subject::parse(referrer.unwrap_or_default()).context(), references);
-        let (mut texts, mut seen) = (Vec::new(), HashSet::new());
+        let mut texts = Vec::new();
+        let mut seen = HashSet::new();
         while let Some(step) = pending.pop() {
             match step {
                 Step::Keep(text) => texts.push(text),

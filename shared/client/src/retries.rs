@@ -41,7 +41,9 @@ impl Retries {
         if self.count == 0 {
             return send().await;
         }
-        let (mut used, mut waited, began) = (0, 0, Instant::now());
+        let mut used = 0;
+        let mut waited = 0;
+        let began = Instant::now();
         let mut accepted = self.pace.accepted();
         loop {
             let permit = self.pace.admit(is_idempotent).await;

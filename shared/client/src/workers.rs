@@ -37,7 +37,8 @@ impl Workers {
         work: impl AsyncFn(T) -> Result<R, Error>,
     ) -> Result<Vec<R>, Error> {
         let advance = self.reporter.progress(label, waves.iter().flatten().count());
-        let (failure, mut results) = (OnceCell::new(), Vec::new());
+        let failure = OnceCell::new();
+        let mut results = Vec::new();
         for wave in waves {
             let calls = wave.into_iter().take_while(|_| failure.get().is_none()).map(|item| work(item));
             let mut ended = stream::iter(calls).buffer_unordered(self.count.get().into());

@@ -18,7 +18,8 @@ pub(crate) fn array<const N: usize>(bytes: &mut &[u8]) -> Result<[u8; N]> {
 }
 
 pub(crate) fn varint(bytes: &mut &[u8]) -> Result<u64> {
-    let (mut number, mut shift) = (0, 0);
+    let mut number = 0;
+    let mut shift = 0;
     loop {
         let [byte] = array(bytes)?;
         if shift == 63 && byte > 1 {

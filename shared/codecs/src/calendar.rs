@@ -54,7 +54,9 @@ pub(crate) fn number(text: &str, lengths: std::ops::RangeInclusive<usize>) -> Op
 
 pub(crate) fn parse_date(text: &str) -> Option<i128> {
     let mut parts = text.rsplitn(3, '-');
-    let (day, month, year) = (number(parts.next()?, 2..=2)?, number(parts.next()?, 2..=2)?, parts.next()?);
+    let day = number(parts.next()?, 2..=2)?;
+    let month = number(parts.next()?, 2..=2)?;
+    let year = parts.next()?;
     let year = match year.split_at_checked(1)? {
         ("-", digits) => -number(digits, 4..=12)?,
         ("+", digits) => number(digits, 4..=12)?,
@@ -72,7 +74,8 @@ pub(crate) fn parse_time(text: &str) -> Option<i128> {
     let (clock, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
     let mut parts = clock.splitn(3, ':');
     let part = |text: &str, limit| number(text, 2..=2).filter(|number| *number < limit);
-    let (hour, minute) = (part(parts.next()?, 24)?, part(parts.next()?, 60)?);
+    let hour = part(parts.next()?, 24)?;
+    let minute = part(parts.next()?, 60)?;
     let second = part(parts.next().or((clock == text).then_some("00"))?, 60)?;
     Some((hour * 3600 + minute * 60 + second) * NANOS_PER_SECOND + parse_fraction(fraction)?)
 }

@@ -33,7 +33,8 @@ fn digits(byte: u8) -> [u8; 2] {
 fn parse_dense(text: &[u8]) -> Option<Vec<u8>> {
     // A table has no branches to mispredict.
     const VALUES: [u8; 256] = {
-        let (mut values, mut value) = ([u8::MAX; 256], 0);
+        let mut values = [u8::MAX; 256];
+        let mut value = 0;
         while value < 16 {
             let digit = if value < 10 { b'0' + value } else { b'a' + value - 10 };
             (values[digit as usize], values[digit.to_ascii_uppercase() as usize]) = (value, value);
@@ -44,7 +45,8 @@ fn parse_dense(text: &[u8]) -> Option<Vec<u8>> {
     let (pairs, []) = text.as_chunks() else { return None };
     let mut bytes = Vec::with_capacity(pairs.len());
     for &[high, low] in pairs {
-        let (high, low) = (VALUES[usize::from(high)], VALUES[usize::from(low)]);
+        let high = VALUES[usize::from(high)];
+        let low = VALUES[usize::from(low)];
         if high | low > 15 {
             return None;
         }

@@ -87,7 +87,8 @@ pub(crate) struct CelScope {
 
 impl CelScope {
     pub(crate) fn new(schema: &Value, subject: &Subject) -> Result<Self, String> {
-        let (mut context, meter) = (Context::default(), Meter::default());
+        let mut context = Context::default();
+        let meter = Meter::default();
         meter.install(&mut context)?;
         let values = [schema, &subject.name().into(), &subject.context().as_str().into()];
         for (name, value) in VARIABLES.into_iter().zip(values) {
@@ -136,7 +137,8 @@ impl Metering<'_> {
             return Err(format!("the expression is nested more than {MAX_DEPTH} levels deep").into());
         }
         self.nodes += 1;
-        let (depth, is_step) = (depth + 1, accumulates(node));
+        let depth = depth + 1;
+        let is_step = accumulates(node);
         match &mut node.expr {
             Expr::Literal(_) => Ok(()),
             Expr::Ident(name) if is_step || self.variables.contains(name) || TYPES.contains(&&**name) => Ok(()),
@@ -180,7 +182,8 @@ impl Metering<'_> {
 
     fn comprehension(&mut self, each: &mut ComprehensionExpr, depth: u16) -> Result<(), Undecided> {
         self.parts(&mut each.iter_range, depth)?;
-        let (outer, before) = (self.variables.len(), self.nodes);
+        let outer = self.variables.len();
+        let before = self.nodes;
         self.variables.push(each.iter_var.clone());
         self.parts(&mut each.loop_cond, depth)?;
         self.parts(&mut each.loop_step, depth)?;

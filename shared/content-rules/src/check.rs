@@ -113,7 +113,8 @@ fn one_of(names: &[&str]) -> String {
 }
 
 pub(crate) fn naming(
-    (named, pattern): (NamingTarget, &Pattern),
+    named: NamingTarget,
+    pattern: &Pattern,
     view: &SchemaView,
     subject: &str,
     budget: &mut Budget,
@@ -128,7 +129,8 @@ pub(crate) fn naming(
         NamingTarget::Types => ("name", of_entries(&view.types)),
         NamingTarget::Fields => ("name", of_entries(&view.fields)),
     };
-    let (mut found, shown) = (Vec::new(), pattern.shown());
+    let mut found = Vec::new();
+    let shown = pattern.shown();
     for (path, name) in names {
         let message = match name {
             Some(name) if pattern.is_in(name, budget)? => continue,

@@ -54,7 +54,8 @@ pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> Rule
     let mut rules: Vec<_> = rules.iter().collect();
     rules.sort_by_key(|rule| rule.severity);
     stacker::grow(STACK_BYTES, || {
-        let (mut budget, mut parts) = (Budget::new(steps), SchemaViews { trial, view: None, outline: None, cel: None });
+        let mut budget = Budget::new(steps);
+        let mut parts = SchemaViews { trial, view: None, outline: None, cel: None };
         let mut judged = RuleResults { violations: Vec::new(), is_out_of_steps: false };
         for rule in rules {
             let found = CompiledRule::of(rule, &mut budget).and_then(|check| parts.apply(&check, &mut budget));
@@ -106,7 +107,7 @@ impl SchemaViews<'_> {
                 whole(pattern.is_in(&content.text, budget)? != *must_match, message)
             }
             CompiledRule::Naming(named, pattern) => {
-                check::naming((*named, pattern), self.view(budget)?, subject.name(), budget)?
+                check::naming(*named, pattern, self.view(budget)?, subject.name(), budget)?
             }
             CompiledRule::FieldRequired { fields, top_level } => {
                 let view = self.view(budget)?;

@@ -44,7 +44,8 @@ fn named_type(Entry { name, path, declared, .. }: &Entry) -> Value {
 }
 
 fn field(Entry { name, path, is_top_level, declared }: &Entry, language: SchemaType) -> Value {
-    let (facts, has_default) = (&declared.facts, declared.attributes.contains_key("default"));
+    let facts = &declared.facts;
+    let has_default = declared.attributes.contains_key("default");
     let is_required = match language {
         SchemaType::Avro => !has_default,
         SchemaType::Json => declared.attributes.contains_key("required"),

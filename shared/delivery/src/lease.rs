@@ -20,7 +20,8 @@ pub struct Lease {
 impl Lease {
     /// Returns a lease of 45 seconds. With `is_alone` no other process has the data, so a stored lease is that of a dead one.
     pub fn new(kind: &'static str, name: &str, is_alone: bool) -> Self {
-        let (time, name) = (Duration::from_secs(45), name.to_owned());
+        let time = Duration::from_secs(45);
+        let name = name.to_owned();
         Self { kind, name, is_alone, time, owner: OnceLock::new(), watched: Mutex::default() }
     }
 

@@ -45,11 +45,13 @@ impl Expressions {
         match test {
             Condition::Absent => format!("attribute_not_exists({})", self.name("pk")),
             Condition::Is(name, value) => {
-                let (name, value) = (self.name(name), self.value(value));
+                let name = self.name(name);
+                let value = self.value(value);
                 format!("{name} = {value}")
             }
             Condition::Counts(name, 0) => {
-                let (name, zero) = (self.name(name), self.value(&Value::Number(0)));
+                let name = self.name(name);
+                let zero = self.value(&Value::Number(0));
                 format!("(attribute_not_exists({name}) OR {name} = {zero})")
             }
             Condition::Counts(name, count) => self.comparison(name, "=", *count),
@@ -63,7 +65,8 @@ impl Expressions {
             }
             Condition::Above(name, bound) => self.comparison(name, ">", *bound),
             Condition::Unset(name) => {
-                let (pk, name) = (self.name("pk"), self.name(name));
+                let pk = self.name("pk");
+                let name = self.name(name);
                 let no = self.value(&Value::Flag(false));
                 format!("attribute_exists({pk}) AND (attribute_not_exists({name}) OR {name} = {no})")
             }
@@ -71,13 +74,16 @@ impl Expressions {
     }
 
     fn comparison(&mut self, name: &str, operator: &str, bound: u64) -> String {
-        let (name, value) = (self.name(name), self.value(&Value::Number(bound.into())));
+        let name = self.name(name);
+        let value = self.value(&Value::Number(bound.into()));
         format!("{name} {operator} {value}")
     }
 
     /// `SET …, ADD …, REMOVE …`.
     pub(crate) fn update(&mut self, edits: &[Edit]) -> String {
-        let (mut set, mut add, mut remove) = (Vec::new(), Vec::new(), Vec::new());
+        let mut set = Vec::new();
+        let mut add = Vec::new();
+        let mut remove = Vec::new();
         for edit in edits {
             match edit {
                 Edit::Set(name, value) => set.push(format!("{} = {}", self.name(name), self.value(value))),

@@ -20,7 +20,9 @@ impl HttpConnector for LateRoots {
         if let Some(second) = self.second.get() {
             return second.call(request);
         }
-        let (again, second, make_second) = (request.try_clone(), Arc::clone(&self.second), self.make_second);
+        let again = request.try_clone();
+        let second = Arc::clone(&self.second);
+        let make_second = self.make_second;
         let first = self.first.call(request);
         HttpConnectorFuture::new(async move {
             match (first.await, again) {

@@ -84,7 +84,8 @@ impl DynamoDb {
         let condition = expressions.condition(write.tests.iter()).or_else(|| is_check.then(|| expressions.always()));
         let update = if let Change::Update(edits) = &write.change { Some(expressions.update(edits)) } else { None };
         let (names, values) = expressions.finish();
-        let (key, action) = (key(&write.address.pk, &write.address.sk), TransactWriteItem::builder());
+        let key = key(&write.address.pk, &write.address.sk);
+        let action = TransactWriteItem::builder();
         let action = match &write.change {
             Change::Check => action.condition_check(
                 ConditionCheck::builder()

@@ -22,7 +22,8 @@ pub struct CachedTable {
 
 impl CachedTable {
     async fn items(&self, addresses: &[PrimaryKey]) -> Result<Vec<ReadOutcome>, AttemptError> {
-        let (mut found, mut missed) = (Vec::with_capacity(addresses.len()), Vec::new());
+        let mut found = Vec::with_capacity(addresses.len());
+        let mut missed = Vec::new();
         for (at, address) in addresses.iter().enumerate() {
             let kept =
                 self.cache.get(CacheQuery::item(address)).inspect_err(|&generation| missed.push((at, generation)));
@@ -81,12 +82,14 @@ impl Table for CachedTable {
     }
 
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {
-        let (this, transaction) = (self.clone(), Arc::clone(transaction));
+        let this = self.clone();
+        let transaction = Arc::clone(transaction);
         to_its_end(async move { this.barred(&transaction.writes, this.table.commit(&transaction)).await })
     }
 
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>> {
-        let (this, write) = (self.clone(), Arc::clone(write));
+        let this = self.clone();
+        let write = Arc::clone(write);
         to_its_end(async move { this.barred(std::slice::from_ref(&write), this.table.update(&write)).await })
     }
 }

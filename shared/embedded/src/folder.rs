@@ -145,7 +145,8 @@ impl FolderTable {
             return Ok(short);
         }
         let place = Arc::clone(&self.long_ranges).acquire_owned().await;
-        let (readers, range) = (Arc::clone(&self.readers), range.clone());
+        let readers = Arc::clone(&self.readers);
+        let range = range.clone();
         let long = tokio::task::spawn_blocking(move || {
             let _place = place;
             readers.with(|db| sql::page(db, &range, limits::PAGE_BYTES))

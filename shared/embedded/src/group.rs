@@ -150,7 +150,8 @@ mod tests {
 
     #[test]
     fn each_plan_has_its_own_verdict() {
-        let (yes, no) = (Some(TransactionOutcome::Committed), Some(TransactionOutcome::Conflict));
+        let yes = Some(TransactionOutcome::Committed);
+        let no = Some(TransactionOutcome::Conflict);
         assert_eq!(group_with(""), (vec![yes, no, yes, yes], "acdez".into()));
         assert_eq!(group_with(&raise("ABORT")), (vec![yes, no, None, yes], "aez".into()));
     }

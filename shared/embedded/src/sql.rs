@@ -71,7 +71,8 @@ pub(crate) fn page(db: &Connection, range: &Range, most_bytes: usize) -> Result<
     let text = |bytes| ToSqlOutput::Borrowed(ValueRef::Text(bytes));
     let mut statement = db.prepare_cached(if range.backward { BACKWARD } else { FORWARD })?;
     let mut rows = statement.query((&range.pk, text(&from), text(&before)))?;
-    let (mut items, mut bytes) = (Vec::new(), 0);
+    let mut items = Vec::new();
+    let mut bytes = 0;
     while let Some(row) = rows.next()? {
         let sk = row.get_ref(1)?.as_str()?;
         let item = item(sk, row)?;
@@ -100,7 +101,8 @@ pub(crate) fn all(db: &Connection) -> Result<Vec<(PrimaryKey, Item)>> {
 
 pub(crate) fn scan(db: &Connection, after: Option<&PrimaryKey>, limit: usize) -> Result<ScanPage> {
     let after = after.map_or(("", ""), |after| (&after.pk, &after.sk));
-    let (mut items, mut bytes) = (Vec::new(), 0);
+    let mut items = Vec::new();
+    let mut bytes = 0;
     for found in db.prepare_cached(SCAN)?.query_map(after, entry)? {
         let (address, item) = found?;
         bytes += item.memory();

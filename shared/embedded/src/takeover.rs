@@ -98,7 +98,8 @@ fn copy_items(dir: &DataDir, copy: &Path) -> Step<()> {
 fn check_items(dir: &DataDir, copy: &Path) -> Step<u64> {
     let db = readers::open(&dir.uri(copy)?)?;
     sql::run(&db, "BEGIN")?;
-    let (mut copies, mut items) = (sql::ItemStatements::of(&db)?, 0);
+    let mut copies = sql::ItemStatements::of(&db)?;
+    let mut items = 0;
     each_old_item(dir, |address, item| {
         items += 1;
         let is_equal = copies.get(address)?.as_ref() == Some(item);

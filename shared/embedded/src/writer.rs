@@ -106,7 +106,8 @@ fn work(db: &Connection, jobs: &Receiver<Job>) {
 }
 
 fn one_group(waiting: impl Iterator<Item = Job>) -> Vec<Job> {
-    let (mut group, mut bytes) = (Vec::new(), 0);
+    let mut group = Vec::new();
+    let mut bytes = 0;
     for job in waiting.take(GROUP_PLANS) {
         bytes += job.0.writes().iter().map(limits::write_bytes).sum::<usize>();
         group.push(job);

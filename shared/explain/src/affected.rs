@@ -26,7 +26,8 @@ pub async fn referrers<R: Registry>(
         let ids = visible(registry, calls::referenced_by(subject, version).flag("deleted", with_deleted))
             .await?
             .unwrap_or_default();
-        let (mut names, mut unnamed) = (Vec::new(), ids.len());
+        let mut names = Vec::new();
+        let mut unnamed = ids.len();
         for &id in ids.iter().take(MAX_NAMED) {
             let users = referring_versions(registry, subject, id, with_deleted).await?;
             if !users.is_empty() {

@@ -85,7 +85,7 @@ impl<'a> FixSearch<'a> {
         let count = if self.question.level.is_transitive() && !level.is_transitive() { 1 } else { earlier.len() };
         earlier.iter().take(count).all(|old| {
             [Direction::Backward, Direction::Forward].into_iter().all(|direction| {
-                self.differences((&new.schema, old), direction, level, policy).is_some_and(|found| found.is_empty())
+                self.differences(&new.schema, old, direction, level, policy).is_some_and(|found| found.is_empty())
             })
         })
     }
@@ -106,7 +106,8 @@ impl<'a> FixSearch<'a> {
     /// Returns `None` if the two cannot be compared.
     fn differences(
         &mut self,
-        (new, old): (&Schema, &Version),
+        new: &Schema,
+        old: &Version,
         direction: Direction,
         level: Level,
         policy: Policy,
@@ -133,7 +134,7 @@ impl<'a> FixSearch<'a> {
         let mut all = Vec::new();
         for (age, old) in earlier.iter().enumerate() {
             for direction in [Direction::Backward, Direction::Forward] {
-                let differences = self.differences((schema, old), direction, level, policy)?;
+                let differences = self.differences(schema, old, direction, level, policy)?;
                 if differences.is_empty() && direction == Direction::Forward {
                     continue;
                 }
@@ -230,7 +231,7 @@ impl<'a> FixSearch<'a> {
         }
         draft.planned_edits.iter().all(|planned_edit| planned_edit.edit_kind == EditKind::Widen)
             && self
-                .differences((&draft.schema, latest), Direction::Forward, Level::Forward, Policy::Strict)
+                .differences(&draft.schema, latest, Direction::Forward, Level::Forward, Policy::Strict)
                 .is_some_and(|differences| differences.is_empty())
     }
 

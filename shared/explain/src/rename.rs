@@ -60,7 +60,7 @@ impl Rename {
             let Some(field) = after.fields.iter().find(|field| ends_with_name(&after.path_of(field), &self.new)) else {
                 continue;
             };
-            let Some(before) = predecessor(after, (new, old), all) else { continue };
+            let Some(before) = predecessor(after, new, old, all) else { continue };
             let is_meant = |field: &&Declaration| {
                 [before, after].iter().any(|owner| ends_with_name(&owner.path_of(field), &self.old))
             };
@@ -84,7 +84,8 @@ impl Rename {
 /// Returns the old type whose values a type reads.
 fn predecessor<'a>(
     after: &TypeOutline,
-    (new, old): (&'a Outline, &'a Outline),
+    new: &'a Outline,
+    old: &'a Outline,
     renames: &[Rename],
 ) -> Option<&'a TypeOutline> {
     let Declaration { name, aliases, .. } = &after.head;

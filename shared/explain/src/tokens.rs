@@ -49,10 +49,14 @@ fn string_end(text: &str, quote: char) -> usize {
 
 /// Splits a text, without its comments.
 pub fn tokens(text: &str) -> Vec<Token<'_>> {
-    let (mut start, mut line, mut depth, mut all) = (0, 1, 0_usize, Vec::new());
+    let mut start = 0;
+    let mut line = 1;
+    let mut depth = 0_usize;
+    let mut all = Vec::new();
     let is_word = |one: char| one.is_alphanumeric() || "_$-".contains(one);
     while let Some(first) = text[start..].chars().next() {
-        let (rest, is_quote) = (&text[start..], matches!(first, '"' | '\'' | '`'));
+        let rest = &text[start..];
+        let is_quote = matches!(first, '"' | '\'' | '`');
         let (length, word) = if rest.starts_with("//") {
             (rest.find('\n').unwrap_or(rest.len()), None)
         } else if let Some(comment) = rest.strip_prefix("/*") {

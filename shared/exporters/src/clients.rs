@@ -105,7 +105,8 @@ fn credentials(store: &Store, exporter: &ExporterItem, https: &HttpsClient) -> R
         Some("STATIC_TOKEN") => Some(Credentials::Bearer(needed("bearer.auth.token")?)),
         Some(_) => {
             let url = checked(&needed(EXPORTER_TOKEN_URL)?, https)?;
-            let (id, secret) = (needed("bearer.auth.client.id")?, needed("bearer.auth.client.secret")?);
+            let id = needed("bearer.auth.client.id")?;
+            let secret = needed("bearer.auth.client.secret")?;
             let source = TokenSource::new(https.clone(), &url, &id, &secret, setting("bearer.auth.scope")?.as_deref())?;
             Some(Credentials::Oauth(source.into()))
         }

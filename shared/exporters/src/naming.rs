@@ -34,7 +34,8 @@ impl SubjectMapping {
     }
 
     pub(crate) fn renamed(&self, subject: &Subject) -> Subject {
-        let (outer, own) = (&self.context, subject.context());
+        let outer = &self.context;
+        let own = subject.context();
         let context = [outer, own].into_iter().filter(|context| !context.is_default()).map(ContextName::as_str);
         let context = ContextName::parse(&context.collect::<String>()).unwrap_or_else(ContextName::default_context);
         Subject::new(context, self.format.replace("${subject}", subject.name()))

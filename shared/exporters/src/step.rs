@@ -163,7 +163,8 @@ impl ExportStep<'_> {
     /// Whether a selected subject refers to this one, directly or through others.
     async fn is_referred_to(&self, subject: &Subject) -> Result<bool, StoreError> {
         let store = || fresh(self.marks.store);
-        let (mut seen, mut open) = (BTreeSet::from([subject.clone()]), vec![(subject.clone(), None)]);
+        let mut seen = BTreeSet::from([subject.clone()]);
+        let mut open = vec![(subject.clone(), None)];
         while let Some((target, after)) = open.pop() {
             let pins = store().pins(&target, None, after, BATCH).await?;
             open.extend(pins.last().filter(|_| pins.len() >= BATCH).map(|last| (target, Some(last.key.clone()))));

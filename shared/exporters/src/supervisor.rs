@@ -54,12 +54,14 @@ impl Exporters {
     }
 
     async fn supervise(&self, store: &Store) -> Result<NextPoll, StoreError> {
-        let (mut slots, notified) = (self.slots.lock().await, store.notifier().listen());
+        let mut slots = self.slots.lock().await;
+        let notified = store.notifier().listen();
         slots.values_mut().for_each(ExporterSlot::collect);
         // In this order, a progress without an exporter is that of a deleted one.
         let mut progress: BTreeMap<_, _> =
             store.all_exporter_progress().await?.into_iter().map(|progress| (progress.instance, progress)).collect();
-        let (exporters, feed) = (store.exporters().await?, store.feed().await?);
+        let exporters = store.exporters().await?;
+        let feed = store.feed().await?;
         slots.retain(|instance, slot| slot.worker.is_some() || exporters.iter().any(|one| one.instance == *instance));
         let mut waits = Vec::new();
         for exporter in &exporters {
@@ -92,8 +94,12 @@ impl Exporters {
 
     /// The futures of the import cannot move between threads, so a worker is no task.
     fn start(&self, exporter: &ExporterItem, slot: &mut ExporterSlot) {
-        let (context, lease, runtime) = (Arc::clone(&self.context), Arc::clone(&slot.lease), Handle::current());
-        let (name, instance, destination) = (exporter.name.clone(), exporter.instance, Arc::clone(&slot.destination));
+        let context = Arc::clone(&self.context);
+        let lease = Arc::clone(&slot.lease);
+        let runtime = Handle::current();
+        let name = exporter.name.clone();
+        let instance = exporter.instance;
+        let destination = Arc::clone(&slot.destination);
         let (mut sender, receiver) = oneshot::channel();
         let work = move || {
             let outcome = runtime.block_on(async {

@@ -85,7 +85,8 @@ impl WorkerContext {
 
     /// The exporter is read before each step, so a pause takes effect after the step that has begun.
     async fn steps(&self, name: &str, instance: u64, destination: &CachedDestination) -> Result<bool, StoreError> {
-        let (began, mut progress) = (Instant::now(), self.store().exporter_progress(instance).await?);
+        let began = Instant::now();
+        let mut progress = self.store().exporter_progress(instance).await?;
         let mut prepared = None;
         while began.elapsed() < TURN {
             let store = self.store();

@@ -41,7 +41,9 @@ struct Language {
 }
 
 fn scan(text: &[u8], language: Language) -> Extent {
-    let (mut extent, mut depth, mut at) = (Extent::default(), 0_usize, 0);
+    let mut extent = Extent::default();
+    let mut depth = 0_usize;
+    let mut at = 0;
     while let Some(&byte) = text.get(at) {
         at = match byte {
             _ if language.strings.contains(&byte) => after_string(text, at),

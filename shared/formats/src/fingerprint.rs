@@ -324,7 +324,8 @@ mod tests {
         let by_content: HashSet<Sha256Hash> = contents.iter().map(content_hash).collect();
         assert_eq!(by_content.len(), contents.len());
         let equality = |one: &SchemaContent| {
-            let (metadata, rule_set) = (one.metadata.as_ref(), one.rule_set.as_ref());
+            let metadata = one.metadata.as_ref();
+            let rule_set = one.rule_set.as_ref();
             equality_hash(one.schema_type, &one.text, &one.references, metadata, rule_set)
         };
         let by_equality: HashSet<Sha256Hash> = contents.iter().map(equality).collect();

@@ -30,7 +30,9 @@ impl NameTree {
         let at = self.nodes.len();
         let around = || parent.and_then(|parent| self.nodes[parent].record);
         let record = if kind == Some(EntityKind::Record) { Some(at) } else { around() };
-        let (name, docs, tags) = (name.to_owned(), Vec::new(), Vec::new());
+        let name = name.to_owned();
+        let docs = Vec::new();
+        let tags = Vec::new();
         self.nodes.push(NameNode { kind, name, segment: None, parent, record, docs, tags });
         at
     }

@@ -20,7 +20,8 @@ pub fn is_same_group(group: &str, new: Option<&Metadata>, old: Option<&Metadata>
 /// Returns the messages of `validateFields`: names in `confluent:reserved` must stay reserved, and free (§6.8.1). `old` is the
 /// metadata of the newest version that the check regards, whatever its group.
 pub fn reserved_fields(schema: &Schema, new: Option<&Metadata>, old: Option<&Metadata>) -> Vec<String> {
-    let (new_names, old_names) = (reserved_names(new), reserved_names(old));
+    let new_names = reserved_names(new);
+    let old_names = reserved_names(old);
     let fields = schema.top_level_fields();
     let dropped = old_names.difference(&new_names).map(|name| {
         format!("The new schema has reserved field {name} removed from its metadata which is present in the old schema's metadata.")

@@ -77,7 +77,8 @@ fn codec(schema: &WholeSchema) -> Result<Codec, String> {
 }
 
 fn decode(schema: &WholeSchema, frame: Frame<'_>, choices: JsonChoices) -> Result<MessageContent, String> {
-    let (codec, mut json) = (codec(schema)?, Vec::new());
+    let codec = codec(schema)?;
+    let mut json = Vec::new();
     let printed = in_words(codec.decode_text(frame, None, options(choices), &mut json))?;
     let json = String::from_utf8(json).map_err(|error| error.to_string())?;
     Ok(MessageContent {

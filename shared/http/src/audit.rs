@@ -79,7 +79,8 @@ impl AuditCopy {
     pub async fn run(&self, store: &Store, sink: &mut impl AuditSink) -> Result<usize, String> {
         let end = EventId::before(store.runtime().now_millis().saturating_sub(self.delay_seconds * 1_000));
         let after = store.events_copied(&self.name).await.map_err(|error| error.to_string())?;
-        let (mut range, mut copied) = (EventRange { after, ..EventRange::default() }, 0);
+        let mut range = EventRange { after, ..EventRange::default() };
+        let mut copied = 0;
         loop {
             let events = store.events(&range, BATCH).await.map_err(|error| error.to_string())?;
             let lines = events.iter().take_while(|event| event.id <= end).map(line).collect::<Result<Vec<_>, _>>()?;

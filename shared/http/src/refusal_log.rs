@@ -48,7 +48,7 @@ impl RefusalLog {
 
 impl Entries {
     /// Counts a refusal, whose description has so many bytes.
-    pub(crate) fn count(&mut self, subject: Subject, hash: u64, now: u64, (request, bytes): (RefusedRequest, usize)) {
+    pub(crate) fn count(&mut self, subject: Subject, hash: u64, now: u64, request: RefusedRequest, bytes: usize) {
         let known = self
             .all
             .iter()
@@ -112,12 +112,7 @@ mod tests {
     use super::*;
 
     fn refuse(entries: &mut Entries, subject: u64, hash: u64, hour: u64) -> Option<u32> {
-        entries.count(
-            Subject::parse(&subject.to_string()),
-            hash,
-            hour * HOUR_MILLIS,
-            (RefusedRequest::default(), 9_000),
-        );
+        entries.count(Subject::parse(&subject.to_string()), hash, hour * HOUR_MILLIS, RefusedRequest::default(), 9_000);
         entries.due().map(|note| note.count)
     }
 

@@ -36,7 +36,8 @@ impl CertificateRules {
     /// Reads a list of `RULE:pattern/replacement/`, each with an optional `L` or `U`, and `DEFAULT`, separated by commas.
     pub fn parse(text: &str) -> Result<Self, String> {
         let syntax = compile(RULE_SYNTAX)?;
-        let (mut rest, mut rules) = (text.trim(), Vec::new());
+        let mut rest = text.trim();
+        let mut rules = Vec::new();
         while rules.is_empty() || !rest.is_empty() {
             let rule = syntax
                 .captures(rest)
@@ -109,7 +110,8 @@ fn only_uri(certificate: &Certificate) -> Option<String> {
 
 /// Rewrites Java's `$1_a` as `${1}_a`. The regex crate would read the group `1_a` as empty, and give many subjects one name.
 fn replacement(java: &str, groups: usize) -> Result<String, String> {
-    let (mut chars, mut text) = (java.chars(), String::new());
+    let mut chars = java.chars();
+    let mut text = String::new();
     while let Some(next) = chars.next() {
         match next {
             '$' => {

@@ -74,7 +74,8 @@ fn range(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
 }
 
 fn between(first: u32, last: u32) -> Set {
-    let (first, last) = (char::from_u32(first).unwrap_or('\u{e000}'), char::from_u32(last).unwrap_or('\u{d7ff}'));
+    let first = char::from_u32(first).unwrap_or('\u{e000}');
+    let last = char::from_u32(last).unwrap_or('\u{d7ff}');
     if first <= last { Set::Range(first, last) } else { Set::Nothing }
 }
 

@@ -96,7 +96,8 @@ impl Compiler {
     }
 
     fn repeat(&mut self, repeat: &Repeat, steps: &mut Vec<MatchStep>) {
-        let (counter, mark) = (self.slots, self.slots + 1);
+        let counter = self.slots;
+        let mark = self.slots + 1;
         self.slots += 2;
         steps.push(MatchStep::Clear(counter));
         let start = steps.len();

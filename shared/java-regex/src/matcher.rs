@@ -50,7 +50,8 @@ impl Matcher<'_> {
         let program = self.program;
         let steps = program.blocks.get(block)?;
         let mut choices: Vec<BacktrackPoint> = Vec::new();
-        let (mut at, mut place) = (0, start);
+        let mut at = 0;
+        let mut place = start;
         loop {
             self.steps += 1;
             if self.steps >= self.most_steps {

@@ -68,7 +68,8 @@ impl Set {
                 (Self::Any(sets), sizes.iter().sum())
             }
             Self::Both(left, right) => {
-                let ((left, left_size), (right, right_size)) = (left.resolved(known), right.resolved(known));
+                let (left, left_size) = left.resolved(known);
+                let (right, right_size) = right.resolved(known);
                 (Self::Both(Box::new(left), Box::new(right)), left_size + right_size)
             }
             Self::Folded(set, fold) => {

@@ -56,7 +56,8 @@ impl fmt::Display for AwsError {
 /// Reads the credentials of the function's role.
 pub(crate) fn credentials(lookup: &impl Fn(&str) -> Option<String>) -> Result<Credentials, String> {
     let needed = |name| lookup(name).ok_or_else(|| format!("{name} is not set"));
-    let (id, secret) = (needed("AWS_ACCESS_KEY_ID")?, needed("AWS_SECRET_ACCESS_KEY")?);
+    let id = needed("AWS_ACCESS_KEY_ID")?;
+    let secret = needed("AWS_SECRET_ACCESS_KEY")?;
     Ok(Credentials::new(id, secret, lookup("AWS_SESSION_TOKEN"), None, "environment"))
 }
 
@@ -87,7 +88,8 @@ impl AwsClient {
     }
 
     pub(crate) fn request(&self, operation: &str, body: &Value) -> Result<Request<Bytes>, String> {
-        let (credentials, time) = (self.credentials.clone(), self.runtime.clock.now());
+        let credentials = self.credentials.clone();
+        let time = self.runtime.clock.now();
         let signing = Signing { service: self.service.name, region: &self.region, credentials, time };
         signing.request(&self.endpoint(), &format!("{}.{operation}", self.service.target), body)
     }

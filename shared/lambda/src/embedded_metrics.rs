@@ -50,7 +50,8 @@ impl EmbeddedMetrics {
     }
 
     fn line(&self, series: Series, value: f64, now_millis: u64) -> Value {
-        let (name, labels) = (series.metric.definition().name, series.metric.definition().labels);
+        let name = series.metric.definition().name;
+        let labels = series.metric.definition().labels;
         let basic = &labels[..basic_labels(series.metric)];
         let sets = [Some(basic), (self.is_detailed && labels != basic).then_some(labels)];
         let dimensions: Value = sets.into_iter().flatten().map(|set| [&[TABLE], set].concat()).collect();

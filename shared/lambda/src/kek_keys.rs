@@ -125,7 +125,8 @@ mod tests {
     async fn a_call_names_the_key_and_its_region_and_has_no_context() {
         let answers = [json!({ "CiphertextBlob": "Qg==" }), json!({ "KeyId": ARN, "Plaintext": "QQ==" })];
         let (endpoint, asked) = double(answers.map(|response| (200, response.to_string())).into());
-        let (keys, material) = (listed(ARN, "", &endpoint).unwrap().unwrap(), KeyMaterial::new(b"A".into()));
+        let keys = listed(ARN, "", &endpoint).unwrap().unwrap();
+        let material = KeyMaterial::new(b"A".into());
         assert_eq!(keys.wrap(ARN, &material).await, Ok(b"B".into()));
         assert_eq!(keys.unwrap(ARN, b"B").await, Ok(material));
         let bodies = [json!({ "KeyId": ARN, "Plaintext": "QQ==" }), json!({ "KeyId": ARN, "CiphertextBlob": "Qg==" })];

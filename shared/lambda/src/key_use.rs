@@ -33,7 +33,8 @@ pub(crate) async fn note(store: &Store, event: &Value) -> Result<(), String> {
 }
 
 fn refusal(fields: &Value) -> Option<RefusalNote> {
-    let (subject, request) = (Subject::parse(fields["subject"].as_str()?), fields["refusal"].as_str()?.to_owned());
+    let subject = Subject::parse(fields["subject"].as_str()?);
+    let request = fields["refusal"].as_str()?.to_owned();
     Some(RefusalNote {
         subject,
         hash: fields["hash"].as_u64()?,
@@ -69,7 +70,8 @@ fn fetch(fields: &Value, today: u64) -> Option<(FetchedSchema, LastFetch)> {
             FetchedSchema::Id(ContextName::parse(fields["context"].as_str()?)?, SchemaId::new(fields["id"].as_i64()?)?)
         }
     };
-    let (principal, kind) = (fields["principal"].as_str()?.to_owned(), FetchKind::parse(fields["kind"].as_str()?)?);
+    let principal = fields["principal"].as_str()?.to_owned();
+    let kind = FetchKind::parse(fields["kind"].as_str()?)?;
     Some((schema, LastFetch { principal, kind, day: day(fields, today)? }))
 }
 

@@ -23,7 +23,8 @@ pub(crate) async fn read<'a>(
     budget: impl Fn() -> RetryBudget<'a>,
 ) -> Result<DataKeys, String> {
     let parts = value.unwrap_or_default().split([',', ' ', '\t', '\n', '\r']).filter(|part| !part.is_empty());
-    let (mut keys, mut kms_key_arns) = (Vec::new(), Vec::new());
+    let mut keys = Vec::new();
+    let mut kms_key_arns = Vec::new();
     for part in parts {
         let (name, ciphertext) = part.split_once(':').ok_or("not NAME:CIPHERTEXT")?;
         let secret = decrypt(&kms()?, ciphertext, budget()).await.map_err(|error| format!("key '{name}': {error}"))?;

@@ -98,7 +98,9 @@ async fn handle_in_time(
 ) -> Result<EventResponse, Error> {
     let is_mixed = AcceptedSource::marked_in(&event).count() > 1;
     let event = Event::read(event)?;
-    let (source, method, headers) = (event.source, event.method.clone(), event.headers.clone());
+    let source = event.source;
+    let method = event.method.clone();
+    let headers = event.headers.clone();
     let refuse = |status, message: &str| service.error_response(status, message, &method, &headers);
     let Some(front) = AcceptedSource::of(source) else {
         return Ok(event_response::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API)));

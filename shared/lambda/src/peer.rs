@@ -16,7 +16,8 @@ const SCOPES: [(&str, Role); 2] = [("registry/read", Role::Viewer), ("registry/w
 
 /// Returns the caller of an event.
 pub(crate) fn of(event: &Event, config: &EventConfig) -> Peer {
-    let (context, headers) = (&event.context, &event.headers);
+    let context = &event.context;
+    let headers = &event.headers;
     let (address, certificate, principal) = match event.source {
         EventSource::Rest => {
             let identity = &context["identity"];

@@ -29,7 +29,8 @@ mod tests {
     fn two_seconds_before_the_end_and_at_most_twenty() {
         let now = UNIX_EPOCH + Duration::from_hours(1);
         for (left, limit) in [(3, 1), (10, 8), (22, 20), (25, 20), (900, 20)] {
-            let (deadline, expected) = (now + Duration::from_secs(left), now + Duration::from_secs(limit));
+            let deadline = now + Duration::from_secs(left);
+            let expected = now + Duration::from_secs(limit);
             assert_eq!(super::limit(now, deadline), TimeLimit::Until(expected), "{left} s left");
         }
     }

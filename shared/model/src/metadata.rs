@@ -140,7 +140,8 @@ mod tests {
 
     #[test]
     fn numeric_versions_are_left_out() {
-        let (empty, named) = (Metadata::default(), properties(&[("k", "v")]));
+        let empty = Metadata::default();
+        let named = properties(&[("k", "v")]);
         for (metadata, filed, discriminator) in [
             (None, None, MetadataDiscriminator::Plain),
             (Some(empty), None, MetadataDiscriminator::Empty),

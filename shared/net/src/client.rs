@@ -42,7 +42,8 @@ pub struct ClientOptions {
 impl ClientOptions {
     /// Returns the settings for an attempt of at most `timeout`, half of it to connect, through the proxies of the environment.
     pub fn new(trust: Trust, timeout: Duration) -> Self {
-        let (proxies, connect_timeout) = (Proxies::from_environment(), timeout / 2);
+        let proxies = Proxies::from_environment();
+        let connect_timeout = timeout / 2;
         Self { trust, client_certificate: None, proxies, timeout, connect_timeout, max_bytes: 256 << 20 }
     }
 }

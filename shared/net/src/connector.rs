@@ -82,7 +82,8 @@ async fn tunnel(stream: Stream, proxy: &Proxy, url: &Uri) -> Result<Stream, BoxE
     let mut stream = Some(stream);
     let open =
         service_fn(move |_: Uri| future::ready(stream.take().ok_or(io::Error::from(io::ErrorKind::NotConnected))));
-    let (address, server) = (proxy.address.uri().clone(), with_port(url)?);
+    let address = proxy.address.uri().clone();
+    let server = with_port(url)?;
     if proxy.is_socks() {
         let mut socks = SocksV5::new(address, open);
         if let Some((user, password)) = proxy.address.raw_auth() {

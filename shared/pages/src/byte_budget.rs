@@ -34,7 +34,8 @@ impl ByteBudget {
 
     /// Takes room for as much of a text as fits, and returns that start of it.
     pub(crate) fn take_start<'t>(&self, text: &'t str) -> &'t str {
-        let (left, mut used) = (self.left(), 0);
+        let left = self.left();
+        let mut used = 0;
         let overflows = |byte| {
             used += escaped_byte(byte);
             used > left

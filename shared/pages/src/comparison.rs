@@ -106,7 +106,8 @@ impl Comparison {
         let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
         comparison.explainer.set_policy(rules.policy);
         let mut budget = Budget::new(api.ui_request.settings().max_check_steps);
-        let (mut read, mut newest_metadata) = (0, None);
+        let mut read = 0;
+        let mut newest_metadata = None;
         let unread = SkippedVersions::of(summary, level);
         let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
         let versions: Vec<u32> = std::iter::once(follows).chain(below).collect();

@@ -51,7 +51,8 @@ pub(crate) fn refusal(ui_request: &UiRequest<'_>, error: &PageError) -> Response
 }
 
 async fn routed(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
-    let (request, site) = (ui_request.request(), Site::of(ui_request)?);
+    let request = ui_request.request();
+    let site = Site::of(ui_request)?;
     if !matches!(request.method, Method::GET | Method::HEAD | Method::POST) {
         return Err(PageError::new(StatusCode::METHOD_NOT_ALLOWED, "The web UI takes GET, HEAD and POST."));
     }

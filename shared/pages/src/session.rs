@@ -74,7 +74,8 @@ impl Signer {
     pub(crate) async fn of(ui_request: &UiRequest<'_>, site: &Site) -> Result<Self, PageError> {
         let key = ui_request.served().signing_key.read().await;
         let key = key.map_err(|why| PageError::unavailable("The key that signs sessions cannot be read now.", &why))?;
-        let (is_secure, tag) = (site.is_secure(), xxh3_64([&*site.origin, &site.root].concat().as_bytes()) >> 32);
+        let is_secure = site.is_secure();
+        let tag = xxh3_64([&*site.origin, &site.root].concat().as_bytes()) >> 32;
         Ok(Self {
             key: hmac::Key::new(hmac::HMAC_SHA256, &key),
             prefix: format!("{}registrar-{tag:08x}", if is_secure { "__Host-" } else { "" }),
@@ -103,7 +104,9 @@ impl Signer {
     }
 
     fn header(&self, cookie: Cookie, value: &str, seconds: u64) -> Result<HeaderValue, PageError> {
-        let (prefix, name, secure) = (&self.prefix, cookie.name(), if self.is_secure { "; Secure" } else { "" });
+        let prefix = &self.prefix;
+        let name = cookie.name();
+        let secure = if self.is_secure { "; Secure" } else { "" };
         let text = format!("{prefix}-{name}={value}; Max-Age={seconds}; Path=/{secure}; HttpOnly; SameSite=Lax");
         HeaderValue::try_from(text).map_err(PageError::unfit)
     }

@@ -17,7 +17,8 @@ const START_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 
 /// Reads the webhooks of the settings.
 pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
-    let (inline, file) = (&declared::REGISTRAR_WEBHOOKS, &declared::REGISTRAR_WEBHOOKS_FILE);
+    let inline = &declared::REGISTRAR_WEBHOOKS;
+    let file = &declared::REGISTRAR_WEBHOOKS_FILE;
     match (values.get(inline), values.get(file)) {
         (None, None) => Ok(Vec::new()),
         (Some(_), Some(_)) => Err(format!("{} and {} exclude each other", inline.name(), file.name())),

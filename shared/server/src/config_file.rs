@@ -78,7 +78,8 @@ impl ConfigFile<'_> {
         }
         let last = key.rsplit('.').next().and_then(by_key).map(AnySetting::about).filter(|about| is_key_of_file(about));
         let known = last.or_else(|| nearest(key, is_key_of_file)).map(SettingInfo::key).unwrap_or_default();
-        let (place, key) = (self.place(at), key.escape_debug());
+        let place = self.place(at);
+        let key = key.escape_debug();
         warnings.push(format!("{place}: {key} is not a setting and is ignored; the nearest one is {known}"));
     }
 

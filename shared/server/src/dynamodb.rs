@@ -139,7 +139,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_creation_may_take_forty_rounds() {
-        let ((store, flag), rounds) = (unready(), AtomicUsize::new(0));
+        let (store, flag) = unready();
+        let rounds = AtomicUsize::new(0);
         let is_being_created = async || {
             flag.store(rounds.fetch_add(1, Relaxed) < 40, Relaxed);
             flag.load(Relaxed)

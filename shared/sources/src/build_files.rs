@@ -52,7 +52,8 @@ impl BuildFolders {
             self.excluded.extend(paths(folder, &config["build"]["excludes"]));
             return;
         };
-        let (mut roots, mut included) = (Vec::new(), Vec::new());
+        let mut roots = Vec::new();
+        let mut included = Vec::new();
         for module in modules {
             let root = without_dots(&folder.join(module["path"].as_str().unwrap_or(".")));
             let own: Vec<_> = paths(folder, &module["includes"]).collect();

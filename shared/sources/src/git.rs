@@ -152,7 +152,8 @@ impl Repository {
         let mut files = Vec::new();
         for line in output(home, &["ls-tree", "-r", "-z", "--end-of-options", commit])?.split(|&byte| byte == 0) {
             let Some(tab) = line.iter().position(|&byte| byte == b'\t') else { continue };
-            let (head, path) = (String::from_utf8_lossy(&line[..tab]), home.join(path_of(&line[tab + 1..])));
+            let head = String::from_utf8_lossy(&line[..tab]);
+            let path = home.join(path_of(&line[tab + 1..]));
             match head.split_whitespace().collect::<Vec<_>>()[..] {
                 [mode, "blob", id] => {
                     files.push((path, Blob { id: id.to_owned(), is_link: mode == "120000", home: Rc::clone(home) }));

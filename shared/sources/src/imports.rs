@@ -52,7 +52,8 @@ impl<'a> Reader<'a> {
         shown: &Path,
         roots: Vec<PathBuf>,
     ) -> Self {
-        let (origin, shown) = (origin.to_owned(), shown.to_owned());
+        let origin = origin.to_owned();
+        let shown = shown.to_owned();
         Self {
             tree,
             project,
@@ -149,7 +150,8 @@ impl<'a> Reader<'a> {
         // Avro refuses a second definition; JSON Schema needs a document under each name that refers to it.
         let settled =
             |one: &SchemaText| if one.schema_type == SchemaType::Avro { one.links.defined.clone() } else { Vec::new() };
-        let (mut known, mut all) = (settled(own).into_iter().collect::<HashSet<_>>(), Vec::new());
+        let mut known = settled(own).into_iter().collect::<HashSet<_>>();
+        let mut all = Vec::new();
         let top = Import { name: String::new(), schema: Rc::clone(own) };
         let mut open = vec![(top, self.direct_imports(own)?, 0)];
         while let Some((user, direct, next)) = open.last_mut() {
@@ -193,7 +195,8 @@ impl<'a> Reader<'a> {
     }
 
     fn find(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
-        let (above, roots) = (user.path().ancestors().skip(1), self.roots.iter().map(PathBuf::as_path));
+        let above = user.path().ancestors().skip(1);
+        let roots = self.roots.iter().map(PathBuf::as_path);
         let (folders, file): (Vec<_>, _) = match user.schema_type {
             SchemaType::Avro => (Vec::new(), name.into()),
             SchemaType::Json => (above.take(1).chain(roots).collect(), percent_decode_str(name).decode_utf8_lossy()),
@@ -248,7 +251,9 @@ impl<'a> Reader<'a> {
                     && !are_copies(found.iter().copied().filter(|one| rank(one) == rank(first)), first)
                     && !self.tree.is_from_git(user.path()) =>
             {
-                let (user, first, second) = (&user.label, &first.schema.label, &second.schema.label);
+                let user = &user.label;
+                let first = &first.schema.label;
+                let second = &second.schema.label;
                 Err(format!("{user} uses {name}, which both {first} and {second} define; keep one of them").into())
             }
             _ => Ok(found.first().map(|one| Rc::clone(&one.schema))),

@@ -54,7 +54,8 @@ impl SubjectFolder {
     /// Returns the references of a version as a stack, the first on top.
     fn steps(&self, number: u32) -> Vec<Step> {
         let step = |one: &Value| {
-            let (name, subject) = (one["name"].as_str()?.to_owned(), one["subject"].as_str()?.to_owned());
+            let name = one["name"].as_str()?.to_owned();
+            let subject = one["subject"].as_str()?.to_owned();
             let reference = Reference { name, subject, version: one["version"].as_i64()?.try_into().ok()? };
             Some(Step::Read(reference.target(self.subject.context()), reference))
         };
@@ -133,7 +134,8 @@ impl Layout {
     pub(crate) fn link(&self, reader: &mut Reader<'_>, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
         let steps = self.folder_of(own.path()).zip(number_of(own.path())).map(|(folder, number)| folder.steps(number));
         let Some(mut steps) = steps.filter(|steps| !steps.is_empty()) else { return reader.link(own) };
-        let (mut references, mut seen) = (Vec::new(), HashSet::new());
+        let mut references = Vec::new();
+        let mut seen = HashSet::new();
         while let Some(step) = steps.pop() {
             match step {
                 Step::Keep(text) => references.push(text),

@@ -212,7 +212,8 @@ impl Project {
                 return Err(refused(format!("{} is not a folder", path.display())));
             }
         }
-        let (file, environment) = (file.file_name().map(|name| folder.join(name)), environment.map(str::to_owned));
+        let file = file.file_name().map(|name| folder.join(name));
+        let environment = environment.map(str::to_owned);
         Ok(Self { folder: Some(folder), section, file, text, environment, ..Self::default() })
     }
 
@@ -409,7 +410,8 @@ impl Project {
 
     pub(crate) fn settings(&self, file: &Path, root: &Path) -> Settings {
         let name = self.folder.as_ref().map(|folder| relative(file, folder));
-        let (rule, all) = (self.rule(file, root), &self.section);
+        let rule = self.rule(file, root);
+        let all = &self.section;
         let level = rule.and_then(|rule| rule.level.as_ref()).or(all.level.as_ref());
         let policy = rule.and_then(|rule| rule.policy.as_ref()).or(all.policy.as_ref());
         Settings {

@@ -158,7 +158,9 @@ impl<'a> Pull<'a> {
     /// Reads a version, or `latest`, with all that it refers to.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
         let mut waiting = vec![(None, Subject::parse(subject), version.to_owned())];
-        let (mut found, mut seen, mut language) = (Vec::new(), HashSet::new(), SchemaType::Avro);
+        let mut found = Vec::new();
+        let mut seen = HashSet::new();
+        let mut language = SchemaType::Avro;
         while let Some((name, subject, version)) = waiting.pop() {
             // As in the registry, the first use of a name decides.
             if !seen.insert(name.clone()) {
@@ -179,7 +181,8 @@ impl<'a> Pull<'a> {
             if !json["metadata"].is_null() || !json["ruleSet"].is_null() {
                 self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
             }
-            let (own, references) = (Rc::new(registered::text_of(&answer, source.clone())?), answer.references);
+            let own = Rc::new(registered::text_of(&answer, source.clone())?);
+            let references = answer.references;
             if found.is_empty() {
                 language = own.schema_type;
             }
@@ -310,7 +313,9 @@ impl<'a> Pull<'a> {
         both.sort_by_key(|one| one.version);
         let [earlier, later] = both;
         if !self.is_spelling_of(&later, &earlier).await? {
-            let (file, one, other) = (&later.file, &earlier.source, &later.source);
+            let file = &later.file;
+            let one = &earlier.source;
+            let other = &later.source;
             return Err(format!(
                 "{one} and {other} differ, and both belong at {file}; pull them into different folders"
             )

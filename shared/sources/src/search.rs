@@ -82,7 +82,8 @@ impl SchemaSet {
 
     /// Returns the key that a schema has, or would have, in a set that [`Self::absorb`] has made.
     pub(crate) fn key_of(&self, schema: &LinkedSchema) -> SchemaKey {
-        let (identity, alone) = (schema.own.identity(), (schema.own.path().to_owned(), None));
+        let identity = schema.own.identity();
+        let alone = (schema.own.path().to_owned(), None);
         if self.entries.get(&alone).is_some_and(|entry| entry.schema.own.identity() == identity) {
             alone
         } else {
@@ -254,7 +255,8 @@ impl FileSearch {
         revision: &str,
         set: &mut SchemaSet,
     ) -> Result<(), Error> {
-        let (tree, top) = (self.tree_at(repository, revision, &[])?, &repository.top);
+        let tree = self.tree_at(repository, revision, &[])?;
+        let top = &repository.top;
         let mut reader = self.reader(&tree, &format!("git:{revision}:"), Path::new(""), top)?;
         let has_vanished =
             |file: &PathBuf| Syntax::of(file).is_some() && !file.exists() && !self.project.excludes(file, top);
@@ -280,7 +282,8 @@ impl FileSearch {
         revision: &str,
         asked: &[PathBuf],
     ) -> Result<FileTree<'a>, Error> {
-        let (blobs, mut untracked) = (repository.files(revision)?, Vec::new());
+        let blobs = repository.files(revision)?;
+        let mut untracked = Vec::new();
         let asked = asked.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         for folder in self.include.iter().chain(self.project.include()) {
             let folder = real_path(folder)?;
@@ -357,9 +360,11 @@ impl FileSearch {
         let around = root.parent().filter(|_| tree.has(&root.join(MANIFEST))).map(|above| tree.files_below(above));
         let layout = Layout::find(&reader, around.transpose()?.as_ref().unwrap_or(&files), self.project.exists())?;
         files.retain(|file| tree.wants(file) && !self.project.excludes(file, root) && !layout.passes_over(file));
-        let (mut schemas, mut rest) = (Vec::new(), SchemaSet { is_folder: true, ..SchemaSet::default() });
+        let mut schemas = Vec::new();
+        let mut rest = SchemaSet { is_folder: true, ..SchemaSet::default() };
         for file in files {
-            let (key, label) = (file.strip_prefix(root).unwrap_or(&file).to_owned(), reader.label(&file));
+            let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
+            let label = reader.label(&file);
             let is_version = reader.version_of(&file).is_some();
             if is_version
                 && tree.link_target(&file).is_some_and(|target| reader.version_of(&target) == reader.version_of(&file))
@@ -403,7 +408,8 @@ impl FileSearch {
         }
         for file in tree.hidden_below(root).into_iter().filter(|file| tree.wants(file)) {
             if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut reader, &file) {
-                let (label, why) = (reader.label(&file), "it is hidden and was not given as a path".to_owned());
+                let label = reader.label(&file);
+                let why = "it is hidden and was not given as a path".to_owned();
                 let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
                 rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
             }
@@ -450,7 +456,8 @@ impl FileSearch {
             let is_beside = asked.as_ref().is_some_and(|asked| *asked != file);
             let below = file.strip_prefix(&root).unwrap_or(&file);
             let key = if set.is_folder || is_beside { below.to_owned() } else { PathBuf::new() };
-            let (schema, version) = (layout.link(&mut reader, own)?, layout.version(&file));
+            let schema = layout.link(&mut reader, own)?;
+            let version = layout.version(&file);
             let start = self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(below);
             let names = Names { path: &with_slashes(start), record: &|| record_of(&schema) };
             // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.

@@ -166,7 +166,8 @@ fn behind_links(repository: &Repository, blobs: &BTreeMap<PathBuf, Blob>, path: 
 /// Reads a file that the user names, whatever its extension is.
 pub(crate) fn read_any(path: &Path) -> io::Result<Content> {
     if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("avro")) {
-        let (mut file, mut magic) = (BufReader::new(File::open(path)?), Vec::new());
+        let mut file = BufReader::new(File::open(path)?);
+        let mut magic = Vec::new();
         file.by_ref().take(container::MAGIC.len() as u64).read_to_end(&mut magic)?;
         if magic == container::MAGIC {
             return container::schema(file).map(Content::Header);
@@ -213,7 +214,8 @@ pub(crate) fn relative(path: &Path, folder: &Path) -> String {
 
 fn files_on_disk(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let ignored: HashSet<_> = git::ignored(folder).into_iter().collect();
-    let (mut folders, mut files) = (vec![folder.to_owned()], Vec::new());
+    let mut folders = vec![folder.to_owned()];
+    let mut files = Vec::new();
     while let Some(folder) = folders.pop() {
         for entry in folder.read_dir()? {
             let entry = entry?;

@@ -137,7 +137,8 @@ impl Keyring {
 
     /// Opens a value that was sealed for this very place; [`StoreError::Locked`] where that cannot be done.
     pub(crate) fn open(&self, sealed: &EncryptedValue, slot: &Slot<'_>) -> Result<String, StoreError> {
-        let (name, property) = (&sealed.key, slot.property);
+        let name = &sealed.key;
+        let property = slot.property;
         let mut keys = self.0.iter().flat_map(|keys| keys.older.iter().chain([&keys.seals]));
         let Some(DataKey { key, .. }) = keys.find(|key| key.name == *name) else {
             return Err(StoreError::Locked(format!(

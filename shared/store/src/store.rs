@@ -74,7 +74,8 @@ impl Store {
         let deadline = Deadline::new(TIME_WITHOUT_REQUEST);
         deadline.resume(runtime.now());
         let (keys, bodies, configs, exact_hash, dropped) = Default::default();
-        let (ids, pins_per_commit) = (IdRange::ALL, MAX_PINS_PER_COMMIT);
+        let ids = IdRange::ALL;
+        let pins_per_commit = MAX_PINS_PER_COMMIT;
         Self {
             shared: Arc::new(StoreState {
                 table,

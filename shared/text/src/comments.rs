@@ -19,7 +19,8 @@ pub enum Comments {
 impl Comments {
     /// Returns the places of the comments, in order. A marker in quotes or, for `#`, within a word begins none.
     pub(crate) fn find(self, bytes: &[u8]) -> Vec<Range<usize>> {
-        let (mut found, mut at) = (Vec::new(), 0);
+        let mut found = Vec::new();
+        let mut at = 0;
         while let Some(rest @ [first, ..]) = bytes.get(at..) {
             let begins_word = at == 0 || bytes[at - 1].is_ascii_whitespace();
             let comment = match (self, rest) {

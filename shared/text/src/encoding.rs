@@ -14,7 +14,8 @@ pub fn decode(bytes: &[u8], comments: Comments) -> io::Result<String> {
         Err(error) => error.into_bytes(),
     };
     let places = comments.find(&bytes);
-    let (mut text, mut at) = (String::with_capacity(bytes.len()), 0);
+    let mut text = String::with_capacity(bytes.len());
+    let mut at = 0;
     for chunk in bytes.utf8_chunks() {
         text.push_str(chunk.valid());
         at += chunk.valid().len();

@@ -39,7 +39,8 @@ fn open(path: &Path, max_bytes: u64) -> io::Result<File> {
 
 /// Reads at most `max_bytes` as they are. Pipes and devices have no length that could be checked before.
 pub fn read_bytes(reader: impl Read, max_bytes: u64) -> io::Result<Vec<u8>> {
-    let (mut reader, mut bytes) = (reader.take(max_bytes.saturating_add(1)), Vec::new());
+    let mut reader = reader.take(max_bytes.saturating_add(1));
+    let mut bytes = Vec::new();
     reader.read_to_end(&mut bytes)?;
     if reader.limit() == 0 { Err(too_large(max_bytes)) } else { Ok(bytes) }
 }

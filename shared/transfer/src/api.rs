@@ -177,7 +177,8 @@ impl Api {
 
     /// Reads all pages; `None` if the registry lacks the call.
     pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Error> {
-        let (path, mut entries) = (&call.path, Vec::new());
+        let path = &call.path;
+        let mut entries = Vec::new();
         match self.pages(path, is_unsupported, &mut |entry| entries.push(entry)).await? {
             Listing::OnePage if entries.len() == USUAL_LIMIT => Err(self.fault(&format!(
                 "{path} has exactly {USUAL_LIMIT} entries and no pagination, so it may be truncated; raise that registry's limit"
@@ -224,8 +225,11 @@ impl Api {
         take: &mut impl FnMut(Value),
     ) -> Result<Listing, Error> {
         let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
-        let (mut count, mut next, mut has_links) = (0, path.to_owned(), false);
-        let (hasher, mut seen) = (RandomState::new(), HashSet::new());
+        let mut count = 0;
+        let mut next = path.to_owned();
+        let mut has_links = false;
+        let hasher = RandomState::new();
+        let mut seen = HashSet::new();
         let mut reader = PageReader::new(path);
         loop {
             let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
@@ -246,7 +250,8 @@ impl Api {
             if !page.is_empty() && seen.len() == known {
                 return Ok(Listing::OnePage);
             }
-            let (is_empty, link) = (page.is_empty(), next_query(response.headers()));
+            let is_empty = page.is_empty();
+            let link = next_query(response.headers());
             count += page.len();
             page.into_iter().for_each(&mut *take);
             next = match link {

@@ -115,7 +115,8 @@ impl<'a> FolderApply<'a> {
 
     /// The folder states the whole configuration, so nothing is carried along.
     async fn warn_of_lost_options(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
-        let (own, mut inherited) = (config::request(wanted), serde_json::Map::new());
+        let own = config::request(wanted);
+        let mut inherited = serde_json::Map::new();
         registrar_client::carry_inherited(self.api, &scope.to_string(), &mut inherited).await?;
         for (name, _) in inherited.iter().filter(|(name, value)| own[name].is_null() && *value != "BACKWARD") {
             self.api

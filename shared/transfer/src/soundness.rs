@@ -15,7 +15,8 @@ const LATEST: i64 = -1;
 /// Returns what is wrong with ids, numbers and references.
 pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
     let ordered: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();
-    let (mut findings, mut first_use) = (Vec::new(), HashMap::new());
+    let mut findings = Vec::new();
+    let mut first_use = HashMap::new();
     for (key, version) in &inventory.versions {
         let about = |what: &str| format!("version {} {what}", key.number);
         let (other, content) = *first_use.entry((key.subject.context(), version.id)).or_insert((key, &version.content));
@@ -74,7 +75,8 @@ pub(crate) fn is_form_of(inventory: &Inventory, key: &VersionKey, text: &str) ->
 
 /// Returns whether a registry stores a version as this text, with or without normalization.
 pub(crate) fn is_stored_as(inventory: &Inventory, key: &VersionKey, text: &str) -> bool {
-    let (content, references) = (&inventory.versions[key].content, referenced_texts(inventory, key));
+    let content = &inventory.versions[key].content;
+    let references = referenced_texts(inventory, key);
     let parse = |of| registrar_formats::parse(of, &content.schema, &references, Strictness::Existing).ok();
     SchemaType::parse(&content.schema_type)
         .and_then(parse)
@@ -83,7 +85,8 @@ pub(crate) fn is_stored_as(inventory: &Inventory, key: &VersionKey, text: &str) 
 
 /// Resolves references depth first, each name once (rest-api.md §6.9). [`check`] reports those that are missing.
 fn referenced_texts(inventory: &Inventory, key: &VersionKey) -> Vec<NamedText> {
-    let (mut texts, mut seen) = (Vec::new(), HashSet::new());
+    let mut texts = Vec::new();
+    let mut seen = HashSet::new();
     let mut stack = vec![(None, key.subject.context(), inventory.versions[key].content.references.iter())];
     while let Some((text, context, references)) = stack.last_mut() {
         let Some(reference) = references.next() else {

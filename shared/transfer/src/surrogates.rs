@@ -13,7 +13,9 @@ pub(crate) fn marked(json: &str) -> Cow<'_, str> {
         return json.into();
     }
     let unit = |at: usize| u16::from_str_radix(json.get(at..at + 6)?.strip_prefix("\\u")?, 16).ok();
-    let (mut text, mut copied, mut at) = (String::new(), 0, 0);
+    let mut text = String::new();
+    let mut copied = 0;
+    let mut at = 0;
     while let Some(found) = json.as_bytes().get(at..).and_then(|rest| rest.iter().position(|&byte| byte == b'\\')) {
         at += found;
         at += match (unit(at), unit(at + 6)) {

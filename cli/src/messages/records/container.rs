@@ -28,7 +28,8 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
         Ok(header) => header,
         Err(failure) => return decoder.refuse(failure, &input.name),
     };
-    let (mut blocks, mut number) = (0_u64, 0_u64);
+    let mut blocks = 0_u64;
+    let mut number = 0_u64;
     while input.has(1, &mut decoder.out)? {
         blocks += 1;
         let block = (Cursor { input, out: &mut decoder.out }).block(&header);
@@ -109,7 +110,8 @@ impl Cursor<'_> {
         if self.take(MAGIC.len())? != MAGIC {
             return Err(unfit("this is not an Avro container file; see --format"));
         }
-        let (mut entries, mut seen) = (HashMap::new(), 0);
+        let mut entries = HashMap::new();
+        let mut seen = 0;
         while let (count @ 1.., has_length) = self.size()? {
             seen += count;
             if seen > MAX_ENTRIES {
@@ -119,7 +121,8 @@ impl Cursor<'_> {
                 self.size()?;
             }
             for _ in 0..count {
-                let (name, value) = (self.sized()?, self.sized()?);
+                let name = self.sized()?;
+                let value = self.sized()?;
                 entries.extend(matches!(&name[..], b"avro.schema" | b"avro.codec").then_some((name, value)));
             }
         }
@@ -179,7 +182,8 @@ fn snappy(block: &[u8]) -> std::io::Result<Vec<u8>> {
     if snap::raw::decompress_len(compressed)? > MAX_HELD_BYTES {
         return Err(too_large());
     }
-    let (data, mut crc) = (snap::raw::Decoder::new().decompress_vec(compressed)?, flate2::Crc::new());
+    let data = snap::raw::Decoder::new().decompress_vec(compressed)?;
+    let mut crc = flate2::Crc::new();
     crc.update(&data);
     if crc.sum() == u32::from_be_bytes(*checksum) {
         Ok(data)

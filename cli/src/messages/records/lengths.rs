@@ -18,7 +18,8 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
         }
         number += 1;
         let mut cursor = Cursor { input, out: &mut decoder.out, at: 0 };
-        let (found, end) = (cursor.record(decoder.flags.keys), cursor.at);
+        let found = cursor.record(decoder.flags.keys);
+        let end = cursor.at;
         let place = format_args!("{}, record {number}", input.name);
         // Nothing says where the record after a wrong length begins.
         let [key, value] = match found {
@@ -40,7 +41,8 @@ struct Cursor<'a> {
 impl Cursor<'_> {
     fn record(&mut self, has_keys: bool) -> Result<[Option<Range<usize>>; 2], Failure> {
         if matches!(self.input.bytes()[0], b'-' | b'0'..=b'9') {
-            let (key, value) = (if has_keys { self.decimal()? } else { -1 }, self.decimal()?);
+            let key = if has_keys { self.decimal()? } else { -1 };
+            let value = self.decimal()?;
             return Ok([self.part(key)?, self.part(value)?]);
         }
         let key = if has_keys { self.binary().and_then(|length| self.part(length))? } else { None };

@@ -16,7 +16,9 @@ const WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
 const MAX_DOUBTS: usize = 1000;
 
 pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
-    let (has_keys, lack_prefix, mut number) = (decoder.flags.keys, decoder.flags.lack_prefix(), 0_usize);
+    let has_keys = decoder.flags.keys;
+    let lack_prefix = decoder.flags.lack_prefix();
+    let mut number = 0_usize;
     loop {
         let mut end = input.line_end(0, &mut decoder.out)?;
         if input.bytes().starts_with(BYTE_ORDER_MARK) {
@@ -26,7 +28,8 @@ pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Dec
         if end == 0 {
             return Ok(());
         }
-        let (width, mut lines) = (input.bytes()[..end].trim_ascii().len(), 1);
+        let width = input.bytes()[..end].trim_ascii().len();
+        let mut lines = 1;
         if WIDTHS.contains(&width) && !has_keys && !lack_prefix {
             (end, lines) = wrapped(input, end, format, decoder)?;
         }
@@ -106,7 +109,9 @@ fn wrapped(
     format: WrittenAs,
     decoder: &mut Decoder<'_>,
 ) -> Result<(usize, usize), Failure> {
-    let (width, mut lines, mut doubts) = (input.bytes()[..end].trim_ascii().len(), 1, 0);
+    let width = input.bytes()[..end].trim_ascii().len();
+    let mut lines = 1;
+    let mut doubts = 0;
     let extent = |text: &[u8], decoder: &mut Decoder<'_>| decoder.extent(&bytes(text, format)?, false);
     // A message that ends by itself is printed without waiting for the next line.
     if matches!(extent(&input.bytes()[..end], decoder), Ok(Some(Extent::Ends { .. }))) {

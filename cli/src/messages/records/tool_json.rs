@@ -93,7 +93,8 @@ pub(super) fn read(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result
     let mut number = 0_u64;
     while let Some(length) = input.next_json(&mut decoder.out)? {
         number += 1;
-        let (text, place) = (&input.bytes()[..length], format_args!("{}, record {number}", input.name));
+        let text = &input.bytes()[..length];
+        let place = format_args!("{}, record {number}", input.name);
         match parse(text, &decoder.origin).and_then(|printed| with_value(printed, text)) {
             Ok(printed) => printed.hand_over(loss(text), place, decoder)?,
             Err(failure) => decoder.refuse(failure, place)?,
@@ -119,10 +120,8 @@ impl Printed<Header> {
         place: fmt::Arguments<'_>,
         decoder: &mut Decoder<'_>,
     ) -> Result<(), Failure> {
-        let (key, value) = (
-            self.part(self.key.as_ref(), b"__key_schema_id", loss),
-            self.part(self.value.as_ref(), b"__value_schema_id", loss),
-        );
+        let key = self.part(self.key.as_ref(), b"__key_schema_id", loss);
+        let value = self.part(self.value.as_ref(), b"__value_schema_id", loss);
         let [topic, partition, offset] = [Value::from(&*self.topic), self.partition.into(), self.offset.into()];
         let origin = format!(r#""topic":{topic},"partition":{partition},"offset":{offset},"#);
         let record = Record { key, value, origin: &registrar_text::printable_line(&origin), schema: None };

@@ -13,7 +13,8 @@ use registrar_formats::review::{Cause, Step};
 impl AvroCodec {
     pub(crate) fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
         budget.spend(self.resolved.len() + reader.resolved.len()).ok()?;
-        let (json, is_loss) = (schema_json(&self.resolved).ok()?, cause.difference.is_none());
+        let json = schema_json(&self.resolved).ok()?;
+        let is_loss = cause.difference.is_none();
         let value = Definitions::of(&json).reaching(&cause.probe, &mut example::Budget::smallest()).ok()?;
         let options = JsonOptions { avro_json: Some(AvroJson::Plain), iso_times: is_loss, ..JsonOptions::default() };
         let payload = self.encode(&Json::of(&value), options).ok()?;

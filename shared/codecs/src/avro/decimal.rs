@@ -12,7 +12,8 @@ const MAX_DIGITS: usize = 1000;
 /// Returns precision and scale of a `bytes` or `fixed` type; `None` if it is no valid decimal.
 pub(super) fn precision_and_scale(json: &Value) -> Option<(NonZeroUsize, usize)> {
     let number = |json: &Value| usize::try_from(json.as_u64()?).ok();
-    let (precision, scale) = (number(&json["precision"])?, json.get("scale").map_or(Some(0), number)?);
+    let precision = number(&json["precision"])?;
+    let scale = json.get("scale").map_or(Some(0), number)?;
     let is_valid = json["logicalType"] == "decimal" && precision <= MAX_DIGITS && scale <= precision;
     is_valid.then_some((NonZeroUsize::new(precision)?, scale))
 }

@@ -106,7 +106,8 @@ impl Decoder<'_> {
     }
 
     fn array(&mut self, item: TypeId, depth: usize) -> Result<()> {
-        let (mut blocks, mut index) = (Blocks::default(), 0_usize);
+        let mut blocks = Blocks::default();
+        let mut index = 0_usize;
         self.out.push(b'[');
         while blocks.has_next(&mut self.rest)? {
             self.value(item, depth).map_err(|error| error.within(&index.to_string()))?;
@@ -118,10 +119,12 @@ impl Decoder<'_> {
     }
 
     fn map(&mut self, item: TypeId, depth: usize) -> Result<()> {
-        let (mut blocks, mut members) = (Blocks::default(), Vec::new());
+        let mut blocks = Blocks::default();
+        let mut members = Vec::new();
         self.out.push(b'{');
         while blocks.has_next(&mut self.rest)? {
-            let (start, key) = (self.out.len(), utf8(wire::sized(&mut self.rest, None)?)?);
+            let start = self.out.len();
+            let key = utf8(wire::sized(&mut self.rest, None)?)?;
             self.string(key)?;
             self.out.push(b':');
             self.value(item, depth).map_err(|error| error.within(key))?;

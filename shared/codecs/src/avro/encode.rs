@@ -46,7 +46,8 @@ impl<'a> Encoder<'a> {
             Some(AvroJson::Plain) => JsonForm::Plain,
             Some(AvroJson::Standard) => JsonForm::Standard,
         };
-        let (tally, other_tally) = (ValueCounter::default(), ValueCounter::default());
+        let tally = ValueCounter::default();
+        let other_tally = ValueCounter::default();
         Self {
             plan,
             form,
@@ -211,7 +212,10 @@ impl<'a> Encoder<'a> {
     /// Takes the first reading that fits. If none does, the error is that of the reading that came furthest.
     fn union(&mut self, union: &Union, value: &Json<'_>, depth: usize) -> Result<()> {
         self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
-        let (plan, form, start, loss) = (self.plan, self.form, self.out.len(), self.loss);
+        let plan = self.plan;
+        let form = self.form;
+        let start = self.out.len();
+        let loss = self.loss;
         let wrapped = wrapped(plan, union, value);
         let is_wrapper_first = union.is_choice && form != JsonForm::Default;
         let plain = plain_branches(plan, union, value, form).map(|index| (index, value));
@@ -259,7 +263,8 @@ impl<'a> Encoder<'a> {
 
     /// Writes an object in the branch `first`. If that rounds numbers, a later record or map that rounds less is taken instead.
     fn closest(&mut self, union: &Union, first: usize, value: &Json<'_>, depth: usize) -> Result<()> {
-        let (plan, start) = (self.plan, self.out.len());
+        let plan = self.plan;
+        let start = self.out.len();
         let takes_objects =
             |index: &usize| matches!(plan.types[union.branches[*index]].shape, TypeKind::Record(_) | TypeKind::Map(_));
         if !takes_objects(&first) {
@@ -270,7 +275,8 @@ impl<'a> Encoder<'a> {
         if let Some(index) = self.winners.get(&key).copied().or(rivals.peek().is_none().then_some(first)) {
             return self.branch(union, (index, value), depth);
         }
-        let (mut winner, mut least) = (first, self.weighed(union, (first, value), depth)?);
+        let mut winner = first;
+        let mut least = self.weighed(union, (first, value), depth)?;
         if least == 0 {
             return Ok(());
         }

@@ -50,7 +50,8 @@ pub(super) struct Definitions<'a> {
 impl<'a> Definitions<'a> {
     pub(super) fn of(json: &'a Value) -> Self {
         let root = Type::of(json);
-        let (mut named, mut unseen) = (HashMap::new(), vec![root]);
+        let mut named = HashMap::new();
+        let mut unseen = vec![root];
         while let Some(next) = unseen.pop() {
             if is_named(next.json) {
                 named.insert(next.name(), next);
@@ -276,7 +277,8 @@ fn decimal(of: Type<'_>) -> Option<String> {
 }
 
 fn logical(of: Type<'_>, size: Option<usize>) -> Option<Value> {
-    let (seconds, of_day) = (words::EPOCH_SECONDS, words::EPOCH_SECONDS % SECONDS_PER_DAY);
+    let seconds = words::EPOCH_SECONDS;
+    let of_day = words::EPOCH_SECONDS % SECONDS_PER_DAY;
     Some(match (of.kind(), of.json["logicalType"].as_str()?) {
         ("string", "uuid") => words::of_format("uuid")?.into(),
         ("int", "date") => (seconds / SECONDS_PER_DAY).into(),

@@ -106,7 +106,8 @@ impl AvroCodec {
             wire::put_sized(datum.to_mut(), frame.body);
         }
         if let Some(reader) = reader {
-            let (mut resolver, mut resolved) = (Resolver::new(&self.plan, &reader.plan, &datum), Vec::new());
+            let mut resolver = Resolver::new(&self.plan, &reader.plan, &datum);
+            let mut resolved = Vec::new();
             let read = resolver.value(self.plan.root, reader.plan.root, &mut resolved, 0);
             finished(read, &datum, resolver.rest)?;
             datum = Cow::Owned(resolved);
@@ -130,7 +131,8 @@ impl AvroCodec {
 
 /// Adds the place to the error of a pass over `datum`, and refuses bytes that it left.
 fn finished(pass: Result<()>, datum: &[u8], rest: &[u8]) -> Result<()> {
-    let (end, length) = (datum.len() - rest.len(), datum.len());
+    let end = datum.len() - rest.len();
+    let length = datum.len();
     pass.map_err(|error| error.prefixed(&format!("after {end} bytes of Avro")))?;
     if end < length {
         return Err(CodecError::new(format_args!(

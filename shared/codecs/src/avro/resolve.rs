@@ -24,7 +24,8 @@ impl<'a> Resolver<'a> {
     }
 
     pub(super) fn value(&mut self, from: TypeId, to: TypeId, out: &mut Vec<u8>, depth: usize) -> Result<()> {
-        let (written, wanted) = (&self.writer.types[from], &self.reader.types[to]);
+        let written = &self.writer.types[from];
+        let wanted = &self.reader.types[to];
         match (&written.shape, &wanted.shape) {
             (TypeKind::Union(union), _) => {
                 let branch = *wire::chosen(&mut self.rest, &union.branches, "branch")?;

@@ -43,7 +43,8 @@ impl Samples {
     /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no JSON, or a
     /// sample exceeds a limit.
     pub fn read(&mut self, text: impl BufRead, top_array: TopArray) -> serde_json::Result<()> {
-        let (written, is_between) = (&RefCell::default(), &Cell::new(true));
+        let written = &RefCell::default();
+        let is_between = &Cell::new(true);
         let mut parser =
             serde_json::Deserializer::from_reader(NumberTap { text, written, is_in_number: false, is_between });
         loop {

@@ -64,7 +64,8 @@ impl Expansion {
     }
 
     fn place<'p, 'r>(&mut self, resolver: &'p Resolver<'r>, draft: Draft, below: usize) -> Result<Place<'p, 'r>> {
-        let (scope, next) = (resolver.dynamic_scope(), self.scopes.len());
+        let scope = resolver.dynamic_scope();
+        let next = self.scopes.len();
         self.spend(scope.iter().map(|uri| uri.as_str().len()).sum::<usize>() / 16)?;
         let scope = *self.scopes.entry(scope).or_insert(next);
         Ok(Place { resolver, draft, scope, address_bytes: resolver.base_uri().as_str().len() + below })

@@ -57,8 +57,8 @@ impl JsonCodec {
         let schema = exact_document(text)?;
         expansion::check(&registry(&schema, references, exact_document)?, BASE)?;
         let mut patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
-        let (name_weight, name_patterns) =
-            (1 + patterns.name_states / 2, std::mem::take(&mut patterns.backtracking_names));
+        let name_weight = 1 + patterns.name_states / 2;
+        let name_patterns = std::mem::take(&mut patterns.backtracking_names);
         let patterns = Mutex::new(patterns);
         let entry = NamedText { name: BASE.to_owned(), text: text.to_owned() };
         let options = jsonschema::options_for::<MeteredJson>()

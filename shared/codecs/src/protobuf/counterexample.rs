@@ -38,7 +38,7 @@ impl ProtobufCodec {
                 reading = reading.map_err(|_| missing_field(&missing.name));
                 missing.count == FieldCardinality::Required && message.get(&missing.name).is_none() && reading.is_err()
             }
-            Some(read) => fields.iter().any(|field| is_misread(field, &message, (read, &reading), cause)),
+            Some(read) => fields.iter().any(|field| is_misread(field, &message, read, &reading, cause)),
         };
         shows.then(|| Counterexample { message, payload: Some(encoder.out), message_type: Some(name.clone()), reading })
     }
@@ -88,7 +88,7 @@ impl ProtobufCodec {
 }
 
 /// Whether a reader fails at this field of the writer, or gets another value from it.
-fn is_misread(field: &Field, message: &Value, (reader, reading): (&Message, &Result<Value>), cause: &Cause) -> bool {
+fn is_misread(field: &Field, message: &Value, reader: &Message, reading: &Result<Value>, cause: &Cause) -> bool {
     let Some(partner) = reader.fields.iter().find(|other| other.number == field.number) else { return reading.is_ok() };
     let written = &message[&field.name];
     match reading {

@@ -51,7 +51,8 @@ impl Decoder<'_> {
 
     /// Returns the values that count, in the order of their fields. Packed lists are taken apart.
     fn scan<'b>(&mut self, message: &Message, mut bytes: &'b [u8], depth: usize) -> Result<Vec<FieldOccurrence<'b>>> {
-        let (mut found, mut in_oneofs) = (Vec::new(), 0_usize);
+        let mut found = Vec::new();
+        let mut in_oneofs = 0_usize;
         while !bytes.is_empty() {
             let written = wire::next(&mut bytes, depth)?;
             let Some(at) = message.position(written.number) else {
@@ -191,11 +192,14 @@ impl Decoder<'_> {
     }
 
     fn map(&mut self, entry: &Message, entries: &[FieldOccurrence<'_>], depth: usize) -> Result<()> {
-        let (key_kind, value_field, mut members) = (entry.fields[0].kind, &entry.fields[1], Vec::new());
+        let key_kind = entry.fields[0].kind;
+        let value_field = &entry.fields[1];
+        let mut members = Vec::new();
         self.out.push(b'{');
         for (_, written) in entries {
             let found = self.scan(entry, written.bytes, depth)?;
-            let (key, values) = (last(&found, 0), &found[found.partition_point(|(at, _)| *at == 0)..]);
+            let key = last(&found, 0);
+            let values = &found[found.partition_point(|(at, _)| *at == 0)..];
             if values.last().is_some_and(|(_, value)| self.is_unknown_number(value_field.kind, *value)) {
                 self.unknown_fields += 1;
                 continue;
@@ -228,13 +232,15 @@ impl Decoder<'_> {
             FieldKind::Bytes => print::string(self.out, &STANDARD.encode(bytes)),
             FieldKind::Integer(of) => {
                 // Readers of JSON round numbers of 64 bits, so the mapping has them as strings.
-                let (number, quote) = (integer(of, bits)?, of.has_64_bits.then_some(b'"'));
+                let number = integer(of, bits)?;
+                let quote = of.has_64_bits.then_some(b'"');
                 self.out.extend(quote.into_iter().chain((number < 0).then_some(b'-')));
                 print::unsigned(self.out, number.unsigned_abs().try_into().map_err(CodecError::new)?);
                 self.out.extend(quote);
             }
             FieldKind::Enum(id) => {
-                let (known, number) = (&self.plan.enums[id], int32(bits).ok_or_else(|| too_large(bits, "an enum"))?);
+                let known = &self.plan.enums[id];
+                let number = int32(bits).ok_or_else(|| too_large(bits, "an enum"))?;
                 match known.names.get(&number) {
                     Some(_) if known.is_null() => self.out.extend_from_slice(b"null"),
                     Some(name) => self.tally.text(name.len()).map(|()| print::string(self.out, name))?,

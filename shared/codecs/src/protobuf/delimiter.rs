@@ -13,7 +13,8 @@ const MAX_TOMBSTONES: usize = 200;
 pub(super) fn extent(message: &Message, mut rest: &[u8], is_glue: bool, is_all: bool) -> Result<Extent> {
     let first = message.position(1).map(|at| &message.fields[at]);
     let first = first.filter(|field| field.is_repeated() || field.kind.wire_type() == SIZED);
-    let (mut last_number, mut is_in_doubt) = (0, false);
+    let mut last_number = 0;
+    let mut is_in_doubt = false;
     let found = loop {
         if let Some(after) = rest.strip_prefix(b"\n") {
             let next = std::iter::successors(Some(after), |bytes| after_tombstone(bytes))

@@ -67,7 +67,8 @@ pub(super) fn read(descriptors: &[Vec<u8>]) -> Result<(CompiledSchema, Vec<File>
 
 impl<'a> Reader<'a> {
     fn file(&mut self, file: &Fields<'a>) -> Result<File> {
-        let (package, syntax) = (file.text(2).unwrap_or_default(), file.text(12));
+        let package = file.text(2).unwrap_or_default();
+        let syntax = file.text(12);
         // A text without a syntax line may come from an edition, whose enums are open. Printing their numbers loses nothing.
         let inherited = Inherited { is_proto3: syntax == Some("proto3"), has_closed_enums: syntax == Some("proto2") };
         let messages = self.types(file, [4, 5, 7], package, inherited.with(&file.message(8)?, 50)?)?;
@@ -110,7 +111,8 @@ impl<'a> Reader<'a> {
     }
 
     fn message(&mut self, message: &Fields<'a>, scope: &str, inherited: Inherited) -> Result<MessageId> {
-        let (id, options) = (self.plan.messages.len(), message.message(7)?);
+        let id = self.plan.messages.len();
+        let options = message.message(7)?;
         let name = self.full_name(scope, message.text(1).unwrap_or_default())?;
         let is_map_entry = options.number(7) == Some(1);
         self.plan.types.entry(name.clone()).or_insert(FieldKind::Message(id));
@@ -171,8 +173,8 @@ impl<'a> Reader<'a> {
             let name = format!("[{}]", self.full_name(&place.scope, written)?);
             (owner, name.clone(), name)
         };
-        let (oneof, is_packed) =
-            (field.number(9), field.message(8)?.number(2).map_or(place.is_proto3, |flag| flag == 1));
+        let oneof = field.number(9);
+        let is_packed = field.message(8)?.number(2).map_or(place.is_proto3, |flag| flag == 1);
         let is_plain = place.is_proto3 && place.owner.is_some() && oneof.is_none();
         let count = match (field.number(4), kind) {
             (Some(3), FieldKind::Message(entry)) if self.plan.messages[entry].is_map_entry => {
@@ -186,8 +188,10 @@ impl<'a> Reader<'a> {
         };
         // The oneof of an optional field has no other field.
         let oneof = oneof.filter(|_| field.number(17) != Some(1));
-        let (number, is_group) = (field.number(3).unwrap_or(0), field.number(5) == Some(TYPE_GROUP));
-        let (label, default) = (print::label(&name), field.text(7).map(str::to_owned));
+        let number = field.number(3).unwrap_or(0);
+        let is_group = field.number(5) == Some(TYPE_GROUP);
+        let label = print::label(&name);
+        let default = field.text(7).map(str::to_owned);
         self.plan.messages[owner].fields.push(Field {
             name,
             json_name,

@@ -57,7 +57,8 @@ impl Encoder<'_> {
     }
 
     fn members<'m, 't: 'm>(&mut self, message: &Message, members: impl Iterator<Item = &'m Member<'t>>) -> Result<()> {
-        let (mut given, mut oneofs) = (Vec::new(), Vec::new());
+        let mut given = Vec::new();
+        let mut oneofs = Vec::new();
         for (name, value) in members {
             let is_next = message.fields.get(given.len()).is_some_and(|field| field.name == *name);
             let at = if is_next { Some(given.len()) } else { message.positions.get(&**name).copied() };
@@ -247,7 +248,8 @@ impl Encoder<'_> {
         }
         let start = self.out.len();
         put_key(&mut self.out, 2, SIZED);
-        let (content, packed) = (self.out.len(), self.plan.packed(url));
+        let content = self.out.len();
+        let packed = self.plan.packed(url);
         let others = || members.iter().filter(|(name, _)| name != "@type");
         let value = others().next().filter(|(name, _)| name == "value" && members.len() == 2).map(|(_, value)| value);
         // Go and earlier releases write `Empty` with a value.

@@ -51,7 +51,8 @@ impl ExampleBuilder<'_> {
     }
 
     fn members(&mut self, message: &Message, depth: usize) -> Result<Map<String, Value>> {
-        let (mut members, mut chosen) = (Map::new(), HashSet::new());
+        let mut members = Map::new();
+        let mut chosen = HashSet::new();
         for field in message.fields.iter().filter(|field| !field.name.starts_with('[')) {
             self.budget.steps(1)?;
             let oneof = field.oneof;

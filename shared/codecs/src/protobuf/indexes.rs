@@ -12,7 +12,8 @@ pub(super) type IndexCandidates = (MessageId, Option<MessageId>);
 
 /// Returns the indexes of `messages` and of all within them.
 pub(super) fn of_all(plan: &CompiledSchema, messages: &[MessageId]) -> HashMap<MessageId, Vec<u8>> {
-    let (mut all, mut open) = (HashMap::new(), vec![(messages, Vec::new())]);
+    let mut all = HashMap::new();
+    let mut open = vec![(messages, Vec::new())];
     while let Some((siblings, outer)) = open.pop() {
         for (position, &id) in (0..).zip(siblings) {
             let positions = [&outer[..], &[position]].concat();

@@ -144,7 +144,8 @@ impl ProtobufCodec {
             let missing = || CodecError::new(format_args!("the reader's schema has no message {name}"));
             id = reader.plan.message(name).ok_or_else(missing)?;
         }
-        let (plan, prints_zeros) = (&reader.unwrap_or(self).plan, options.zero_values);
+        let plan = &reader.unwrap_or(self).plan;
+        let prints_zeros = options.zero_values;
         let mut decoder = Decoder {
             plan,
             prints_zeros,
@@ -250,7 +251,8 @@ fn effective(mut files: Vec<File>) -> Result<File> {
 
 /// `protoc` begins the name of a map's entries with a capital letter, and the registry does not.
 fn name_by_protoc(message: &plan::Message) -> String {
-    let (mut name, start) = (message.name.clone(), message.name.rfind('.').map_or(0, |dot| dot + 1));
+    let mut name = message.name.clone();
+    let start = message.name.rfind('.').map_or(0, |dot| dot + 1);
     if let Some(first) = name.get_mut(start..=start).filter(|_| message.is_map_entry) {
         first.make_ascii_uppercase();
     }

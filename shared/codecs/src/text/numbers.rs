@@ -13,7 +13,8 @@ pub(crate) fn carried(text: &str) -> Option<&str> {
 
 /// Turns the numbers that `is_wanted` takes into strings.
 pub(crate) fn quoted(json: &str, is_wanted: fn(&str) -> bool) -> String {
-    let (mut text, mut rest) = (String::with_capacity(json.len()), json);
+    let mut text = String::with_capacity(json.len());
+    let mut rest = json;
     while let Some(start) = rest.find(|first: char| matches!(first, '"' | '-' | '0'..='9')) {
         text.push_str(&rest[..start]);
         rest = &rest[start..];

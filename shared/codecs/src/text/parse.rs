@@ -23,7 +23,9 @@ pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
 /// Returns where the first JSON value of `text` ends; `None` if it may go on. It checks nothing, and ends a damaged value at
 /// the end of its line where it can, so that the next one is found.
 pub fn json_length(text: &[u8]) -> Option<usize> {
-    let (mut at, mut depth, mut last) = (text.iter().position(|byte| !byte.is_ascii_whitespace())?, 0_usize, b'[');
+    let mut at = text.iter().position(|byte| !byte.is_ascii_whitespace())?;
+    let mut depth = 0_usize;
+    let mut last = b'[';
     if !matches!(text[at], b'{' | b'[' | b'"') {
         let ends = |byte: &u8| byte.is_ascii_whitespace() || matches!(byte, b'{' | b'[' | b'"');
         return text[at..].iter().position(ends).map(|length| at + length);
@@ -86,7 +88,8 @@ impl<'a> Parser<'a> {
     fn expected(&self, what: &str) -> CodecError {
         let before = &self.text.as_bytes()[..self.at.min(self.text.len())];
         let lines = before.split(|byte| *byte == b'\n');
-        let (line, column) = (lines.clone().count(), lines.rev().map(<[u8]>::len).next().unwrap_or(0) + 1);
+        let line = lines.clone().count();
+        let column = lines.rev().map(<[u8]>::len).next().unwrap_or(0) + 1;
         CodecError::new(format_args!("not JSON: expected {what} at line {line} column {column}")).caused(Cause::Syntax)
     }
 
@@ -166,7 +169,8 @@ impl<'a> Parser<'a> {
     }
 
     fn string(&mut self) -> Result<Cow<'a, str>> {
-        let (start, mut has_escapes) = (self.at, false);
+        let start = self.at;
+        let mut has_escapes = false;
         loop {
             self.at += 1;
             match self.byte() {

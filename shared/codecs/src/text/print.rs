@@ -73,7 +73,8 @@ pub(crate) fn signed(out: &mut Vec<u8>, number: i64) {
 }
 
 pub(crate) fn unsigned(out: &mut Vec<u8>, mut number: u64) {
-    let (mut digits, mut at) = ([0; 20], 20);
+    let mut digits = [0; 20];
+    let mut at = 20;
     loop {
         at -= 1;
         digits[at] = b'0' + (number % 10) as u8;

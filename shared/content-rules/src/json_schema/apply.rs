@@ -351,6 +351,7 @@ fn holds_for_number(keyword: &str, (number, argument): (f64, f64)) -> bool {
 
 /// The keyword begins with `min` or `max`.
 fn is_within(keyword: &str, limit: &Value, count: usize) -> bool {
-    let (count, limit) = (count as u64, limit.as_u64().unwrap_or_default());
+    let count = count as u64;
+    let limit = limit.as_u64().unwrap_or_default();
     if keyword.starts_with("min") { count >= limit } else { count <= limit }
 }

@@ -186,7 +186,8 @@ impl Webhook {
 
     /// Gives each dead letter one attempt.
     async fn send_dead_letters(&self, store: &Store, notes: &mut WebhookNotes) -> Result<(), StoreError> {
-        let (name, began) = (&self.receiver.name, Instant::now());
+        let name = &self.receiver.name;
+        let began = Instant::now();
         let letters = store.dead_letters(name, notes.resent.take().unwrap_or(0), PAGE).await?;
         for letter in letters {
             notes.resent = Some(letter.entry.cursor.position);

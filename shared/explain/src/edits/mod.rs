@@ -38,7 +38,8 @@ pub(crate) fn applied(
                 .or_insert_with(|| File::new(schema_type, earlier[planned_edit.age].schema.text()));
             let Some(own) = splices_of(
                 schema_type,
-                (&file, old),
+                &file,
+                old,
                 &planned_edit,
                 renumbered.entry(planned_edit.site.owner.clone()).or_default(),
             ) else {
@@ -60,7 +61,8 @@ pub(crate) fn applied(
 
 fn splices_of(
     schema_type: SchemaType,
-    (file, old): (&File<'_>, &File<'_>),
+    file: &File<'_>,
+    old: &File<'_>,
     planned_edit: &PlannedEdit,
     renumbered: &mut i32,
 ) -> Option<Vec<Splice>> {

@@ -8,7 +8,8 @@ use std::ops::Range;
 impl File<'_> {
     /// `renumbered` counts the new numbers that the message has got.
     pub(super) fn protobuf(&self, site: &Site, edit: &Edit, renumbered: &mut i32) -> Option<Vec<Splice>> {
-        let (owner, name) = (*self.parts.types.get(&site.owner)?, site.member.as_ref()?);
+        let owner = *self.parts.types.get(&site.owner)?;
+        let name = site.member.as_ref()?;
         let field = || self.parts.field(owner, name);
         match edit {
             Edit::Optional => {
@@ -88,7 +89,8 @@ impl File<'_> {
     /// Adds a statement at the end of a type, below any comment there.
     fn with_statement(&self, owner: usize, statement: &str) -> Splice {
         let close = self.parts.ends[owner];
-        let (outer, inner) = (self.lead(close), self.lead(owner + 1));
+        let outer = self.lead(close);
+        let inner = self.lead(owner + 1);
         if outer == " " {
             return self.before(close, format!("{statement} "));
         }

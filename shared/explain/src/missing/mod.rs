@@ -40,7 +40,8 @@ fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
 /// Returns the subjects that the latest version of `subject` imports, at any depth, for which requests were refused. A serializer asks for
 /// those first, and its error does not say which one has failed.
 pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Result<Vec<Advice>, R::Error> {
-    let (mut subjects, mut sentences) = (vec![subject.clone()], Vec::new());
+    let mut subjects = vec![subject.clone()];
+    let mut sentences = Vec::new();
     for at in 0..=MAX_PLACES {
         let Some(next) = subjects.get(at).cloned() else { break };
         let name = next.to_string();

@@ -58,7 +58,9 @@ pub(super) fn of(
     }
     let mut waiting =
         vec![Visit { pair: (reader.root, writer.root), parent: None, path: String::new(), step: None, holder: None }];
-    let (reader, writer, mut seen) = (reader.graph, writer.graph, HashSet::new());
+    let reader = reader.graph;
+    let writer = writer.graph;
+    let mut seen = HashSet::new();
     let mut walk = CauseFinder {
         reader,
         writer,
@@ -306,7 +308,8 @@ impl<'a> CauseFinder<'a> {
     }
 
     fn add_losses(&mut self, visit: &Visit<'_>) {
-        let (reader, writer) = (self.reader.node(visit.pair.0), self.writer.node(visit.pair.1));
+        let reader = self.reader.node(visit.pair.0);
+        let writer = self.writer.node(visit.pair.1);
         if let (SchemaKind::Record(record), SchemaKind::Record(written)) = (&reader.kind, &writer.kind) {
             let successors: HashMap<_, _> = written
                 .fields

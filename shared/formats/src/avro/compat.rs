@@ -171,7 +171,8 @@ impl<'a> Checker<'a> {
             return Err(Exceeded::Pairs(MAX_PAIRS).into());
         }
         self.budget.spend(PAIR_STEPS)?;
-        let (reader, writer) = (self.reader.kind(pair.0), self.writer.kind(pair.1));
+        let reader = self.reader.kind(pair.0);
+        let writer = self.writer.kind(pair.1);
         let shape = match (reader, writer) {
             (SchemaKind::Array(_), SchemaKind::Array(_)) => Shape::Element("items"),
             (SchemaKind::Map(_), SchemaKind::Map(_)) => Shape::Element("values"),
@@ -254,7 +255,8 @@ impl<'a> Checker<'a> {
 
     /// The next field that both records have. Fields of the reader alone are compared on the way.
     fn next_field(&mut self, open: &mut OpenPair, fields: PathId) -> Result<Option<(TypePair, PathId)>, EarlyExit> {
-        let (reader_graph, writer_graph) = (self.reader, self.writer);
+        let reader_graph = self.reader;
+        let writer_graph = self.writer;
         let (SchemaKind::Record(reader), SchemaKind::Record(writer)) =
             (reader_graph.kind(open.pair.0), writer_graph.kind(open.pair.1))
         else {

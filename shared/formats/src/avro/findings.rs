@@ -100,8 +100,10 @@ impl Findings {
     }
 
     pub(super) fn difference(&self, finding: &Finding, reader: &Graph, writer: &Graph) -> Difference {
-        let (left, right) = (reader.kind(finding.pair.0), writer.kind(finding.pair.1));
-        let (left_type, right_type) = (left.upper_type_name(), right.upper_type_name());
+        let left = reader.kind(finding.pair.0);
+        let right = writer.kind(finding.pair.1);
+        let left_type = left.upper_type_name();
+        let right_type = right.upper_type_name();
         let (kind, info) = match finding.cause {
             Cause::Type => (
                 AvroDifferenceKind::TypeMismatch,

@@ -14,7 +14,8 @@ enum Visit<'j> {
 pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
     let syntax = JsonSyntax { comments: false, non_finite: true };
     let json = Json::parse(text, syntax).map_err(|error| SchemaError::new(error.to_string()))?;
-    let (mut tree, mut waiting) = (NameTree::default(), vec![Visit::Type(json.root(), None)]);
+    let mut tree = NameTree::default();
+    let mut waiting = vec![Visit::Type(json.root(), None)];
     while let Some(visit) = waiting.pop() {
         let below = match visit {
             Visit::Type(value, space) => add_type(&mut tree, value, space),

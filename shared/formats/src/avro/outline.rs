@@ -19,7 +19,8 @@ pub(super) fn of(graph: &Graph, root: NodeId) -> Result<Outline, SchemaError> {
         let head = Declaration { facts: facts(graph, root), ..Declaration::new("(schema)", &kind_text(graph, root)?) };
         types.push(TypeOutline::new(head, Vec::new()));
     }
-    let (mut waiting, mut seen) = (vec![root], HashSet::new());
+    let mut waiting = vec![root];
+    let mut seen = HashSet::new();
     while let Some(id) = waiting.pop() {
         if seen.insert(id) {
             types.extend(named_type(graph, id)?);
@@ -151,7 +152,8 @@ impl Visitor for KindPrinter<'_> {
 
 /// Follows a path such as `/fields/2/type/items/fields/0`, and returns the names of the fields on it.
 pub(super) fn field_at(graph: &Graph, root: NodeId, path: &str) -> Option<String> {
-    let (mut id, mut names) = (root, Vec::new());
+    let mut id = root;
+    let mut names = Vec::new();
     let mut steps = path.split('/');
     while let Some(step) = steps.next() {
         match (step, graph.kind(id)) {

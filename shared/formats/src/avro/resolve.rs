@@ -87,7 +87,8 @@ pub(super) fn same_definition(graph: &Graph, left: NodeId, right: NodeId) -> boo
 
 /// Compares two nodes without their children, which are added to `pending`.
 fn same_node(graph: &Graph, left: NodeId, right: NodeId, pending: &mut Vec<(NodeId, NodeId)>) -> bool {
-    let (left, right) = (graph.node(left), graph.node(right));
+    let left = graph.node(left);
+    let right = graph.node(right);
     let same_names = match (left.kind.named(), right.kind.named()) {
         (Some(left), Some(right)) => left.name == right.name,
         (left, right) => left.is_none() && right.is_none(),

@@ -330,7 +330,8 @@ fn slashed_names(mut waiting: Vec<Value<'_>>) -> HashSet<&str> {
 }
 
 fn steps<'p>(path: &'p str, slashed: &HashSet<&str>) -> Vec<&'p str> {
-    let (mut rest, mut all) = (path.strip_prefix("#/").unwrap_or_default(), Vec::new());
+    let mut rest = path.strip_prefix("#/").unwrap_or_default();
+    let mut all = Vec::new();
     while !rest.is_empty() {
         let ends = rest.match_indices('/').map(|(at, _)| at).chain([rest.len()]).take(MAX_HOPS);
         let end =
@@ -351,7 +352,8 @@ pub(crate) fn of(
     if differences.is_empty() {
         return Vec::new();
     }
-    let (new, old) = (documents(new), documents(old));
+    let new = documents(new);
+    let old = documents(old);
     let slashed = slashed_names(new.iter().chain(&old).map(|document| document.json.root()).collect());
     let top = Place { new: Node::root(&new, 0), old: Node::root(&old, 0), route: Vec::new(), direction };
     let explained = |difference: &Difference| {
@@ -373,7 +375,8 @@ pub(crate) fn of(
 }
 
 fn described(Change { place, clause, edit, removed, .. }: Change<'_>, plain: Cause, direction: Direction) -> Cause {
-    let (name, (reader, writer)) = (dotted(&place.route), direction.arrange("new", "old"));
+    let name = dotted(&place.route);
+    let (reader, writer) = direction.arrange("new", "old");
     let what = if name.is_empty() { "The schema".to_owned() } else { format!("The property {name}") };
     let reason = match plain.kind {
         "OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL" => {

@@ -83,7 +83,8 @@ fn match_at_best(
 
 /// Whether one kind of list can become the other.
 fn can_become(old: &Combined, new: &Combined) -> bool {
-    let (old_single, new_single) = (old.branches.len() == 1, new.branches.len() == 1);
+    let old_single = old.branches.len() == 1;
+    let new_single = new.branches.len() == 1;
     new.criterion == Combinator::Any
         || (old_single && new_single)
         || (old_single && new.criterion == Combinator::One)
@@ -91,7 +92,8 @@ fn can_become(old: &Combined, new: &Combined) -> bool {
 }
 
 fn compare_counts(old: &Combined, new: &Combined, report: &mut PairReport<'_>) {
-    let (before, after) = (old.distinct.len(), new.distinct.len());
+    let before = old.distinct.len();
+    let after = new.distinct.len();
     if before < after {
         let kind = if new.criterion == Combinator::All {
             JsonDifferenceKind::ProductTypeExtended

@@ -66,7 +66,8 @@ fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
             }
             continue;
         }
-        let (pair, mut tried) = (open.pair, open.tried);
+        let pair = open.pair;
+        let mut tried = open.tried;
         let report = look_at(checker, pair, &mut tried);
         open.tried = tried;
         if checker.is_exhausted() {
@@ -90,7 +91,8 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
         return report;
     }
     let (left, right) = checker.graphs.sides(pair.swapped);
-    let (original, update) = (left.node(pair.original), right.node(pair.update));
+    let original = left.node(pair.original);
+    let update = right.node(pair.update);
     if !original.kind.is_like(&update.kind) {
         let harmless =
             matches!(original.kind, SchemaKind::False) || matches!(update.kind, SchemaKind::Empty | SchemaKind::True);
@@ -175,7 +177,8 @@ fn is_bytes(graph: &Graph, id: NodeId) -> bool {
 }
 
 fn compare_notes(original: &Node, update: &Node, report: &mut PairReport<'_>) {
-    let (old, new) = (original.notes(), update.notes());
+    let old = original.notes();
+    let new = update.notes();
     if old.id != new.id {
         report.add(JsonDifferenceKind::IdChanged, PathStep::Here);
     }

@@ -144,7 +144,8 @@ impl Builder<'_, '_> {
             return Err(reader.expected(value, "a string or an array"));
         }
         // A repeated name shares its node. Otherwise each repetition would copy all rules of the schema.
-        let (mut branches, mut nodes) = (Vec::new(), std::collections::HashMap::new());
+        let mut branches = Vec::new();
+        let mut nodes = std::collections::HashMap::new();
         for item in value.items() {
             let name = reader.string(item)?;
             if !nodes.contains_key(name) {
@@ -215,7 +216,8 @@ impl Builder<'_, '_> {
         {
             return Err(fields.reader.error(value, "multipleOf should not be 0"));
         }
-        let (minimum, maximum) = (fields.number("minimum")?, fields.number("maximum")?);
+        let minimum = fields.number("minimum")?;
+        let maximum = fields.number("maximum")?;
         let mut rules = NumberRules { typed, integer, minimum, maximum, multiple_of, ..NumberRules::default() };
         if self.place.draft == Draft::Draft4 {
             // They are booleans, which only change the limits, and are not compared.

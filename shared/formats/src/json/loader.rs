@@ -145,7 +145,8 @@ impl<'a> Loader<'a> {
         let Some((id, location, owner)) = self.queue.pop_front() else {
             return Ok(None);
         };
-        let (json, name) = (self.documents.json(location.document), self.documents.name(location.document));
+        let json = self.documents.json(location.document);
+        let name = self.documents.name(location.document);
         let draft = self.documents.draft(location.document);
         Ok(Some((id, NodePlace { draft, tolerance: self.documents.tolerance, location, owner, json, name })))
     }

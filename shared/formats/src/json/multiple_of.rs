@@ -27,7 +27,8 @@ pub(super) fn compare(old: &str, new: &str) -> Multiple {
     let (Some(old), Some(new)) = (decimal(old), decimal(new)) else {
         return if old == new { Multiple::Same } else { Multiple::Other };
     };
-    let (old, new) = (old.trimmed(), new.trimmed());
+    let old = old.trimmed();
+    let new = new.trimmed();
     if old == new {
         return Multiple::Same;
     }

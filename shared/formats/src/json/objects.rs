@@ -165,7 +165,8 @@ fn added<'a>(
 ) {
     let step = PathStep::Name("properties", name);
     let (_, right) = checker.graphs.sides(swapped);
-    let (required, with_default) = (new.required.contains(name), has_default(right, update));
+    let required = new.required.contains(name);
+    let with_default = has_default(right, update);
     if let ContentModel::Open = content {
         let kind = match (required, with_default) {
             _ if is_anything(right, update) => JsonDifferenceKind::PropertyWithEmptySchemaAddedToOpenContentModel,

@@ -21,7 +21,8 @@ struct Subschema<'a> {
 }
 
 pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
-    let (root, reach) = (json.root(), SubschemaGraph::of(json)?);
+    let root = json.root();
+    let reach = SubschemaGraph::of(json)?;
     let conditions = reach.conditions();
     let start = |pointer, value, role| Subschema { pointer, value, role, is_required: false, is_condition: false };
     let top = start(String::new(), root, SubschemaRole::Part);
@@ -31,7 +32,9 @@ pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
             start(one.pointer, one.value, one.name.map_or(SubschemaRole::Part, |_| SubschemaRole::Definition))
         });
     let mut waiting: Vec<_> = outlying.chain([top]).collect();
-    let (mut fields, mut bytes, mut seen) = (Vec::new(), PointerBytes::default(), HashSet::new());
+    let mut fields = Vec::new();
+    let mut bytes = PointerBytes::default();
+    let mut seen = HashSet::new();
     while let Some(parent) = waiting.pop() {
         fields.extend((!parent.pointer.is_empty()).then(|| parent.declaration()));
         if !seen.insert(parent.value.id()) {
@@ -50,13 +53,15 @@ pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
             waiting.push(Subschema { pointer, value, role, is_required, is_condition });
         }
     }
-    let (name, types) = (root.get("title").and_then(Value::as_str), vec![TypeOutline::new(head, fields)]);
+    let name = root.get("title").and_then(Value::as_str);
+    let types = vec![TypeOutline::new(head, fields)];
     Ok(Outline { schema_type: SchemaType::Json, name: name.map(str::to_owned), namespace: id(root), types })
 }
 
 pub(crate) fn links(text: &str) -> Result<Links, SchemaError> {
     let json = text::read(text)?;
-    let (mut waiting, mut needed) = (vec![json.root()], BTreeSet::new());
+    let mut waiting = vec![json.root()];
+    let mut needed = BTreeSet::new();
     let mut bundled = HashSet::new();
     while let Some(value) = waiting.pop() {
         let document = value.get("$ref").and_then(Value::as_str).map(|target| uri::split_fragment(target).0);

@@ -53,7 +53,8 @@ fn find_classic(
     from: &SchemaLocation,
     reference: &str,
 ) -> Result<ResolvedReference, SchemaError> {
-    let (draft, tolerance) = (documents.draft(from.document), documents.tolerance);
+    let draft = documents.draft(from.document);
+    let tolerance = documents.tolerance;
     if tolerance == Tolerance::Tolerant && reference.starts_with('#') {
         // A pointer with characters that a URI cannot have is followed, too.
         return Ok(ResolvedReference {

@@ -135,12 +135,15 @@ impl<'j> SubschemaGraph<'j> {
         let top = documents.as_ref().and_then(|documents| documents.top(0).ok());
         let mut waiting = vec![top.unwrap_or(SchemaLocation { document: 0, value: json.root().id(), base: "".into() })];
         // Keywords come first: they give a subschema the base of its place.
-        let (mut targets, mut edges, mut dangling) = (Vec::new(), HashMap::new(), 0);
+        let mut targets = Vec::new();
+        let mut edges = HashMap::new();
+        let mut dangling = 0;
         while let Some(at) = waiting.pop().or_else(|| targets.pop()) {
             if edges.contains_key(&at.value) {
                 continue;
             }
-            let (schema, mut own) = (json.value(at.value), Vec::new());
+            let schema = json.value(at.value);
+            let mut own = Vec::new();
             for Child { keyword, value, .. } in children(schema) {
                 let edge = match keyword {
                     "not" | "if" => Edge::Tests,
@@ -201,7 +204,9 @@ impl<'j> SubschemaGraph<'j> {
         if ids.is_empty() {
             return Ok(Vec::new());
         }
-        let (parents, mut bytes, mut found) = (parents(root), PointerBytes::default(), Vec::new());
+        let parents = parents(root);
+        let mut bytes = PointerBytes::default();
+        let mut found = Vec::new();
         for id in ids {
             let way = std::iter::successors(parents.get(&id), |(parent, _)| parents.get(parent));
             let steps: Vec<String> = way.map(|(_, place)| place.step()).collect();
@@ -216,7 +221,8 @@ impl<'j> SubschemaGraph<'j> {
 }
 
 fn parents(root: Value<'_>) -> HashMap<u32, (u32, Place<'_>)> {
-    let (mut waiting, mut parents) = (vec![root], HashMap::new());
+    let mut waiting = vec![root];
+    let mut parents = HashMap::new();
     while let Some(parent) = waiting.pop() {
         let items = parent.items().enumerate().map(|(index, value)| (Place::Item(index), value));
         for (place, value) in items.chain(parent.members().map(|(name, value)| (Place::Member(name), value))) {

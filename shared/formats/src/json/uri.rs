@@ -30,7 +30,8 @@ pub(super) fn check(text: &str) -> Result<(), String> {
         return Err(format!("Malformed escape pair in a URI: {text}"));
     }
     let authority = parts.authority.unwrap_or_default();
-    let (open, close) = (authority.matches('[').count(), authority.matches(']').count());
+    let open = authority.matches('[').count();
+    let close = authority.matches(']').count();
     if open != close || open > 1 {
         return Err(format!("Expected a closing bracket for an IPv6 address: {text}"));
     }
@@ -59,7 +60,8 @@ pub(super) fn scheme(text: &str) -> Option<&str> {
 
 /// `given` resolved against `base`; an empty base changes nothing.
 pub(super) fn resolve(base: &str, given: &str) -> String {
-    let (from, to) = (cut(base), cut(given));
+    let from = cut(base);
+    let to = cut(given);
     let opaque =
         |parts: &UriParts<'_>| parts.scheme.is_some() && parts.authority.is_none() && !parts.path.starts_with('/');
     if base.is_empty() || to.scheme.is_some() || opaque(&from) {

@@ -5,15 +5,18 @@ const MAX_LEVELS: usize = 32;
 
 /// Returns a JSON text indented by two spaces for each of its first 32 levels, with a line end.
 pub fn indented(json: &str) -> String {
-    let (mut text, mut depth) = (String::new(), 0_usize);
-    let (mut in_string, mut is_escaped) = (false, false);
+    let mut text = String::new();
+    let mut depth = 0_usize;
+    let mut in_string = false;
+    let mut is_escaped = false;
     for character in json.chars() {
         if in_string {
             in_string = is_escaped || character != '"';
             is_escaped = !is_escaped && character == '\\';
             text.push(character);
         } else if !character.is_ascii_whitespace() {
-            let (has_opened, closes) = (text.ends_with(['{', '[']), matches!(character, '}' | ']'));
+            let has_opened = text.ends_with(['{', '[']);
+            let closes = matches!(character, '}' | ']');
             depth = (depth + usize::from(has_opened)).saturating_sub(usize::from(closes));
             if has_opened != closes || text.ends_with(',') {
                 text.extend(["\n", &"  ".repeat(depth.min(MAX_LEVELS))]);

@@ -36,7 +36,8 @@ pub(super) struct OutlineCache {
 impl OutlineCache {
     fn versions<'a>(
         &'a self,
-        (new, old): (&Files<'a>, &Files<'a>),
+        new: &Files<'a>,
+        old: &Files<'a>,
         direction: Direction,
         is_wanted: &dyn Fn(&str) -> bool,
     ) -> Versions<'a> {
@@ -45,7 +46,7 @@ impl OutlineCache {
         Versions { new, old, direction }
     }
 
-    fn read(&mut self, (new, old): (&Files<'_>, &Files<'_>)) {
+    fn read(&mut self, new: &Files<'_>, old: &Files<'_>) {
         for (_, file) in new.iter().chain(old) {
             self.outlines.entry(file.address()).or_insert_with(|| outline::of(file));
         }
@@ -87,8 +88,8 @@ pub(super) fn of(
         wanted.extend(path.rmatch_indices('.').take(2).map(|(dot, _)| path[..dot].to_owned()));
         wanted.insert(path);
     }
-    memo.read((new, old));
-    let versions = memo.versions((new, old), direction, &|name| wanted.contains(name));
+    memo.read(new, old);
+    let versions = memo.versions(new, old, direction, &|name| wanted.contains(name));
     let [new_file, old_file] = [new, old].map(|files| &memo.outlines[&files[0].1.address()]);
     let explained = |difference: &Difference| {
         let plain = Cause::plain(difference, direction);
@@ -186,7 +187,8 @@ struct Pair<'a> {
 impl Pair<'_> {
     /// Returns a cause at a member, which shows in a message that has the writer's fields of these numbers.
     fn cause(self, member: &str, numbers: &[i32], sentence: impl FnOnce(&str) -> String) -> Cause {
-        let (writer, cause) = (self.direction.arrange(self.new, self.old).1, self.new.cause(Some(member)));
+        let writer = self.direction.arrange(self.new, self.old).1;
+        let cause = self.new.cause(Some(member));
         let route =
             numbers.iter().filter_map(|number| Some(Step::Member(writer.numbered.get(number)?.name.clone()))).collect();
         Cause {
@@ -205,7 +207,9 @@ impl Pair<'_> {
         let second = written.find(|other| {
             other.attributes.get("oneof").is_none_or(|name| Some(name) != first.attributes.get("oneof"))
         })?;
-        let (one, other, role) = (&first.name, &second.name, self.direction.arrange("new", "old").0);
+        let one = &first.name;
+        let other = &second.name;
+        let role = self.direction.arrange("new", "old").0;
         let sentence = |name: &str| {
             format!(
                 "Only the {role} version has both {one} and {other} in the oneof {name}, so it keeps one of their values."
@@ -255,7 +259,8 @@ impl Pair<'_> {
     }
 
     fn type_change(self, number: i32, effect: &str) -> Cause {
-        let (new, old) = (self.new.numbered[&number], self.old.numbered[&number]);
+        let new = self.new.numbered[&number];
+        let old = self.old.numbered[&number];
         self.cause(&new.name, &[number], |name| {
             format!(
                 "The type of {name} (number {number}) changes from {} to {}{effect}.",

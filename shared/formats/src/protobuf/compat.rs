@@ -199,7 +199,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
         if self.old.file.package != self.new.file.package {
             self.add_at(&[], ProtobufDifferenceKind::PackageChanged);
         }
-        let (old, new) = (self.old, self.new);
+        let old = self.old;
+        let new = self.new;
         self.types(&old.file.types, &new.file.types);
     }
 
@@ -207,7 +208,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
         if !self.goes_on(old.len() + new.len()) {
             return;
         }
-        let (old_messages, new_messages) = (messages(old), messages(new));
+        let old_messages = messages(old);
+        let new_messages = messages(new);
         for (name, (index, old_message)) in &old_messages {
             self.place.enter(name);
             match new_messages.get(name) {
@@ -256,7 +258,8 @@ impl<'c, 'a> Comparison<'c, 'a> {
         let by_number = |one: &Enum| -> BTreeMap<i32, String> {
             one.constants.iter().map(|constant| (constant.number, constant.name.clone())).collect()
         };
-        let (old, new) = (by_number(old), by_number(new));
+        let old = by_number(old);
+        let new = by_number(new);
         for (number, constant) in &old {
             let kind = match new.get(number) {
                 None => ProtobufDifferenceKind::EnumConstRemoved,
@@ -322,7 +325,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
                 self.maps(steps, pair, old, new);
             }
             (TypeKind::Message, TypeKind::Message) => {
-                self.named_types(steps, (old_type, old_info), (new_type, new_info));
+                self.named_types(steps, old_type, old_info, new_type, new_info);
             }
             _ => self.add_at(steps, ProtobufDifferenceKind::FieldKindChanged),
         }
@@ -363,8 +366,10 @@ impl<'c, 'a> Comparison<'c, 'a> {
     fn named_types(
         &mut self,
         steps: &[&str],
-        (old_type, old): (&str, Option<(String, TypeInfo<'a>)>),
-        (new_type, new): (&str, Option<(String, TypeInfo<'a>)>),
+        old_type: &str,
+        old: Option<(String, TypeInfo<'a>)>,
+        new_type: &str,
+        new: Option<(String, TypeInfo<'a>)>,
     ) {
         let (Some((old_name, old)), Some((new_name, new))) = (old, new) else {
             if old_type != new_type {

@@ -47,7 +47,8 @@ fn file(record: &Record) -> Result<File, SchemaError> {
     }
     let public = record.ints(10)?;
     let is_public = |index: usize| i32::try_from(index).is_ok_and(|index| public.contains(&index));
-    let (mut imports, mut public_imports) = (Vec::new(), Vec::new());
+    let mut imports = Vec::new();
+    let mut public_imports = Vec::new();
     for (index, path) in record.texts(3).into_iter().enumerate() {
         if is_public(index) { public_imports.push(path) } else { imports.push(path) }
     }

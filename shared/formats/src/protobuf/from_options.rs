@@ -262,7 +262,8 @@ fn meta_option(name: &str, meta: &Record) -> Result<Option<Opt>, SchemaError> {
 fn params(meta: &Record) -> Result<Vec<OptionValue>, SchemaError> {
     let mut params: Entries<String> = Entries::default();
     for entry in meta.records(2)? {
-        let (key, value) = (entry.text(1).unwrap_or_default(), entry.text(2).unwrap_or_default());
+        let key = entry.text(1).unwrap_or_default();
+        let value = entry.text(2).unwrap_or_default();
         match params.get(&key) {
             Some(existing) => *existing = value,
             None => params.push(key, value),

@@ -20,7 +20,9 @@ pub(super) fn expanded(file: &File) -> File {
 
 fn split(Group { label, name, tag, fields }: Group, types: &mut Vec<Type>) -> Field {
     types.push(Type::Message(Message { name: name.clone(), fields, ..Message::default() }));
-    let (default, json_name, options) = (None, None, Vec::new());
+    let default = None;
+    let json_name = None;
+    let options = Vec::new();
     Field {
         label,
         name: name.to_ascii_lowercase(),

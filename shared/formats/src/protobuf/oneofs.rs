@@ -57,7 +57,8 @@ pub(super) fn compare<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Me
 }
 
 fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Message, new: &'a Message) {
-    let (old_members, new_members) = (members(old), members(new));
+    let old_members = members(old);
+    let new_members = members(new);
     for oneof in &new.oneofs.items {
         let tags = oneof.fields.iter().map(|field| field.tag).collect::<BTreeSet<_>>();
         let before: Vec<Member<'_>> = tags.iter().filter_map(|tag| old_members.get(tag).copied()).collect();
@@ -72,7 +73,8 @@ fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
             comparison.difference(&[&oneof.name], kind);
         }
     }
-    let (old_oneofs, new_oneofs) = (oneofs_by_name(old), oneofs_by_name(new));
+    let old_oneofs = oneofs_by_name(old);
+    let new_oneofs = oneofs_by_name(new);
     compare_names(comparison, &old_oneofs, &new_oneofs);
     // A oneof that was removed with all its fields is one difference, not one for each field.
     let survivors: HashSet<&str> = old_members
@@ -146,7 +148,8 @@ fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
     let in_old_oneofs: HashMap<i32, &Field> =
         old.oneofs.items.iter().flat_map(|oneof| &oneof.fields).map(|field| (field.tag, field)).collect();
     for oneof in &new.oneofs.items {
-        let (mut moved, mut existing) = (0, 0);
+        let mut moved = 0;
+        let mut existing = 0;
         for field in &oneof.fields {
             if old_plain.remove(&field.tag).is_some() {
                 moved += 1;
@@ -160,7 +163,8 @@ fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
             comparison.difference(&[&oneof.name], ProtobufDifferenceKind::FieldMovedToExistingOneof);
         }
     }
-    let (old_oneofs, new_oneofs) = (oneofs_by_name(old), oneofs_by_name(new));
+    let old_oneofs = oneofs_by_name(old);
+    let new_oneofs = oneofs_by_name(new);
     compare_names(comparison, &old_oneofs, &new_oneofs);
     for (name, old) in &old_oneofs {
         if let Some(new) = new_oneofs.get(name) {
@@ -179,7 +183,8 @@ fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
 }
 
 fn compare_same_oneof<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Oneof, new: &'a Oneof) {
-    let (old_fields, new_fields) = (by_tag(&old.fields), by_tag(&new.fields));
+    let old_fields = by_tag(&old.fields);
+    let new_fields = by_tag(&new.fields);
     let tags: BTreeSet<i32> = old_fields.keys().chain(new_fields.keys()).copied().collect();
     for tag in tags {
         match (old_fields.get(&tag), new_fields.get(&tag)) {

@@ -110,7 +110,8 @@ fn rounded(number: &Decimal) -> String {
     digits.resize(digits.len().max(point), 0);
     let kept = point + 3;
     if digits.len() > kept {
-        let (first, more) = (digits[kept], digits[kept + 1..].iter().any(|digit| *digit != 0));
+        let first = digits[kept];
+        let more = digits[kept + 1..].iter().any(|digit| *digit != 0);
         let odd = kept.checked_sub(1).is_some_and(|last| digits[last] % 2 == 1);
         digits.truncate(kept);
         if first > 5 || first == 5 && (more || odd) {
@@ -136,8 +137,10 @@ fn incremented(digits: &[u8]) -> Vec<u8> {
 
 fn print(negative: bool, digits: &[u8], point: usize) -> String {
     let text = |digits: &[u8]| digits.iter().map(|digit| char::from(b'0' + digit)).collect::<String>();
-    let (whole, fraction) = (text(&digits[..point]), text(&digits[point..]));
-    let (whole, fraction) = (trim_zeros(&whole), fraction.trim_end_matches('0'));
+    let whole = text(&digits[..point]);
+    let fraction = text(&digits[point..]);
+    let whole = trim_zeros(&whole);
+    let fraction = fraction.trim_end_matches('0');
     let sign = if negative { "-" } else { "" };
     if fraction.is_empty() { format!("{sign}{whole}") } else { format!("{sign}{whole}.{fraction}") }
 }
@@ -158,7 +161,8 @@ fn double_or_decimal(text: &str, decimal: &Decimal) -> Option<String> {
     let double_holds = double.is_finite() && (double != 0.0 || decimal.is_zero());
     let shortest = format!("{double:e}");
     let same = |read: &Decimal| {
-        let (read, decimal) = (read.trimmed(), decimal.trimmed());
+        let read = read.trimmed();
+        let decimal = decimal.trimmed();
         read.digits == decimal.digits && read.scale == decimal.scale
     };
     if double_holds && (decimal.is_zero() || read(&shortest).is_some_and(|read| same(&read))) {

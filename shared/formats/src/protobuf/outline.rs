@@ -62,7 +62,9 @@ fn message(name: &str, message: &Message) -> Vec<TypeOutline> {
 }
 
 fn reserving(head: Declaration, fields: Vec<Declaration>, reserved: &[Vec<Reserved>]) -> TypeOutline {
-    let (mut reserved_numbers, mut reserved_names, mut shown) = (Vec::new(), Vec::new(), Vec::new());
+    let mut reserved_numbers = Vec::new();
+    let mut reserved_names = Vec::new();
+    let mut shown = Vec::new();
     for item in reserved.iter().flatten() {
         match item {
             Reserved::Tags(tags) => {

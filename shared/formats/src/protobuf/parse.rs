@@ -96,7 +96,8 @@ impl<'a> Parser<'a> {
         place: TextPlace,
     ) -> Result<(), SchemaError> {
         let Some(first) = names.insert(name.to_owned(), place) else { return Ok(()) };
-        let (here, first) = (self.reader.show(place), self.reader.show(first));
+        let here = self.reader.show(place);
+        let first = self.reader.show(first);
         Err(SchemaError::new(format!("{name} ({here}) is already defined at {first}")))
     }
 

@@ -112,14 +112,14 @@ impl ProtobufSchema {
     /// Compares a client's schema with a file, and each import with that of the file. Built-in files differ by the client's release.
     pub(crate) fn likeness(&self, file: &Self) -> Likeness {
         let linkers = (&self.linker(), &file.linker());
-        let mut least = spelling::likeness((&self.inner.file, &file.inner.file), linkers);
+        let mut least = spelling::likeness(&self.inner.file, &file.inner.file, linkers);
         for import in file.inner.references.iter().filter(|import| built_in::index_of(&import.name).is_none()) {
             if least == Likeness::Different {
                 break;
             }
             least = least.min(
                 self.import(&import.name)
-                    .map_or(Likeness::Different, |sent| spelling::likeness((sent, &import.file), linkers)),
+                    .map_or(Likeness::Different, |sent| spelling::likeness(sent, &import.file, linkers)),
             );
         }
         least

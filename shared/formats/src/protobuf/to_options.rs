@@ -164,7 +164,8 @@ fn params(entries: &[(String, OptionValue)]) -> Vec<(String, String)> {
     for param in items(entries, "params") {
         let OptionValue::Map(param) = param else { continue };
         let part = |key: &str| entry(param, key).map(OptionValue::plain).unwrap_or_default();
-        let (key, value) = (part("key"), part("value"));
+        let key = part("key");
+        let value = part("value");
         match params.get(&key) {
             Some(existing) => *existing = value,
             None => params.push(key, value),

@@ -50,7 +50,8 @@ fn split(text: &str) -> Result<TypeExpression<'_>, SchemaError> {
     let Some((key, value)) = inner.split_once(',') else {
         return Err(SchemaError::new(format!("expected ',' in map type: {text}")));
     };
-    let (key, value) = (key.trim(), value.trim());
+    let key = key.trim();
+    let value = value.trim();
     if !is_scalar(key) || matches!(key, "bytes" | "double" | "float") {
         return Err(SchemaError::new(format!("map key must be non-byte, non-floating point scalar: {key}")));
     }

@@ -29,7 +29,8 @@ pub fn mismatch(
     let setting = older_id.map_or_else(|| "use.latest.version=true".to_owned(), |id| format!("use.schema.id={id}"));
     let found = |distance, text: &str| Mismatch { distance, text: text.to_owned() };
     if sent.schema_type() != stored.schema_type() {
-        let (own, other) = (stored.schema_type().name(), sent.schema_type().name());
+        let own = stored.schema_type().name();
+        let other = sent.schema_type().name();
         return found(
             usize::MAX,
             &format!("is {own} and the request is {other}; use the serializer for {own}, or send that schemaType"),
@@ -61,8 +62,10 @@ pub fn mismatch(
             ),
         );
     }
-    let (sent_normal, normal) = (sent.normalized(), stored.normalized());
-    let (sent_normal, normal) = (sent_normal.as_ref().unwrap_or(sent), normal.as_ref().unwrap_or(stored));
+    let sent_normal = sent.normalized();
+    let normal = stored.normalized();
+    let sent_normal = sent_normal.as_ref().unwrap_or(sent);
+    let normal = normal.as_ref().unwrap_or(stored);
     if sent_normal.text() == stored.text() {
         return found(
             1,
@@ -118,7 +121,8 @@ fn by_changes(changes: &[Change], count: usize, setting: &str) -> Mismatch {
 }
 
 fn clause(Change { path, aspect, old, new }: &Change) -> String {
-    let (path, shown) = (brief(path), |value: &Option<String>| brief(value.as_deref().unwrap_or("none")));
+    let path = brief(path);
+    let shown = |value: &Option<String>| brief(value.as_deref().unwrap_or("none"));
     match (aspect, new) {
         (Some(aspect), _) => format!("changes the {} of {path} from {} to {}", brief(aspect), shown(old), shown(new)),
         (None, Some(_)) => format!("adds {path}"),

@@ -58,7 +58,8 @@ const MAX_COMPARED_NAMES: usize = 400;
 
 /// Returns `order_created` for `shop.OrderCreated`.
 fn snake_case(name: &str) -> String {
-    let (mut words, mut follows_small) = (String::new(), false);
+    let mut words = String::new();
+    let mut follows_small = false;
     for letter in name.rsplit('.').next().unwrap_or(name).chars() {
         if follows_small && letter.is_uppercase() {
             words.push('_');
@@ -86,7 +87,8 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
     };
     let types = types(old, new).by_only_match(|old, new| are_alike(&old.head, &new.head) && shape(old) == shape(new));
     let shared_shapes = types.shared_keys(shape, shape);
-    let (named_types, types) = (types.kept.len(), types.by(shape, shape).kept);
+    let named_types = types.kept.len();
+    let types = types.by(shape, shape).kept;
     let own_kind = |one: &Declaration| Some(kind(one).to_owned());
     let new_names: HashMap<_, _> = types.iter().map(|(old, new)| (&*old.head.name, &*new.head.name)).collect();
     let new_kind = |one: &Declaration| Some(new_names.get(kind(one)).copied().unwrap_or(kind(one)).to_owned());
@@ -108,7 +110,8 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
         let fields = fields(before, owner)
             .by(letters, letters)
             .by_only_match(|old, new| new_kind(old) == own_kind(new) && are_alike(old, new));
-        let (named, shared_kinds) = (fields.kept.len(), fields.shared_keys(new_kind, own_kind));
+        let named = fields.kept.len();
+        let shared_kinds = fields.shared_keys(new_kind, own_kind);
         let fields = fields
             .by(|one| Some((new_kind(one)?, positions[&one.name])), |one| Some((own_kind(one)?, positions[&one.name])))
             .by(new_kind, own_kind);
@@ -153,7 +156,8 @@ impl<'a, T> Pairing<'a, T> {
 
     /// Returns the keys that several removed items have, or several added ones.
     fn shared_keys<K: Hash + Eq>(&self, old_key: impl Fn(&T) -> K, new_key: impl Fn(&T) -> K) -> HashSet<K> {
-        let (mut removed, mut added) = (HashSet::new(), HashSet::new());
+        let mut removed = HashSet::new();
+        let mut added = HashSet::new();
         let of_removed = self.removed.iter().filter_map(|one| removed.replace(old_key(one)));
         of_removed.chain(self.added.iter().filter_map(|one| added.replace(new_key(one)))).collect()
     }

@@ -72,7 +72,8 @@ impl SearchTerms {
         let Some(mut found) = judge.described(self)? else { return Ok(None) };
         // Words only narrow a search that describes entities.
         let shows_words = found.is_empty();
-        let (words, mut exact) = (self.of(TermKind::Word).collect::<Vec<_>>(), BTreeSet::new());
+        let words = self.of(TermKind::Word).collect::<Vec<_>>();
+        let mut exact = BTreeSet::new();
         for written in words.chunk_by(|one, other| one.group == other.group) {
             let mut with_all: Option<Vec<usize>> = None;
             for word in written {
@@ -139,7 +140,8 @@ impl<'a> EntityJudge<'a> {
 
     /// Returns the nodes that have a word in their name, documentation or tags.
     fn with_word(&mut self, word: &Term) -> Result<Vec<usize>, SchemaError> {
-        let (nodes, patterns) = (&self.tree.nodes, self.patterns(|tag| word.is_in(tag)));
+        let nodes = &self.tree.nodes;
+        let patterns = self.patterns(|tag| word.is_in(tag));
         retained((0..nodes.len()).collect(), |at| {
             let node = &nodes[at];
             let is_written = [&node.name].into_iter().chain(&node.docs).chain(&node.tags).any(|text| word.is_in(text));
@@ -177,7 +179,8 @@ impl<'a> EntityJudge<'a> {
         let node = &self.tree.nodes[at];
         let of_metadata = self.tags_at(at, &self.patterns(|_| true))?;
         let tags: BTreeSet<&str> = node.tags.iter().map(String::as_str).chain(of_metadata).collect();
-        let (path, tags) = (self.path(at)?, tags.into_iter().map(str::to_owned).collect());
+        let path = self.path(at)?;
+        let tags = tags.into_iter().map(str::to_owned).collect();
         Ok(node.kind.map(|kind| MatchedEntity { kind, path, tags }))
     }
 }

@@ -18,7 +18,8 @@ pub(crate) struct ApiKey {
 impl ApiKey {
     /// A new secret for an id, and what the table gets of it.
     pub(crate) fn generate(id: KeyId) -> Result<(Self, SecretHash), RequestError> {
-        let (key, salt) = (Self { id, secret: random()? }, random()?);
+        let key = Self { id, secret: random()? };
+        let salt = random()?;
         let hash = key.hash(&salt);
         Ok((key, SecretHash { salt, hash }))
     }
@@ -47,7 +48,8 @@ impl ApiKey {
     }
 
     fn hash(&self, salt: &[u8; 16]) -> [u8; 32] {
-        let (mut context, mut hash) = (Context::new(&SHA256), [0; 32]);
+        let mut context = Context::new(&SHA256);
+        let mut hash = [0; 32];
         context.update(salt);
         context.update(&self.secret);
         hash.copy_from_slice(context.finish().as_ref());

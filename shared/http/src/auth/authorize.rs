@@ -162,7 +162,8 @@ impl Authorizer {
     where
         F: Future<Output = Result<Reply, RequestError>>,
     {
-        let (store, now) = (registry.store(), registry.store().runtime().now_millis());
+        let store = registry.store();
+        let now = registry.store().runtime().now_millis();
         let mut remembered = self.callers.remembered(proof, &self.options, now);
         loop {
             let (caller, store) = match remembered.take() {
@@ -229,7 +230,8 @@ impl Authorizer {
         store: &Store,
     ) -> Result<Reply, RequestError> {
         let AuthorizedRequest { permissions, outcome } = judged;
-        let (principal, now) = (&permissions.effective.principal, store.runtime().now_millis());
+        let principal = &permissions.effective.principal;
+        let now = store.runtime().now_millis();
         if let Err(RequestError::Registry(RegistryError::Forbidden(forbidden))) = &outcome {
             self.log_denial(principal, &reason(forbidden), parts, now);
             return if principal.method() == AuthMethod::Anonymous {

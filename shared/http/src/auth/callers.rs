@@ -149,7 +149,8 @@ impl CallerCache {
         options: &GateOptions,
         store: &Store,
     ) -> Result<Caller, RequestError> {
-        let (id, read_at) = (proof.key_id(), store.runtime().now_millis());
+        let id = proof.key_id();
+        let read_at = store.runtime().now_millis();
         let items = Arc::new(store.access_items(id).await?);
         // A wrong secret alone removes nothing, so that a stranger cannot cause reads for the owner of the key.
         if self.known.get(&id).is_some_and(|known| known.items.key != items.key) {
@@ -184,7 +185,8 @@ impl CallerCache {
         {
             return Ok(cached);
         }
-        let (mut stored, mut budget) = (store.policy().await?, store.retry_budget());
+        let mut stored = store.policy().await?;
+        let mut budget = store.retry_budget();
         // Single reads may see a part of a transaction.
         while stored.epoch.number < epoch.number {
             budget.conflict("read the policy").await?;

@@ -26,7 +26,8 @@ pub fn is_loopback(host: &str) -> bool {
 /// With the origin as browsers write it, and without a slash at the end.
 fn pages_url(value: &str) -> Option<String> {
     let url: Uri = value.parse().ok()?;
-    let (path, authority) = (url.path().trim_end_matches('/'), url.authority()?);
+    let path = url.path().trim_end_matches('/');
+    let authority = url.authority()?;
     let is_safe = url.scheme_str()? == "https" || (url.scheme_str()? == "http" && is_loopback(authority.host()));
     let is_plain = !value.contains(['?', '#', '\\']) && !path.contains("//") && path.ends_with(PAGES_PATH);
     let origin = crate::protocol::cors::normalized(&format!("{}://{authority}", url.scheme_str()?))?;

@@ -84,7 +84,8 @@ impl ConfiguredHeader {
             _ => return Err(format!("the action {action:?} is none of set, add, setDate and addDate")),
         };
         let (name, value) = header.split_once(':').ok_or("there is no colon after the name of the header")?;
-        let (name, value) = (name.trim(), value.trim());
+        let name = name.trim();
+        let value = value.trim();
         let header = HeaderName::try_from(name).map_err(|_| format!("{name:?} is not a header name"))?;
         if OF_TRANSPORT.contains(&header) {
             return Err(format!("only the server itself can set {name}"));

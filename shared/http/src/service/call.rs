@@ -175,7 +175,8 @@ impl Call {
 
     /// Checks nesting and number of values before the body is parsed: its tree takes many times the memory of its text.
     fn check_extent(&self) -> Result<(), RequestError> {
-        let (nesting, values) = (self.options().max_nesting, self.options().max_values);
+        let nesting = self.options().max_nesting;
+        let values = self.options().max_values;
         if self.body.len() <= nesting.min(values) {
             return Ok(());
         }

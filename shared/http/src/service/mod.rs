@@ -212,7 +212,8 @@ impl HttpService {
     /// that writes.
     pub fn copy_if_read_only(&self, received: &BufferedRequest) -> Option<BufferedRequest> {
         let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
-        let (hold, deadline) = (self.shared.in_flight.hold(), received.deadline.clone());
+        let hold = self.shared.in_flight.hold();
+        let deadline = received.deadline.clone();
         reads.then(|| BufferedRequest { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
     }
 
@@ -259,7 +260,8 @@ impl HttpService {
             if !body.is_empty() {
                 sender.get_or_init(|| caller.as_ref().map(|caller| Arc::clone(&caller.permissions)));
             }
-            let (routed, body) = (&routed, &body);
+            let routed = &routed;
+            let body = &body;
             async move {
                 match routed {
                     Ok(routed) => self.run_with_cache(routed, parts, body, registry, caller).await,
@@ -290,7 +292,7 @@ impl HttpService {
             (Ok(reply), ..) => return reply,
             (Err(failure @ RequestError::Registry(_)), Ok(routed), Some(sender)) => {
                 let refusal = self.refusal(failure, route);
-                self.note_refusal(routed, (parts, &body), sender.as_ref().map(|sender| &sender.principal), &refusal);
+                self.note_refusal(routed, parts, &body, sender.as_ref().map(|sender| &sender.principal), &refusal);
                 Reply::error(parts, refusal)
             }
             (Err(failure), ..) => self.refuse(parts, failure, route),

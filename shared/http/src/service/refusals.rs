@@ -56,7 +56,8 @@ impl HttpService {
     pub(super) fn note_refusal(
         &self,
         routed: &RoutedRequest,
-        (parts, body): (&Parts, &[u8]),
+        parts: &Parts,
+        body: &[u8],
         sender: Option<&Principal>,
         refusal: &ErrorResponse,
     ) {
@@ -83,10 +84,11 @@ impl HttpService {
         // Only what is kept is hashed, so that the id tells nothing about the rest.
         let mut hasher = Xxh3Default::new();
         serde_json::json!(request).to_string().hash(&mut hasher);
-        let (hash, now) = (hasher.finish(), self.shared.registry.store().runtime().now_millis());
+        let hash = hasher.finish();
+        let now = self.shared.registry.store().runtime().now_millis();
         request.id = format!("{:08x}", hash >> 32);
         let mut entries = self.shared.refusals.lock();
-        entries.count(Subject::parse(subject), hash, now, (request, bytes));
+        entries.count(Subject::parse(subject), hash, now, request, bytes);
         let is_stored = self.shared.options.stores_refusals && !self.shared.options.replica && principal != anonymous;
         let Some(note) = is_stored.then(|| entries.due()).flatten() else { return };
         if self.stores_fetches() {

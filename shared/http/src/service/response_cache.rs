@@ -148,7 +148,8 @@ impl HttpService {
         let cache = shared.response_cache.as_ref().filter(|_| parts.method == Method::GET)?;
         let cached = cache.entries.get_small(&*key(parts, &[])?)?;
         let dependencies = cached.confirmable()?;
-        let (store, span) = (shared.registry.store(), self.start_span(&parts.method, &parts.headers));
+        let store = shared.registry.store();
+        let span = self.start_span(&parts.method, &parts.headers);
         let now = store.runtime().now_millis();
         let is_same_type = parts.headers.get_all(ACCEPT).iter().eq(&cached.accept);
         let media_type = if is_same_type { None } else { Some(media_type::negotiate(&parts.headers)?) };

@@ -18,7 +18,8 @@ impl HttpService {
         received: BufferedRequest,
         work: impl FnOnce(BufferedRequest) -> W,
     ) -> Result<W::Output, Response<Bytes>> {
-        let (parts, deadline) = (Arc::clone(&received.parts), received.deadline.clone());
+        let parts = Arc::clone(&received.parts);
+        let deadline = received.deadline.clone();
         self.unless_overdue(&deadline, work(received)).await.map_err(|failure| {
             tracing::warn!(method = %parts.method, path = parts.uri.path(), "a request was given up at its time limit");
             self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))

@@ -46,7 +46,8 @@ impl HttpService {
         let principal = caller.map_or(AuthMethod::Anonymous.name(), |caller| caller.permissions.principal.name());
         let mut hasher = Xxh3Default::new();
         (fetch, principal).hash(&mut hasher);
-        let (key, day) = (hasher.finish(), self.shared.registry.store().runtime().now_millis() / DAY_MILLIS);
+        let key = hasher.finish();
+        let day = self.shared.registry.store().runtime().now_millis() / DAY_MILLIS;
         if notes.noted.get(&key) == Some(day)
             || parts.headers.contains_key(UNCOUNTED_HEADER)
             || parts.extensions.get::<UiUser>().is_some()

@@ -106,8 +106,11 @@ impl RequestSpan<'_> {
     }
 
     fn report(&self, details: &SpanDetails, response: &Response<Bytes>, began: SystemTime, took: Duration) {
-        let (request_id, status) = (request_id::text(response.headers()), response.status().as_u16());
-        let (principal, subject, method) = (details.principal.get(), details.subject.get(), details.method.as_str());
+        let request_id = request_id::text(response.headers());
+        let status = response.status().as_u16();
+        let principal = details.principal.get();
+        let subject = details.subject.get();
+        let method = details.method.as_str();
         if self.telemetry.logs_requests {
             tracing::info!(
                 target: "registrar::request",

@@ -49,7 +49,10 @@ impl Parent {
             let is_hex = |field: &&str| field.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
             u128::from_str_radix(fields.next().filter(|field| field.len() == digits).filter(is_hex)?, 16).ok()
         };
-        let (version, trace, span, flags) = (hex(2)?, hex(32)?, u64::try_from(hex(16)?).ok()?, hex(2)?);
+        let version = hex(2)?;
+        let trace = hex(32)?;
+        let span = u64::try_from(hex(16)?).ok()?;
+        let flags = hex(2)?;
         // Later versions may have more fields.
         let is_valid = version != 0xff && trace != 0 && span != 0 && (version > 0 || fields.next().is_none());
         is_valid.then_some(Self { trace, span, is_sampled: flags & 1 == 1 })

@@ -55,7 +55,8 @@ impl Htpasswd {
         // bcrypt repeats a password with a zero between, so `a\0a` would pass for `a`.
         let is_checkable = password.len() <= MAX_PASSWORD_BYTES && !password.contains(&0);
         let principal = Principal::new(AuthMethod::User, user).filter(|_| is_checkable).ok_or(WRONG)?;
-        let (file, network) = (self.current()?, network(source));
+        let file = self.current()?;
+        let network = network(source);
         let attempt = file.logins.attempt(network, user, password);
         if file.logins.is_known(&attempt, now)? {
             return Ok(principal);
@@ -64,7 +65,8 @@ impl Htpasswd {
         if file.logins.is_known(&attempt, now)? {
             return Ok(principal);
         }
-        let (user, password) = (user.to_owned(), password.to_owned());
+        let user = user.to_owned();
+        let password = password.to_owned();
         let check = move || file.users.has(&user, &password).then(|| file.logins.remember(attempt));
         self.queue.run(turn, check).await?.map(|()| principal).ok_or(WRONG)
     }

@@ -64,7 +64,8 @@ mod tests {
 
     #[tokio::test]
     async fn networks_take_turns() {
-        let (queue, (note, order)) = (&BcryptQueue::default(), std::sync::mpsc::channel());
+        let queue = &BcryptQueue::default();
+        let (note, order) = std::sync::mpsc::channel();
         let running = queue.thread.lock().await;
         let checks = [1_u128, 1, 1, 2].map(|network| {
             let note = note.clone();
@@ -76,7 +77,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_check_keeps_its_place_after_its_sender_hangs_up() {
-        let (queue, (_running, end)) = (BcryptQueue::default(), std::sync::mpsc::channel::<()>());
+        let queue = BcryptQueue::default();
+        let (_running, end) = std::sync::mpsc::channel::<()>();
         let turn = queue.turn_of(0.into()).await.unwrap();
         assert!(queue.run(turn, move || end.recv()).now_or_never().is_none());
         assert!(queue.thread.try_lock().is_err());

@@ -94,7 +94,8 @@ impl Signing<'_> {
         // AWS asks for both headers of a JSON call to be signed. A request for a gateway has none signed: a CDN may change them.
         let names = ["content-type", TARGET].into_iter().filter(|_| request.headers().contains_key(TARGET));
         let headers = names.filter_map(|name| Some((name, request.headers().get(name)?.to_str().ok()?)));
-        let (url, body) = (request.uri().to_string(), SignableBody::Bytes(request.body()));
+        let url = request.uri().to_string();
+        let body = SignableBody::Bytes(request.body());
         let signable = SignableRequest::new(request.method().as_str(), url, headers, body)?;
         let (instructions, _) = sign(signable, &parameters.into())?.into_parts();
         instructions.apply_to_request_http1x(request);
@@ -105,7 +106,8 @@ impl Signing<'_> {
 /// Sends a request of [`Signing::request`] once.
 pub async fn call(client: &HttpsClient, request: Request<Bytes>) -> Result<Value, CallError> {
     let response = client.send(request).await.map_err(CallError::NoResponse)?;
-    let (status, body) = (response.status(), serde_json::from_slice::<Value>(response.body()));
+    let status = response.status();
+    let body = serde_json::from_slice::<Value>(response.body());
     if status.is_success() {
         // An operation without a result, such as `CreateLogStream`, has an empty body.
         return if response.body().is_empty() { Ok(Value::Null) } else { body.map_err(|_| CallError::NotJson) };

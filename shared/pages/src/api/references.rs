@@ -48,7 +48,9 @@ impl Api<'_> {
         };
         Box::pin(self.prefetch_references(context, &content.references)).await?;
         let settings = self.ui_request.settings();
-        let (mut closure, mut seen, mut bytes) = (TransitiveReferences::default(), HashSet::new(), 0);
+        let mut closure = TransitiveReferences::default();
+        let mut seen = HashSet::new();
+        let mut bytes = 0;
         let mut waiting = entered(context, &content.references, None);
         while let Some(step) = waiting.pop() {
             let (subject, Reference { name, version, .. }, referrer) = match step {

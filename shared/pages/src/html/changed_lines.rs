@@ -22,7 +22,8 @@ impl Line<'_> {
 
 /// Returns all lines of both texts, in the order of a unified diff.
 pub(super) fn of<'a>(old: &'a str, new: &'a str) -> Vec<Line<'a>> {
-    let (mut old_lines, mut new_lines) = ((1..).zip(old.lines()), (1..).zip(new.lines()).peekable());
+    let mut old_lines = (1..).zip(old.lines());
+    let mut new_lines = (1..).zip(new.lines()).peekable();
     let removed = |(number, text)| Line { old: Some(number), new: None, text };
     let added = |(number, text)| Line { old: None, new: Some(number), text };
     let mut all = Vec::new();

@@ -178,7 +178,8 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
 /// The links to all `pages` of the list at `here`. If that is a part of a longer list, `first` and `further` lead out of it.
 pub(crate) fn numbered_pager(
     here: &Address,
-    (number, pages): (usize, usize),
+    number: usize,
+    pages: usize,
     first: Option<&Address>,
     further: Option<Address>,
 ) -> Markup {

@@ -41,7 +41,8 @@ pub(crate) fn of(page: &Page<'_>, old: &str, new: &str) -> Markup {
 
 /// Each part is one visible line, or several that are folded.
 fn parts<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
-    let (mut all, mut done) = (Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut done = 0;
     for run in lines.chunk_by(|one, next| one.is_changed() == next.is_changed()) {
         let start = if done == 0 { 0 } else { AROUND };
         done += run.len();

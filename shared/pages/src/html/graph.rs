@@ -47,14 +47,19 @@ pub(crate) fn of(nodes: &[Node], arrows: &[(usize, usize)]) -> Markup {
     let rows = (0..columns).map(|column| count(nodes, column)).max().unwrap_or(1);
     let widths: Vec<_> = (0..columns).map(|column| column_width(nodes, column)).collect();
     let height = (nodes.iter().map(|node| node.lines().len()).fold(1, usize::max) + 1) * LINE + PADDING + 2;
-    let (start, step) = (|column| widths[..column].iter().sum::<usize>() + column * GAP_X, height + GAP_Y);
+    let start = |column| widths[..column].iter().sum::<usize>() + column * GAP_X;
+    let step = height + GAP_Y;
     let corner = |at: usize| {
         let column = nodes[at].column;
         (2 + start(column), 2 + count(&nodes[..at], column) * step + (rows - count(nodes, column)) * step / 2)
     };
     let arrow = |&(from, to): &(usize, usize)| {
-        let ((left, top), (x, y)) = (corner(from), corner(to));
-        let (left, top, x, y) = (left + widths[nodes[from].column], top + height / 2, x - 2, y + height / 2);
+        let (left, top) = corner(from);
+        let (x, y) = corner(to);
+        let left = left + widths[nodes[from].column];
+        let top = top + height / 2;
+        let x = x - 2;
+        let y = y + height / 2;
         let middle = left.midpoint(x);
         format!("M{left} {top}C{middle} {top} {middle} {y} {x} {y}m-7 -5l7 5l-7 5")
     };
@@ -67,16 +72,16 @@ pub(crate) fn of(nodes: &[Node], arrows: &[(usize, usize)]) -> Markup {
                 @for (at, node) in nodes.iter().enumerate() {
                     @if let Some(address) = &node.address {
                         a href=(address) {
-                            (boxed(node, corner(at), (widths[node.column], height)))
+                            (boxed(node, corner(at), widths[node.column], height))
                         }
-                    } @else { (boxed(node, corner(at), (widths[node.column], height))) }
+                    } @else { (boxed(node, corner(at), widths[node.column], height)) }
                 }
             }
         }
     }
 }
 
-fn boxed(node: &Node, (x, y): (usize, usize), (width, height): (usize, usize)) -> Markup {
+fn boxed(node: &Node, (x, y): (usize, usize), width: usize, height: usize) -> Markup {
     html! {
         title { (node.name) " version " (node.version) }
         rect.centre[node.is_centre] x=(x) y=(y) width=(width) height=(height) rx="8" {}

@@ -15,7 +15,8 @@ pub(crate) fn day(millis: u64) -> String {
 
 pub(crate) fn instant(millis: u64) -> Markup {
     let (hour, minute, second) = utc(millis).to_hms();
-    let (day, clock) = (day(millis), format!("{hour:02}:{minute:02}:{second:02}"));
+    let day = day(millis);
+    let clock = format!("{hour:02}:{minute:02}:{second:02}");
     html! {
         time datetime={ (day) "T" (clock) "Z" } { (day) " " (clock) " UTC" }
     }

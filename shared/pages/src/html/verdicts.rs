@@ -22,7 +22,8 @@ pub(crate) fn row(
     page: &Page<'_>,
     subject: &Subject,
     comparison: &Comparison,
-    (level, is_in_force): (Level, bool),
+    level: Level,
+    is_in_force: bool,
 ) -> [Markup; 3] {
     let (verdict, why) = match comparison.verdict(level) {
         LevelResult::Compatible => ("compatible", promise(page, subject, comparison, level)),

@@ -83,7 +83,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
 async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     let fields = &page.fields;
-    let (principal, outcome) = (fields.given("principal"), fields.one_of("outcome", OUTCOMES)?);
+    let principal = fields.given("principal");
+    let outcome = fields.one_of("outcome", OUTCOMES)?;
     let list = calls::access::audit().flag("newestFirst", true).with_each("subject", fields.subject().ok());
     let list = list.with_each("from", fields.number::<u64>("until")?).with_each("cursor", fields.given("cursor"));
     let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { EVENTS };
@@ -126,7 +127,8 @@ fn groups<'a>(page: &Page<'_>, events: &'a [Event]) -> Vec<&'a [Event]> {
 fn row(page: &Page<'_>, events: &[Event]) -> [Markup; 5] {
     let newest = &events[0];
     let until = page.to_here(PageName::Audit).with("subject", page.fields.text("subject")).with("until", newest.time);
-    let (time, who) = (html! { a.plain href=(until) { (instant(newest.time)) } }, html! { bdi { (newest.principal) } });
+    let time = html! { a.plain href=(until) { (instant(newest.time)) } };
+    let who = html! { bdi { (newest.principal) } };
     if let [only] = events {
         return [time, who, what(only), place(page, only), detail(only)];
     }

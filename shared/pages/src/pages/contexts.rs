@@ -58,8 +58,10 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
 }
 
 async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], PageError> {
-    let (name, scope) = (context.as_str(), Subject::new(context.clone(), ""));
-    let (mut description, mut is_deletable) = (Value::from("For subjects that name no context."), false);
+    let name = context.as_str();
+    let scope = Subject::new(context.clone(), "");
+    let mut description = Value::from("For subjects that name no context.");
+    let mut is_deletable = false;
     if !context.is_default() {
         let described: Option<Value> = found(page.api.fetch(calls::context(name)).await)?;
         description = described.unwrap_or_default()["description"].take();
@@ -95,7 +97,8 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
-    let (name, deletes) = (page.fields.text("name"), page.fields.flag("delete"));
+    let name = page.fields.text("name");
+    let deletes = page.fields.flag("delete");
     let changed = if deletes {
         page.api.change(calls::delete_context(name_of(&name))).await
     } else {

@@ -114,8 +114,9 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         }
         found => found.map_err(guessed)?,
     };
-    let (codec, mut options, mut json) =
-        (page.api.codec(&context, &content).await?, JsonOptions::default(), Vec::new());
+    let codec = page.api.codec(&context, &content).await?;
+    let mut options = JsonOptions::default();
+    let mut json = Vec::new();
     options.avro_json = (fields.text("avro") == "standard").then_some(AvroJson::Standard);
     (options.iso_times, options.zero_values) = (fields.text("times") == "iso", fields.text("zeros") == "shown");
     let decoded = codec.decode_text(frame, None, options, &mut json).map_err(|error| {

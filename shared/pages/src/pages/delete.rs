@@ -14,7 +14,8 @@ use registrar_client::calls;
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
-    let (subject, version) = (&summary.subject, page.fields.number::<u32>("version")?);
+    let subject = &summary.subject;
+    let version = page.fields.number::<u32>("version")?;
     if version.is_some_and(|version| !summary.all_versions().contains(&version)) {
         return Err(PageError::new(StatusCode::NOT_FOUND, "The subject has no such version."));
     }
@@ -23,7 +24,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     if is_permanent {
         page.require_permission(Action::DeletePermanently, subject)?;
     }
-    let (title, back) = (if is_permanent { "Delete permanently" } else { "Soft-delete" }, page.to_subject(subject));
+    let title = if is_permanent { "Delete permanently" } else { "Soft-delete" };
+    let back = page.to_subject(subject);
     let recent_use = super::usage::warning(page, subject, version).await?;
     let referrers = registrar_explain::affected::referrers(
         &page.api,
@@ -92,7 +94,8 @@ fn in_doubt(error: PageError) -> PageError {
 }
 
 async fn delete(page: &Page<'_>) -> PageResult {
-    let (subject, version) = (page.fields.subject()?, page.fields.number::<u32>("version")?);
+    let subject = page.fields.subject()?;
+    let version = page.fields.number::<u32>("version")?;
     if page.fields.text("confirmation") != subject.to_string() {
         return Err(PageError::invalid("Nothing was deleted: what you have typed is not the name of the subject."));
     }

@@ -28,7 +28,8 @@ const OPENED_REFERENCES: usize = 3;
 /// Without the fields `old` and `new`, the two highest versions are compared.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
-    let (subject, all) = (&summary.subject, summary.all_versions());
+    let subject = &summary.subject;
+    let all = summary.all_versions();
     let title = format!("Difference in {subject}");
     let new: u32 = page.fields.number("new")?.or(all.last().copied()).unwrap_or_default();
     let Some(old) = page.fields.number("old")?.or(all.iter().copied().rfind(|other| *other < new)) else {
@@ -43,7 +44,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         let register = command::curl(page, &calls::register(name_of(subject), body));
         return Ok(page.show(&title, &command::empty("There is no earlier version.", &next, &register)));
     };
-    let (old, new) = (page.api.version(subject, old).await?, page.api.version(subject, new).await?);
+    let old = page.api.version(subject, old).await?;
+    let new = page.api.version(subject, new).await?;
     let choice = |label, name, chosen: u32| {
         let at = all.partition_point(|other| *other < chosen);
         let near = &all[at.saturating_sub(OFFERED)..all.len().min(at + OFFERED + 1)];
@@ -106,7 +108,8 @@ pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema)
     }
     let old = page.api.parsed(old.subject.context(), &old.content, Strictness::Existing).await?;
     let [old, new] = review::comparable(&old, new);
-    let (old, new) = (outline::of(page, &old).await?, outline::of(page, &new).await?);
+    let old = outline::of(page, &old).await?;
+    let new = outline::of(page, &new).await?;
     Ok(changes::by_field(page, &review::first_changes(&old, &new, CHANGE_BYTES)))
 }
 
@@ -118,7 +121,8 @@ async fn compatibility_report(
 ) -> Result<Markup, PageError> {
     let schema = page.api.comparable(summary.subject.context(), &new.content).await?;
     let verdicts = if let Some(config) = config(page, &summary.subject).await? {
-        let (metadata, rules) = (new.content.properties(), rules(page, &config));
+        let metadata = new.content.properties();
+        let rules = rules(page, &config);
         let metadata = metadata.as_ref();
         by_level(page, ComparisonRequest { schema: &schema, metadata, summary, follows: old.version, rules }).await?
     } else {
@@ -148,7 +152,9 @@ async fn compatibility_report(
 
 /// Names the references that differ, and shows the changes within the first ones.
 async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -> Result<Markup, PageError> {
-    let (before, after, context) = (&old.content.references, &new.content.references, new.subject.context());
+    let before = &old.content.references;
+    let after = &new.content.references;
+    let context = new.subject.context();
     let lines: Vec<_> = review::reference_changes(before, after)
         .iter()
         .map(|change| format!("In version {}, {change}.", new.version))
@@ -178,7 +184,7 @@ async fn by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Ma
     let with_all = Comparison::of(page, question, Level::FullTransitive).await?;
     let of_level = |level: Level| if level.is_transitive() { &with_all } else { &with_one };
     let in_force = question.summary.compatibility_level.as_deref().and_then(Level::parse);
-    let row = |level| verdicts::row(page, &question.summary.subject, of_level(level), (level, Some(level) == in_force));
+    let row = |level| verdicts::row(page, &question.summary.subject, of_level(level), level, Some(level) == in_force);
     let others = Level::ALL.iter().copied().filter(|level| Some(*level) != in_force);
     let shown_level = in_force.unwrap_or(Level::Backward);
     let headings = ["Level", "Verdict", "Reason"];

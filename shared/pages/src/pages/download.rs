@@ -32,7 +32,8 @@ pub(super) fn buttons(page: &Page<'_>, stored: &StoredVersion) -> Markup {
 
 pub(crate) async fn send(page: &Page<'_>) -> PageResult {
     let stored = page.api.version(&page.fields.subject()?, page.fields.needed("version")?).await?;
-    let (context, content) = (stored.subject.context(), &stored.content);
+    let context = stored.subject.context();
+    let content = &stored.content;
     page.ui_request.admit(content.schema.len()).await;
     let extension = match content.schema_type {
         SchemaType::Avro => ".avsc",

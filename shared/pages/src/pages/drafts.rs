@@ -116,7 +116,8 @@ fn content_of(draft: &Draft) -> Result<&Content, PageError> {
 }
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
-    let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
+    let subject = page.fields.subject()?;
+    let number = page.fields.needed("draft")?;
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(&subject), number)).await?;
     let content = content_of(&draft)?;
     let offers = |action| page.may_change(action, Resource::Subject(&subject));
@@ -218,7 +219,8 @@ async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
-    let (subject, number) = (page.fields.subject()?, page.fields.needed("draft")?);
+    let subject = page.fields.subject()?;
+    let number = page.fields.needed("draft")?;
     let done = if page.fields.flag("approve") {
         register::make_version(page, page.api, &subject, calls::drafts::approve(name_of(&subject), number)).await
     } else {

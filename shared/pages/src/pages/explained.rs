@@ -132,7 +132,9 @@ async fn advice(
     if comparison.losses(level).next().is_none() && !matches!(comparison.verdict(level), LevelResult::Incompatible(_)) {
         return Ok(Suggestions::default());
     }
-    let (subject, mut budget, mut earlier) = (&question.summary.subject, Budget::new(ADVICE_STEPS), Vec::new());
+    let subject = &question.summary.subject;
+    let mut budget = Budget::new(ADVICE_STEPS);
+    let mut earlier = Vec::new();
     let regarded = if level.is_transitive() { &question.summary.versions } else { &comparison.compared };
     for &version in regarded.iter().rev() {
         match page.api.parsed_within(&mut budget, &page.api.version(subject, version).await?).await {

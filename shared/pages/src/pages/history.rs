@@ -32,7 +32,8 @@ pub(super) async fn of(page: &Page<'_>, summary: &Summary) -> Result<Markup, Pag
 }
 
 fn entry(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, previous: Option<u32>) -> Markup {
-    let (subject, number) = (&summary.subject, stored.version);
+    let subject = &summary.subject;
+    let number = stored.version;
     html! {
         li {
             p {

@@ -69,9 +69,10 @@ async fn nearest(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<O
 }
 
 pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
-    let (config, mode) = (value(page, Setting::Config, scope).await?, value(page, Setting::Mode, scope).await?);
-    let (config_source, mode_source) =
-        (nearest(page, Setting::Config, scope).await?, nearest(page, Setting::Mode, scope).await?);
+    let config = value(page, Setting::Config, scope).await?;
+    let mode = value(page, Setting::Mode, scope).await?;
+    let config_source = nearest(page, Setting::Config, scope).await?;
+    let mode_source = nearest(page, Setting::Mode, scope).await?;
     let source = |level: Option<&Subject>| {
         html! {
             @if let Some(level) = level { (links::scope(page, level)) } @else {
@@ -79,7 +80,8 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
             }
         }
     };
-    let (settings, top) = (page.ui_request.settings(), Subject::parse(""));
+    let settings = page.ui_request.settings();
+    let top = Subject::parse("");
     let row = |&(name, label, kind): &(&str, &str, MemberKind)| {
         let default = match name {
             "compatibilityPolicy" => Some(Value::from("STRICT")),

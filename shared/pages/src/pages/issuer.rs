@@ -33,7 +33,8 @@ pub(crate) fn authorize(page: &Page<'_>) -> PageResult {
 }
 
 pub(crate) async fn callback(page: &Page<'_>) -> PageResult {
-    let ((issuers, callback), fields) = (client(page)?, &page.fields);
+    let (issuers, callback) = client(page)?;
+    let fields = &page.fields;
     let waiting: Option<(SignInAttempt, String)> =
         page.signer.read(Cookie::Attempt, &page.ui_request.request().headers);
     let (attempt, next) =

@@ -24,7 +24,8 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
 }
 
 async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
-    let (subject, body) = (page.fields.subject()?, posted.body(page)?);
+    let subject = page.fields.subject()?;
+    let body = posted.body(page)?;
     if page.fields.flag("draft") {
         let draft: Draft = page.api.through_alias().fetch(calls::drafts::create(name_of(&subject), body)).await?;
         return Ok(SuccessNotice::Proposed

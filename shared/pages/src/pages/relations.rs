@@ -31,7 +31,8 @@ struct Referrer {
 }
 
 pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
-    let (subject, number) = (&stored.subject, stored.version);
+    let subject = &stored.subject;
+    let number = stored.version;
     let targets = page.api.closure(subject.context(), &stored.content).await?.targets;
     let ListPage { items: referrers, next } = page_of_referrers(page, stored, page.fields.given("cursor")).await?;
     if targets.is_empty() && referrers.is_empty() && next.is_none() {
@@ -114,7 +115,8 @@ pub(super) fn leads_to(reference: &Reference, context: &ContextName, stored: &St
 /// The list of referrers names no contexts, and has an id once for each context in which it refers. So the id is looked for in
 /// one context after another, beginning with that of the version.
 async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Result<Vec<Referrer>, PageError> {
-    let (id, own) = (same[0], stored.subject.context());
+    let id = same[0];
+    let own = stored.subject.context();
     let mut referrers = Vec::from_iter(referrer_in(page, stored, id, own.clone()).await?);
     if referrers.len() < same.len() {
         let names: Vec<String> = page.api.fetch(calls::contexts().with("limit", CONTEXTS)).await?;

@@ -16,7 +16,8 @@ const AT_A_TIME: usize = 100;
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
-    let (subject, only) = (&summary.subject, page.fields.number::<u32>("version")?);
+    let subject = &summary.subject;
+    let only = page.fields.number::<u32>("version")?;
     page.require_permission(Action::UndeleteVersion, subject)?;
     let mut deleted = summary.deleted_versions.clone();
     deleted.retain(|version| only.is_none_or(|only| only == *version));

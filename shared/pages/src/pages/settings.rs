@@ -33,8 +33,8 @@ pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let scope = scope(page);
-    let (in_force, shown) =
-        (in_force::of(page, &scope).await?, ShownSetting::read(page, Setting::Config, &scope).await?);
+    let in_force = in_force::of(page, &scope).await?;
+    let shown = ShownSetting::read(page, Setting::Config, &scope).await?;
     let is_read_only = mode::is_read_only(page, &scope).await?;
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
     let rules = if scope.to_string().is_empty() { permitted(content_rules(page).await)? } else { None };
@@ -145,7 +145,8 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
         return Err(shown_setting::outdated());
     }
     let stored = shown.stored;
-    let (mut update, mut is_empty) = (Map::new(), true);
+    let mut update = Map::new();
+    let mut is_empty = true;
     for (name, label, kind) in MEMBERS {
         let value = match (page.fields.text(name), kind) {
             (text, _) if text.trim().is_empty() => Value::Null,

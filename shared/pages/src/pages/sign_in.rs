@@ -16,7 +16,8 @@ use registrar_http::{Delay, UiUser};
 
 /// The address of this page, which leads back to the one that the visitor has asked for.
 pub(crate) fn address(page: &Page<'_>) -> Address {
-    let (request, name) = (page.ui_request.request(), <&str>::from(page.name));
+    let request = page.ui_request.request();
+    let name = <&str>::from(page.name);
     let asked = request.uri.query().map_or_else(|| name.to_owned(), |query| format!("{name}?{query}"));
     page.to(PageName::SignIn).with_some("next", (request.method != Method::POST).then_some(asked))
 }
@@ -38,7 +39,8 @@ pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
 }
 
 pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes> {
-    let (gate, next) = (&page.ui_request.options().gate, page.fields.text("next"));
+    let gate = &page.ui_request.options().gate;
+    let next = page.fields.text("next");
     if gate.is_open() {
         return redirect(&destination(page, next));
     }

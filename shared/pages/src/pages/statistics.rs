@@ -24,7 +24,8 @@ const TOP: usize = 8;
 
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let table_counts = page.api.call(calls::stats()).await?;
-    let (subjects, versions) = (page.to(PageName::Subjects).with("context", "*"), page.to(PageName::Versions));
+    let subjects = page.to(PageName::Subjects).with("context", "*");
+    let versions = page.to(PageName::Versions);
     let numbers = [
         ("subjects", table_counts.subjects, subjects.clone()),
         ("soft-deleted subjects", table_counts.deleted_subjects, subjects.with("state", "deleted")),
@@ -143,7 +144,8 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
 
 /// Returns events, newest first, and whether they are all since that time.
 async fn events_since(page: &Page<'_>, since: u64) -> Result<(Vec<Event>, bool), PageError> {
-    let (mut events, mut cursor) = (Vec::new(), None);
+    let mut events = Vec::new();
+    let mut cursor = None;
     for _ in 0..EVENT_PAGES {
         let list = calls::access::audit().flag("newestFirst", true).with("limit", 1_000).with_each("cursor", cursor);
         let ListPage { items, next } = page.api.list::<Event>(list).await?;

@@ -29,7 +29,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let Some(summary) = found(page.api.shown_subject(&asked).await)? else {
         return without_versions(page, &asked).await;
     };
-    let (subject, number) = (&summary.subject, page.fields.number("version")?);
+    let subject = &summary.subject;
+    let number = page.fields.number("version")?;
     let latest = summary.latest_version.or(summary.versions.last().copied()).or_else(|| summary.all_versions().pop());
     let stored = page.api.version(subject, number.or(latest).unwrap_or_default()).await?;
     page.ui_request.admit(stored.content.schema.len()).await;

@@ -72,7 +72,7 @@ pub(super) async fn of(page: &Page<'_>, hits: &ListPage<Hit>, first: &Address) -
     };
     Ok(html! {
         @if !rows.is_empty() { (sortable_table("Subjects", COLUMNS.map(heading), rows.iter().map(|row| row.cells(page)))) }
-        (numbered_pager(&here, (number, pages), cursor.map(|_| first), further))
+        (numbered_pager(&here, number, pages, cursor.map(|_| first), further))
     })
 }
 

@@ -36,7 +36,8 @@ pub(super) enum Reason {
 }
 
 pub(super) async fn hits(page: &Page<'_>) -> Result<ListPage<Hit>, PageError> {
-    let (fields, words) = (&page.fields, page.fields.text("q").trim());
+    let fields = &page.fields;
+    let words = page.fields.text("q").trim();
     let context =
         if fields.text("context") == "*" { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
     if words.is_empty() || fields.text("by") == "name" || !page.ui_request.settings().search || is_too_short(page) {

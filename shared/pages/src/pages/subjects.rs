@@ -107,7 +107,8 @@ async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
 
 /// A list that is too long to be counted gets the registry's own count, if the visitor may read that.
 async fn total(page: &Page<'_>, hits: &ListPage<Hit>) -> Result<Markup, PageError> {
-    let (count, is_first) = (hits.items.len(), page.fields.given("cursor").is_none());
+    let count = hits.items.len();
+    let is_first = page.fields.given("cursor").is_none();
     let subjects = html! { samp { (count) } @if count == 1 { " subject" } @else { " subjects" } };
     if is_first && hits.next.is_none() {
         return Ok(subjects);

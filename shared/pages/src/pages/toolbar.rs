@@ -15,7 +15,8 @@ const NEARBY: usize = 10;
 const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
 
 pub(super) fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, view: &str) -> Markup {
-    let (subject, number) = (&summary.subject, stored.version);
+    let subject = &summary.subject;
+    let number = stored.version;
     let to = |name| page.to(name).with("subject", subject);
     let older = summary.all_versions().into_iter().rfind(|other| *other < number);
     let restores = offers(page, summary, Action::UndeleteVersion) && page.may_skip_approval(subject);
@@ -74,7 +75,8 @@ fn version_menu(page: &Page<'_>, summary: &Summary, shown: u32, view: &str) -> M
 }
 
 fn of_version(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
-    let (subject, number) = (&stored.subject, stored.version);
+    let subject = &stored.subject;
+    let number = stored.version;
     let offers = |action| offers(page, summary, action);
     let state = stored.state.as_deref().unwrap_or("ENABLED");
     let to = |name| page.to(name).of_version(subject, number);

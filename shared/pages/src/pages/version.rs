@@ -100,7 +100,8 @@ async fn example(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, Page
 
 /// Deprecates, disables or enables.
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
-    let (subject, number) = (page.fields.subject()?, page.fields.needed("version")?);
+    let subject = page.fields.subject()?;
+    let number = page.fields.needed("version")?;
     page.api.change(calls::set_state(name_of(&subject), number, page.fields.text("state"))).await?;
     Ok(SuccessNotice::Saved.at(page.to_version(&subject, number)))
 }

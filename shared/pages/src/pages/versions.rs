@@ -18,7 +18,8 @@ const LOOKED_AT: usize = 100;
 
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let names: Vec<_> = SchemaType::ALL.iter().map(|one| one.name()).collect();
-    let (language, state) = (page.fields.one_of("language", &names)?.unwrap_or_default(), page.fields.text("state"));
+    let language = page.fields.one_of("language", &names)?.unwrap_or_default();
+    let state = page.fields.text("state");
     let list = calls::schemas().with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
     let ListPage { mut items, next } =
         within_limit(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;

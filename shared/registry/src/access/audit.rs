@@ -25,7 +25,9 @@ impl Registry {
         limit: usize,
     ) -> Result<(Vec<AuditEvent>, Option<EventId>), RegistryError> {
         self.demand_audit(&range)?;
-        let (mut shown, mut left, mut count) = (Vec::new(), CANDIDATES, limit.saturating_add(1).min(CANDIDATES));
+        let mut shown = Vec::new();
+        let mut left = CANDIDATES;
+        let mut count = limit.saturating_add(1).min(CANDIDATES);
         while left > 0 {
             let events = self.store.events(&range, count).await?;
             let is_last = events.len() < count;
@@ -59,7 +61,8 @@ impl Registry {
     /// Whether any event can be readable for the caller.
     pub fn may_read_some_events(&self) -> bool {
         self.permissions().is_none_or(|permissions| {
-            let (own, grants) = (&permissions.effective.own, &permissions.effective.principal.grants);
+            let own = &permissions.effective.own;
+            let grants = &permissions.effective.principal.grants;
             (own.is_some() && self.principal().is_some())
                 || grants.iter().any(|grant| grant.role >= Action::ReadAudit.role())
         })

@@ -186,7 +186,8 @@ impl Registry {
         self.demand_associations(wanted, before.as_ref().map_or(&[], |item| &item.associations))?;
         let subjects = touched(wanted, before.as_ref());
         let fetched = self.store.fetch_with_configs(subjects.iter().flat_map(SubjectState::keys)).await?;
-        let (mut states, mut referred) = (BTreeMap::new(), BTreeMap::new());
+        let mut states = BTreeMap::new();
+        let mut referred = BTreeMap::new();
         for subject in subjects {
             let state = SubjectState::read(&subject, &fetched, &self.settings)?;
             let blocks = |referrer: &Referrer| referrer.pin.subject != subject && referrer.counts(true);

@@ -332,7 +332,8 @@ impl<'a> Projection<'a> {
     /// Notes the schema of an association, if it has one.
     fn ask(&mut self, info: &RequestedAssociation, subject: &Subject, need: SubjectRequirement) {
         let Some(schema) = info.schema.clone() else { return };
-        let (association_type, normalize) = (info.association_type, info.normalize);
+        let association_type = info.association_type;
+        let normalize = info.normalize;
         self.tasks.push(SchemaTask { association_type, subject: subject.clone(), schema, normalize, need });
     }
 

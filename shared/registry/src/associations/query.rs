@@ -121,7 +121,8 @@ impl Registry {
         with_schemas: bool,
     ) -> Result<ResourceAssociations, RegistryError> {
         let given = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
-        let (id, name) = (given(&get.resource_id), given(&get.resource_name));
+        let id = given(&get.resource_id);
+        let name = given(&get.resource_name);
         let namespace = given(&get.resource_namespace);
         let found = match (&id, &name, &namespace) {
             (Some(id), _, _) => self.associations_of_resource(id, &get.filter).await?,
@@ -189,7 +190,8 @@ mod tests {
     #[test]
     fn schemas_by_associations() {
         use ListedLifecycle::{None as No, Some as With};
-        let (weak, strong) = (With(Lifecycle::Weak), With(Lifecycle::Strong));
+        let weak = With(Lifecycle::Weak);
+        let strong = With(Lifecycle::Strong);
         let weak_key = || vec![found(Lifecycle::Weak, AssociationType::Key)];
         for (lifecycles, types, all, shown) in [
             (vec![], vec![], weak_key(), Some(1)),

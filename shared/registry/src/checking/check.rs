@@ -124,7 +124,8 @@ impl Registry {
 
     /// The live versions that a check by this configuration looks at, oldest first.
     async fn earlier_versions(&self, state: &SubjectState, config: &EffectiveConfig) -> Result<Vec<VersionRow>, Abort> {
-        let (subject, head) = (&state.subject, &state.head);
+        let subject = &state.subject;
+        let head = &state.head;
         if config.compares_all() && head.live > 0 {
             return self.rows_at(state, false).await;
         }

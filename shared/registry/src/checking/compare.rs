@@ -63,7 +63,8 @@ impl ComparisonRules {
         new: &Schema,
         (old, version, old_text): (&Schema, Version, &str),
     ) -> Result<Conflict, Exceeded> {
-        let (checks_forward, checks_backward) = (self.level.checks_forward(), self.level.checks_backward());
+        let checks_forward = self.level.checks_forward();
+        let checks_backward = self.level.checks_backward();
         let forward = if checks_forward { self.differences(budget, old, new)? } else { Vec::new() };
         let backward = if checks_backward { self.differences(budget, new, old)? } else { Vec::new() };
         let deciding = if checks_backward { &backward } else { &forward };

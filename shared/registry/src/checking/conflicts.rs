@@ -49,7 +49,8 @@ impl Registry {
         let conflict = self.first_conflict(subject, candidate, &mut earlier_versions, checked, config).await?;
         messages.extend(conflict.messages);
         if !messages.is_empty() {
-            let (fields, level) = (config.validate_fields, config.level.name());
+            let fields = config.validate_fields;
+            let level = config.level.name();
             messages.push(format!("{{validateFields: '{fields}', compatibility: '{level}'}}"));
         }
         Ok(Conflict { messages, ..conflict }.shown_if(|| self.sees(subject)))

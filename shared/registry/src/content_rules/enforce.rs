@@ -57,9 +57,10 @@ impl Registry {
         }
         let lints = state.head.live > 0 && rules.iter().any(|rule| rule.rule_type == ContentRuleType::Lint);
         let history = if lints { Box::pin(self.history(state, candidate)).await? } else { History::default() };
-        let (content, schema) = (&candidate.content, candidate.schema()?);
-        let (trial, steps) =
-            (RuleInput { subject: &state.subject, content, schema, history: &history }, self.settings.max_check_steps);
+        let content = &candidate.content;
+        let schema = candidate.schema()?;
+        let trial = RuleInput { subject: &state.subject, content, schema, history: &history };
+        let steps = self.settings.max_check_steps;
         let light = evaluate(&rules, trial, steps.min(self.light_steps()));
         if !light.is_out_of_steps {
             return Ok(counted(light.violations));

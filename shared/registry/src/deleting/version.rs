@@ -63,7 +63,8 @@ impl Registry {
 
     /// The row that a write names, live or soft-deleted, and no newer than the head.
     pub(crate) async fn row_to_change(&self, state: &SubjectState, spec: VersionSpec) -> Result<VersionRow, Abort> {
-        let (subject, head) = (&state.subject, &state.head);
+        let subject = &state.subject;
+        let head = &state.head;
         let version = match spec {
             VersionSpec::Number(version) => version,
             VersionSpec::Latest => head.latest.filter(|_| head.live > 0).ok_or(RegistryError::VersionNotFound(spec))?,

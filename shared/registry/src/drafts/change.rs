@@ -28,7 +28,8 @@ impl Registry {
         self.check_drafts_mode(&state).await?;
         let content = self.drafted(&state, request).await?;
         self.check_offered(content.schema_type)?;
-        let (hash, author) = (content_hash(&content), self.author());
+        let hash = content_hash(&content);
+        let author = self.author();
         // Two authors may have drafted one content, and a restore without authors keeps both.
         let restored = self.original_number().map(DraftNumber).filter(|number| *number >= list.next_number());
         let same = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author);

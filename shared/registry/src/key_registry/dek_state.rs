@@ -99,7 +99,9 @@ impl Registry {
     pub(super) fn shown_dek(&self, name: &DekName, dek: Dek, material: Option<KeyMaterial>) -> ShownDek {
         let material = material.filter(|_| self.may_read_material(name));
         if material.is_some() {
-            let (principal, kek, subject) = (self.principal(), name.kek.as_str(), name.subject.as_str());
+            let principal = self.principal();
+            let kek = name.kek.as_str();
+            let subject = name.subject.as_str();
             tracing::info!(target: "registrar::access", principal, kek, subject, version = dek.version, "a DEK is unwrapped");
         }
         ShownDek { name: name.clone(), dek, material }

@@ -146,7 +146,8 @@ impl Registry {
         needs_no_live_dek: bool,
     ) -> Result<ShownKek, Abort> {
         let written = self.written();
-        let (before, after) = (seen.map(KekItem::hash_of), Some(KekItem::hash_of(&kek)));
+        let before = seen.map(KekItem::hash_of);
+        let after = Some(KekItem::hash_of(&kek));
         let effect = Effect { before, after, ..effect(&kek, outcome) };
         self.commit_change(set_kek(seen, &kek, written, needs_no_live_dek), vec![effect]).await?;
         Ok(ShownKek { kek, written })

@@ -17,7 +17,9 @@ impl Registry {
         deleted: bool,
         count: usize,
     ) -> Result<Vec<KekName>, RegistryError> {
-        let (mut names, mut after, mut limit) = (Vec::new(), None, first_page(count));
+        let mut names = Vec::new();
+        let mut after = None;
+        let mut limit = first_page(count);
         loop {
             let page = self.store.keks(after.as_ref(), limit).await?;
             for item in &page {
@@ -67,7 +69,9 @@ impl Registry {
         deleted: bool,
         count: usize,
     ) -> Result<Vec<DekSubject>, RegistryError> {
-        let (mut subjects, mut after, mut limit) = (Vec::new(), None, first_page(count));
+        let mut subjects = Vec::new();
+        let mut after = None;
+        let mut limit = first_page(count);
         loop {
             let page = self.store.deks(kek, prefix, after.as_ref(), limit).await?;
             for subject in page.iter().filter(|item| deleted || item.live() > 0).map(|item| &item.name.subject) {

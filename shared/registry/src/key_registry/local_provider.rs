@@ -20,7 +20,8 @@ impl LocalKeyProvider {
 
     /// Returns nonce, ciphertext and tag.
     fn seal(&self, material: &KeyMaterial) -> Option<Vec<u8>> {
-        let (mut nonce, mut sealed) = ([0; NONCE_LEN], material.reveal().to_vec());
+        let mut nonce = [0; NONCE_LEN];
+        let mut sealed = material.reveal().to_vec();
         SystemRandom::new().fill(&mut nonce).ok()?;
         self.0.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::empty(), &mut sealed).ok()?;
         Some([&nonce[..], &sealed].concat())

@@ -62,7 +62,8 @@ impl Registry {
         let fetched = self.store.fetch(pins.iter().flat_map(keys)).await?;
         let mut referrers = Vec::new();
         for pin in pins {
-            let (head, row) = (fetched.head(&pin.subject)?, fetched.version(&pin.subject, pin.expected)?);
+            let head = fetched.head(&pin.subject)?;
+            let row = fetched.version(&pin.subject, pin.expected)?;
             let mut referrer = Referrer { pin, is_there: false, is_live: false, is_held: false };
             row.inspect(|row| referrer.look_at(row, &head));
             referrers.push(referrer);
@@ -118,7 +119,9 @@ impl Registry {
         version: Option<Version>,
         blocks: impl Fn(&Referrer) -> bool,
     ) -> Result<ReferrerScan, StoreError> {
-        let (mut unheld, mut after, mut limit) = (Vec::new(), None, FIRST_PINS);
+        let mut unheld = Vec::new();
+        let mut after = None;
+        let mut limit = FIRST_PINS;
         loop {
             let page = self.referrers(target, version, after, limit).await?;
             let blocked = page.iter().find(|referrer| blocks(referrer)).map(|referrer| referrer.pin.key.version);

@@ -113,13 +113,17 @@ mod tests {
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
     async fn one_at_a_time_in_the_order_of_arrival_and_nothing_is_left() {
-        let (locks, subject) = (SubjectLocks::default(), Subject::parse("s"));
-        let (inside, served) = (Arc::new(AtomicUsize::new(0)), Arc::new(Mutex::new(Vec::new())));
+        let locks = SubjectLocks::default();
+        let subject = Subject::parse("s");
+        let inside = Arc::new(AtomicUsize::new(0));
+        let served = Arc::new(Mutex::new(Vec::new()));
         let first = locks.of(&subject);
         assert!(first.try_hold());
         let mut waiting = Vec::new();
         for place in 0..50 {
-            let (queue, inside, served) = (locks.of(&subject), Arc::clone(&inside), Arc::clone(&served));
+            let queue = locks.of(&subject);
+            let inside = Arc::clone(&inside);
+            let served = Arc::clone(&served);
             // Polled once, so that places are taken in this order.
             let mut lock = Box::pin(queue.queue.clone().unwrap().lock_owned());
             assert!((&mut lock).now_or_never().is_none());
@@ -144,7 +148,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_writer_that_gives_up_leaves_no_place_behind() {
-        let (locks, subject) = (SubjectLocks::default(), Subject::parse("s"));
+        let locks = SubjectLocks::default();
+        let subject = Subject::parse("s");
         let first = locks.of(&subject);
         assert!(first.try_hold());
         let second = locks.of(&subject);

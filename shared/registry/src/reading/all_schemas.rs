@@ -85,7 +85,8 @@ impl Registry {
         // The subject of the cursor may have further versions.
         let resumed =
             window.after_subject().filter(|subject| !query.latest_only && prefix.names(subject) && self.sees(subject));
-        let (known, needs_latest) = (resumed.cloned().into_iter().collect(), query.latest_only && !query.deleted);
+        let known = resumed.cloned().into_iter().collect();
+        let needs_latest = query.latest_only && !query.deleted;
         Ok((Subjects { known, entries: Some(entries), filter, needs_latest }, Aliases::new()))
     }
 
@@ -95,8 +96,8 @@ impl Registry {
         query: &SchemasQuery,
         filter: SubjectFilter,
     ) -> Result<(Subjects<'_>, Aliases), StoreError> {
-        let (mut unread, mut entries) =
-            (Entries::open(self, &query.prefix, &PageRequest::ALL, false, usize::MAX).await?, Vec::new());
+        let mut unread = Entries::open(self, &query.prefix, &PageRequest::ALL, false, usize::MAX).await?;
+        let mut entries = Vec::new();
         while let Some(entry) = unread.next().await? {
             entries.push(entry);
         }
@@ -191,7 +192,8 @@ impl Registry {
         for mut one in listed {
             match self.fill_content(one.subject.context(), &mut one.row).await {
                 Err(RegistryError::Store(StoreError::Locked(why))) => {
-                    let (subject, version) = (&one.subject, one.row.version);
+                    let subject = &one.subject;
+                    let version = one.row.version;
                     tracing::warn!(%subject, %version, why, "left out of the list of schemas");
                 }
                 Err(error) => return Err(error),

@@ -40,7 +40,8 @@ impl<'a> Entries<'a> {
         associated: bool,
         expected: usize,
     ) -> Result<Self, StoreError> {
-        let (store, policy_filter) = (&registry.store, PolicyFilter::new(registry, window).await);
+        let store = &registry.store;
+        let policy_filter = PolicyFilter::new(registry, window).await;
         let expected = policy_filter.expected(expected);
         let listing = Listing { prefix: prefix.name(), among: None, after: None, associated, expected };
         let after = window.after_subject().map(ToString::to_string);

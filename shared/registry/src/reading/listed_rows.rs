@@ -130,7 +130,9 @@ impl Registry {
         query: &SchemasQuery,
         wanted: usize,
     ) -> Result<Vec<ListedRow>, RegistryError> {
-        let (mut listed, mut after, mut limit) = (Vec::new(), one.after, wanted);
+        let mut listed = Vec::new();
+        let mut after = one.after;
+        let mut limit = wanted;
         loop {
             let rows = self.store.versions_after(&one.subject, after, limit).await?;
             after = rows.last().filter(|_| rows.len() >= limit).map(|last| last.version);

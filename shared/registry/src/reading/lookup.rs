@@ -35,7 +35,8 @@ impl Registry {
         {
             return Ok(found);
         }
-        let (other, request) = (&self.without_aliases(), &request);
+        let other = &self.without_aliases();
+        let request = &request;
         let look = |named_so| async move {
             let normalize = self.normalize_as(subject, asked).await?;
             found(Box::pin(other.lookup_in(&named_so, request, options, normalize)).await)
@@ -143,8 +144,13 @@ impl Registry {
             if !format.is_empty() {
                 content.text = candidate.schema()?.formatted(format);
             }
-            let (version, id, guid, state) = (found.version, found.id, candidate.keys.guid, found.state);
-            let (ts, deleted, tagged) = (None, None, Vec::new());
+            let version = found.version;
+            let id = found.id;
+            let guid = candidate.keys.guid;
+            let state = found.state;
+            let ts = None;
+            let deleted = None;
+            let tagged = Vec::new();
             return Ok(VersionedSchema {
                 subject,
                 version,
@@ -166,7 +172,8 @@ impl Registry {
     /// Whether the content was last written under another id than `id`, by an import or a soft delete (rest-api.md §6.0). The
     /// reference then misses it by its hash and answers the stored row. Only in IMPORT is that worth further reads.
     async fn has_newer_id(&self, read: &ContentRead, id: SchemaId) -> Result<bool, RegistryError> {
-        let (subject, keys) = (&read.state.subject, &read.candidate.keys);
+        let subject = &read.state.subject;
+        let keys = &read.candidate.keys;
         let context = subject.context();
         let mut others = self.store.guid(keys.guid).await?;
         others.retain(|(of, other)| of == context && *other != id);
@@ -202,7 +209,8 @@ impl Registry {
     /// Reads the row, then the head once more, before the 404: only a head that has not changed confirms that there is no
     /// row.
     async fn confirm_absent(&self, read: &ContentRead, deleted: bool) -> Result<(), Abort> {
-        let (state, subject) = (&read.state, &read.state.subject);
+        let state = &read.state;
+        let subject = &read.state.subject;
         if !has_versions(&state.head, deleted) {
             return Ok(());
         }

@@ -136,7 +136,8 @@ impl Registry {
             }
         }
         if schema.is_some() && usage.is_none() {
-            let (mut read, mut reads_left) = (Some((schema, usage)), scope.reads());
+            let mut read = Some((schema, usage));
+            let mut reads_left = scope.reads();
             let found = self.retry("find a version with an id", || {
                 reads_left -= 1;
                 self.settled_usage(&scope, id, read.take(), reads_left == 0)
@@ -164,7 +165,8 @@ impl Registry {
         let Some(Usage { subject, version, written }) = usage else { return Ok(ToldRow::default()) };
         let unread = head.is_none().then(|| Key::Head(subject.clone()));
         let fetched = self.store.fetch(unread.into_iter().chain([Key::Version(subject.clone(), *version)])).await?;
-        let (head, row) = (head.map_or_else(|| fetched.head(subject), Ok)?, fetched.version(subject, *version)?);
+        let head = head.map_or_else(|| fetched.head(subject), Ok)?;
+        let row = fetched.version(subject, *version)?;
         let written = row.as_ref().map_or(*written, |row| row.written);
         let state = row.as_ref().map(|row| row.state).unwrap_or_default();
         let live_with = row.filter(|row| row.is_live(&head)).map(|row| (row.id, row.hash));

@@ -112,7 +112,8 @@ impl SearchPage<'_> {
     }
 
     async fn search_context(&mut self, context: &ContextName) -> Result<(), RegistryError> {
-        let (registry, query) = (self.registry, self.query);
+        let registry = self.registry;
+        let query = self.query;
         let readable = registry.candidates(context);
         let among: Vec<_> = readable.iter().filter_map(|names| names.within(query.prefix.name())).collect();
         if among.is_empty() {
@@ -151,7 +152,9 @@ impl SearchPage<'_> {
     async fn match_subjects(&mut self, candidates: &[HintedSubject]) -> Result<(), RegistryError> {
         let registry = self.registry;
         let SearchQuery { prefix, deleted, latest_only, window, .. } = self.query.clone();
-        let (aliases, associations, rule_type) = (false, None, String::new());
+        let aliases = false;
+        let associations = None;
+        let rule_type = String::new();
         let list = SchemasQuery { prefix, deleted, aliases, latest_only, rule_type, associations, window };
         self.effort += ITEM_EFFORT * candidates.len();
         let subjects = candidates.iter().map(|hinted| hinted.subject.clone()).collect();
@@ -223,7 +226,9 @@ impl SearchPage<'_> {
     fn match_row(&mut self, ListedRow { subject, row, deleted, .. }: ListedRow) {
         // Without a content, another writer has deleted the version permanently.
         let Some(content) = row.content.filter(|_| self.found.wanted() > 0) else { return };
-        let (version, id, schema_type) = (row.version, row.id, content.schema_type);
+        let version = row.version;
+        let id = row.id;
+        let schema_type = content.schema_type;
         let mut steps = PathSteps::default();
         let matches = self.query.terms.matches_counting(subject.name(), &content, &mut steps);
         self.effort += content_bytes(&content) / BYTES_PER_EFFORT + steps.share_of(PAGE_EFFORT);

@@ -50,7 +50,8 @@ impl Registry {
     }
 
     async fn used(&self, subject: &Subject, row: &VersionRow, is_live: bool) -> Result<UsedVersion, RegistryError> {
-        let (id, guid) = (FetchedSchema::Id(subject.context().clone(), row.id), FetchedSchema::Guid(row.guid));
+        let id = FetchedSchema::Id(subject.context().clone(), row.id);
+        let guid = FetchedSchema::Guid(row.guid);
         let (mut fetches, by_guid) = try_join(self.store.last_fetches(&id), self.store.last_fetches(&guid)).await?;
         fetches.extend(by_guid);
         fetches.sort_by_key(|fetch| Reverse(fetch.day));

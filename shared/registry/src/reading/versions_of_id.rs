@@ -67,7 +67,8 @@ impl Registry {
         window: &PageRequest,
     ) -> Result<Paged<(Subject, Version)>, Abort> {
         let mut page = PageCollector::new(window);
-        let (mut policy_filter, among) = (PolicyFilter::new(self, window).await, self.candidates(context));
+        let mut policy_filter = PolicyFilter::new(self, window).await;
+        let among = self.candidates(context);
         let mut users =
             UsageReader::new(context, id, &among, window.after_subject(), policy_filter.expected(page.wanted()));
         let mut next = users.take(&self.store, page.wanted().min(MOST_USERS)).await?;
@@ -111,7 +112,8 @@ impl Registry {
             |usage: &Usage| [Key::Head(usage.subject.clone()), Key::Version(usage.subject.clone(), usage.version)];
         let fetched = self.store.fetch(usages.iter().flat_map(keys)).await?;
         for Usage { subject, version, .. } in usages {
-            let (head, row) = (fetched.head(&subject)?, fetched.version(&subject, version)?);
+            let head = fetched.head(&subject)?;
+            let row = fetched.version(&subject, version)?;
             confirm(self.store.confirms(ProtocolStep::UsageMoved, row.as_ref().is_some_and(|row| row.id == id)))?;
             let Some(row) = row else { continue };
             // franz-go's producer reads each version of this list, so a disabled one would stop it in every subject.

@@ -37,7 +37,8 @@ impl Registry {
         // The hint goes beside a call that is made anyway: the draw of an id, or the read of a share if no id is drawn.
         let hints_early = reads.ids.is_known() && registration.import.is_none();
         if reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share) {
-            let (subject, hash) = (&state.subject, candidate.keys.hash);
+            let subject = &state.subject;
+            let hash = candidate.keys.hash;
             let share = self.store.fetch([Key::share(subject, hash)]);
             reads.ids.share = try_join(share, self.hint_if(hints_early, registration)).await?.0.share(subject, hash)?;
         }
@@ -152,7 +153,8 @@ impl Registry {
     ) -> Result<Option<Overwritten>, Abort> {
         self.check_import(registration, reads)?;
         let Some(row) = reads.overwritten.take() else { return Ok(None) };
-        let (subject, head) = (&registration.state.subject, &registration.state.head);
+        let subject = &registration.state.subject;
+        let head = &registration.state.head;
         let mut keys = DeletedRow::keys(subject, &row);
         keys.push(Key::Lookup(subject.clone(), row.equality));
         let fetched = self.store.fetch(keys).await?;

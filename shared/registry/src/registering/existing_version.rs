@@ -105,7 +105,8 @@ impl Registry {
 
     /// A version of −1 asks whether the latest live version has the content, and answers that as it is stored.
     async fn find_latest(&self, read: &ContentRead, request: &SchemaRequest) -> Result<Option<FoundVersion>, Abort> {
-        let (head, keys) = (&read.state.head, &read.candidate.keys);
+        let head = &read.state.head;
+        let keys = &read.candidate.keys;
         let Some(version) = head.latest.filter(|_| head.live > 0) else { return Ok(None) };
         let row = self.store.version(&read.state.subject, version).await?.ok_or(Abort::Conflict)?;
         confirm(row.created_at_revision <= head.revision)?;

@@ -79,7 +79,9 @@ impl Registry {
         all: Option<Vec<VersionRow>>,
     ) -> Result<RegistrationReads, Abort> {
         let Registration { state, candidate, version, .. } = registration;
-        let (subject, head, hash) = (&state.subject, &state.head, candidate.keys.hash);
+        let subject = &state.subject;
+        let head = &state.head;
+        let hash = candidate.keys.hash;
         let context = subject.context();
         self.store.check_ids(fetched)?;
         let lookup = fetched.lookup(subject, candidate.keys.equality)?;

@@ -35,7 +35,8 @@ impl Registry {
         reservations: &Reservations,
     ) -> Result<StatedVersion, Abort> {
         let state = self.subject_state(subject).await?;
-        let (head, spec) = (&state.head, VersionSpec::Number(version));
+        let head = &state.head;
+        let spec = VersionSpec::Number(version);
         self.check_alias(subject, head)?;
         if head.total == 0 {
             return Err(self.no_version(subject, spec, head, true).await.into());
@@ -98,7 +99,8 @@ impl Registry {
         incoming: &IncomingSchema,
         version: Version,
     ) -> Result<(), Abort> {
-        let (subject, config) = (&state.subject, state.effective(&self.settings));
+        let subject = &state.subject;
+        let config = state.effective(&self.settings);
         let candidate = incoming.parse(Strictness::Existing)?;
         let (below, above) = self.rows_at(state, false).await?.into_iter().partition(|row| row.version < version);
         let mut conflict = self.incompatibilities(subject, &candidate, below, &config).await?;

@@ -125,7 +125,8 @@ impl LazySchema {
 
     /// The stored text and the hashes, which `of` makes from the tree.
     pub(super) fn canonical(&mut self, of: impl FnOnce(&Schema) -> Canonical) -> Result<Canonical, SchemaError> {
-        let (cache, key) = (&self.source.cache.canonical, self.key());
+        let cache = &self.source.cache.canonical;
+        let key = self.key();
         if let Some(cached) = key.and_then(|key| cache.get(&key)) {
             return Ok(Canonical::clone(&cached));
         }
@@ -138,7 +139,8 @@ impl LazySchema {
     }
 
     pub(super) fn validate(&self, strict: bool) -> Result<(), SchemaError> {
-        let (cache, key) = (&self.source.cache.valid, self.key().map(|key| (key, strict)));
+        let cache = &self.source.cache.valid;
+        let key = self.key().map(|key| (key, strict));
         if key.and_then(|key| cache.get(&key)).is_none() {
             self.tree()?.validate(strict)?;
             key.inspect(|&key| cache.insert(key, (), 0));

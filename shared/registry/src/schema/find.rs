@@ -106,7 +106,8 @@ impl Registry {
     /// The version with exactly the content asked for, by way of its id. The lookup row of a schema with references is
     /// of the types they bring, which an import may have written over since.
     async fn find_by_id(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
-        let (subject, hash) = (&read.state.subject, read.candidate.keys.hash);
+        let subject = &read.state.subject;
+        let hash = read.candidate.keys.hash;
         let Some(known) = self.store.fingerprint(subject.context(), hash).await? else { return Ok(None) };
         let Some(usage) = self.store.usage_in(subject, known.id).await? else { return Ok(None) };
         let row = self.store.version(subject, usage.version).await?;

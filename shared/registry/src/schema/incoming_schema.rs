@@ -40,7 +40,8 @@ impl Registry {
             return Err(Limit::References(self.settings.max_references).into());
         }
         let SchemaRequest { version, id, .. } = *request;
-        let (metadata, rule_set) = (request.metadata.clone(), request.rule_set.clone());
+        let metadata = request.metadata.clone();
+        let rule_set = request.rule_set.clone();
         let mut content =
             SchemaContent { schema_type, text, references: posted_references(request), metadata, rule_set };
         let refusal = |details| {
@@ -64,7 +65,8 @@ impl Registry {
 
     /// Checks before any parsing that the texts are within the limits of nesting and values.
     fn check_extent(&self, incoming: &IncomingSchema) -> Result<(), RegistryError> {
-        let (nesting, values) = (self.settings.max_nesting, self.settings.max_values);
+        let nesting = self.settings.max_nesting;
+        let values = self.settings.max_values;
         if incoming.bytes() <= nesting.min(values) {
             return Ok(());
         }
@@ -155,7 +157,8 @@ impl IncomingSchema {
         references: Vec<Reference>,
         refusal: impl FnOnce(SchemaError) -> RegistryError,
     ) -> Result<Candidate, RegistryError> {
-        let (metadata, rule_set) = (self.source.content.metadata.clone(), self.source.content.rule_set.clone());
+        let metadata = self.source.content.metadata.clone();
+        let rule_set = self.source.content.rule_set.clone();
         let content =
             SchemaContent { schema_type: self.schema_type, text: String::new(), references, metadata, rule_set };
         let candidate = Candidate::new(form, content).map_err(refusal)?;

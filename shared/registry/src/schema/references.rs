@@ -178,7 +178,8 @@ impl Registry {
         if requested.is_empty() {
             return Ok(ResolvedReferences::default());
         }
-        let (requested, refusal) = (&requested, &refusal);
+        let requested = &requested;
+        let refusal = &refusal;
         self.retry("resolve the references", || self.try_resolve(referrer, requested.clone(), refusal)).await
     }
 
@@ -392,7 +393,8 @@ impl Registry {
             };
             if let Some(&other) = seen.get(&reference.name) {
                 if self.settings.strict_reference_versions && other != reference.version {
-                    let (name, version) = (&reference.name, reference.version);
+                    let name = &reference.name;
+                    let version = reference.version;
                     let conflict =
                         format!("Conflicting reference versions for \"{name}\": version {other} and version {version}");
                     return Err(ReferenceError::Missing(conflict));
@@ -426,7 +428,8 @@ fn well_formed(request: &ReferenceRequest) -> Result<Reference, String> {
     }
     let shown = |text: &Option<String>| text.clone().unwrap_or_else(|| "null".to_owned());
     let version = request.version.map_or_else(|| "null".to_owned(), |version| version.to_string());
-    let (name, subject) = (shown(&request.name), shown(&request.subject));
+    let name = shown(&request.name);
+    let subject = shown(&request.subject);
     Err(format!("Invalid reference: {{name='{name}', subject='{subject}', version={version}}}"))
 }
 
@@ -464,7 +467,8 @@ fn direct_targets(
         }
         let &KnownRow { ref row, live, strong, deleted_through } =
             known.rows.get(&(Subject::clone(&subject), version))?;
-        let (created_at_revision, disabled) = (row.created_at_revision, row.state.is_disabled());
+        let created_at_revision = row.created_at_revision;
+        let disabled = row.state.is_disabled();
         Some(FoundTarget {
             target: Target { subject, version },
             created_at_revision,

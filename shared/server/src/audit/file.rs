@@ -15,7 +15,8 @@ pub(super) struct AuditFile(pub(super) PathBuf);
 
 impl AuditSink for AuditFile {
     async fn deliver(&mut self, events: &[(EventId, String)]) -> Result<(), String> {
-        let (path, events) = (self.0.clone(), events.to_vec());
+        let path = self.0.clone();
+        let events = events.to_vec();
         let appended = tokio::task::spawn_blocking(move || append(&path, &events)).await;
         appended.map_err(io::Error::from).flatten().map_err(|error| format!("{}: {error}", self.0.display()))
     }
@@ -25,7 +26,8 @@ fn append(path: &Path, events: &[(EventId, String)]) -> io::Result<()> {
     let mut options = File::options();
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o640);
-    let (mut file, mut tail) = (options.read(true).append(true).create(true).open(path)?, Vec::new());
+    let mut file = options.read(true).append(true).create(true).open(path)?;
+    let mut tail = Vec::new();
     file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(TAIL_BYTES)))?;
     (&file).take(TAIL_BYTES).read_to_end(&mut tail)?;
     file.write_all(&missing(&tail, events))?;

@@ -154,7 +154,8 @@ mod tests {
 
     #[test]
     fn rates_and_percentiles_forget_old_requests() {
-        let (traffic, start) = (Traffic::default(), Traffic::default().read());
+        let traffic = Traffic::default();
+        let start = Traffic::default().read();
         let mut window = TrafficWindow::new(start);
         for (second, requests, took, rate, slowest) in
             [(10, 10, 99.0, 1, 30_000), (30, 2_990, 0.01, 100, 10), (60, 0, 0.0, 0, 0)]

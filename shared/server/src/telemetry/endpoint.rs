@@ -60,7 +60,8 @@ impl MetricsEndpoint {
     /// Answers scrapers until the process ends.
     pub(crate) async fn serve(self, store: Store, acceptor: Acceptor, may_write: bool) {
         let Self { listener, recorder } = self;
-        let (window, next_read) = (TrafficWindow::new(recorder.traffic.read()), Instant::now());
+        let window = TrafficWindow::new(recorder.traffic.read());
+        let next_read = Instant::now();
         let exposition = Arc::new(Mutex::new(Exposition {
             recorder,
             store,

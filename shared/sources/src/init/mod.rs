@@ -438,7 +438,9 @@ fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path) -> String {
         for own in all {
             let file = path_below(own.path(), top);
             let name = if own.member.is_some() { format!("{file}-{{record}}") } else { file.clone() };
-            let (files, name, subject) = (json!(format!("/{}", Pattern::escape(&file))), json!(name), json!(subject));
+            let files = json!(format!("/{}", Pattern::escape(&file)));
+            let name = json!(name);
+            let subject = json!(subject);
             rules.insert(file, format!("\n# Several files would have the subject {subject}.\n[[subjects]]\nfiles = {files}\nsubject = {name}\n"));
         }
     }

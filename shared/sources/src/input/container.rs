@@ -17,7 +17,8 @@ pub(crate) fn schema(input: impl Read) -> io::Result<String> {
             long(&mut input)?;
         }
         for _ in 0..count.unsigned_abs() {
-            let (key, value) = (bytes(&mut input)?, bytes(&mut input)?);
+            let key = bytes(&mut input)?;
+            let value = bytes(&mut input)?;
             if key == b"avro.schema" {
                 return String::from_utf8(value).map_err(io::Error::other);
             }
@@ -39,7 +40,8 @@ fn long(input: &mut impl Read) -> io::Result<i64> {
 }
 
 fn bytes(input: &mut impl Read) -> io::Result<Vec<u8>> {
-    let (length, mut bytes) = (long(input)?.unsigned_abs(), Vec::new());
+    let length = long(input)?.unsigned_abs();
+    let mut bytes = Vec::new();
     if input.take(length).read_to_end(&mut bytes)? as u64 == length {
         Ok(bytes)
     } else {

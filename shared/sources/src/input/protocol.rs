@@ -37,7 +37,8 @@ pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Ve
     let own = declared_in_idl(&file)?;
     let main = file.main.as_deref().map(json::read).transpose()?;
     let main = main.map(|json| Declared { json, namespace: file.namespace.clone() });
-    let (mut seen, mut imported) = (HashSet::<PathBuf>::from([path.to_owned()]), Vec::new());
+    let mut seen = HashSet::<PathBuf>::from([path.to_owned()]);
+    let mut imported = Vec::new();
     let mut waiting = vec![(path.to_owned(), file.imports)];
     while let Some((user, imports)) = waiting.pop() {
         for one in imports {

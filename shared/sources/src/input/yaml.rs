@@ -18,7 +18,9 @@ struct OpenCollection {
 }
 
 pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
-    let (mut open, mut anchors, mut whole) = (Vec::<OpenCollection>::new(), HashMap::<usize, String>::new(), None);
+    let mut open = Vec::<OpenCollection>::new();
+    let mut anchors = HashMap::<usize, String>::new();
+    let mut whole = None;
     // Aliases and anchors copy, so a small file could fill the memory.
     let mut copied = 0;
     for event in Parser::new_from_str(text) {
@@ -72,7 +74,9 @@ pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
 }
 
 fn mapping(parts: &[String]) -> Result<String, InvalidText> {
-    let (mut members, mut merged, mut keys) = (Vec::new(), Vec::new(), HashSet::new());
+    let mut members = Vec::new();
+    let mut merged = Vec::new();
+    let mut keys = HashSet::new();
     for [key, value] in parts.as_chunks::<2>().0 {
         if key == MERGE {
             merged.push(json::read(value)?);
@@ -122,7 +126,7 @@ fn decimal(text: &str) -> Option<String> {
     let (digits, exponent) = unsigned.split_at(unsigned.find(['e', 'E']).unwrap_or(unsigned.len()));
     let (whole, fraction) = digits.split_at(digits.find('.').unwrap_or(digits.len()));
     let whole = Some(whole.trim_start_matches('0')).filter(|whole| !whole.is_empty()).unwrap_or("0");
-    let (sign, fraction) =
-        (if text.starts_with('-') { "-" } else { "" }, if fraction == "." { ".0" } else { fraction });
+    let sign = if text.starts_with('-') { "-" } else { "" };
+    let fraction = if fraction == "." { ".0" } else { fraction };
     Some(format!("{sign}{whole}{fraction}{exponent}"))
 }

@@ -7,7 +7,8 @@ use registrar_model::SchemaType;
 
 /// Returns a warning for each.
 pub(super) fn changed_defaults(unit: &SchemaNode) -> Vec<String> {
-    let (own, mut all) = (&unit.schema.own, Vec::new());
+    let own = &unit.schema.own;
+    let mut all = Vec::new();
     if own.schema_type != SchemaType::Protobuf
         || unit.normalized_text().is_some_and(|text| text.starts_with("syntax = \"proto3\""))
     {

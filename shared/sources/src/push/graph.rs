@@ -63,8 +63,9 @@ impl ImportGraph {
         project: &Project,
         context: ContextName,
     ) -> Result<Self, Error> {
-        let (mut graph, mut places, mut roots) =
-            (Self { units: Vec::new(), context }, HashMap::new(), ImportRoots::default());
+        let mut graph = Self { units: Vec::new(), context };
+        let mut places = HashMap::new();
+        let mut roots = ImportRoots::default();
         let mut place_of = |units: &mut Vec<SchemaNode>, reader, own: Rc<SchemaText>| {
             *places.entry(own.identity()).or_insert_with(|| {
                 units.push(SchemaNode::new(reader, own));
@@ -76,7 +77,8 @@ impl ImportGraph {
         }
         let mut next = 0;
         while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(next) {
-            let (own, reader) = (Rc::clone(&schema.own), *reader);
+            let own = Rc::clone(&schema.own);
+            let reader = *reader;
             let settings = project.settings(own.path(), &readers[reader].roots[0]);
             let is_inline = own.schema_type == SchemaType::Avro && settings.inline == Some(true);
             let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
@@ -113,7 +115,8 @@ impl ImportGraph {
             }
         }
         for place in 0..self.units.len() {
-            let (mut chain, mut at) = (Vec::new(), Some(place).filter(|&place| self.units[place].depth.is_none()));
+            let mut chain = Vec::new();
+            let mut at = Some(place).filter(|&place| self.units[place].depth.is_none());
             while let Some(here) = at {
                 at = self.units[here]
                     .prerequisites()
@@ -144,7 +147,8 @@ impl ImportGraph {
             unit.imports.iter().for_each(|(name, to)| import_paths.entry(*to).or_default().push(name.clone()));
         }
         for (place, unit) in self.units.iter_mut().enumerate() {
-            let (reader, file) = (&readers[unit.reader], unit.schema.own.path());
+            let reader = &readers[unit.reader];
+            let file = unit.schema.own.path();
             unit.root = roots.root_of(&unit.schema, project, reader);
             unit.has_listed_subjects = project.lists_subjects_of(file, &reader.roots[0]);
             let path = path_below(file, &unit.root);
@@ -204,7 +208,8 @@ impl ImportGraph {
 
     /// Returns the texts that a registry finds behind references.
     pub(super) fn texts_behind(&self, imports: &[(String, usize)]) -> Vec<Import> {
-        let (mut all, mut seen) = (Vec::new(), HashSet::new());
+        let mut all = Vec::new();
+        let mut seen = HashSet::new();
         for (name, to) in imports {
             let schema = &self.units[*to].schema;
             if seen.insert(name) {
@@ -217,7 +222,8 @@ impl ImportGraph {
 
     /// Returns the subject that a reference of this name points to.
     pub(crate) fn subject_of(&self, name: &str, place: usize) -> &str {
-        let (unit, by_name) = (&self.units[place], qualified(&self.context, name));
+        let unit = &self.units[place];
+        let by_name = qualified(&self.context, name);
         unit.subjects.iter().find(|subject| **subject == by_name).unwrap_or(&unit.subjects[0])
     }
 

@@ -70,7 +70,8 @@ pub(crate) fn read_tree(
     paths: &[PathBuf],
     reporter: &'static dyn Reporter,
 ) -> Result<ImportGraph, Error> {
-    let (mut readers, mut all) = (Vec::new(), Vec::new());
+    let mut readers = Vec::new();
+    let mut all = Vec::new();
     let real = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
     for (path, root) in paths.iter().zip(&real) {
         let Listing { reader, layout, schemas, mut rest } = search.list(&FileTree::Disk, "", path)?;
@@ -237,7 +238,8 @@ impl<'a> Push<'a> {
     }
 
     async fn compare(&self, step: &mut Step) -> Result<(), Error> {
-        let (unit, subject) = (&self.graph.units[step.unit], step.subject.clone());
+        let unit = &self.graph.units[step.unit];
+        let subject = step.subject.clone();
         let config = registered::config(self.client, &subject).await;
         step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
         if unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject)) {
@@ -289,7 +291,8 @@ impl<'a> Push<'a> {
     }
 
     async fn carry_out(&self, step: &mut Step) -> Result<(), Error> {
-        let (unit, subject) = (&self.graph.units[step.unit], &step.subject);
+        let unit = &self.graph.units[step.unit];
+        let subject = &step.subject;
         let mut change = step.config();
         if !change.is_empty() {
             let carried = registrar_client::carry_inherited(&self.client.typed(), subject, &mut change).await?;

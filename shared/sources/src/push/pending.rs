@@ -33,9 +33,12 @@ impl Push<'_> {
 
     /// Returns the imports, direct or not, that the registry lacks.
     pub(super) fn pending_schemas(&self, user: &str, imports: &[(String, usize)]) -> Value {
-        let (mut waiting, mut seen, mut all) = (Vec::from_iter(imports), HashSet::new(), Vec::new());
+        let mut waiting = Vec::from_iter(imports);
+        let mut seen = HashSet::new();
+        let mut all = Vec::new();
         while let Some((name, place)) = waiting.pop() {
-            let (unit, subject) = (&self.graph.units[*place], self.graph.subject_of(name, *place));
+            let unit = &self.graph.units[*place];
+            let subject = self.graph.subject_of(name, *place);
             let version = self.pending_version(*place);
             if self.registered_version(*place, subject).is_none() && seen.insert((subject, version)) {
                 let sent = unit.sent_text();

@@ -58,7 +58,8 @@ impl<'a> Submission<'a> {
         reporter: &'static dyn Reporter,
     ) -> Result<Self, Error> {
         let listing = search.list(&FileTree::Disk, "", path)?;
-        let (own, mut reader) = (only_schema(&listing)?, listing.reader);
+        let own = only_schema(&listing)?;
+        let mut reader = listing.reader;
         let given = numbered(client, subject, given).await?;
         let mut schema = LinkedSchema::new(Rc::clone(&own), Vec::new());
         let is_given = |name: &String| given.iter().any(|one| one.name == name.as_str());
@@ -362,7 +363,8 @@ impl<'a> Submission<'a> {
     /// Registers the imports that are missing and then the schema, and returns the registry's response.
     pub async fn register(&mut self, normalize: bool) -> Result<Value, Error> {
         self.check_converted()?;
-        let (client, reporter) = (self.imports.client, self.imports.options.reporter);
+        let client = self.imports.client;
+        let reporter = self.imports.options.reporter;
         self.warn_of_first_references().await;
         let mut plan = self.imports.plan().await?;
         self.imports.dry_run(&mut plan).await?;

@@ -184,7 +184,8 @@ impl Step {
     /// Returns its lines in the plan, which are none if nothing is to be done or said.
     pub fn planned(&self, style: Style) -> Vec<String> {
         let Self { subject, file, .. } = self;
-        let (version, latest) = (self.version.unwrap_or_default(), self.latest.unwrap_or_default());
+        let version = self.version.unwrap_or_default();
+        let latest = self.latest.unwrap_or_default();
         let from =
             if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
         let what = match self.action {

@@ -89,7 +89,8 @@ impl Finding {
 
     pub(super) fn explained(explanation: Explanation) -> Self {
         let Explanation { cause, direction, .. } = &explanation;
-        let ((reader, writer), difference) = (direction.arrange("new", "old"), cause.difference.as_ref());
+        let (reader, writer) = direction.arrange("new", "old");
+        let difference = cause.difference.as_ref();
         Self {
             kind: cause.kind,
             path: difference.map(|one| one.path.clone()),

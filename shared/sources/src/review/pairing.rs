@@ -51,7 +51,8 @@ pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKe
 
 /// The subject of an Avro file is its name, so a name that lives on in another file counts more than the path.
 fn has_traded_places(entry: &Entry, before: &Entry, new: &SchemaSet, old: &SchemaSet) -> bool {
-    let (name, old_name) = (entry.schema.own.links.defined.first(), before.schema.own.links.defined.first());
+    let name = entry.schema.own.links.defined.first();
+    let old_name = before.schema.own.links.defined.first();
     let has = |set: &SchemaSet, name| set.entries.values().any(|one| one.schema.own.links.defined.first() == name);
     entry.schema.own.schema_type == SchemaType::Avro
         && entry.version.is_none()
@@ -99,7 +100,8 @@ fn by_marks<'a>(
         }
         let own = marks(entry);
         for (old_key, before, theirs) in &olds {
-            let (shared, all) = (own.intersection(theirs).count(), own.union(theirs).count());
+            let shared = own.intersection(theirs).count();
+            let all = own.union(theirs).count();
             // A file that is still there is no earlier version of a further one in the folder of its subject.
             let is_kept = before.version.is_some() && new.entries.contains_key(*old_key);
             if entry.schema.own.schema_type == before.schema.own.schema_type
@@ -167,7 +169,8 @@ fn features(entry: &Entry) -> IdentifyingNames {
 
 /// Returns the paths of the values of a JSON Schema, each alone and with its value, without those that most schemas have.
 fn keywords(entry: &Entry) -> IdentifyingNames {
-    let (own, mut marks) = (&entry.schema.own, IdentifyingNames::new());
+    let own = &entry.schema.own;
+    let mut marks = IdentifyingNames::new();
     let Some(json) = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json) else { return marks };
     let mut open = vec![(String::new(), json.root())];
     while let Some((path, value)) = open.pop() {

@@ -75,7 +75,8 @@ pub(super) fn units_at(
     origin: &str,
     paths: &[PathBuf],
 ) -> Result<Vec<SchemaNode>, Error> {
-    let (mut readers, mut all) = (Vec::new(), Vec::new());
+    let mut readers = Vec::new();
+    let mut all = Vec::new();
     for path in paths {
         let Listing { reader, layout, mut schemas, .. } = search.list(tree, origin, path)?;
         schemas.retain(|own| layout.version(own.path()).is_none());

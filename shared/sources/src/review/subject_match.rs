@@ -70,7 +70,9 @@ fn owners(units: &[SchemaNode]) -> HashMap<&String, Vec<&LinkedSchema>> {
 }
 
 fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> Vec<SubjectMatch> {
-    let (now, before, mut all) = (owners(new), owners(old), Vec::new());
+    let now = owners(new);
+    let before = owners(old);
+    let mut all = Vec::new();
     for SchemaNode { schema, subjects, settings, .. } in new.iter().filter(|unit| unit.settings.version.is_none()) {
         // `push` refuses a subject that several files have.
         for subject in subjects.iter().filter(|subject| now[subject].len() == 1) {

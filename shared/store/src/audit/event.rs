@@ -68,7 +68,8 @@ pub struct Author {
 impl Author {
     /// The author of a change that no request has made.
     pub(super) fn nobody() -> Self {
-        let (principal, method) = ("anonymous".into(), "anonymous".into());
+        let principal = "anonymous".into();
+        let method = "anonymous".into();
         Self { principal, method, key_id: None, operation: "none".into(), request_id: "none".to_owned(), expires: 0 }
     }
 
@@ -140,7 +141,8 @@ pub struct AuditEvent {
 impl AuditEvent {
     /// The names are written out, for readers of the table's stream. DynamoDB deletes items by `expires`.
     pub(crate) fn attributes(&self) -> Vec<(&'static str, Value<'static>)> {
-        let (author, effect) = (&self.author, &self.effect);
+        let author = &self.author;
+        let effect = &self.effect;
         let all = [
             ("after", effect.after.map(|hash| binary(hash.0))),
             ("before", effect.before.map(|hash| binary(hash.0))),
@@ -196,7 +198,8 @@ impl AuditEvent {
 
     /// An open registry has no principal to tell, so there the line needs the level `debug`.
     pub(crate) fn log(&self) {
-        let (author, effect) = (&self.author, &self.effect);
+        let author = &self.author;
+        let effect = &self.effect;
         let is_open = author.method == "anonymous" && !effect.is_unauthorized;
         if !author.is_audited() || (is_open && !tracing::enabled!(target: "registrar::audit", Level::DEBUG)) {
             return;

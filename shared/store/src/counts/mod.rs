@@ -73,7 +73,9 @@ impl TableCounts {
 
     /// Adds up all items of the counts.
     pub(crate) fn of<'a>(items: impl IntoIterator<Item = &'a Item>) -> Result<Self, StoreError> {
-        let (mut table_counts, mut is_exact, mut has_old_shard) = (Self::default(), false, false);
+        let mut table_counts = Self::default();
+        let mut is_exact = false;
+        let mut has_old_shard = false;
         for item in items {
             is_exact |= Attributes::of(item).flag(EXACT)?;
             has_old_shard |= is_old_shard(item);

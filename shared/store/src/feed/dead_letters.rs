@@ -23,7 +23,8 @@ pub struct DeadLetter {
 impl DeadLetter {
     fn decode(item: &Item) -> Result<Self, StoreError> {
         let attributes = Attributes::of(item);
-        let (error, failed) = (attributes.text(ERROR)?.to_owned(), attributes.number(WRITTEN)?);
+        let error = attributes.text(ERROR)?.to_owned();
+        let failed = attributes.number(WRITTEN)?;
         Ok(Self { entry: FeedEntry::decode(item)?, error, failed })
     }
 }

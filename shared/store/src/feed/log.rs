@@ -81,7 +81,8 @@ impl Store {
                 return Ok(true);
             }
             let expires = self.runtime().now_millis() / 1_000 + days * 86_400;
-            let (mut plan, mut last) = (Plan::new(PlanName::Clear), head.last);
+            let mut plan = Plan::new(PlanName::Clear);
+            let mut last = head.last;
             for change in pending {
                 let cursor = FeedCursor { position: last.position + 1, stamp: self.runtime().entropy.next() };
                 // The outbox may still show a change that the previous transaction has moved.

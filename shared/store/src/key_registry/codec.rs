@@ -53,7 +53,8 @@ pub(crate) fn encode_dek_times(deks: &[Dek]) -> Vec<u8> {
 pub(crate) fn decode_deks(bytes: &[u8], times: &[u8]) -> Result<Vec<Dek>, StoreError> {
     let mut times = Reader::new(times)?;
     Reader::new(bytes)?.list(|reader| {
-        let (version, encrypted_material) = (reader.signed()?, reader.text()?);
+        let version = reader.signed()?;
+        let encrypted_material = reader.text()?;
         Ok(Dek { version, encrypted_material, deleted: reader.flag()?, written: times.number()? })
     })
 }

@@ -21,7 +21,8 @@ impl Invariants<'_> {
                 report.require(is_ordered, || format!("{name:?} has no versions, or they are out of order"));
             }
             let sum = |count: fn(&DekItem) -> usize| deks.iter().map(count).sum::<usize>() as u64;
-            let (counted, stored) = ((sum(DekItem::live), sum(|dek| dek.versions.len())), (item.live, item.total));
+            let counted = (sum(DekItem::live), sum(|dek| dek.versions.len()));
+            let stored = (item.live, item.total);
             report.require(counted == stored, || {
                 format!("KEK {name} counts {stored:?} live and all versions of DEKs, and has {counted:?}")
             });

@@ -74,7 +74,8 @@ impl Store {
                 return Ok(0);
             }
         }
-        let (mut state, mut writes) = (vec![Layout::Previous.attribute()], Vec::new());
+        let mut state = vec![Layout::Previous.attribute()];
+        let mut writes = Vec::new();
         match scanned.next {
             Some(PrimaryKey { pk, sk }) => {
                 state.extend([(UPGRADED, number(done + 1)), (AFTER_PK, text(pk)), (AFTER_SK, text(sk))]);

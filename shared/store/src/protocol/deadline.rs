@@ -58,7 +58,8 @@ impl RequestClock {
 impl Deadline {
     /// The deadline of a request. Its time begins with [`Store::for_request`].
     pub fn new(limit: TimeLimit) -> Self {
-        let (waited, computed) = (Duration::ZERO, Duration::ZERO);
+        let waited = Duration::ZERO;
+        let computed = Duration::ZERO;
         let clock = RequestClock { waited, computed, waits: 0, lost: 0, counted_until: UNIX_EPOCH, committed: None };
         Self { limit, clock: Arc::new(Mutex::new(clock)) }
     }
@@ -228,7 +229,8 @@ mod tests {
 
     #[test]
     fn only_commits_extend_the_limit_of_the_wall_clock() {
-        let (deadline, limit) = (Deadline::new(TimeLimit::Within(Duration::ZERO)), Duration::from_mins(1));
+        let deadline = Deadline::new(TimeLimit::Within(Duration::ZERO));
+        let limit = Duration::from_mins(1);
         deadline.resume(second(50));
         assert_eq!(deadline.extension(limit, second(60)), None);
         deadline.renew(second(20));

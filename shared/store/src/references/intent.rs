@@ -76,7 +76,8 @@ pub struct Intent {
 impl Intent {
     /// The pins that a version holds; `None` if it has no references.
     pub fn of_row(subject: &Subject, row: &VersionRow) -> Option<Self> {
-        let (id, targets) = (row.intent?, row.targets.clone());
+        let id = row.intent?;
+        let targets = row.targets.clone();
         Some(Self { id, subject: subject.clone(), schema: row.id, hash: row.hash, targets, chunks: 0 })
     }
 

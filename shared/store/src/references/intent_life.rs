@@ -101,7 +101,8 @@ impl Store {
     async fn clear_older(&self, shard: u8, age: Duration, limit: Option<usize>) -> Result<usize, StoreError> {
         let mut cleared = 0;
         for item in self.query(Range { limit, ..Range::all(intent_pk(shard), "") }).await? {
-            let (intent, now) = (Intent::decode(&item)?, self.runtime().now_millis());
+            let intent = Intent::decode(&item)?;
+            let now = self.runtime().now_millis();
             let touched = Attributes::of(&item).count(WRITTEN)?;
             if Duration::from_millis(now.saturating_sub(touched.max(intent.id.made()))) < age {
                 continue;

@@ -72,12 +72,14 @@ impl Store {
     /// epoch, so the same read confirms the pending authorization of the request.
     pub async fn confirm(&self, dependencies: &CacheDependencies, may_be_stale: bool) -> Result<bool, StoreError> {
         let Some(cache_validator) = &self.shared.cache_validator else { return Ok(false) };
-        let (moment, access) = (self.moment(), self.authorizing_items());
+        let moment = self.moment();
+        let access = self.authorizing_items();
         if self.is_valid_without_read(dependencies, access, may_be_stale, moment.millis) {
             self.accept_authorization();
             return Ok(true);
         }
-        let (round, access_round) = (dependencies.read.round(), access.map_or(u64::MAX, |access| access.read.round()));
+        let round = dependencies.read.round();
+        let access_round = access.map_or(u64::MAX, |access| access.read.round());
         let [is_covered, is_access_covered] = {
             let epochs = lock(&cache_validator.epochs);
             [round, access_round].map(|round| epochs.cover(dependencies.shards, round))

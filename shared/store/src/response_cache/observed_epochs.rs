@@ -145,7 +145,8 @@ impl Store {
     /// The present, to be taken before the reads that it is for.
     pub(crate) fn moment(&self) -> Moment {
         let Some(cache_validator) = &self.shared.cache_validator else { return Moment::default() };
-        let (millis, quiet) = (self.runtime().now_millis(), self.shared.table.quiet());
+        let millis = self.runtime().now_millis();
+        let quiet = self.shared.table.quiet();
         let ObservedEpochs { epochs, round, .. } = &mut *lock(&cache_validator.epochs);
         for epoch in epochs.iter_mut().flatten().filter(|epoch| epoch.settled.is_none()) {
             if has_settled(epoch.since, millis) || !cache_validator.obeys(CacheRule::EpochSettled) {

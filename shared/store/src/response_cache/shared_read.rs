@@ -95,7 +95,8 @@ impl Store {
         let batches: Vec<_> =
             addresses.chunks(limits::MAX_READS).map(|batch| self.read_addresses(batch, self.consistency())).collect();
         let mut found = try_join_all(batches).await?.into_iter().flatten();
-        let (ended, mut epochs) = (self.runtime().now_millis(), lock(&cache_validator.epochs));
+        let ended = self.runtime().now_millis();
+        let mut epochs = lock(&cache_validator.epochs);
         for (shard, epoch) in shards.iter().zip(&mut found) {
             epochs.note(shard, epoch.into_item().as_ref(), began, ended)?;
         }

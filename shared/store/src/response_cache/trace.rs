@@ -173,7 +173,8 @@ impl Store {
             let epochs = shards.iter().map(|&shard| Key::ResponseEpoch(shard).address());
             let mut found =
                 self.read_with_authorization(&addresses.iter().cloned().chain(epochs).collect::<Vec<_>>()).await?;
-            let (ended, mut epochs) = (self.runtime().now_millis(), lock(&trace.cache_validator.epochs));
+            let ended = self.runtime().now_millis();
+            let mut epochs = lock(&trace.cache_validator.epochs);
             for (shard, epoch) in shards.into_iter().zip(found.split_off(addresses.len())) {
                 epochs.note(shard, epoch.into_item().as_ref(), trace.began.millis, ended)?;
             }
@@ -189,7 +190,8 @@ impl Store {
     /// What the response of a traced request depends on; `None` if it cannot be cached.
     pub fn dependencies(&self) -> Option<CacheDependencies> {
         let trace = self.trace.as_deref()?;
-        let (reads, ReadTracker { cache_validator, began, .. }) = (std::mem::take(&mut *lock(&trace.reads)), trace);
+        let reads = std::mem::take(&mut *lock(&trace.reads));
+        let ReadTracker { cache_validator, began, .. } = trace;
         let kind = reads.kind.filter(|_| !reads.has_written)?;
         let mut dependencies = CacheDependencies {
             read: ReadAt::new(*began),
@@ -207,7 +209,8 @@ impl Store {
         }
         // Further subjects are aliases or the targets of references, of which a registration may change the latest version.
         let kind = if reads.subjects.len() > 1 { ResponseKind::Content } else { kind };
-        let (now, mut are_heads_settled) = (self.runtime().now_millis(), true);
+        let now = self.runtime().now_millis();
+        let mut are_heads_settled = true;
         for (subject, revision) in reads.subjects {
             dependencies.shards = dependencies.shards.with(Scope::copy_for(&subject));
             if kind == ResponseKind::Content {

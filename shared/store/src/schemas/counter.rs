@@ -83,7 +83,8 @@ impl Store {
     /// Whether [`Store::next_id`] would find an id now. It writes nothing.
     pub async fn has_ids_left(&self, context: &ContextName) -> Result<bool, StoreError> {
         self.check_range()?;
-        let (counters, end) = (self.counters(context).await?, u64::from(self.id_range().last().get()));
+        let counters = self.counters(context).await?;
+        let end = u64::from(self.id_range().last().get());
         Ok(match counters.iter().find(|counter| counter.first == self.id_range().first()) {
             Some(own) => own.last < end,
             None => self.id_range() == IdRange::ALL || counters.iter().all(|counter| counter.given() != Some(end)),

@@ -71,7 +71,8 @@ fn check_shares(
     fetched: &FetchedItems,
     report: &mut Report,
 ) -> Result<(), StoreError> {
-    let (current, mut open) = (fetched.fingerprint(context, hash)?, 0);
+    let current = fetched.fingerprint(context, hash)?;
+    let mut open = 0;
     for ((_, copy), (subject, ids)) in shares.range((hash, 0)..=(hash, u8::MAX)) {
         report.need(&Key::share(subject, hash));
         let Some(share) = fetched.share(subject, hash)? else { continue };

@@ -44,7 +44,8 @@ impl HintGaps {
         }
         let count =
             |wanted: Presence| finder.hints.values().flat_map(BTreeMap::values).filter(|&&is| is == wanted).count();
-        let (missing, stale) = (count(Presence { row: true, hint: false }), count(Presence { row: false, hint: true }));
+        let missing = count(Presence { row: true, hint: false });
+        let stale = count(Presence { row: false, hint: true });
         Self { missing, stale, subjects: finder.hints.into_keys().collect() }
     }
 }
@@ -115,7 +116,8 @@ impl Store {
     /// Gives a subject exactly the hints of its versions, and returns how many it has written or removed. Other writers may run:
     /// each transaction raises the revision of the head, so a registration whose hint it removes writes that again.
     pub async fn reindex(&self, subject: &Subject, hint_of: HintMaker) -> Result<usize, StoreError> {
-        let (mut changed, mut budget) = (0, self.retry_budget());
+        let mut changed = 0;
+        let mut budget = self.retry_budget();
         'attempt: loop {
             // The head is not decoded, since its configuration may be sealed.
             let head = self.get(&Key::Head(subject.clone())).await?;

@@ -61,7 +61,8 @@ impl SearchHints {
                     (shard_of(&Subject::new(context.clone(), name)) == shard).then(|| search_hints_of(name))
                 }
             });
-            let (pk, after) = (search_hints_pk(context, shard), from.map(search_hints_of));
+            let pk = search_hints_pk(context, shard);
+            let after = from.map(search_hints_of);
             RangeReader::new(pk, keys.map(NamePattern::Prefix), after, FIRST_HINTS)
         };
         Self { context: context.clone(), source: Source::Hints((0..SHARDS).map(names).collect()) }

@@ -11,7 +11,8 @@ const DEFAULT_METADATA: &str = "defaultMetadata";
 const OVERRIDE_METADATA: &str = "overrideMetadata";
 
 pub(crate) fn encode_config(config: &Config, vault: &MetadataCipher<'_>) -> Result<Vec<u8>, StoreError> {
-    let (default, above) = (config.default_metadata.as_ref(), config.override_metadata.as_ref());
+    let default = config.default_metadata.as_ref();
+    let above = config.override_metadata.as_ref();
     let default_seals = vault.seal(DEFAULT_METADATA, default)?;
     let above_seals = vault.seal(OVERRIDE_METADATA, above)?;
     let mut w = writer_for(&[&default_seals, &above_seals]);

@@ -103,7 +103,8 @@ mod tests {
     #[test]
     fn a_page_is_ordered_by_bytes() {
         // In UTF-16 these two are the other way round.
-        let (low, high) = ("\u{FFFD}", "\u{1F600}");
+        let low = "\u{FFFD}";
+        let high = "\u{1F600}";
         for (keys, backward, is_ordered) in [
             ([low, high], false, true),
             ([high, low], false, false),

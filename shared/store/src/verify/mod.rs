@@ -119,7 +119,8 @@ impl Store {
             self.expand(&mut row)?;
             row.content.map_or(Ok(()), |content| self.check_hash(&content, row.hash))?;
         }
-        let (head, mut counts) = (self.head(subject).await?, Counts::default());
+        let head = self.head(subject).await?;
+        let mut counts = Counts::default();
         counts.add_subject(1, head.live, head.total);
         counts[Gauge::UnsweptSubjects] = head.purge_revision.is_some().into();
         Ok(counts)

@@ -34,7 +34,8 @@ pub struct Undelete<'a> {
 pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Undelete);
     let Undelete { seen, lookup, intent, written, .. } = *undelete;
-    let (subject, head) = (seen.subject, seen.head);
+    let subject = seen.subject;
+    let head = seen.head;
     let mut row = undelete.row.clone();
     (row.deleted, row.created_at_revision) = (false, seen.next_revision());
 

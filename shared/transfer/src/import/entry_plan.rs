@@ -156,8 +156,10 @@ pub(super) fn counterpart<'a>(key: &EntryKey, source: &Inventory, target: &'a In
 }
 
 fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
-    let (subject, kek) = (shown(&key.scope), text(&entry["kekName"]));
-    let (value, history) = (without(entry, &[HISTORY, "kekName", "draft", "epoch"]), entry.get(HISTORY));
+    let subject = shown(&key.scope);
+    let kek = text(&entry["kekName"]);
+    let value = without(entry, &[HISTORY, "kekName", "draft", "epoch"]);
+    let history = entry.get(HISTORY);
     // Without a version, the call would change all of them.
     let version = Some(u32::deserialize(&entry["version"]).unwrap_or(0));
     let algorithm = text(&entry["algorithm"]);
@@ -184,7 +186,8 @@ fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
 
 /// Returns a warning for each shared KEK whose DEKs the target does not unwrap. Clients without access to the KMS rely on that.
 pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<String>, Error> {
-    let (mut asked, mut warnings) = (BTreeSet::new(), Vec::new());
+    let mut asked = BTreeSet::new();
+    let mut warnings = Vec::new();
     for (key, dek) in source.entries_of(EntryKind::Dek).filter(|(_, dek)| dek["deleted"] != true) {
         let name = text(&dek["kekName"]);
         let is_shared = source.entries.get(&EntryKey::kek_of(dek)).is_some_and(|kek| kek["shared"] == true);

@@ -10,7 +10,8 @@ const HEADER: &str = "uuid,id,subject,version\n";
 
 /// Returns a row for each version of Glue that the target has, and notes about changed cells.
 pub(super) fn rows(uuids: &Uuids, mapping: &Mapping, source: &Inventory, target: &Inventory) -> (String, Vec<String>) {
-    let (mut table, mut notes) = (HEADER.to_owned(), Vec::new());
+    let mut table = HEADER.to_owned();
+    let mut notes = Vec::new();
     for (key, uuid) in uuids.iter().filter(|(key, _)| !mapping.skips(&key.subject)) {
         let key = VersionKey { subject: mapping.subject(&key.subject), number: key.number };
         let is_copy = |found: &&_| source.versions.get(&key).is_some_and(|wanted| wanted.is_same_schema(found));

@@ -119,7 +119,8 @@ impl Preflight<'_> {
     }
 
     fn plan_version(&mut self, key: &VersionKey, plan: &mut ImportPlan) -> Result<(), String> {
-        let (wanted, found) = (self.source.versions.get(key), self.target.versions.get(key));
+        let wanted = self.source.versions.get(key);
+        let found = self.target.versions.get(key);
         // Only a watch has to tell its own writes from those of others, and a mark costs a checksum.
         let mark = self.follows.then(|| Mark::version(key, found));
         let (is_known, is_expected) =

@@ -114,7 +114,8 @@ impl<'a> Session<'a> {
     }
 
     async fn read_target(&mut self, source: &Inventory) -> Result<Inventory, Error> {
-        let (api, complete) = (&self.api, self.options.complete);
+        let api = &self.api;
+        let complete = self.options.complete;
         let access = if complete { server_entries::read_access(api).await? } else { Vec::new() };
         let reading = ReadOptions {
             with_history: complete,
@@ -146,7 +147,9 @@ impl<'a> Session<'a> {
         if wanted.uuids.is_some() {
             glue::assign_ids(&mut wanted.inventory, target, reservation::range(&self.api).await?.first().get());
         }
-        let (source, mapping, follows) = (&wanted.inventory, &self.options.mapping, self.options.follows());
+        let source = &wanted.inventory;
+        let mapping = &self.options.mapping;
+        let follows = self.options.follows();
         let evidence = &wanted.evidence;
         let faults = [wanted.faults.clone(), soundness::check(source)].concat();
         let mut preflight = |can_undelete| {
@@ -291,7 +294,8 @@ impl<'a> Session<'a> {
 
     /// Sets the final modes, and compares.
     pub(super) async fn finish(&mut self, Round { wanted, target, plan, entries }: Round) -> Result<Comparison, Error> {
-        let (api, source) = (&self.api, &wanted.inventory);
+        let api = &self.api;
+        let source = &wanted.inventory;
         self.journal.placeholders.extend(reservation::placeholders(source));
         self.file.save(&self.journal)?;
         let failed = plan.conflicts.iter().chain(&self.refused).map(|finding| &finding.subject).collect();

@@ -134,7 +134,9 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
     /// Returns the subjects and all that they refer to. Of their settings only the configuration is copied, and no alias, which
     /// would hide the versions on the target.
     async fn read_source(&self, subjects: &BTreeSet<Subject>) -> Result<(Inventory, BTreeSet<Subject>), Error> {
-        let (mut source, mut read, mut next) = (Inventory::default(), BTreeSet::new(), subjects.clone());
+        let mut source = Inventory::default();
+        let mut read = BTreeSet::new();
+        let mut next = subjects.clone();
         while !next.is_empty() {
             one_subject::read_into(self.source, &next, &mut source).await?;
             read.append(&mut next);

@@ -227,10 +227,8 @@ async fn read_server(
     with_entries: bool,
 ) -> Result<Inventory, Error> {
     let access = if *complete { server_entries::read_access(api).await? } else { Vec::new() };
-    let (skips, reading) = (
-        |subject: &Subject| mapping.skips(subject),
-        ReadOptions { with_history: *complete, skips_catalog: !with_entries, ..ReadOptions::default() },
-    );
+    let skips = |subject: &Subject| mapping.skips(subject);
+    let reading = ReadOptions { with_history: *complete, skips_catalog: !with_entries, ..ReadOptions::default() };
     let mut inventory = server::read_without(api, also, &skips, reading).await?;
     if with_entries {
         server_entries::read_source(api, &mut inventory, &skips, *complete).await?;

@@ -63,7 +63,8 @@ impl Texts {
         if !self.may_be_verbatim {
             return None;
         }
-        let (text, is_protobuf) = (&*content.schema, content.schema_type == "PROTOBUF");
+        let text = &*content.schema;
+        let is_protobuf = content.schema_type == "PROTOBUF";
         let normal = || schema.normalized().ok().map(|normal| normal.text().to_owned());
         let Some(guid) = guid else {
             return if is_protobuf && self.may_be_normalized { normal().filter(|normal| normal == text) } else { None };
@@ -184,7 +185,8 @@ pub(super) fn normalize_json_subjects(
 ) -> Result<(), String> {
     let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, one)| has_order(&one.content));
     let subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
-    let (mut chosen, mut changes) = (BTreeSet::new(), BTreeMap::new());
+    let mut chosen = BTreeSet::new();
+    let mut changes = BTreeMap::new();
     for subject in subjects.iter().filter(|subject| !mapping.keeps(SettingKind::Config, subject)) {
         let mut is_found = true;
         for (key, version) in source.versions_of(subject) {
@@ -218,8 +220,10 @@ pub(super) fn normalize_json_subjects(
 
 /// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not answer.
 fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Option<Content> {
-    let (schema, mut content) = (parsed(source, key).ok()?, source.versions[key].content.clone());
-    let (normal, is_json) = (schema.normalized().ok()?, content.schema_type == "JSON");
+    let schema = parsed(source, key).ok()?;
+    let mut content = source.versions[key].content.clone();
+    let normal = schema.normalized().ok()?;
+    let is_json = content.schema_type == "JSON";
     if normal.text() != schema.text() {
         content.schema = (is_karapace && is_json).then(|| normal.text().into())?;
     }

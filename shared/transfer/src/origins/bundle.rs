@@ -74,7 +74,8 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
         value: value.clone(),
     });
     let header = if inventory.entries.is_empty() { HEADER } else { HEADER_WITH_ENTRIES };
-    let (mut text, mut records) = (format!("{header}\n"), 0);
+    let mut text = format!("{header}\n");
+    let mut records = 0;
     for record in versions.chain(settings).chain(ids).chain(entries) {
         let record = json!(record).to_string();
         text.extend([BEFORE_CHECKSUM, &checksum(&record), BEFORE_RECORD, &record, "}\n"]);

@@ -27,7 +27,8 @@ pub(crate) struct Catalog {
 impl Catalog {
     /// Returns `None` if the registry lacks the call.
     pub(crate) async fn read(api: &Api, with_history: bool) -> Result<Option<Self>, Error> {
-        let (mut call, mut catalog) = (calls::inventory().flag("history", with_history), None);
+        let mut call = calls::inventory().flag("history", with_history);
+        let mut catalog = None;
         loop {
             let response = api.respond(&call).await?;
             if catalog.is_none() && is_unsupported(&response) {

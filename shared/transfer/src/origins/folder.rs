@@ -150,7 +150,8 @@ fn folder_name(scope: &Subject) -> String {
 }
 
 pub(crate) fn read(root: &Path, ids: FolderIds) -> Result<Inventory, String> {
-    let (mut inventory, mut seen) = (Inventory::default(), BTreeSet::new());
+    let mut inventory = Inventory::default();
+    let mut seen = BTreeSet::new();
     let top = entries(root)?;
     refuse_links(&top)?;
     for path in top {

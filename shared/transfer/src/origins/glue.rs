@@ -20,7 +20,8 @@ pub(crate) async fn read(
 ) -> Result<(Inventory, Uuids), Error> {
     let schemas = list(glue, "AWSGlue.ListSchemas", json!({ "RegistryId": { "RegistryName": registry } })).await?;
     let read = async |entry: Value| read_schema(glue, registry, member(&entry, "SchemaName")?, suffix).await;
-    let (mut inventory, mut uuids) = (Inventory::default(), Uuids::new());
+    let mut inventory = Inventory::default();
+    let mut uuids = Uuids::new();
     for (part, named) in workers.each("reading", schemas, read).await? {
         part.left_out.iter().for_each(|(what, &count)| inventory.leave_out(what, count));
         inventory.versions.extend(part.versions);
@@ -34,8 +35,9 @@ pub(crate) async fn read(
 async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str) -> Result<(Inventory, Uuids), Error> {
     let request = json!({ "SchemaId": { "RegistryName": registry, "SchemaName": name } });
     let schema = glue.call("AWSGlue.GetSchema", &request).await?;
-    let (subject, mut part, mut uuids) =
-        (Subject::parse(&format!("{name}{suffix}")), Inventory::default(), Uuids::new());
+    let subject = Subject::parse(&format!("{name}{suffix}"));
+    let mut part = Inventory::default();
+    let mut uuids = Uuids::new();
     part.leave_out("descriptions", usize::from(schema["Description"].as_str().is_some_and(|text| !text.is_empty())));
     match member::<&str>(&schema, "Compatibility")? {
         "DISABLED" => part.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,

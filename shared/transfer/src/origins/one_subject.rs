@@ -77,7 +77,8 @@ fn add(listed: &mut Inventory, subject: &Subject, entry: Value) {
 
 /// Returns what `GET /schemas` shows of a subject. That only saves calls, so a refusal ends the list and is no failure.
 async fn listed(api: &Api, subject: &Subject) -> Result<Inventory, Error> {
-    let (mut listed, mut limit) = (Inventory::default(), FIRST_PAGE);
+    let mut listed = Inventory::default();
+    let mut limit = FIRST_PAGE;
     loop {
         let known = listed.versions.len();
         let call = calls::schemas().flag("deleted", true).with("subjectPrefix", shown(subject));

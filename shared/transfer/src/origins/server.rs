@@ -137,13 +137,15 @@ async fn listed_schemas(
     with_aliases: bool,
     like: Option<&Inventory>,
 ) -> Result<(Inventory, BTreeSet<Subject>), Error> {
-    let (mut listed, mut aliases) = (Inventory::default(), BTreeSet::new());
+    let mut listed = Inventory::default();
+    let mut aliases = BTreeSet::new();
     let call = calls::schemas().flag("deleted", true).flag("aliases", with_aliases).with("subjectPrefix", ":*:");
     let take = |entry: Value| {
         aliases.extend(entry["aliases"].as_array().into_iter().flatten().filter_map(Value::as_str).map(Subject::parse));
         // An entry of another shape is read by its own path.
         if let Ok(mut named) = Whole::deserialize(entry).and_then(NamedVersion::answered) {
-            let (key, text) = (named.key(), &mut named.stored.content.schema);
+            let key = named.key();
+            let text = &mut named.stored.content.schema;
             if let Some(same) = like.and_then(|like| like.versions.get(&key)).filter(|one| one.content.schema == *text)
             {
                 text.clone_from(&same.content.schema);
@@ -228,7 +230,8 @@ async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Resu
         }
     }
     Box::pin(read_versions_of_scope(api, scope, known, &mut part)).await?;
-    let (settings, versions) = (part.settings.into_iter().collect(), part.versions.into_iter().collect());
+    let settings = part.settings.into_iter().collect();
+    let versions = part.versions.into_iter().collect();
     Ok(ScopeContents { settings, versions, note: part.notes.pop_first(), unknown_members: part.unknown_members })
 }
 
@@ -349,7 +352,8 @@ async fn setting(
 
 /// The top level and `:.__GLOBAL:` answer a default if nothing is set. A response counts as set if it changes what holds.
 async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Error> {
-    let (top, global) = (Subject::parse(""), scope_of(&ContextName::global()));
+    let top = Subject::parse("");
+    let global = scope_of(&ContextName::global());
     for (kind, default) in
         [(SettingKind::Config, json!({ LEVEL: "BACKWARD" })), (SettingKind::Mode, json!("READWRITE"))]
     {

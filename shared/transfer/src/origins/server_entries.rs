@@ -170,7 +170,8 @@ pub(crate) async fn read_key_registry(
 
 async fn read_deks(api: &Api, kek: &str, subject: &str, with_history: bool) -> Result<Entries, Error> {
     const KEPT: [&str; 4] = ["kekName", "version", "algorithm", "encryptedKeyMaterial"];
-    let (mut entries, scope) = (Vec::new(), Subject::parse(subject));
+    let mut entries = Vec::new();
+    let scope = Subject::parse(subject);
     for algorithm in DekAlgorithm::ALL.iter().map(|algorithm| algorithm.name()) {
         let versions = key_registry::dek_versions(kek, subject).with("algorithm", algorithm).flag("deleted", true);
         for number in api.numbers(versions).await? {

@@ -17,7 +17,9 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
     if !text.is_empty() && !text.ends_with(['\n', '}']) && !text.ends_with("null") {
         return Err("the last line is cut off".to_owned());
     }
-    let (mut inventory, mut replayed, mut ignored) = (Inventory::default(), 0, 0);
+    let mut inventory = Inventory::default();
+    let mut replayed = 0;
+    let mut ignored = 0;
     // The key registry has a topic of its own.
     inventory.hides_keks = true;
     let mut offsets = Vec::new();
@@ -91,7 +93,8 @@ impl TopicRecord {
             }
             let member = |value: &Value| value.as_str().map_or_else(|| Ok(value.clone()), json_or_null);
             let payload = first.get("payload").unwrap_or(&first["value"]);
-            let (value, has_type_last) = (member(payload)?, payload.as_str().and_then(has_type_last));
+            let value = member(payload)?;
+            let has_type_last = payload.as_str().and_then(has_type_last);
             return Ok(Self { key: member(&first["key"])?, value, offset: first["offset"].as_u64(), has_type_last });
         }
         if rest.is_empty() {
@@ -185,7 +188,8 @@ fn add_version(inventory: &mut Inventory, value: &Value) -> Result<(), String> {
         return Err("the source has encrypted this metadata; import from its URL".to_owned());
     }
     let named = NamedVersion::deserialize(value).map_err(|error| error.to_string())?;
-    let (key, id) = (named.key(), named.stored.id);
+    let key = named.key();
+    let id = named.stored.id;
     if let Some(old) = inventory.insert(key.clone(), named.stored).filter(|old| old.id != id) {
         inventory.notes.insert(format!("{key} had id {} before id {id}; only the later record is imported", old.id));
     }

@@ -45,7 +45,8 @@ fn allows(schema: &Value, kind: JsonKind) -> bool {
 impl<'a> SchemaExtender<'a> {
     /// Follows `$ref`, `allOf`, and the one branch of `oneOf` or `anyOf` that is for this kind. The error says what is in the way.
     fn parts(&self, pointer: &str, kind: JsonKind) -> std::result::Result<AppliedSchemas<'a>, &'static str> {
-        let (mut parts, mut waiting) = (AppliedSchemas::new(), vec![pointer.to_owned()]);
+        let mut parts = AppliedSchemas::new();
+        let mut waiting = vec![pointer.to_owned()];
         while let Some(pointer) = waiting.pop() {
             if parts.iter().any(|(known, _)| *known == pointer) {
                 continue;

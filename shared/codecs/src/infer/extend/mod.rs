@@ -102,6 +102,7 @@ fn not_compared(path: &str, why: &str) -> String {
 }
 
 fn misfit(path: &str, kind: JsonKind) -> CodecError {
-    let (place, kind) = (shown(path), kind.name());
+    let place = shown(path);
+    let kind = kind.name();
     CodecError::new(format_args!("the latest version allows no {kind} for {place}, and only new fields can be added"))
 }

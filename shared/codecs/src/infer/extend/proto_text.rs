@@ -29,11 +29,14 @@ pub(super) struct ProtoText<'a> {
 impl<'a> ProtoText<'a> {
     /// Reads a text that the parser has accepted.
     pub(super) fn read(text: &'a str) -> Self {
-        let (mut found, mut package, mut closed) = (Self::default(), String::new(), Vec::new());
+        let mut found = Self::default();
+        let mut package = String::new();
+        let mut closed = Vec::new();
         // Braces that are not those of a message are `None`.
         let mut open: Vec<Option<(String, Body<'a>)>> = Vec::new();
         // How many braces are open directly inside the last `oneof`.
-        let (mut statement, mut in_oneof) = (Vec::new(), None);
+        let mut statement = Vec::new();
+        let mut in_oneof = None;
         for (at, token) in tokens(text) {
             if !matches!(token, "{" | "}" | ";" | "[") {
                 found.words.insert(token);
@@ -102,7 +105,8 @@ impl<'a> Body<'a> {
 
     /// Puts lines in front of the closing brace. The offsets of later braces are then wrong.
     pub(super) fn append(&self, text: &mut String, lines: &[String]) {
-        let (before, indent) = (text[..self.end].trim_end_matches([' ', '\t']), "  ".repeat(self.depth));
+        let before = text[..self.end].trim_end_matches([' ', '\t']);
+        let indent = "  ".repeat(self.depth);
         let mut new = if before.ends_with('\n') { String::new() } else { "\n".to_owned() };
         for line in lines {
             new.extend([indent.as_str(), "  ", line, "\n"]);
@@ -121,7 +125,8 @@ fn number(word: &str) -> Option<u64> {
 /// Returns the words, strings and signs with their offsets, without comments.
 fn tokens(text: &str) -> Vec<(usize, &str)> {
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
-    let (mut all, mut at) = (Vec::new(), 0);
+    let mut all = Vec::new();
+    let mut at = 0;
     while let Some(first) = text[at..].chars().next() {
         let rest = &text[at..];
         let (length, counts) = if rest.starts_with("//") {

@@ -21,7 +21,9 @@ pub(super) fn with_samples(
     versions: &[String],
     top: &ObservedType,
 ) -> Result<Extended> {
-    let (plan, root, mut source) = (codec.plan(), codec.named(message_type)?, ProtoText::read(text));
+    let plan = codec.plan();
+    let root = codec.named(message_type)?;
+    let mut source = ProtoText::read(text);
     for version in versions {
         source.remember(version);
     }
@@ -170,7 +172,8 @@ fn folded(name: &str) -> String {
 }
 
 fn free_number(after: u64, body: &Body<'_>) -> Result<u64> {
-    let (mut number, own) = (after + 1, OWN_NUMBERS);
+    let mut number = after + 1;
+    let own = OWN_NUMBERS;
     while number <= MAX_NUMBER {
         let Some(range) = body.kept_numbers.iter().chain([&own]).find(|range| range.contains(&number)) else {
             return Ok(number);
@@ -194,7 +197,8 @@ impl Writer<'_> {
         taken.extend(
             body.kept_names.iter().filter(|name| !name.starts_with(char::is_uppercase)).map(|name| folded(name)),
         );
-        let (mut lines, mut messages) = (Vec::new(), Vec::new());
+        let mut lines = Vec::new();
+        let mut messages = Vec::new();
         for member in members {
             let Member { name, path, .. } = member;
             if !is_name(name) || body.kept_names.contains(name) || !taken.insert(folded(name)) {

@@ -151,7 +151,8 @@ impl Scalar<'_> {
 /// Postgres allows a scale below 0 or above the precision. Avro does not, so such a decimal gets more digits.
 fn decimal(arguments: &str) -> Option<Translated> {
     let (precision, scale) = arguments.split_once(',').unwrap_or((arguments, "0"));
-    let (precision, scale) = (i32::from(precision.parse::<u16>().ok()?), i32::from(scale.parse::<i16>().ok()?));
+    let precision = i32::from(precision.parse::<u16>().ok()?);
+    let scale = i32::from(scale.parse::<i16>().ok()?);
     let digits = precision.max(scale) - scale.min(0);
     (precision > 0)
         .then(|| (json!({"type": "bytes", "logicalType": "decimal", "precision": digits, "scale": scale.max(0)}), None))

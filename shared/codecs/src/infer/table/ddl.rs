@@ -15,8 +15,10 @@ const BEFORE_TYPES: &str = "with without local character national delete update 
 /// Returns `None` if the text has no such statement.
 pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
     let (tokens, lines) = with_lines(sql);
-    let (mut description, mut problem) = (Description::default(), None);
-    let (mut statements, mut names) = (0, HashSet::new());
+    let mut description = Description::default();
+    let mut problem = None;
+    let mut statements = 0;
+    let mut names = HashSet::new();
     for at in 0..tokens.len() {
         match &tokens[at..] {
             [create, kind, rest @ ..] if create.is("create") && kind.is("type") => {
@@ -96,7 +98,8 @@ fn table(
     if !names.insert(table.clone()) {
         return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
     }
-    let (mut columns, mut keys) = (Vec::new(), Vec::new());
+    let mut columns = Vec::new();
+    let mut keys = Vec::new();
     let end = open + body.len() + 2;
     let clauses = rest_of_statement(&tokens[end..]);
     let mut borrows = clauses.first().is_some_and(|next| next.is("inherits"));

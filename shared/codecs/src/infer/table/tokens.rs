@@ -30,7 +30,10 @@ pub(super) fn tokens(sql: &str) -> Vec<Token> {
 
 /// Returns the tokens without comments, and the line of each.
 pub(super) fn with_lines(sql: &str) -> (Vec<Token>, Vec<usize>) {
-    let (mut tokens, mut lines, mut line, mut rest) = (Vec::new(), Vec::new(), 1, sql);
+    let mut tokens = Vec::new();
+    let mut lines = Vec::new();
+    let mut line = 1;
+    let mut rest = sql;
     while let Some(first) = rest.chars().next() {
         // SQL Server's temporary tables begin like a comment of MySQL.
         let is_temporary =

@@ -54,9 +54,10 @@ impl JsonCodec {
         let references = self.references.iter().chain(&reader.references).map(|one| one.text.len());
         budget.spend_reading(references.sum::<usize>() + self.text.len() + reader.text.len()).ok()?;
         metered::take_count();
-        let (written, read) = (document(&self.text).ok()?, document(&reader.text).ok()?);
-        let (written, read) =
-            (registry(&written, &self.references, document).ok()?, registry(&read, &reader.references, document).ok()?);
+        let written = document(&self.text).ok()?;
+        let read = document(&reader.text).ok()?;
+        let written = registry(&written, &self.references, document).ok()?;
+        let read = registry(&read, &reader.references, document).ok()?;
         let roots = ([Subschema::root(&written).ok()?], [Subschema::root(&read).ok()?]);
         let route = &cause.probe.route;
         let reason = Reason::of(cause);
@@ -83,7 +84,7 @@ impl JsonCodec {
         let seed = self.search(&roots.0[0], &mut seeding).ok();
         let mut variants = Variants { budget: Budget::smallest() };
         for levels in 0..=MAX_LEVELS {
-            if variants.each((&roots.0, &roots.1), ("", seed.as_ref()), (route, levels), &mut judge).is_break() {
+            if variants.each((&roots.0, &roots.1), "", seed.as_ref(), (route, levels), &mut judge).is_break() {
                 break;
             }
         }

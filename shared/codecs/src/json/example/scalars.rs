@@ -42,7 +42,8 @@ pub(super) fn numbers(keywords: &Keywords<'_>, name: &str, ordinal: usize, is_wh
     let given = |keyword| keywords.all(keyword).filter_map(Value::as_f64);
     let above = given("exclusiveMinimum").fold(f64::NEG_INFINITY, f64::max);
     let below = given("exclusiveMaximum").fold(f64::INFINITY, f64::min);
-    let (least, most) = (given("minimum").fold(above, f64::max), given("maximum").fold(below, f64::min));
+    let least = given("minimum").fold(above, f64::max);
+    let most = given("maximum").fold(below, f64::min);
     let step = given("multipleOf").reduce(|one, other| if one % other == 0.0 { one } else { one * other });
     let unit = step.unwrap_or(1.0);
     let offset = f64::from(u32::try_from(ordinal).unwrap_or(u32::MAX)) * unit;

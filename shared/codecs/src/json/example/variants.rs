@@ -29,7 +29,8 @@ impl Variants {
     pub(super) fn each(
         &mut self,
         (writer, reader): Sides<'_, '_>,
-        (name, seed): (&str, Option<&Value>),
+        name: &str,
+        seed: Option<&Value>,
         reach: Reach<'_>,
         sink: Sink<'_>,
     ) -> ControlFlow<()> {
@@ -78,7 +79,8 @@ impl Variants {
         for name in &names {
             self.each(
                 (&of_member(written, name), &of_member(read, name)),
-                (name, base.get(name)),
+                name,
+                base.get(name),
                 inner,
                 &mut |member| {
                     let mut varied = base.clone();
@@ -91,8 +93,8 @@ impl Variants {
             return Continue(());
         }
         // Members are added one by one, for the keywords that count them or tie them together.
-        let (mut grown, most) =
-            (base.clone(), counts(both, "minProperties", "maxProperties").last().copied().unwrap_or(0));
+        let mut grown = base.clone();
+        let most = counts(both, "minProperties", "maxProperties").last().copied().unwrap_or(0);
         for name in names.into_iter().chain((0..most).map(|number| format!("key{number}"))) {
             if let Some(member) = self.first_value(&of_member(written, &name), &name) {
                 grown[name] = member;
@@ -123,7 +125,7 @@ impl Variants {
         };
         for at in places {
             let Some(items) = self.lengthened(written, base, at + 1) else { break };
-            self.each((&written.of_item(at), &read.of_item(at)), ("", items.get(at)), inner, &mut |item| {
+            self.each((&written.of_item(at), &read.of_item(at)), "", items.get(at), inner, &mut |item| {
                 let mut varied = items.clone();
                 varied[at] = item;
                 sink(varied.into())
@@ -151,8 +153,8 @@ impl Variants {
 
     /// Returns the keywords for each choice of branches.
     fn alternatives<'a>(&mut self, subschemas: &[Subschema<'a>]) -> Vec<Keywords<'a>> {
-        let (mut open, mut done) =
-            (Vec::from_iter(Keywords::default().with(subschemas.to_vec(), &mut self.budget)), Vec::new());
+        let mut open = Vec::from_iter(Keywords::default().with(subschemas.to_vec(), &mut self.budget));
+        let mut done = Vec::new();
         while let Some(mut keywords) = open.pop().filter(|_| done.len() < MAX_ALTERNATIVES) {
             let Some(choice) = keywords.choices.pop() else {
                 done.push(keywords);
@@ -168,7 +170,8 @@ impl Variants {
 
     /// Returns all subschemas that may bear on a value, whether it must fit them or not.
     fn mentioned<'a>(&mut self, subschemas: &[Subschema<'a>]) -> Keywords<'a> {
-        let (mut all, mut unseen) = (Keywords::default(), subschemas.to_vec());
+        let mut all = Keywords::default();
+        let mut unseen = subschemas.to_vec();
         while let Some(next) = unseen.pop().filter(|_| all.parts.len() < 4 * MAX_ALTERNATIVES) {
             let Ok(more) = all.clone().with(vec![next], &mut self.budget) else { continue };
             for part in &more.parts[all.parts.len()..] {

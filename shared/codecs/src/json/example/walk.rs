@@ -191,9 +191,12 @@ impl ExampleBuilder<'_> {
         names.extend(keys.iter().map(String::as_str));
 
         let required: HashSet<_> = demanded.into_iter().collect();
-        let (mut full, mut small, mut optional) = (Map::new(), Map::new(), 0);
+        let mut full = Map::new();
+        let mut small = Map::new();
+        let mut optional = 0;
         for name in names {
-            let (is_required, count) = (required.contains(name), required.len() + optional);
+            let is_required = required.contains(name);
+            let count = required.len() + optional;
             let is_needed = is_required || count < least;
             if !is_needed && (count >= most || !self.budget.fills(slot.depth + 1)) {
                 continue;
@@ -211,7 +214,8 @@ impl ExampleBuilder<'_> {
 
     /// Returns each name once, in the given order.
     fn names<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<Vec<&'n str>> {
-        let (mut seen, mut found) = (HashSet::new(), Vec::new());
+        let mut seen = HashSet::new();
+        let mut found = Vec::new();
         for name in names {
             self.budget.steps(1 + name.len() / BYTES_PER_VALUE)?;
             found.extend(seen.insert(name).then_some(name));

@@ -48,7 +48,10 @@ impl Automaton {
         step(self.states.len());
         // For each state, one more than the offset at which it was visited last.
         let mut visited = vec![0; self.states.len()];
-        let (mut open, mut following, mut visits, looks) = (Vec::new(), Vec::new(), 0, LookMatcher::new());
+        let mut open = Vec::new();
+        let mut following = Vec::new();
+        let mut visits = 0;
+        let looks = LookMatcher::new();
         let letters = text.char_indices().map(|(at, letter)| (at, Some(letter)));
         for (at, letter) in letters.chain([(text.len(), None)]) {
             std::mem::swap(&mut open, &mut following);

@@ -68,7 +68,8 @@ async fn create(call: Call) -> HandlerResult {
         ));
     }
     let (key, secret) = ApiKey::generate(KeyId(u64::from_be_bytes(random()?)))?;
-    let (created, expires) = (call.now(), after(&call, expires_in_seconds));
+    let created = call.now();
+    let expires = after(&call, expires_in_seconds);
     let item = KeyItem {
         id: key.id,
         revision: 1,
@@ -120,8 +121,8 @@ async fn rotate(call: Call) -> HandlerResult {
         read => read?,
     };
     let (key, secret) = ApiKey::generate(key_id(call.param("keyId"))?)?;
-    let (grace, expires) =
-        (after(&call, NonZeroU32::new(request.grace_seconds)), after(&call, request.expires_in_seconds));
+    let grace = after(&call, NonZeroU32::new(request.grace_seconds));
+    let expires = after(&call, request.expires_in_seconds);
     let item = call.registry().rotate_key(key.id, Rotation { secret, grace, expires }).await?;
     json(&show_key(&item, Some(key.reveal()), None))
 }

@@ -239,8 +239,10 @@ pub(crate) static DELETE: Route = Route::delete(
 async fn delete(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let types: Vec<String> = call.query.all(&ASSOCIATION_TYPE).map(str::to_owned).collect();
-    let (cascade, dry_run) = (call.query.flag(&CASCADE_LIFECYCLE), call.query.flag(&DRY_RUN));
-    let (id, resource_type) = (call.param("resourceId"), call.query.first(&RESOURCE_TYPE));
+    let cascade = call.query.flag(&CASCADE_LIFECYCLE);
+    let dry_run = call.query.flag(&DRY_RUN);
+    let id = call.param("resourceId");
+    let resource_type = call.query.first(&RESOURCE_TYPE);
     call.registry().delete_associations(id, &types, resource_type, cascade, dry_run).await?;
     Ok(HandlerOutput::with(""))
 }
@@ -306,7 +308,8 @@ async fn batch_mutate(call: Call) -> HandlerResult {
 
 /// Each request of a batch has a response or an error of its own. `doing` is for errors without a code of their own there.
 fn results(call: &Call, doing: &str, done: Vec<Result<ResourceAssociations, RegistryError>>) -> HandlerResult {
-    let (mut answers, mut errors) = (Vec::new(), Vec::new());
+    let mut answers = Vec::new();
+    let mut errors = Vec::new();
     for (place, result) in done.into_iter().enumerate() {
         match result {
             Ok(response) => answers.push((place, response)),

@@ -80,7 +80,8 @@ fn read(key: api::HashedKey) -> Option<KeyItem> {
         Some(hash) => Some((decode(hash)?, key.previous_expires?)),
         None => None,
     };
-    let (id, secret) = (KeyId::parse(&key.id)?, decode(&key.hash)?);
+    let id = KeyId::parse(&key.id)?;
+    let secret = decode(&key.hash)?;
     let api::HashedKey { principal, roles, groups, attributes, description, created, expires, .. } = key;
     Some(KeyItem {
         id,

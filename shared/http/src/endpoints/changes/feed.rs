@@ -51,7 +51,8 @@ pub(crate) static LIST: Route = Route::get(
 .no_store();
 
 async fn list(call: Call) -> HandlerResult {
-    let (options, store) = (call.options(), call.registry().store());
+    let options = call.options();
+    let store = call.registry().store();
     if options.replica {
         return Err(RequestError::NoFeedOfReplica);
     }
@@ -85,7 +86,8 @@ async fn next_page(
     limit: usize,
     seconds: u64,
 ) -> Result<FeedPage, RequestError> {
-    let (store, began) = (call.registry().store(), call.now());
+    let store = call.registry().store();
+    let began = call.now();
     let mut waited_at = None;
     loop {
         let notified = store.notifier().listen();

@@ -36,7 +36,8 @@ pub(crate) static LIST: Route = Route::get(
 
 async fn list(call: Call) -> HandlerResult {
     let store = call.registry().store();
-    let (all, mut webhooks) = (store.all_progress(WEBHOOK).await?, Vec::new());
+    let all = store.all_progress(WEBHOOK).await?;
+    let mut webhooks = Vec::new();
     let feed = store.feed().await?;
     for (name, progress) in all.into_iter().filter(|(_, progress)| progress.revision > 0) {
         let notes = WebhookNotes::of(&progress).map_err(RequestError::Internal)?;
@@ -104,7 +105,8 @@ pub(crate) static DEAD_LETTERS: Route = Route::get(
 .no_store();
 
 async fn dead_letters(call: Call) -> HandlerResult {
-    let (name, limit) = (call.param("webhook"), call.page(Limits { default: 100, max: 1_000 })?.limit);
+    let name = call.param("webhook");
+    let limit = call.page(Limits { default: 100, max: 1_000 })?.limit;
     let after = cursor::read(&call.query, sealing(call.caller.as_ref()), |text| text.parse().ok())?;
     call.registry().demand_webhook(name).await?;
     let mut letters = call.registry().store().dead_letters(name, after.unwrap_or(0), limit + 1).await?;

@@ -99,7 +99,8 @@ fn references(content: &SchemaContent) -> Vec<api::SchemaReference<'_>> {
 }
 
 fn tags(entity: &TaggedEntity) -> api::SchemaTags<'_> {
-    let (entity_path, entity_type) = (Cow::from(&entity.path), entity.kind.name().into());
+    let entity_path = Cow::from(&entity.path);
+    let entity_type = entity.kind.name().into();
     api::SchemaTags { schema_entity: api::SchemaEntity { entity_path, entity_type }, tags: Cow::Borrowed(&entity.tags) }
 }
 

@@ -204,7 +204,8 @@ async fn validate(call: Call) -> HandlerResult {
     let (request, pending) = call.read("validate.request", |body| {
         Ok::<_, BodyError>((schema_request::read(body)?, pending::read(body, subject.context())?))
     })?;
-    let (normalize, force) = (call.query.flag(&NORMALIZE), call.query.flag(&FORCE_REGISTER));
+    let normalize = call.query.flag(&NORMALIZE);
+    let force = call.query.flag(&FORCE_REGISTER);
     let options = RegisterOptions { normalize, force, ..RegisterOptions::default() };
     let used_pending = pending.is_some().then_some(true);
     let pending = pending.unwrap_or_default();

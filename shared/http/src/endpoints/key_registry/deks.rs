@@ -39,7 +39,8 @@ pub(crate) static SUBJECTS: Route = Route::get(
 .errors(&[KekOrDekNotFound, InvalidKekOrDek]);
 
 async fn subjects(call: Call) -> HandlerResult {
-    let (page, deleted) = (call.page(WHOLE)?, call.query.flag(&DELETED_KEYS));
+    let page = call.page(WHOLE)?;
+    let deleted = call.query.flag(&DELETED_KEYS);
     let subjects = page.of(call.registry().dek_subjects(&kek_name(&call)?, deleted, page.end()).await?);
     json(&subjects.iter().map(DekSubject::as_str).collect::<Vec<_>>())
 }
@@ -155,7 +156,8 @@ pub(crate) static VERSIONS: Route = Route::get(
 .errors(&[KekOrDekNotFound, InvalidKekOrDek]);
 
 async fn versions(call: Call) -> HandlerResult {
-    let (page, name) = (call.page(WHOLE)?, addressed(&call)?);
+    let page = call.page(WHOLE)?;
+    let name = addressed(&call)?;
     json(&page.of(call.registry().dek_versions(&name, call.query.flag(&DELETED_KEYS)).await?))
 }
 

@@ -37,7 +37,8 @@ pub(crate) static LIST: Route = Route::get(
 .query(&[&DEK_SUBJECT_PREFIXES, &DELETED_KEYS, &OFFSET, &LIMIT]);
 
 async fn list(call: Call) -> HandlerResult {
-    let (page, deleted) = (call.page(WHOLE)?, call.query.flag(&DELETED_KEYS));
+    let page = call.page(WHOLE)?;
+    let deleted = call.query.flag(&DELETED_KEYS);
     let prefixes: Vec<&str> = call.query.all(&DEK_SUBJECT_PREFIXES).collect();
     let names = page.of(call.registry().kek_names(&prefixes, deleted, page.end()).await?);
     json(&names.iter().map(KekName::as_str).collect::<Vec<_>>())
@@ -103,7 +104,8 @@ pub(crate) static PUT: Route = Route::put(
 
 async fn put(call: Call) -> HandlerResult {
     let update = call.read("putKek.request", read_kek_update)?;
-    let (name, tests_sharing) = (kek_name(&call)?, call.query.flag(&TEST_SHARING));
+    let name = kek_name(&call)?;
+    let tests_sharing = call.query.flag(&TEST_SHARING);
     json(&show_kek(&call.registry().update_kek(&name, &update, tests_sharing).await?))
 }
 

@@ -65,8 +65,8 @@ async fn encode(call: Call) -> HandlerResult {
     let choices = JsonChoices { avro_json, ..JsonChoices::default() };
     let wire =
         codecs.encode(&schema, value.get(), choices, message_type.as_deref(), framing).map_err(cannot("encode"))?;
-    let (message, header) =
-        (STANDARD.encode(wire.message).into(), wire.header.map(|header| STANDARD.encode(header).into()));
+    let message = STANDARD.encode(wire.message).into();
+    let header = wire.header.map(|header| STANDARD.encode(header).into());
     json(&api::EncodedMessage {
         id: schema.id.get(),
         guid: schema.guid.to_string().into(),
@@ -119,7 +119,8 @@ async fn decode(call: Call) -> HandlerResult {
     };
     let MessageContent { json: text, message_type, unknown_fields } = decoded.map_err(cannot("decode"))?;
     let value = RawValue::from_string(text).map_err(|error| RequestError::Internal(error.to_string()))?;
-    let (schema_type, message_type) = (schema.content.schema_type.name().into(), message_type.map(Into::into));
+    let schema_type = schema.content.schema_type.name().into();
+    let message_type = message_type.map(Into::into);
     json(&api::DecodedMessage {
         id: schema.id.get(),
         guid: schema.guid.to_string().into(),

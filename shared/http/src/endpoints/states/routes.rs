@@ -24,7 +24,8 @@ const ERRORS: &[ErrorCode] = &[SubjectNotFound, VersionNotFound, InvalidVersion]
 const STATED: Success = Success::json("The version with its state.", Named(api::VersionState::NAME));
 
 const fn change(id: &'static str, summary: &'static str) -> RouteInfo {
-    let (rule, activity) = (AccessRule::Subject(Action::ChangeVersionState), "changing the state of a version");
+    let rule = AccessRule::Subject(Action::ChangeVersionState);
+    let activity = "changing the state of a version";
     RouteInfo { id, rule, group: GROUP, summary, activity, success: STATED }
 }
 

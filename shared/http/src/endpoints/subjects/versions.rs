@@ -87,7 +87,8 @@ pub(crate) static REGISTER: Route = Route::post(
 
 async fn register(call: Call) -> HandlerResult {
     refuse_dry_run(&call)?;
-    let (registry, subject) = (call.registry(), call.subject());
+    let registry = call.registry();
+    let subject = call.subject();
     let request = call.schema("register.request");
     if request.is_err() {
         registry.require_permission(Action::RegisterSchema, Resource::Subject(&subject))?;

@@ -46,7 +46,8 @@ async fn list(call: Call) -> HandlerResult {
 }
 
 async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, RequestError> {
-    let (registry, resource) = (call.registry(), Resource::Subject(subject));
+    let registry = call.registry();
+    let resource = Resource::Subject(subject);
     let is_forbidden = registry.permissions().is_some_and(|all| all.effective.forbid(Action::ReadAudit, resource));
     if is_forbidden {
         registry.insist(Action::ReadAudit, resource)?;

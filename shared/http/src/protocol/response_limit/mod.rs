@@ -27,7 +27,8 @@ pub struct ResponseLimit(pub usize);
 impl ResponseLimit {
     /// Returns an upper bound of the bytes of a response in its envelope. A compressed body is base64 there, any other a string.
     pub fn length(response: &Response<Bytes>) -> usize {
-        let (headers, body) = (response.headers(), response.body());
+        let headers = response.headers();
+        let body = response.body();
         head_length(headers)
             + if headers.contains_key(CONTENT_ENCODING) { base64_length(body) } else { text_length(body) }
     }
@@ -75,7 +76,8 @@ fn shortened(response: &Response<Bytes>) -> Option<ErrorResponse> {
         return None;
     }
     let body: ErrorBody = serde_json::from_slice(response.body()).ok()?;
-    let (code, mut message) = (body.code()?, body.message);
+    let code = body.code()?;
+    let mut message = body.message;
     cut(&mut message, CUT_MESSAGE_BYTES);
     Some(ErrorResponse { code, message, detail: None })
 }

@@ -26,7 +26,8 @@ pub(crate) fn finish(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Respo
 
 /// The operator's headers come first, so that they replace none of those that protect a page.
 fn with_headers(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<Bytes> {
-    let (request, options) = (ui_request.request(), ui_request.options());
+    let request = ui_request.request();
+    let options = ui_request.options();
     let (mut head, mut body) = page.into_parts();
     let mut headers = HeaderMap::new();
     options.response_headers.write(&mut headers, SystemTime::now());

@@ -142,7 +142,8 @@ impl<'a> UiRequest<'a> {
     ) -> BoxFuture<'c, Result<UiPermissions, Response<Bytes>>> {
         Box::pin(async move {
             let Some(gate) = &self.service.shared.gate else { return Ok(UiPermissions(self.registry.clone())) };
-            let (parts, judged) = (self.parts(ui_user), Mutex::new(self.registry.clone()));
+            let parts = self.parts(ui_user);
+            let judged = Mutex::new(self.registry.clone());
             let keep = |registry, _| {
                 *judged.lock().unwrap_or_else(PoisonError::into_inner) = registry;
                 std::future::ready(Ok(Reply::ok(media_type::PREFERRED, Bytes::new())))

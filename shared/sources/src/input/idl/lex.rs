@@ -25,7 +25,10 @@ pub(super) struct Token {
 
 /// Returns the tokens, of which the last is `End`.
 pub(super) fn tokens(text: &str) -> Result<Vec<Token>, InvalidText> {
-    let (mut rest, mut line, mut doc, mut all) = (text, 1, None, Vec::new());
+    let mut rest = text;
+    let mut line = 1;
+    let mut doc = None;
+    let mut all = Vec::new();
     while let Some(first) = rest.chars().next().filter(|&first| first != '\u{1a}') {
         let at = |why: String| InvalidText::at_line(line, why);
         let length = if first.is_whitespace() {
@@ -89,7 +92,8 @@ fn number(word: &str) -> Option<String> {
 }
 
 fn string(rest: &str) -> Result<(Kind, usize), String> {
-    let (mut units, mut at) = (Vec::<u16>::new(), 1);
+    let mut units = Vec::<u16>::new();
+    let mut at = 1;
     loop {
         let one = rest[at..].chars().next().filter(|&one| one != '\n').ok_or("a string has no end")?;
         at += one.len_utf8();

@@ -155,7 +155,8 @@ impl Parser {
             if is_in_protocol && self.takes('}') {
                 return if self.next.kind == Kind::End { Ok(()) } else { self.expected("the end of the file") };
             }
-            let (doc, annotations) = (self.next.doc.take(), self.annotations()?);
+            let doc = self.next.doc.take();
+            let annotations = self.annotations()?;
             if !is_in_protocol && self.takes_word("protocol") {
                 self.protocol_head(&annotations)?;
                 is_in_protocol = true;
@@ -186,7 +187,8 @@ impl Parser {
     }
 
     fn import(&mut self) -> Result<(), InvalidText> {
-        let (line, is_idl) = (self.next.line, self.takes_word("idl"));
+        let line = self.next.line;
+        let is_idl = self.takes_word("idl");
         if !is_idl && !self.takes_word("schema") && !self.takes_word("protocol") {
             return self.expected("idl, schema or protocol");
         }
@@ -234,7 +236,8 @@ impl Parser {
         self.sign('{')?;
         let mut fields = Vec::new();
         while !self.takes('}') {
-            let (doc, kind) = (self.next.doc.take(), self.full_type()?);
+            let doc = self.next.doc.take();
+            let kind = self.full_type()?;
             fields.push(self.variable(&kind, doc.as_deref())?);
             while self.takes(',') {
                 fields.push(self.variable(&kind, doc.as_deref())?);
@@ -245,7 +248,9 @@ impl Parser {
     }
 
     fn variable(&mut self, kind: &FieldType, shared_doc: Option<&str>) -> Result<String, InvalidText> {
-        let (doc, mut annotations, name) = (self.next.doc.take(), self.annotations()?, self.name()?);
+        let doc = self.next.doc.take();
+        let mut annotations = self.annotations()?;
+        let name = self.name()?;
         let default = if self.takes('=') { Some(self.value()?) } else { None };
         let mut members = vec![member("name", quoted(&name)), member("type", kind.with_default(default.as_deref()))];
         members.extend(doc.as_deref().or(shared_doc).map(|doc| member("doc", quoted(doc))));
@@ -269,7 +274,8 @@ impl Parser {
     }
 
     fn full_type(&mut self) -> Result<FieldType, InvalidText> {
-        let (annotations, line) = (self.annotations()?, self.next.line);
+        let annotations = self.annotations()?;
+        let line = self.next.line;
         let json = match self.built_in_type()? {
             Some(members) if members.len() == 1 && annotations.is_empty() => members[0].1.clone(),
             Some(members) => object(members.into_iter().chain(annotations)),

@@ -15,7 +15,8 @@ impl Preflight<'_> {
     pub(super) fn plan_settings(&mut self, blocked: &BTreeSet<Subject>, plan: &mut ImportPlan) {
         let mut foreign = self.target.subjects();
         foreign.retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
-        let (imported, foreign) = (scopes_around(self.source.subjects()), scopes_around(foreign));
+        let imported = scopes_around(self.source.subjects());
+        let foreign = scopes_around(foreign);
         for key in self.source.settings.keys().chain(self.target.settings.keys()).collect::<BTreeSet<_>>() {
             let (kind, scope) = key;
             let needed = match kind {
@@ -57,7 +58,8 @@ impl Preflight<'_> {
     /// `is_imported` says whether the scope holds for a subject of the source.
     fn needs_setting(&mut self, key: &SettingKey, is_imported: bool, plan: &mut ImportPlan) -> Result<bool, String> {
         let (kind, scope) = key;
-        let (wanted, found) = (self.source.settings.get(key), self.target.settings.get(key));
+        let wanted = self.source.settings.get(key);
+        let found = self.target.settings.get(key);
         let mark = Mark::setting(key, found);
         // A default that is set at the top level hides `:.__GLOBAL:`, so it is written.
         let hides = scope.context().is_default()
