@@ -2,6 +2,8 @@
 //!
 //! The roles are the Cedar policies in `infra/policies`. This crate judges them from a table, and a test of `registrar-cedar`
 //! shows that both agree. Nothing here does I/O or knows HTTP.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod action;
 mod grant;

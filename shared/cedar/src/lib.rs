@@ -1,4 +1,6 @@
 //! Custom policies, judged by Cedar (`docs/security/authorization.md`). A registry that has only roles runs none of this.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod depth;
 mod evaluator;

@@ -9,6 +9,8 @@
 //! | what rules see of a schema | `view.rs`, and `view_json.rs` for CEL and JSON Schema |
 //! | the order of rules, and what follows if one has no verdict | `judge.rs` |
 //! | a preset | `presets.rs` |
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod cel_meter;
 mod cel_rule;

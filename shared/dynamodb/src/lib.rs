@@ -1,4 +1,6 @@
 //! The table in DynamoDB, through the AWS SDK. Each call of [`Table`] is one request; the store makes all retries.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod connect;
 mod create;

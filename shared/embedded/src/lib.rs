@@ -5,6 +5,8 @@
 //!
 //! A write to a folder is answered after `SQLite` has synced its write-ahead log. So acknowledged writes survive the end of the
 //! process and a power failure. A call that the disk makes impossible fails with `StoreError::Disk`, and may succeed later.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod backup;
 mod cache;

@@ -2,6 +2,8 @@
 //!
 //! An [`Explainer`] turns the differences of a check into [`Explanation`]s. A [`AdviceRequest`] tries edits and other settings, and
 //! returns those that pass as [`Advice`]. [`missing`] and [`affected`] search a [`Registry`] with the caller's own permissions.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod advice;
 pub mod affected;

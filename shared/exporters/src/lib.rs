@@ -5,6 +5,8 @@
 //! subjects of a list.
 //!
 //! `supervisor` starts a `worker` for each exporter that has something to do, and that makes one `step` after another.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod clients;
 mod marks;

@@ -1,4 +1,6 @@
 //! The codecs for the routes of `registrar-http`. Neither of the two crates knows the other.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 use registrar_codecs::infer::{self, DEFAULT_NAME};
 use registrar_codecs::{AvroJson, Codec, CodecError, Frame, JsonOptions, SchemaKey, SchemaType};

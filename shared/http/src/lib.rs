@@ -4,8 +4,10 @@
 //! takes the path raw, matches its decoded segments against one [route table](ROUTES), turns the request into the
 //! types of `registrar-registry`, and the response or the error back into JSON. Handlers cannot retry and know no keys.
 //!
-//! From the bottom up: `protocol`, `gate`, `service` (the way of a request, and the place of the web UI), `endpoints` (a folder
+//! From the bottom up: `protocol`, `auth`, `service` (the way of a request, and the place of the web UI), `endpoints` (a folder
 //! for each feature), `openapi`. No folder uses one that uses it.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 pub mod audit;
 mod auth;
@@ -19,7 +21,7 @@ mod refusal_log;
 mod service;
 mod telemetry;
 
-pub use auth::{AccessMode, DAY_MILLIS, GateOptions, KEY_USE, NamedPerson, Peer, ShownKey, UiUser};
+pub use auth::{AccessMode, AuthOptions, DAY_MILLIS, KEY_USE, NamedPerson, Peer, ShownKey, UiUser};
 pub use codecs::{AvroJson, CodecOptions, Codecs, Framing, JsonChoices, MessageContent, WireMessage};
 pub use endpoints::common::schema_request::{content_of, write_rules_of};
 pub use endpoints::server::routes::DOCUMENT;

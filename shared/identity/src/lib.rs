@@ -1,6 +1,8 @@
 //! Tokens, passwords and certificates, checked and turned into principals (`docs/security/authentication.md`).
 //!
 //! The caller gives the time. No error and no `Debug` output has a credential in it.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod certificate;
 mod files;

@@ -5,6 +5,8 @@
 //!
 //! The way of an expression: [`parser`] makes a syntax tree ([`ast`]) of it, [`compiler`] a [`program`] of the tree, and
 //! [`matcher`] runs the program over a text.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod ast;
 mod class_parser;

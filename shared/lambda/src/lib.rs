@@ -6,6 +6,8 @@
 //!
 //! The types of `lambda_http` read the events and write the responses. The step from a typed event to a request is our own
 //! (module `request`), since the request of `lambda_http` differs from the one that the client sent.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod after_invocation;
 mod audit_log;

@@ -10,6 +10,8 @@
 //!    A text or list whose length depends on data takes its bytes from `Page::room`, by `html/code.rs` or `html/cut.rs`.
 //! 3. Add both to `router.rs`, which has checked session, origin and token before it calls them.
 //! 4. Add its address to `tests/browser/tour.js`, which checks every page and makes its picture.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod address;
 mod api;

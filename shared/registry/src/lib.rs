@@ -2,6 +2,8 @@
 //!
 //! Nothing here knows HTTP or builds a key. Every method is one operation that takes effect at one instant, or not at
 //! all. An operation that another writer overtook starts again (`retry`). The design is `docs/internals/storage.md`.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod access;
 mod alias;

@@ -2,6 +2,8 @@
 //!
 //! [`Configuration`] gathers the settings from flags, variables and files, [`ServeOptions`] checks them, and [`serve`] listens until a
 //! signal comes. Commands that work on the data itself open it as a [`DataLocation`].
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod access;
 mod audit;

@@ -3,6 +3,8 @@
 //! Reads are strongly consistent and typed. Every change is one [`Plan`], a value whose conditions have names, sent as
 //! one transaction of a [`table::Table`]. The protocol behind the plans is `docs/internals/storage.md`.
 //! Nothing here can parse a schema.
+//!
+//! This crate is internal to registrar, and its interface may change in any release.
 
 mod access;
 mod associations;
