@@ -36,7 +36,7 @@ impl DirectTransport {
         principal.grants.push(Grant::everywhere(Role::Administrator));
         let environment = |name: &str| std::env::var(name).ok().filter(|_| SETTINGS.contains(&name));
         let mut settings = ServerSettings::from_environment(environment).map_err(|error| error.to_string())?;
-        settings.http.gate.mode = Some(AccessMode::Keys);
+        settings.http.auth.mode = Some(AccessMode::Keys);
         let registry = Registry::new(store, settings.registry);
         Ok(Self { service: service(registry, settings.http), principal })
     }

@@ -1,6 +1,6 @@
 //! Leads from the empty table of a new stack to the table that a deleted stack has left.
 //!
-//! CloudFormation names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets a new table,
+//! `CloudFormation` names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets a new table,
 //! which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API keys do not work there, so
 //! `keys create --table` is the command that its operator runs before any client can register.
 
@@ -53,7 +53,7 @@ pub(crate) async fn warn_if_table_is_empty(place: &DataLocation, client: &Regist
                 ));
             }
             Err(failure) => {
-                note(&format!("warning: table {table} of an earlier stack may have schemas: {}", failure.message))
+                note(&format!("warning: table {table} of an earlier stack may have schemas: {}", failure.message));
             }
         }
     }

@@ -1,4 +1,4 @@
-//! `registrar doctor`. The checks are in `crate::checkup`.
+//! `registrar doctor`. The checks are in `crate::doctor_checks`.
 
 use crate::client::ServerFlags;
 use crate::doctor_checks::{self, Burst, CheckOutcome, Idle, OptionalChecks};

@@ -47,7 +47,7 @@ fn http(values: &Values) -> Result<HttpOptions, SettingError> {
     let headers = values.parse(&declared::REGISTRAR_RESPONSE_HEADERS, |text| Ok(ResponseHeaders::parse(text)?))?;
     let origins = values.parse(&declared::REGISTRAR_ALLOWED_ORIGINS, |text| Ok(AllowedOrigins::parse(text)?))?;
     Ok(HttpOptions {
-        gate: access::read(values)?,
+        auth: access::read(values)?,
         response_cache: ResponseCacheOptions::read(values),
         pages: pages::read(values)?,
         telemetry: Telemetry::read(values),

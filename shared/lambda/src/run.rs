@@ -116,7 +116,7 @@ pub(crate) async fn init(
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
     settings.http.codecs = codecs;
     settings.http.pages.served = pages.map(|pages| served(pages, !config.is_sam_local, &lookup)).transpose()?;
-    let secrets = secrets_of(settings.http.gate.issuers.clone(), pages.is_some(), &lookup)?;
+    let secrets = secrets_of(settings.http.auth.issuers.clone(), pages.is_some(), &lookup)?;
     let audit_log = || AuditLog::new(&lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
     let audit_log = config.fronts.contains(&AcceptedSource::AuditSchedule).then(audit_log).transpose()?;
     let connection = connection(&lookup)?;

@@ -29,13 +29,13 @@ pub(crate) fn read(
     http.access = access;
     http.telemetry.log_warning();
     // Instances share no counter.
-    http.gate.requests_per_second = 0;
+    http.auth.requests_per_second = 0;
     // An instance may have as little as 128 MB.
     let megabytes = lookup("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse::<usize>().ok());
     http.response_cache.bytes = megabytes.map_or(http.response_cache.bytes, |megabytes| {
         http.response_cache.bytes.min(megabytes.saturating_mul(125_000))
     });
-    let mode = *http.gate.mode.get_or_insert(AccessMode::Keys);
+    let mode = *http.auth.mode.get_or_insert(AccessMode::Keys);
     let config = EventConfig {
         base_path: std::mem::take(&mut http.base_path),
         fronts: event_sources::parse(
@@ -67,7 +67,7 @@ mod tests {
     #[test]
     fn without_settings_a_function_needs_keys_and_a_rest_api() {
         let (settings, config) = read(RouteSet::All, &|_| None).unwrap();
-        assert_eq!((settings.http.gate.mode, settings.http.gate.requests_per_second), (Some(AccessMode::Keys), 0));
+        assert_eq!((settings.http.auth.mode, settings.http.auth.requests_per_second), (Some(AccessMode::Keys), 0));
         assert_eq!((config.fronts, config.load_balancer_mtls), (vec![AcceptedSource::RestApi], false));
     }
 

@@ -27,7 +27,7 @@ pub(crate) struct Page<'a> {
     pub(crate) site: &'a Site,
     pub(crate) signer: &'a Signer,
     pub(crate) api: Api<'a>,
-    /// `None` if the gate does not let the visitor in. Then only the pages that sign in are shown.
+    /// `None` if the authorizer does not let the visitor in. Then only the pages that sign in are shown.
     pub(crate) ui_permissions: Option<UiPermissions>,
     /// The value that each form must send.
     pub(crate) token: String,

@@ -1,4 +1,4 @@
-//! The way of a request: site, session, origin and token, the gate, and then its page.
+//! The way of a request: site, session, origin and token, the authorizer, and then its page.
 
 use crate::address::PageName;
 use crate::api::{Api, ReferenceCache};

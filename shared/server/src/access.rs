@@ -1,28 +1,28 @@
 //! Whether `serve` starts closed, open or not at all (`docs/security/authentication.md`, "Require authentication").
 
-use registrar_http::{AccessMode, GateOptions};
+use registrar_http::{AccessMode, AuthOptions};
 use registrar_store::Store;
 use std::net::SocketAddr;
 
 /// Refuses the settings that only a function can follow.
-pub(crate) fn check_settings(gate: &GateOptions) -> Result<(), &'static str> {
-    if matches!(gate.mode, Some(AccessMode::Iam | AccessMode::Authorizer)) {
+pub(crate) fn check_settings(auth: &AuthOptions) -> Result<(), &'static str> {
+    if matches!(auth.mode, Some(AccessMode::Iam | AccessMode::Authorizer)) {
         return Err("--access iam and authorizer need API Gateway; serve knows keys, report-only and anonymous");
     }
-    if gate.issuers.as_ref().is_some_and(|issuers| !issuers.secret_arns().is_empty()) {
+    if auth.issuers.as_ref().is_some_and(|issuers| !issuers.secret_arns().is_empty()) {
         return Err("secretArn in REGISTRAR_ISSUERS is for functions; serve reads a secretFile");
     }
-    if gate.issuers.as_ref().is_some_and(|issuers| !issuers.sign_in_secret_arns().is_empty()) {
+    if auth.issuers.as_ref().is_some_and(|issuers| !issuers.sign_in_secret_arns().is_empty()) {
         return Err("clientSecretArn in REGISTRAR_ISSUERS is for functions; serve reads a clientSecretFile");
     }
     Ok(())
 }
 
 /// Returns the mode that is set, or else the one that settings, data and address imply.
-pub(crate) async fn mode(gate: &GateOptions, store: &Store, address: SocketAddr) -> Result<AccessMode, String> {
-    if let Some(mode) = gate.mode {
+pub(crate) async fn mode(auth: &AuthOptions, store: &Store, address: SocketAddr) -> Result<AccessMode, String> {
+    if let Some(mode) = auth.mode {
         Ok(mode)
-    } else if gate.names_permissions() || store.has_access_items().await.map_err(|error| error.to_string())? {
+    } else if auth.names_permissions() || store.has_access_items().await.map_err(|error| error.to_string())? {
         Ok(AccessMode::Keys)
     } else if address.ip().to_canonical().is_loopback() {
         Ok(AccessMode::Anonymous)

@@ -24,12 +24,12 @@ pub struct HostedRegistry {
 impl HostedRegistry {
     /// Opens the data as `serve` does on loopback. An error is one line.
     pub async fn open(place: &DataLocation, mut settings: ServerSettings) -> Result<Self, String> {
-        access::check_settings(&settings.http.gate)?;
-        settings.http.gate.check_policy_file()?;
+        access::check_settings(&settings.http.auth)?;
+        settings.http.auth.check_policy_file()?;
         settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
         let keys = settings.http.values.get(&declared::REGISTRAR_KEY_FILE).map(|file| read_keys(file.as_ref()));
         let store = place.open_to_serve(&settings, keys.transpose()?.unwrap_or_default()).await?.store;
-        settings.http.gate.mode = Some(access::mode(&settings.http.gate, &store, LOOPBACK).await?);
+        settings.http.auth.mode = Some(access::mode(&settings.http.auth, &store, LOOPBACK).await?);
         let registry = Registry::new(store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
         let long_work =
             LongWork::new(&settings.http.transport, 0).map_err(|error| format!("cannot start threads: {error}"))?;

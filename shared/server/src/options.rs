@@ -51,7 +51,7 @@ impl ServeOptions {
             values.set(rules, "DEFAULT", Origin::Variable).map_err(|error| error.to_string())?;
         }
         let settings = ServerSettings::read(&values).map_err(|error| error.to_string())?;
-        crate::access::check_settings(&settings.http.gate)?;
+        crate::access::check_settings(&settings.http.auth)?;
         let audit_file = values.get(&declared::REGISTRAR_AUDIT_FILE).map(std::path::absolute).transpose();
         let listen = values.get(&declared::REGISTRAR_LISTEN);
         let own_listen = values.origin(&declared::REGISTRAR_LISTEN).map(|_| listen.clone());

@@ -46,7 +46,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
             "the local key provider is for development and tests: REGISTRAR_LOCAL_KMS_SECRET opens every DEK"
         );
     }
-    settings.http.gate.check_policy_file()?;
+    settings.http.auth.check_policy_file()?;
     settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
     let tls = tls.map(Tls::open).transpose()?.map(Arc::new);
     let keys = key_file.map(|file| read_keys(&file)).transpose()?.unwrap_or_default();
@@ -60,7 +60,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         // The creation of a table may take any time.
         () = signals.wait() => return Ok(()),
     };
-    settings.http.gate.mode = Some(access::mode(&settings.http.gate, &opened.store, address).await?);
+    settings.http.auth.mode = Some(access::mode(&settings.http.auth, &opened.store, address).await?);
     settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
     settings.http.is_alone = !matches!(place, DataLocation::Table { .. });

@@ -54,10 +54,10 @@ impl<'a> Resolver<'a> {
         let rest = &mut self.rest;
         match (&self.writer.types[from].shape, &wanted.shape) {
             (TypeKind::Int(_) | TypeKind::Long(_), TypeKind::Float) => {
-                out.extend((wire::long(rest)? as f32).to_le_bytes())
+                out.extend((wire::long(rest)? as f32).to_le_bytes());
             }
             (TypeKind::Int(_) | TypeKind::Long(_), TypeKind::Double) => {
-                out.extend((wire::long(rest)? as f64).to_le_bytes())
+                out.extend((wire::long(rest)? as f64).to_le_bytes());
             }
             (TypeKind::Float, TypeKind::Double) => {
                 out.extend(f64::from(f32::from_le_bytes(crate::binary::array(rest)?)).to_le_bytes());

@@ -196,10 +196,10 @@ impl Encoder<'_> {
         let out = &mut self.out;
         match (kind, value) {
             (FieldKind::Double, _) => {
-                out.extend(nearest::<f64>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes())
+                out.extend(nearest::<f64>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes());
             }
             (FieldKind::Float, _) => {
-                out.extend(nearest::<f32>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes())
+                out.extend(nearest::<f32>(value).or_else(|| finite(value.as_str()?))?.to_le_bytes());
             }
             (FieldKind::Bool, Json::Bool(flag)) => out.push(u8::from(*flag)),
             (FieldKind::String, Json::String(text)) => put_sized(out, text.as_bytes()),

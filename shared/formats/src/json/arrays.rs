@@ -174,13 +174,13 @@ fn compare_additional<'a>(
         (AdditionalRule::Forbidden, _) => report.add(JsonDifferenceKind::AdditionalItemsAdded, step),
         (_, AdditionalRule::Forbidden) => report.add(JsonDifferenceKind::AdditionalItemsRemoved, step),
         (AdditionalRule::Allowed, AdditionalRule::Schema(_)) => {
-            report.add(JsonDifferenceKind::AdditionalItemsNarrowed, step)
+            report.add(JsonDifferenceKind::AdditionalItemsNarrowed, step);
         }
         (AdditionalRule::Schema(_), AdditionalRule::Allowed) => {
-            report.add(JsonDifferenceKind::AdditionalItemsExtended, step)
+            report.add(JsonDifferenceKind::AdditionalItemsExtended, step);
         }
         (AdditionalRule::Schema(original), AdditionalRule::Schema(update)) => {
-            checker.include(original, update, swapped, step, report)
+            checker.include(original, update, swapped, step, report);
         }
     }
 }

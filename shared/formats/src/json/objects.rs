@@ -243,13 +243,13 @@ fn compare_additional<'a>(
         (AdditionalRule::Forbidden, _) => report.add(JsonDifferenceKind::AdditionalPropertiesAdded, step),
         (_, AdditionalRule::Forbidden) => report.add(JsonDifferenceKind::AdditionalPropertiesRemoved, step),
         (AdditionalRule::Allowed, AdditionalRule::Schema(_)) => {
-            report.add(JsonDifferenceKind::AdditionalPropertiesNarrowed, step)
+            report.add(JsonDifferenceKind::AdditionalPropertiesNarrowed, step);
         }
         (AdditionalRule::Schema(_), AdditionalRule::Allowed) => {
-            report.add(JsonDifferenceKind::AdditionalPropertiesExtended, step)
+            report.add(JsonDifferenceKind::AdditionalPropertiesExtended, step);
         }
         (AdditionalRule::Schema(original), AdditionalRule::Schema(update)) => {
-            checker.include(original, update, swapped, step, report)
+            checker.include(original, update, swapped, step, report);
         }
     }
 }

@@ -200,7 +200,7 @@ impl JsonSchema {
         match (self.graph(), old.graph()) {
             (Ok(new), Ok(old)) => losses::find(new, old, direction, policy, budget, found)?,
             (Err(error), _) | (_, Err(error)) => {
-                found.push(Cause::undecided(&format!("a version is not valid: {error}")))
+                found.push(Cause::undecided(&format!("a version is not valid: {error}")));
             }
         }
         Ok(())

@@ -1,6 +1,8 @@
 //! What the analysis of losses says about the last of several versions. `tests/integration/test_losses.py` holds it against
 //! independent libraries.
 
+#![allow(clippy::unwrap_used, reason = "tests")]
+
 use crate::support::small_stack::on_small_stack;
 use registrar_formats::review::{LintRule, Losses, introduced_lints, lint_schemas, losses, outline};
 use registrar_formats::{Budget, Exceeded, NamedText, Policy, Schema, SchemaType, Strictness, parse};

@@ -1,10 +1,10 @@
-//! The way of one request through the gate.
+//! The way of one request through the authorizer.
 
 use super::api_key::ApiKey;
 use super::callers::CallerCache;
 use super::credentials::PresentedCredentials;
 use super::limits::RateLimiter;
-use super::{Caller, GateOptions, ShownKey};
+use super::{AuthOptions, Caller, ShownKey};
 use crate::protocol::reply::{Delay, Reply};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::{path, request_id};
@@ -25,9 +25,9 @@ pub const KEY_USE: &str = "registrar::key_use";
 const ACCESS: &str = "registrar::access";
 const SECOND: Duration = Duration::from_secs(1);
 
-/// The gate of a registry that is not open.
+/// The authorizer of a registry that is not open.
 pub(crate) struct Authorizer {
-    options: GateOptions,
+    options: AuthOptions,
     may_write: bool,
     callers: CallerCache,
     requests: RateLimiter,
@@ -38,7 +38,7 @@ pub(crate) struct Authorizer {
 }
 
 impl Authorizer {
-    pub(crate) fn new(options: &GateOptions, may_write: bool) -> Self {
+    pub(crate) fn new(options: &AuthOptions, may_write: bool) -> Self {
         Self {
             options: options.clone(),
             may_write,

@@ -1,6 +1,6 @@
 //! From a proof to permissions: by a read of key and epoch, or by what the process has read before.
 
-use super::GateOptions;
+use super::AuthOptions;
 use super::credentials::PresentedCredentials;
 use super::policy::CompiledPolicy;
 use crate::protocol::cursor::CursorKey;
@@ -24,7 +24,7 @@ pub(crate) struct Caller {
 
 impl Caller {
     /// The caller for a proof, unless the proof is wrong or the process has seen the key or the policy change.
-    fn accept(self, proof: &PresentedCredentials, options: &GateOptions, now: u64) -> Option<Self> {
+    fn accept(self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Self> {
         if self.items.is_outdated() {
             return None;
         }
@@ -78,7 +78,7 @@ impl CallerCache {
     }
 
     /// Notes the policy and the keys that the table has at the start. Returns whether it has a policy.
-    pub(super) async fn preload(&self, options: &GateOptions, store: &Store) -> Result<bool, RequestError> {
+    pub(super) async fn preload(&self, options: &AuthOptions, store: &Store) -> Result<bool, RequestError> {
         let (stored, guesses) = store.access_items_at_start().await?;
         let policy = self.compiled(&stored, options)?;
         for items in guesses {
@@ -107,7 +107,7 @@ impl CallerCache {
         self.newest_policy().as_ref().is_some_and(|newest| newest.items.is_policy_outdated())
     }
 
-    pub(super) async fn reload_policy(&self, options: &GateOptions, store: &Store) -> Result<(), RequestError> {
+    pub(super) async fn reload_policy(&self, options: &AuthOptions, store: &Store) -> Result<(), RequestError> {
         let items = Arc::new(store.access_items(None).await?);
         let policy = self.policy(&items.epoch, options, store).await?;
         self.keep_policy(NewestPolicy { policy, items });
@@ -122,14 +122,14 @@ impl CallerCache {
     }
 
     /// The caller by an earlier read, if that accepts the proof. Without `cache_seconds` it has to be confirmed.
-    pub(super) fn remembered(&self, proof: &PresentedCredentials, options: &GateOptions, now: u64) -> Option<Caller> {
+    pub(super) fn remembered(&self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Caller> {
         let known = self.known.get(&proof.key_id())?;
         let is_recent = now.checked_sub(known.read_at).is_some_and(|age| age < options.cache_seconds * 1_000);
         if options.cache_seconds == 0 || is_recent { known.accept(proof, options, now) } else { None }
     }
 
     /// The caller for an outage: its key as it was last read, however long ago, under the newest policy that the process has.
-    pub(super) fn last_known(&self, proof: &PresentedCredentials, options: &GateOptions, now: u64) -> Option<Caller> {
+    pub(super) fn last_known(&self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Caller> {
         let mut known = self.known.get(&proof.key_id())?;
         if known.items.is_policy_outdated() {
             let newest = self.newest_policy().clone()?;
@@ -146,7 +146,7 @@ impl CallerCache {
     pub(super) async fn read(
         &self,
         proof: &PresentedCredentials,
-        options: &GateOptions,
+        options: &AuthOptions,
         store: &Store,
     ) -> Result<Caller, RequestError> {
         let id = proof.key_id();
@@ -176,7 +176,7 @@ impl CallerCache {
     async fn policy(
         &self,
         epoch: &Epoch,
-        options: &GateOptions,
+        options: &AuthOptions,
         store: &Store,
     ) -> Result<Arc<CompiledPolicy>, RequestError> {
         let cached = || self.policy.lock().unwrap_or_else(PoisonError::into_inner);
@@ -195,7 +195,7 @@ impl CallerCache {
         self.compiled(&stored, options)
     }
 
-    fn compiled(&self, stored: &PolicyItem, options: &GateOptions) -> Result<Arc<CompiledPolicy>, RequestError> {
+    fn compiled(&self, stored: &PolicyItem, options: &AuthOptions) -> Result<Arc<CompiledPolicy>, RequestError> {
         // Under the lock, so that requests at the same time compile it once.
         let mut cached = self.policy.lock().unwrap_or_else(PoisonError::into_inner);
         let same = cached.take().filter(|cached| cached.epoch == stored.epoch);

@@ -1,7 +1,7 @@
 //! From the headers and the connection of a request to the one proof of who sends it.
 
 use super::api_key::{ApiKey, PREFIX};
-use super::{AccessMode, GateOptions, ShownKey, UiUser};
+use super::{AccessMode, AuthOptions, ShownKey, UiUser};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::request_error::RequestError::Unauthenticated;
 use base64::Engine;
@@ -50,7 +50,7 @@ impl From<AuthenticationError> for RequestError {
     }
 }
 
-impl GateOptions {
+impl AuthOptions {
     /// The first source that a request uses decides.
     pub(super) async fn proof(&self, parts: &Parts, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
         if let Some(ui_user) = parts.extensions.get() {
@@ -82,7 +82,7 @@ impl GateOptions {
         }
     }
 
-    /// The key of a request that [`GateOptions::proof`] would find, if that needs no waiting. `None` for all other requests.
+    /// The key of a request that [`AuthOptions::proof`] would find, if that needs no waiting. `None` for all other requests.
     pub(super) fn key_at_once(&self, parts: &Parts) -> Option<PresentedCredentials> {
         let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
         if self.mode != Some(AccessMode::Keys) || is_named {

@@ -17,5 +17,5 @@ pub use authorize::{DAY_MILLIS, KEY_USE};
 pub(crate) use callers::{Caller, principal_of, scan_cursor_key, sealing};
 pub use credentials::Peer;
 pub(crate) use limits::RateLimiter;
-pub use options::{AccessMode, GateOptions};
+pub use options::{AccessMode, AuthOptions};
 pub use ui_user::{NamedPerson, ShownKey, UiUser};

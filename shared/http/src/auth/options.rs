@@ -26,7 +26,7 @@ pub enum AccessMode {
 
 /// The settings, fixed for the life of a process.
 #[derive(Clone, Debug)]
-pub struct GateOptions {
+pub struct AuthOptions {
     /// `None` if no setting says it. `serve` and the functions then choose one; the service alone is open.
     pub mode: Option<AccessMode>,
     /// Whether a request without credentials is a viewer.
@@ -51,13 +51,13 @@ pub struct GateOptions {
     pub requests_per_second: u32,
 }
 
-impl Default for GateOptions {
+impl Default for AuthOptions {
     fn default() -> Self {
         Self::new(&Values::default())
     }
 }
 
-impl GateOptions {
+impl AuthOptions {
     /// Takes the settings that need no parser and no file.
     pub(crate) fn new(values: &Values) -> Self {
         Self {

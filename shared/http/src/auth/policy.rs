@@ -1,6 +1,6 @@
 //! The grants and custom policies of the table and of the settings, compiled once for each epoch.
 
-use super::GateOptions;
+use super::AuthOptions;
 use crate::protocol::cursor::CursorCipher;
 use crate::protocol::request_error::RequestError;
 use registrar_access::{AuthMethod, CustomPolicies, EffectivePermissions, Grant, Grants, Principal, Role};
@@ -31,7 +31,7 @@ pub(crate) struct CompiledPolicy {
 
 impl CompiledPolicy {
     /// A text that this version cannot read permits nothing, and an administrator's key can replace it.
-    pub(super) fn new(stored: &PolicyItem, options: &GateOptions) -> Result<Self, RequestError> {
+    pub(super) fn new(stored: &PolicyItem, options: &AuthOptions) -> Result<Self, RequestError> {
         let log = |why: &String| tracing::error!(why, "the policy is invalid");
         let grants = options.grants.iter().cloned().chain(parse_grants(&stored.grants).inspect_err(log)).collect();
         let sources = [("file", options.policy_text.trim()), ("table", stored.cedar.trim())];
@@ -43,7 +43,7 @@ impl CompiledPolicy {
         self.own.is_some()
     }
 
-    pub(crate) fn permissions(&self, mut principal: Principal, options: &GateOptions) -> EffectivePermissions {
+    pub(crate) fn permissions(&self, mut principal: Principal, options: &AuthOptions) -> EffectivePermissions {
         let granted: Vec<Grant> = self.grants.iter().flat_map(|grants| grants.of(&principal)).cloned().collect();
         principal.grants.extend(granted);
         if options.anonymous_read && principal.method() == AuthMethod::Anonymous {

@@ -1,4 +1,4 @@
-//! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the gate judges it anew for each
+//! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the authorizer judges it anew for each
 //! call.
 
 use crate::protocol::request_error::RequestError;

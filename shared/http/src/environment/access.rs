@@ -1,6 +1,6 @@
 //! The settings of authentication and authorization (`docs/security/authorization.md`, `docs/security/authentication.md`).
 
-use crate::GateOptions;
+use crate::AuthOptions;
 use crate::auth::policy::parse_grants;
 use ipnet::IpNet;
 use registrar_identity::{CertificateRules, Htpasswd, Issuers};
@@ -8,12 +8,12 @@ use registrar_settings::{InvalidReason, SettingError, Values, declared};
 use std::net::IpAddr;
 use std::sync::Arc;
 
-pub(super) fn read(values: &Values) -> Result<GateOptions, SettingError> {
+pub(super) fn read(values: &Values) -> Result<AuthOptions, SettingError> {
     let htpasswd = values.parse(&declared::REGISTRAR_HTPASSWD_FILE, |path| Ok(Htpasswd::open(path.as_ref())?))?;
     let rules = values.parse(&declared::REGISTRAR_CERTIFICATE_RULES, |text| Ok(CertificateRules::parse(text)?))?;
     let grants = values.parse(&declared::REGISTRAR_GRANTS, |json| Ok(parse_grants(json)?))?;
     let further_grants = values.parse(&declared::REGISTRAR_GRANTS_FILE, |path| Ok(parse_grants(&file(path)?)?))?;
-    Ok(GateOptions {
+    Ok(AuthOptions {
         mode: values.parse(&declared::REGISTRAR_ACCESS, |word| word.parse().map_err(|_| None))?,
         issuers: issuers(values)?.map(Arc::new),
         htpasswd: htpasswd.map(Arc::new),
@@ -22,7 +22,7 @@ pub(super) fn read(values: &Values) -> Result<GateOptions, SettingError> {
         forwarders: values.parse(&declared::REGISTRAR_FORWARDERS, ranges)?.unwrap_or_default(),
         grants: grants.into_iter().chain(further_grants).collect(),
         policy_text: values.parse(&declared::REGISTRAR_POLICY_FILE, file)?.unwrap_or_default(),
-        ..GateOptions::new(values)
+        ..AuthOptions::new(values)
     })
 }
 

@@ -51,7 +51,7 @@ pub(crate) struct ServiceState {
     /// The bytes of the bodies and answers of all requests.
     pub(crate) in_flight: InFlight,
     /// `None` if the registry is open.
-    pub(crate) gate: Option<Authorizer>,
+    pub(crate) authorizer: Option<Authorizer>,
     /// `None` if no responses are kept.
     pub(crate) response_cache: Option<ResponseCache>,
     pub(crate) readiness: Readiness,

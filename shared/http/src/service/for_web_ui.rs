@@ -43,9 +43,9 @@ impl UiRequest<'_> {
     }
 
     /// As [`Authorizer::check_credentials`], by the session.
-    pub(super) async fn check_credentials(&self, gate: &Authorizer) -> Result<(), RequestError> {
+    pub(super) async fn check_credentials(&self, authorizer: &Authorizer) -> Result<(), RequestError> {
         let ui_user = self.served.pages.ui_user(self.clone()).await;
-        gate.check_credentials(&self.parts(&ui_user), self.registry.store()).await
+        authorizer.check_credentials(&self.parts(&ui_user), self.registry.store()).await
     }
 
     pub(super) fn refuse(&self, failure: RequestError) -> Response<Bytes> {

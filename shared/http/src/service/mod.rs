@@ -1,10 +1,23 @@
-//! One request from raw bytes to raw bytes: everything around the handler.
+//! The middleware around every handler. A request passes these functions in order, and each adds one thing:
+//!
+//! | Function | What it adds |
+//! |---|---|
+//! | `respond`, `respond_within` | the deadline for calls of the table |
+//! | `respond_with_span` | the log line, metrics and trace of the request |
+//! | `dispatch` | the request id, the choice between web UI and REST API, a 500 for a panic, and compression |
+//! | `authorize_and_run` | CORS, routing, authentication, and the conversion of errors into responses |
+//! | `run_with_cache` | the response cache, and stale responses during an outage (`response_cache.rs`) |
+//! | `run_handler` | media types, preconditions and aliases; `Route::run` then checks the permission and calls the handler |
+//!
+//! A Lambda function enters at the top. `serve` first tries `respond_from_cache`, and then enters through `receive.rs`, which stands in
+//! for the first two rows. The web UI makes its own REST calls through `authorize_and_run`.
 
 mod body;
 pub(crate) mod call;
 mod failure_log;
 mod for_web_ui;
 pub(crate) mod options;
+mod receive;
 mod refusals;
 pub(crate) mod response_cache;
 pub(crate) mod route;
@@ -16,10 +29,12 @@ mod time_limit;
 mod usage;
 pub(crate) mod web_ui;
 
+pub use receive::BufferedRequest;
+
 use crate::auth::{Authorizer, Caller, scan_cursor_key, sealing};
 use crate::protocol::context_prefix::ContextPrefix;
 use crate::protocol::error_response::ErrorResponse;
-use crate::protocol::in_flight::{BytePermit, InFlight};
+use crate::protocol::in_flight::InFlight;
 use crate::protocol::path::Params;
 use crate::protocol::query::Query;
 use crate::protocol::reply::Reply;
@@ -29,15 +44,14 @@ use crate::protocol::warnings;
 use crate::protocol::{caching, context_prefix, cursor, media_type, path, request_id};
 use crate::telemetry::RequestSpan;
 use crate::{HttpOptions, ResponseCacheOptions, RouteSet, UiUser};
-use bytes::{Buf, Bytes};
+use bytes::Bytes;
 use call::{Call, Endpoints, HandlerOutput, Readiness, ServiceState};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use http::request::Parts;
 use http::{HeaderMap, Method, Request, Response, StatusCode};
-use http_body_util::BodyExt;
 use registrar_model::Subject;
-use registrar_registry::{LIGHT_BYTES, Registry, RegistryError};
+use registrar_registry::{Registry, RegistryError};
 use registrar_store::{Deadline, TimeLimit};
 use response_cache::ResponseCache;
 use route::Route;
@@ -50,7 +64,7 @@ use std::sync::{Arc, OnceLock};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-/// The registry as an HTTP service. Cheap to clone; answers every request, and every error as JSON.
+/// The registry as an HTTP service. It is cheap to clone, and never fails: an error becomes a JSON response.
 #[derive(Clone)]
 pub struct HttpService {
     pub(crate) shared: Arc<ServiceState>,
@@ -74,8 +88,8 @@ impl tower::Service<Request<Bytes>> for HttpService {
 impl HttpService {
     pub(crate) fn new(registry: Registry, options: HttpOptions, endpoints: &'static Endpoints) -> Self {
         let in_flight = InFlight::new(options.max_bytes_in_flight);
-        let gate = (!options.gate.is_open())
-            .then(|| Authorizer::new(&options.gate, options.access == RouteSet::All && !options.replica));
+        let authorizer = (!options.auth.is_open())
+            .then(|| Authorizer::new(&options.auth, options.access == RouteSet::All && !options.replica));
         let response_cache = ResponseCache::new(&options, registry.store());
         let ResponseCacheOptions { staleness, dropped, .. } = options.response_cache;
         let registry = registry.with_store(|store| {
@@ -92,7 +106,7 @@ impl HttpService {
                 options,
                 endpoints,
                 in_flight,
-                gate,
+                authorizer,
                 response_cache,
                 readiness: Readiness::default(),
                 failure_log: failure_log::FailureLog::new(),
@@ -140,13 +154,14 @@ impl HttpService {
             let (mut parts, body) = request.into_parts();
             let request_id = request_id::of(&parts.headers);
             parts.headers.insert(request_id::NAME, request_id);
+            // In `serve`, `admit` moves work on many bytes to another thread, so that it delays no small request.
             self.shared.registry.admit(body.len()).await;
             if let Some(ui_request) = self.ui_request(&parts, deadline) {
                 span.mark_page();
                 return Box::pin(ui_request.respond(body)).await;
             }
             let registry = self.shared.registry.for_request(deadline);
-            let outcome = AssertUnwindSafe(self.reply(&parts, body, registry, span)).catch_unwind().await;
+            let outcome = AssertUnwindSafe(self.authorize_and_run(&parts, body, registry, span)).catch_unwind().await;
             let reply =
                 outcome.unwrap_or_else(|panic| Reply::error(&parts, ErrorResponse::internal(&panic_text(&*panic))));
             // Compression takes longer than most handlers.
@@ -155,87 +170,14 @@ impl HttpService {
         })
     }
 
-    /// Reads a body that arrives in pieces. A body is refused at once if its announced or its real length is over the
-    /// limit, and when `deadline` ends if it is not complete. The error is the response; the client may go on sending until
-    /// `linger` ends, and then gets the response.
-    pub async fn receive<B>(
+    /// Handles a REST request, which comes from a client or from a page of the web UI.
+    pub(crate) async fn authorize_and_run(
         &self,
-        request: Request<B>,
-        deadline: impl Future<Output = ()>,
-        linger: impl AsyncFnOnce(),
-    ) -> Result<BufferedRequest, Response<Bytes>>
-    where
-        B: BodyExt,
-        B::Data: Buf,
-    {
-        let ServiceState { options, in_flight, gate, .. } = &*self.shared;
-        let (parts, body) = request.into_parts();
-        let refusal =
-            match gate.as_ref().filter(|_| body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64)) {
-                Some(gate) => self.check_credentials(gate, &parts).await.err(),
-                None => None,
-            };
-        let mut hold = in_flight.hold();
-        let request = Request::from_parts(parts.clone(), body);
-        match body::read(request, refusal, options, &mut hold, deadline, linger).await {
-            Ok(body) => Ok(BufferedRequest { parts: Arc::new(parts), body, hold, deadline: self.deadline() }),
-            Err(failure) => Err(self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))),
-        }
-    }
-
-    fn check_credentials<'a>(
-        &'a self,
-        gate: &'a Authorizer,
-        parts: &'a Parts,
-    ) -> BoxFuture<'a, Result<(), RequestError>> {
-        Box::pin(async move {
-            let deadline = self.deadline();
-            let check = async {
-                match self.ui_request(parts, &deadline) {
-                    Some(ui_request) => ui_request.check_credentials(gate).await,
-                    None => gate.check_credentials(parts, &self.shared.registry.store().for_request(&deadline)).await,
-                }
-            };
-            self.unless_overdue(&deadline, check).await?
-        })
-    }
-
-    /// The response to a request that is not read, or whose response is not sent.
-    fn reject(&self, parts: &Parts, failure: RequestError) -> Response<Bytes> {
-        match self.ui_request(parts, &self.deadline()) {
-            Some(ui_request) => ui_request.refuse(failure),
-            None => self.refuse(parts, failure, None).finish(parts, &self.shared.options),
-        }
-    }
-
-    /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a request
-    /// that writes.
-    pub fn copy_if_read_only(&self, received: &BufferedRequest) -> Option<BufferedRequest> {
-        let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
-        let hold = self.shared.in_flight.hold();
-        let deadline = received.deadline.clone();
-        reads.then(|| BufferedRequest { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
-    }
-
-    /// Answers a received request. A long response counts as held until its last byte is sent.
-    pub async fn respond_to_received(&self, received: BufferedRequest) -> Response<Bytes> {
-        let BufferedRequest { parts, body, hold, deadline } = received;
-        let span = self.start_span(&parts.method, &parts.headers);
-        let response = self.dispatch(Request::from_parts(Parts::clone(&parts), body), &deadline, &span).await;
-        drop(hold);
-        if response.body().len() <= LIGHT_BYTES {
-            return span.end(response);
-        }
-        let ServiceState { options, in_flight, .. } = &*self.shared;
-        if let Some(body) = in_flight.keep(response.body().clone()) {
-            return span.end(response.map(|_| body));
-        }
-        let failure = RequestError::TooManyRequests(options.max_bytes_in_flight);
-        span.end(self.reject(&parts, failure))
-    }
-
-    /// Answers a request for a route, of a client or of a page.
-    pub(crate) async fn reply(&self, parts: &Parts, body: Bytes, registry: Registry, span: &RequestSpan<'_>) -> Reply {
+        parts: &Parts,
+        body: Bytes,
+        registry: Registry,
+        span: &RequestSpan<'_>,
+    ) -> Reply {
         let options = &self.shared.options;
         if options.has_only_pages() && parts.extensions.get::<UiUser>().is_none() {
             return self.refuse(parts, RequestError::NotFound, None);
@@ -249,13 +191,15 @@ impl HttpService {
         if options.allowed_origins.is_preflight(parts) {
             return Reply::preflight(parts);
         }
-        let routed = self.routed(parts);
+        let routed = self.find_route(parts);
         let route = routed.as_ref().ok().map(|routed| routed.route);
         if let Ok(routed) = &routed {
             span.routed(routed.route.about.id, routed.route.pattern, &routed.params);
         }
+        // Set once a request with a body has been authenticated. The list of refused registrations names this caller.
         let sender = OnceLock::new();
-        let answer = |registry, caller: Option<Caller>| {
+        // The authorizer calls this again if the key or the policy that it had cached turns out to have changed.
+        let run_as = |registry, caller: Option<Caller>| {
             span.called_by(caller.as_ref());
             if !body.is_empty() {
                 sender.get_or_init(|| caller.as_ref().map(|caller| Arc::clone(&caller.permissions)));
@@ -269,18 +213,16 @@ impl HttpService {
                 }
             }
         };
-        // A stranger does not learn which paths exist.
-        let outcome = match self
-            .shared
-            .gate
-            .as_ref()
-            .filter(|_| route.is_none_or(|route| route.about.rule != AccessRule::Public))
-        {
-            Some(gate) => {
-                Box::pin(gate.authorize(parts, &registry, |registry, caller| answer(registry, Some(caller)))).await
+        // An unknown path needs credentials too, so that an anonymous client does not learn which paths exist.
+        let is_public = route.is_some_and(|route| route.about.rule == AccessRule::Public);
+        let outcome = match &self.shared.authorizer {
+            Some(authorizer) if !is_public => {
+                Box::pin(authorizer.authorize(parts, &registry, |registry, caller| run_as(registry, Some(caller))))
+                    .await
             }
-            None => answer(registry, None).await,
+            _ => run_as(registry, None).await,
         };
+        // A long poll that has finished waiting runs once more, with a query that does not wait.
         if let Err(RequestError::WaitEnded(query)) = &outcome
             && let Ok(uri) = format!("{}?{query}", parts.uri.path()).parse()
         {
@@ -308,11 +250,11 @@ impl HttpService {
         parts: &'a Parts,
         span: &'a RequestSpan<'_>,
     ) -> futures_util::future::BoxFuture<'a, Reply> {
-        Box::pin(self.reply(parts, Bytes::new(), self.shared.registry.for_request(&self.deadline()), span))
+        Box::pin(self.authorize_and_run(parts, Bytes::new(), self.shared.registry.for_request(&self.deadline()), span))
     }
 
     /// Finds the route. The error is the response to a request that has none.
-    fn routed(&self, parts: &Parts) -> Result<RoutedRequest, Box<Reply>> {
+    fn find_route(&self, parts: &Parts) -> Result<RoutedRequest, Box<Reply>> {
         let options = &self.shared.options;
         let refuse = |failure| self.refuse(parts, failure, None);
         let target = self.target(parts).map_err(refuse)?;
@@ -344,7 +286,7 @@ impl HttpService {
         Ok(RequestTarget { segments, context })
     }
 
-    async fn run(
+    async fn run_handler(
         &self,
         routed: &RoutedRequest,
         parts: &Parts,
@@ -370,7 +312,8 @@ impl HttpService {
         };
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
         let HandlerOutput { body, next, state, stamp, warning, fetch } = response?;
-        // It has parsed before. The handler has seen it with the context of the path put in.
+        // The link to the next page repeats the query as the client sent it, without the context that `call` adds.
+        // `call` has parsed it already, so this cannot fail.
         let sent =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
         let sealing = if route.scans { scan_cursor_key } else { sealing };
@@ -411,7 +354,7 @@ impl HttpService {
         Ok(Call { shared: Arc::clone(&self.shared), registry, room, caller, params: params.clone(), query, body })
     }
 
-    /// An error answer for a transport that cannot read its input as a request, or cannot send the response.
+    /// An error response for a transport that cannot read its input as a request, or cannot send the response.
     /// `error_code` is the number of `status`; a response to HEAD has no body.
     pub fn error_response(
         &self,
@@ -435,26 +378,12 @@ impl HttpService {
 
     pub(crate) fn refuse(&self, parts: &Parts, failure: RequestError, route: Option<&Route>) -> Reply {
         let unsupported = matches!(failure, RequestError::UnsupportedMediaType);
-        let gate = if matches!(failure, RequestError::Unauthenticated(_)) { self.shared.gate.as_ref() } else { None };
-        let delay = gate.and_then(|gate| gate.delay(parts, self.shared.registry.store().runtime().now_millis()));
+        let authorizer =
+            if matches!(failure, RequestError::Unauthenticated(_)) { self.shared.authorizer.as_ref() } else { None };
+        let delay = authorizer
+            .and_then(|authorizer| authorizer.delay(parts, self.shared.registry.store().runtime().now_millis()));
         let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay);
         if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }
-    }
-}
-
-/// A request with its whole body, which counts as held until it is answered.
-#[derive(Debug)]
-pub struct BufferedRequest {
-    parts: Arc<Parts>,
-    body: Bytes,
-    hold: BytePermit,
-    deadline: Deadline,
-}
-
-impl BufferedRequest {
-    /// Whether the request has a body.
-    pub fn has_body(&self) -> bool {
-        !self.body.is_empty()
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::audit::AuditOptions;
 use crate::protocol::pagination::Limits;
 use crate::protocol::reply::ReplyOptions;
-use crate::{AllowedOrigins, CodecOptions, GateOptions, PageOptions, ResponseCacheOptions, ResponseHeaders, Telemetry};
+use crate::{AllowedOrigins, AuthOptions, CodecOptions, PageOptions, ResponseCacheOptions, ResponseHeaders, Telemetry};
 use registrar_settings::{Values, declared};
 use std::sync::OnceLock;
 
@@ -42,7 +42,7 @@ pub struct HttpOptions {
     /// Which routes are offered.
     pub access: RouteSet,
     /// Who may do what.
-    pub gate: GateOptions,
+    pub auth: AuthOptions,
     /// The record of changes.
     pub audit: AuditOptions,
     /// Whether the last fetches of schemas are recorded.
@@ -128,7 +128,7 @@ impl HttpOptions {
         Self {
             values: values.clone(),
             access: RouteSet::All,
-            gate: GateOptions::new(values),
+            auth: AuthOptions::new(values),
             audit: AuditOptions::new(values),
             records_usage: values.get(&declared::REGISTRAR_USAGE),
             stores_refusals: values.get(&declared::REGISTRAR_STORE_REFUSALS),
@@ -223,7 +223,7 @@ impl ReplyOptions for HttpOptions {
     }
 
     fn is_open(&self) -> bool {
-        self.gate.is_open()
+        self.auth.is_open()
     }
 }
 

@@ -1,6 +1,6 @@
 //! Responses that are cached, by the bytes of their requests (`docs/internals/response-cache.md`).
 //!
-//! A request finds its response behind the gate, where one read confirms it. If it needs no read, `serve` asks before anything else.
+//! A request finds its response behind the authorizer, where one read confirms it. If it needs no read, `serve` asks before anything else.
 
 mod entries;
 
@@ -146,15 +146,15 @@ impl HttpService {
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
         let shared = &*self.shared;
         let cache = shared.response_cache.as_ref().filter(|_| parts.method == Method::GET)?;
-        let cached = cache.entries.get_small(&*key(parts, &[])?)?;
+        let cached = cache.entries.get_small(&key(parts, &[])?)?;
         let dependencies = cached.confirmable()?;
         let store = shared.registry.store();
         let span = self.start_span(&parts.method, &parts.headers);
         let now = store.runtime().now_millis();
         let is_same_type = parts.headers.get_all(ACCEPT).iter().eq(&cached.accept);
         let media_type = if is_same_type { None } else { Some(media_type::negotiate(&parts.headers)?) };
-        let caller = match &shared.gate {
-            Some(gate) => Some(gate.authorize_without_read(parts, now, |caller, unconfirmed| {
+        let caller = match &shared.authorizer {
+            Some(authorizer) => Some(authorizer.authorize_without_read(parts, now, |caller, unconfirmed| {
                 store.is_valid_without_read(dependencies, unconfirmed, true, now)
                     && cached.checks.admits(&caller.permissions)
             })?),
@@ -185,7 +185,7 @@ impl HttpService {
             && parts.extensions.get::<UiUser>().is_none();
         let cache = if is_cacheable { self.shared.response_cache.as_ref() } else { None };
         let Some((cache, key)) = cache.and_then(|cache| Some((cache, key(parts, body)?))) else {
-            return self.run(routed, parts, body, registry, caller).await;
+            return self.run_handler(routed, parts, body, registry, caller).await;
         };
         let admits = |cached: &Arc<CachedResponse>| {
             caller.as_ref().is_none_or(|caller| cached.checks.admits(&caller.permissions))
@@ -196,7 +196,7 @@ impl HttpService {
             if route.about.rule == AccessRule::Subject(Action::CheckCompatibility)
                 && !cache.entries.admits_one_off(&key)
             {
-                return self.run(routed, parts, body, registry, caller).await;
+                return self.run_handler(routed, parts, body, registry, caller).await;
             }
             return run().await;
         };
@@ -231,7 +231,7 @@ impl HttpService {
         if !store.confirm(dependencies, !cached.route.writes).await? {
             return Ok(false);
         }
-        // The confirmation has settled this. If the key or the policy has changed, the gate discards the response.
+        // The confirmation has settled this. If the key or the policy has changed, the authorizer discards the response.
         if store.authorization_holds().await? {
             cached.checks.count();
             self.note_fetch(&cached.reply, caller, parts);
@@ -251,13 +251,13 @@ impl HttpService {
         let route = routed.route;
         let is_for_outage = route.outlasts_outage && !cache.outage.is_zero();
         if !route.is_cacheable && !is_for_outage {
-            return self.run(routed, parts, body, registry, caller).await;
+            return self.run_handler(routed, parts, body, registry, caller).await;
         }
         let store = registry.store().clone();
         let began = store.runtime().now_millis();
         let (store, read_set) = if is_for_outage { store.recording(ReadSet::default()) } else { (store, None) };
         let registry = registry.with_store(|_| store).traced();
-        let reply = self.run(routed, parts, body, registry.clone(), caller).await?;
+        let reply = self.run_handler(routed, parts, body, registry.clone(), caller).await?;
         let mut accepted = parts.headers.get_all(ACCEPT).iter();
         // A copy, because the header shares the buffer of its connection.
         let accept = accepted.next().and_then(|accept| HeaderValue::from_bytes(accept.as_bytes()).ok());

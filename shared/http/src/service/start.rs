@@ -14,14 +14,14 @@ impl HttpService {
     /// the keys of a table. Requests are judged correctly without it, so a failure is only logged.
     pub fn prepare(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            if self.shared.options.gate.only_reports() {
+            if self.shared.options.auth.only_reports() {
                 tracing::warn!(
                     "access is report-only: everybody may read and change schemas, also without credentials"
                 );
             }
-            if let Some(gate) = &self.shared.gate
+            if let Some(authorizer) = &self.shared.authorizer
                 && !self.shared.options.has_only_pages()
-                && let Err(failure) = self.prepare_gate(gate).await
+                && let Err(failure) = self.prepare_authorizer(authorizer).await
             {
                 let ErrorResponse { message, detail, .. } = self.refusal(failure, None);
                 tracing::warn!(error = detail.unwrap_or(message), "the policy was not read or begun at the start");
@@ -29,16 +29,16 @@ impl HttpService {
         })
     }
 
-    async fn prepare_gate(&self, gate: &Authorizer) -> Result<(), RequestError> {
+    async fn prepare_authorizer(&self, authorizer: &Authorizer) -> Result<(), RequestError> {
         let options = &self.shared.options;
         let registry = self.shared.registry.for_request(&self.deadline());
         // An embedded table has no round trips to save.
         let is_remote = registry.store().has_outage_watch();
-        let has_policy = is_remote && gate.preload(registry.store()).await?;
+        let has_policy = is_remote && authorizer.preload(registry.store()).await?;
         if !has_policy && options.access == RouteSet::All && !options.replica {
             registry.begin_policy(random()?).await?;
             if is_remote {
-                gate.preload(registry.store()).await?;
+                authorizer.preload(registry.store()).await?;
             }
         }
         Ok(())

@@ -27,7 +27,7 @@ pub(crate) fn curl_of(page: &Page<'_>, method: &str, route: &str, body: Option<&
     // Otherwise curl resolves the subjects `.` and `..`, and calls another route.
     let has_dots = route.split(['/', '?']).any(|segment| matches!(segment, "." | ".."));
     let url = if has_dots { format!("--path-as-is {url}") } else { url };
-    let credentials = match page.ui_request.options().gate.mode {
+    let credentials = match page.ui_request.options().auth.mode {
         None | Some(AccessMode::Anonymous) => None,
         Some(AccessMode::Keys | AccessMode::ReportOnly) => Some("-H \"X-API-Key: $REGISTRAR_API_KEY\""),
         Some(AccessMode::Authorizer) => Some("-H \"Authorization: Bearer $TOKEN\""),

@@ -132,7 +132,7 @@ fn account(page: &Page<'_>) -> Markup {
                         },
                     )
                 })
-            } @else if page.ui_request.options().gate.is_open() {
+            } @else if page.ui_request.options().auth.is_open() {
                 span.muted { "No authentication" }
             } @else if page.ui_permissions.is_some() && page.name != PageName::SignIn {
                 a href=(sign_in::address(page)) { "Sign in" }

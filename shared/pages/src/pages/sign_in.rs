@@ -39,12 +39,12 @@ pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
 }
 
 pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes> {
-    let gate = &page.ui_request.options().gate;
+    let auth = &page.ui_request.options().auth;
     let next = page.fields.text("next");
-    if gate.is_open() {
+    if auth.is_open() {
         return redirect(&destination(page, next));
     }
-    let issuers = gate.issuers.iter().flat_map(|issuers| issuers.sign_in_names());
+    let issuers = auth.issuers.iter().flat_map(|issuers| issuers.sign_in_names());
     let authorize = page.to(PageName::Authorize).with("next", next);
     let form = html! {
         (hidden("next", &next))

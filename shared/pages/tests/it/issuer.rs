@@ -30,7 +30,7 @@ fn with_issuer(site: &Site, groups: Value) -> Site {
         Box::pin(async move { Ok(Response::new(body.into())) })
     }));
     issuers.set_secret("arn:a", SECRET).unwrap();
-    site.adjusted(&[URL], |settings| settings.http.gate.issuers = Some(Arc::new(issuers)))
+    site.adjusted(&[URL], |settings| settings.http.auth.issuers = Some(Arc::new(issuers)))
 }
 
 /// Returns the page to which the issuer sends the browser back.

@@ -1,4 +1,21 @@
-//! Registering a schema, from the request to the response (rest-api.md §6.1).
+//! Registers a schema (rest-api.md §6.1), with optimistic concurrency control.
+//!
+//! An attempt reads the subject, decides, and commits one transaction on the condition that what it read is unchanged. If another
+//! writer was faster, the attempt ends with `Abort::Conflict` and `Registry::retry` starts a new one. The steps are marked below:
+//!
+//! 1. Resolve the references.
+//! 2. Look the schema up. Serializers mostly register what exists, and get their id here after one round trip.
+//! 3. Take the subject's lock in this process, and check the mode.
+//! 4. Number the new version, and read the versions that it must be compatible with.
+//! 5. Apply the content rules and the compatibility check, and look for lost data.
+//! 6. Draw an id and commit.
+//!
+//! For example, two processes both read version 3 and prepare version 4. One commits. The other's condition on the subject's head
+//! fails, so it starts again, compares its schema with the new version 4, and commits version 5.
+//!
+//! A refusal commits nothing, so no condition protects it. The `confirm_…` calls therefore read again before an attempt refuses,
+//! and restart it if its reads came from different moments. `Store::confirms` passes its argument through, except in the race
+//! tests, which switch off one `ProtocolStep` at a time to show that it is needed.
 
 use super::losses::record_losses;
 use super::prepared_schema::{PreparedSchema, check_mode};
@@ -15,8 +32,8 @@ use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
 use registrar_store::{ProtocolStep, ResponseKind, VersionRow};
 
 impl Registry {
-    /// Registers a schema, or answers the version that already has its content. When this returns, the schema is stored under
-    /// the answered id. A new one was compatible, at its commit, with every version that the compatibility level compares.
+    /// Registers a schema, or returns the version that already has its content. When this returns, the schema is stored under
+    /// the returned id. A new one was compatible, at its commit, with every version that the compatibility level compares.
     pub async fn register(
         &self,
         subject: &Subject,
@@ -54,7 +71,7 @@ impl Registry {
         // An existing schema needs no lock, so the first attempt does not wait for the lock.
         let reservations = &Reservations::new(self.locks.of(subject));
         let mut is_first = true;
-        let answer = self.retry("register", || {
+        let response = self.retry("register", || {
             let waits = !std::mem::take(&mut is_first);
             async move {
                 if waits {
@@ -63,7 +80,7 @@ impl Registry {
                 Box::pin(self.try_register(subject, request, options, reservations)).await
             }
         });
-        self.release_reservations(reservations, answer.await).await
+        self.release_reservations(reservations, response.await).await
     }
 
     pub(super) async fn try_register(
@@ -79,6 +96,7 @@ impl Registry {
         }
         let normalize = Normalize::asked(options.normalize);
         let registered = async {
+            // Step 1: resolve the references.
             let prepared = Box::pin(self.prepare_schema(subject, request, normalize)).await?;
             Box::pin(self.register_prepared(subject, &prepared, request, options, reservations)).await
         };
@@ -91,7 +109,8 @@ impl Registry {
         }
     }
 
-    /// Refuses an invalid schema for the mode if the schema is not looked up: only a lookup comes before the check of the mode.
+    /// Gives an invalid schema the error that Confluent gives it: a mode that forbids the write comes first, unless the
+    /// registration begins with a lookup.
     async fn check_mode_first(&self, subject: &Subject, request: &SchemaRequest) -> Result<(), Abort> {
         let state = self.subject_state(subject).await?;
         self.check_alias(subject, &state.head)?;
@@ -105,7 +124,7 @@ impl Registry {
         Ok(())
     }
 
-    /// The rest of an attempt, from a schema that has its text.
+    /// Runs an attempt from step 2.
     pub(super) async fn register_prepared(
         &self,
         subject: &Subject,
@@ -115,10 +134,11 @@ impl Registry {
         reservations: &Reservations,
     ) -> Result<Registered, Abort> {
         let resolved = &prepared.incoming.resolved;
+        // Step 2: look the schema up. One batch reads the head, the settings and the lookup row.
         let read = self.read_content(subject, &prepared.incoming, prepared.normalize).await?;
         let head = &read.state.head;
         self.check_alias(subject, head)?;
-        // The text was copied beside this head, and references to the own subject still hold.
+        // Step 1 may have read this subject too, to copy its latest text or to resolve a reference to it. Both reads must agree.
         let same_head = prepared.head_revision.is_none_or(|revision| revision == head.revision);
         confirm(self.store.confirms(ProtocolStep::CopyHead, same_head))?;
         confirm(self.store.confirms(ProtocolStep::OwnTarget, resolved.agrees_with(subject, head)))?;
@@ -138,7 +158,8 @@ impl Registry {
             return Ok(existing);
         }
 
-        // Takes the lock if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
+        // Step 3: lock the subject, finish an interrupted delete, and check the mode.
+        // The lock is taken only if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
         // writes nothing, so it needs no lock.
         confirm(!options.purpose.commits() || reservations.lock.try_hold())?;
         if !options.purpose.validates() {
@@ -161,6 +182,7 @@ impl Registry {
         }
         // Known to be missing, so it is not looked up again.
         let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys.hash);
+        // Step 4: parse strictly and number the version. `register_new` goes on to read the earlier versions.
         let registration =
             Box::pin(self.start_registration(prepared, read, request, options, looked_for, reservations)).await?;
         Box::pin(self.register_new(registration)).await
@@ -169,6 +191,7 @@ impl Registry {
     /// Registers a content that was not found.
     async fn register_new(&self, mut registration: Registration<'_>) -> Result<Registered, Abort> {
         let mut reads = self.inherit_and_read_versions(&mut registration).await?;
+        // Inherited metadata and rules change the content, which may exist in that form.
         let has_unread_version = registration.take_lookup(reads.lookup.as_ref());
         let existing = self.existing_since(&registration, &reads).await?;
         self.refuse_disabled_content(&registration, &reads, existing.as_ref()).await?;
@@ -181,17 +204,19 @@ impl Registry {
         if has_unread_version {
             reads = self.read_for_registration(&registration).await?;
         }
+        // Step 5: content rules and compatibility can refuse. A loss of data only warns.
         let warnings = Box::pin(self.check_content(&registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
         let compared = self.check_compatible(&registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
         let losses = compared.and_then(|earlier| self.find_losses(&registration, &earlier));
-        let answer = |id| {
-            let answer = registration.respond(id, registration.version)?;
-            Ok::<_, RegistryError>(Registered { is_new: true, warnings: warnings.clone(), ..answer })
+        let response = |id| {
+            let response = registration.respond(id, registration.version)?;
+            Ok::<_, RegistryError>(Registered { is_new: true, warnings: warnings.clone(), ..response })
         };
-        self.check_response_size(|| Ok(PendingResponse::Registered(answer(SchemaId::MAX)?.into())))?;
+        // Step 6: commit, unless the response would be too large to report it.
+        self.check_response_size(|| Ok(PendingResponse::Registered(response(SchemaId::MAX)?.into())))?;
         if registration.options.purpose.validates() {
             Box::pin(self.dry_run_commit(&registration, &reads)).await?;
         }
@@ -205,7 +230,7 @@ impl Registry {
             // A dry run gives out no id.
             reads.ids.current().unwrap_or(SchemaId::MAX)
         };
-        Ok(Registered { losses, ..answer(id)? })
+        Ok(Registered { losses, ..response(id)? })
     }
 
     /// Returns the newest version that was compared.

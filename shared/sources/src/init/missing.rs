@@ -96,7 +96,7 @@ impl MissingImports {
         }
         reporter.warn(&format!(
             "{} cannot be pushed yet, because no single file supplies {}",
-            name_some(&Vec::from_iter(self.users.values())),
+            name_some(&self.users.values().collect::<Vec<_>>()),
             name_some(&Vec::from_iter(&self.names))
         ));
         reporter.note(&format!(

@@ -238,7 +238,7 @@ impl<'a> ProposedConfig<'a> {
             ));
         }
         if !breaks.accepted.is_empty() {
-            let names = name_some(&Vec::from_iter(breaks.accepted.keys()));
+            let names = name_some(&breaks.accepted.keys().collect::<Vec<_>>());
             self.reporter
                 .warn(&format!("`accept` lets these pass, although they break within their major version: {names}"));
         }

@@ -46,7 +46,7 @@ pub struct Push<'a> {
     /// The version of each registered schema, by the place of its unit and its subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
     /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
-    is_push: bool,
+    is_push_command: bool,
     options: PushOptions,
     review: Review,
 }
@@ -142,7 +142,7 @@ impl<'a> Push<'a> {
             client,
             graph,
             versions: RefCell::default(),
-            is_push: true,
+            is_push_command: true,
             options,
             review: Review::new(options.reporter),
         }

@@ -113,7 +113,7 @@ impl<'a> Submission<'a> {
         graph.refuse_shared_subjects();
         graph.mark_copies(search, local.iter().map(|(_, to)| (own.path().to_owned(), *to)).collect())?;
         let schema = schema.and_imports(&graph.texts_behind(&local));
-        let imports = Push { is_push: false, ..Push::of_graph(client, graph, options) };
+        let imports = Push { is_push_command: false, ..Push::of_graph(client, graph, options) };
         Ok(Self {
             subject: subject.to_owned(),
             schema,
@@ -180,7 +180,7 @@ impl<'a> Submission<'a> {
 
     /// Returns what a push would find for this file in the subject.
     pub async fn status(mut self) -> Result<FileStatus, Error> {
-        self.imports.is_push = true;
+        self.imports.is_push_command = true;
         self.imports.plan().await?;
         self.status_with(&self.settings).await
     }

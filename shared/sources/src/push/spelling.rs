@@ -41,9 +41,9 @@ impl Push<'_> {
                 }
                 self.keep_version(step, found);
             }
-            FileStatus::OnlyEquivalent(found) if !self.is_push => self.keep_version(step, found),
+            FileStatus::OnlyEquivalent(found) if !self.is_push_command => self.keep_version(step, found),
             FileStatus::OnlyEquivalent(found) if unit.is_copy => {
-                self.keep_equivalent(step, found, "it is a copy under `include`")
+                self.keep_equivalent(step, found, "it is a copy under `include`");
             }
             FileStatus::OnlyEquivalent(found) => step.equivalent = Some(found),
             FileStatus::Older(found) if unit.settings.version.is_some() => self.keep_version(step, found),

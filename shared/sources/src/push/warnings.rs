@@ -50,7 +50,7 @@ impl Push<'_> {
     pub(super) async fn add_warnings(&self, step: &mut Step) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let unchecked = |what: &str, why: &Error| {
-            self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file))
+            self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
         // A version of a series has been compared with the files before it.
         if step.latest.is_some() && unit.settings.version.is_none() {
@@ -72,7 +72,7 @@ impl Push<'_> {
             return Ok(());
         }
         let old = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
-        if !self.is_push || unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
+        if !self.is_push_command || unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
             step.warnings.extend(ended);
             return Ok(());
         }
@@ -119,7 +119,7 @@ impl Push<'_> {
             step.is_unnormalized && !unit.is_copy && unit.settings.normalize.is_none()
         };
         let files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
-        if self.is_push && !files.is_empty() {
+        if self.is_push_command && !files.is_empty() {
             self.options.reporter.warn(&format!(
                 "producers with normalize.schemas=true do not find {}; set `normalize = true` for these files in registrar.toml to register the normalized form too",
                 name_some(&files)

@@ -62,7 +62,7 @@ pub fn refusals(
         [] => {}
         [only] => reporter.warn(only),
         [first, rest @ ..] => {
-            reporter.warn(&format!("{first} (and {} more in unchanged files; see --verbose)", rest.len()))
+            reporter.warn(&format!("{first} (and {} more in unchanged files; see --verbose)", rest.len()));
         }
     }
     Ok(reports)

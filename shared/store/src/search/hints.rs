@@ -69,7 +69,7 @@ impl GapFinder {
         match Key::parse(pk, sk) {
             Some(Key::Lookup(subject, hash)) => self.presence(subject, hash).row = true,
             Some(Key::SearchHint(subject, hash)) if hints_pk(&subject) == *pk => {
-                self.presence(subject, hash).hint = true
+                self.presence(subject, hash).hint = true;
             }
             _ => {}
         }

@@ -110,7 +110,7 @@ impl<E: Fn(&Request) -> Value + 'static> Functions<E> {
         let config = EventConfig {
             max_answer_bytes: usize::MAX,
             max_alb_answer_bytes: usize::MAX,
-            mode: settings.http.gate.mode.unwrap_or(AccessMode::Anonymous),
+            mode: settings.http.auth.mode.unwrap_or(AccessMode::Anonymous),
             ..EventConfig::default()
         };
         Ok(Box::new(Self { split, event, read, write, config, runtime }))

@@ -183,7 +183,7 @@ impl Deployment {
             },
             ..HttpOptions::default()
         };
-        options.gate.mode = Some(AccessMode::Keys);
+        options.auth.mode = Some(AccessMode::Keys);
         let instance = service(registry, options);
         instance.prepare().await;
         instance

@@ -25,7 +25,7 @@ impl Crowd {
             self.given(format!("s-{number}"), request(record(number))).await;
         }
         let mut options = HttpOptions::default();
-        options.gate.mode = Some(AccessMode::Keys);
+        options.auth.mode = Some(AccessMode::Keys);
         let services: Vec<_> = (0..PROCESSES).map(|_| service(self.process().registry, options.clone())).collect();
         let (began, mut readers) = (Instant::now(), JoinSet::new());
         for due in (0..u64::MAX).map(|sent| Duration::from_secs(sent) / rate).take_while(|due| *due < length) {

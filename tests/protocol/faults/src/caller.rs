@@ -31,7 +31,7 @@ impl Caller {
     pub fn options(self) -> HttpOptions {
         let mut options =
             HttpOptions { codecs: registrar_http_codecs::ON, records_usage: true, ..HttpOptions::default() };
-        options.gate.mode = (self != Self::Anonymous).then_some(AccessMode::Keys);
+        options.auth.mode = (self != Self::Anonymous).then_some(AccessMode::Keys);
         options
     }
 

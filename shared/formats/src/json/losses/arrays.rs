@@ -15,7 +15,7 @@ impl Solver<'_, '_> {
         for &atom in atoms {
             match (formulas.constraint(atom), atom.holds) {
                 (Constraint::Item(index) | Constraint::ItemsFrom(index), false) => {
-                    sizes.start = sizes.start.max(index + 1)
+                    sizes.start = sizes.start.max(index + 1);
                 }
                 (Constraint::Contains(count), true) => sizes.start = sizes.start.max(*count),
                 (Constraint::Unique, false) => sizes.start = sizes.start.max(2),

@@ -38,7 +38,7 @@ impl<'a> Solver<'_, 'a> {
             }
             match (constraint, atom.holds) {
                 (Constraint::Required(name), true) | (Constraint::Property(name), false) => {
-                    demands.present.extend([name])
+                    demands.present.extend([name]);
                 }
                 (Constraint::Required(name), false) => demands.absent.extend([name]),
                 (Constraint::Members, true) => demands.rules.push(atom),

@@ -38,7 +38,7 @@ impl TypePair<'_, '_> {
                 _ if direction == Direction::Forward => {
                     losses.push(self.loss(LossKind::UnknownSymbol, written, &[written], |name| {
                         format!("{name} is new, and old readers do not know its number {number}.")
-                    }))
+                    }));
                 }
                 _ => {
                     if self.new.is_closed {

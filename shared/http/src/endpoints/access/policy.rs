@@ -92,7 +92,7 @@ pub(crate) static EXPLAIN: Route = Route::get(
 
 async fn explain(call: Call) -> HandlerResult {
     let caller = call.caller.as_ref().ok_or(RequestError::Open)?;
-    let other = other_principal(&call).await?.map(|other| caller.policy.permissions(other, &call.options().gate));
+    let other = other_principal(&call).await?.map(|other| caller.policy.permissions(other, &call.options().auth));
     let permissions = other.as_ref().unwrap_or(&caller.permissions);
     let unknown =
         |_| RequestError::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
@@ -107,7 +107,7 @@ async fn explain(call: Call) -> HandlerResult {
     if call.query.first(&KEY_ID).is_none() && other.is_some() && permissions.principal.method() == AuthMethod::Key {
         reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
     }
-    if call.options().gate.only_reports() {
+    if call.options().auth.only_reports() {
         reasons.push(api::Explanation::REPORT_ONLY.to_owned());
     }
     json(&api::Explanation {

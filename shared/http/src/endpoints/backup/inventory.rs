@@ -37,7 +37,7 @@ async fn get(call: Call) -> HandlerResult {
     // Anonymous reading must not let strangers scan the table, or count its API keys and audit events.
     let is_stranger =
         call.caller.as_ref().is_some_and(|caller| caller.permissions.principal.method() == AuthMethod::Anonymous);
-    if is_stranger && !call.options().gate.only_reports() {
+    if is_stranger && !call.options().auth.only_reports() {
         call.registry().require_permission(Action::ReadAudit, Resource::Registry)?;
     }
     let after = cursor::read(&call.query, scan_cursor_key(call.caller.as_ref()), address)?;

@@ -38,7 +38,7 @@ async fn export(call: Call) -> HandlerResult {
 /// Where everybody may write, neither a history nor a key proves anything.
 pub(super) fn demand_administrator(call: &Call) -> Result<(), RequestError> {
     let caller = call.caller.as_ref().filter(|caller| caller.permissions.principal.method() != AuthMethod::Anonymous);
-    if caller.is_none() || call.options().gate.only_reports() {
+    if caller.is_none() || call.options().auth.only_reports() {
         return Err(RequestError::Open);
     }
     Ok(call.registry().insist(Action::ManageKeys, Resource::Registry)?)

@@ -129,26 +129,31 @@ impl<'a> UiRequest<'a> {
             parts.headers.extend(self.condition.clone());
             let span = self.service.start_span(&parts.method, &parts.headers);
             self.admit(body.len()).await;
-            let reply = self.service.reply(&parts, body, self.registry.clone(), &span).await;
+            let reply = self.service.authorize_and_run(&parts, body, self.registry.clone(), &span).await;
             self.admit(reply.len()).await;
             span.end(reply.response(&parts, self.options()))
         })
     }
 
-    /// Sends the visitor through the gate. The error is the response that a call would get.
+    /// Sends the visitor through the authorizer. The error is the response that a call would get.
     pub fn load_permissions<'c>(
         &'c self,
         ui_user: &'c UiUser,
     ) -> BoxFuture<'c, Result<UiPermissions, Response<Bytes>>> {
         Box::pin(async move {
-            let Some(gate) = &self.service.shared.gate else { return Ok(UiPermissions(self.registry.clone())) };
+            let Some(authorizer) = &self.service.shared.authorizer else {
+                return Ok(UiPermissions(self.registry.clone()));
+            };
             let parts = self.parts(ui_user);
             let judged = Mutex::new(self.registry.clone());
             let keep = |registry, _| {
                 *judged.lock().unwrap_or_else(PoisonError::into_inner) = registry;
                 std::future::ready(Ok(Reply::ok(media_type::PREFERRED, Bytes::new())))
             };
-            gate.authorize(&parts, &self.registry, keep).await.map_err(|failure| self.refusal(&parts, failure))?;
+            authorizer
+                .authorize(&parts, &self.registry, keep)
+                .await
+                .map_err(|failure| self.refusal(&parts, failure))?;
             Ok(UiPermissions(judged.into_inner().unwrap_or_else(PoisonError::into_inner)))
         })
     }
@@ -158,8 +163,8 @@ impl<'a> UiRequest<'a> {
     pub fn sign_in<'c>(&'c self, id: &'c str, secret: &'c str) -> BoxFuture<'c, Result<UiUser, Response<Bytes>>> {
         Box::pin(async move {
             let parts = self.parts(&UiUser::Anonymous);
-            let shown = match &self.service.shared.gate {
-                Some(gate) => gate.sign_in(id, secret, &parts, self.registry.store()).await,
+            let shown = match &self.service.shared.authorizer {
+                Some(authorizer) => authorizer.sign_in(id, secret, &parts, self.registry.store()).await,
                 None => Err(RequestError::Open),
             };
             shown.map(UiUser::Key).map_err(|failure| self.refusal(&parts, failure))

@@ -12,7 +12,7 @@ mod staleness;
 use bytes::Bytes;
 use http::{Request, Response, request};
 use registrar_harness::{Clock, InMemory, TestKey, TestTable};
-use registrar_http::{AccessMode, GateOptions, HttpOptions, HttpService, ResponseCacheOptions, service};
+use registrar_http::{AccessMode, AuthOptions, HttpOptions, HttpService, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
 use registrar_store::{SETTLING, Store};
 
@@ -36,9 +36,9 @@ struct Scene {
 }
 
 fn options() -> HttpOptions {
-    let gate = GateOptions { mode: Some(AccessMode::Keys), ..GateOptions::default() };
+    let auth = AuthOptions { mode: Some(AccessMode::Keys), ..AuthOptions::default() };
     HttpOptions {
-        gate,
+        auth,
         response_cache: ResponseCacheOptions { bytes: 1 << 20, ..ResponseCacheOptions::default() },
         ..HttpOptions::default()
     }

@@ -43,7 +43,7 @@ async fn additions(row: &Row) -> [(&'static str, Cost, Cost); 4] {
     let (open, closed) = (Caller::Anonymous.options(), Caller::Known.options());
     let (mut bare, mut cached) = (open.clone(), closed.clone());
     bare.audit.days = 0;
-    cached.gate.cache_seconds = 60;
+    cached.auth.cache_seconds = 60;
     let of = async |kind, options| Box::pin(row.measure(kind, options)).await.usage;
     let audited = row.measure(DynamoDb, open.clone()).await;
     let events = (0, 0.0, EVENT_UNITS * f64::from(u32::try_from(audited.events).unwrap()));

@@ -1,4 +1,4 @@
-//! Revocations, rotations and changes of the policy beside requests through the gate (`docs/internals/verification.md#races`).
+//! Revocations, rotations and changes of the policy beside requests through the authorizer (`docs/internals/verification.md#races`).
 //!
 //! A permitted write may commit after a revocation, so no order of whole operations explains these races. Instead `model` looks
 //! for an order of the changes and the verdicts.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use http::Request;
 use registrar_harness::{InMemory, TestKey, instant_runtime};
-use registrar_http::{AccessMode, GateOptions, HttpOptions, HttpService, Peer, service};
+use registrar_http::{AccessMode, AuthOptions, HttpOptions, HttpService, Peer, service};
 use registrar_registry::{Registry, RegistryError, Rotation, Settings};
 use registrar_store::table::{
     Consistency, Item, Page, PrimaryKey, Range, ReadOutcome, Table, TableCall, Transaction, TransactionOutcome, Write,
@@ -46,10 +46,10 @@ impl Process {
         for (is_warm, seed) in scenario.warm.into_iter().zip(1_000..) {
             let store = Store::new(Arc::new(ByClient(world.table())), instant_runtime(seed));
             let registry = Registry::new(store.without(dropped), Settings { search: false, ..Settings::default() });
-            let gate =
-                GateOptions { mode: Some(AccessMode::Keys), proxies: vec![PROXY.into()], ..GateOptions::default() };
+            let auth =
+                AuthOptions { mode: Some(AccessMode::Keys), proxies: vec![PROXY.into()], ..AuthOptions::default() };
             let process =
-                Self { service: service(registry.clone(), HttpOptions { gate, ..HttpOptions::default() }), registry };
+                Self { service: service(registry.clone(), HttpOptions { auth, ..HttpOptions::default() }), registry };
             if is_warm {
                 process.ask(Asked::Types, Some(0), "").await;
                 process.ask(Asked::Types, None, "").await;

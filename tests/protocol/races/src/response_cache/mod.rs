@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use http::Request;
 use registrar_harness::{Clock, TestKey, TestTable, instant_runtime};
-use registrar_http::{AccessMode, GateOptions, HttpOptions, HttpService, ResponseCacheOptions, service};
+use registrar_http::{AccessMode, AuthOptions, HttpOptions, HttpService, ResponseCacheOptions, service};
 use registrar_registry::{Registry, Settings};
 use registrar_store::{CacheRule, SETTLING, Store};
 
@@ -53,8 +53,8 @@ pub fn run(case: &'static Case, seed: u64, without: Option<Without>) -> Option<S
     let table = Piecemeal::new(world.table(), queue.clone(), without == Some(Without::Raise));
     let process = |seed, response_cache| {
         let registry = Registry::new(Store::new(Arc::new(table.clone()), clock.runtime(seed)), Settings::default());
-        let gate = GateOptions { mode: Some(AccessMode::Keys), ..GateOptions::default() };
-        service(registry, HttpOptions { gate, response_cache, ..HttpOptions::default() })
+        let auth = AuthOptions { mode: Some(AccessMode::Keys), ..AuthOptions::default() };
+        service(registry, HttpOptions { auth, response_cache, ..HttpOptions::default() })
     };
     let dropped = if let Some(Without::Rule(rule)) = without { Some(rule) } else { None };
     let (plain, keeper) = (

@@ -89,7 +89,7 @@ fn options() -> HttpOptions {
     let response_cache =
         ResponseCacheOptions { bytes: 8 << 20, outage: Duration::from_hours(1), ..ResponseCacheOptions::default() };
     let mut options = HttpOptions { response_cache, ..HttpOptions::default() };
-    options.gate.mode = Some(AccessMode::Keys);
+    options.auth.mode = Some(AccessMode::Keys);
     options
 }
 

@@ -21,7 +21,7 @@ async fn a_first_response_is_sent_hours_later_until_the_setting_ends() {
     for (failing, (replica, cache_seconds)) in OUTAGES.into_iter().zip([(false, 0), (true, 0), (false, 30)]) {
         let scene = with_version().await;
         let mut options = HttpOptions { replica, ..options() };
-        options.gate.cache_seconds = cache_seconds;
+        options.auth.cache_seconds = cache_seconds;
         let process = scene.function(options).await;
         let mut lines =
             vec![BY_ID.to_owned(), FIRST.to_owned(), LATEST.to_owned(), posting("/subjects/s?deleted=true", 1)];

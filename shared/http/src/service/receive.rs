@@ -1,0 +1,117 @@
+//! The entry of `serve`, which reads bodies from a socket and so must bound the memory that requests and responses hold.
+
+use super::call::ServiceState;
+use super::{HttpService, body};
+use crate::auth::Authorizer;
+use crate::protocol::in_flight::BytePermit;
+use crate::protocol::request_error::RequestError;
+use bytes::{Buf, Bytes};
+use futures_util::future::BoxFuture;
+use http::request::Parts;
+use http::{Method, Request, Response};
+use http_body_util::BodyExt;
+use registrar_registry::LIGHT_BYTES;
+use registrar_store::Deadline;
+use std::sync::Arc;
+
+/// A request with its whole body, which counts as held until it is answered.
+#[derive(Debug)]
+pub struct BufferedRequest {
+    pub(super) parts: Arc<Parts>,
+    pub(super) body: Bytes,
+    pub(super) hold: BytePermit,
+    pub(super) deadline: Deadline,
+}
+
+impl BufferedRequest {
+    /// Whether the request has a body.
+    pub fn has_body(&self) -> bool {
+        !self.body.is_empty()
+    }
+}
+
+impl HttpService {
+    /// Reads a body that arrives in pieces. A body is refused at once if its announced or its real length is over the
+    /// limit, and when `deadline` ends if it is not complete. The error is the response; the client may go on sending until
+    /// `linger` ends, and then gets the response.
+    pub async fn receive<B>(
+        &self,
+        request: Request<B>,
+        deadline: impl Future<Output = ()>,
+        linger: impl AsyncFnOnce(),
+    ) -> Result<BufferedRequest, Response<Bytes>>
+    where
+        B: BodyExt,
+        B::Data: Buf,
+    {
+        let ServiceState { options, in_flight, authorizer, .. } = &*self.shared;
+        let (parts, body) = request.into_parts();
+        // Credentials are checked before a large body is read, so that an unknown client cannot fill the memory.
+        let refusal = match authorizer
+            .as_ref()
+            .filter(|_| body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64))
+        {
+            Some(authorizer) => self.check_credentials(authorizer, &parts).await.err(),
+            None => None,
+        };
+        let mut hold = in_flight.hold();
+        let request = Request::from_parts(parts.clone(), body);
+        match body::read(request, refusal, options, &mut hold, deadline, linger).await {
+            Ok(body) => Ok(BufferedRequest { parts: Arc::new(parts), body, hold, deadline: self.deadline() }),
+            Err(failure) => Err(self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))),
+        }
+    }
+
+    fn check_credentials<'a>(
+        &'a self,
+        authorizer: &'a Authorizer,
+        parts: &'a Parts,
+    ) -> BoxFuture<'a, Result<(), RequestError>> {
+        Box::pin(async move {
+            let deadline = self.deadline();
+            let check = async {
+                match self.ui_request(parts, &deadline) {
+                    Some(ui_request) => ui_request.check_credentials(authorizer).await,
+                    None => {
+                        authorizer.check_credentials(parts, &self.shared.registry.store().for_request(&deadline)).await
+                    }
+                }
+            };
+            self.unless_overdue(&deadline, check).await?
+        })
+    }
+
+    /// The response to a request that is not read, or whose response is not sent.
+    pub(super) fn reject(&self, parts: &Parts, failure: RequestError) -> Response<Bytes> {
+        match self.ui_request(parts, &self.deadline()) {
+            Some(ui_request) => ui_request.refuse(failure),
+            None => self.refuse(parts, failure, None).finish(parts, &self.shared.options),
+        }
+    }
+
+    /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a request
+    /// that writes.
+    pub fn copy_if_read_only(&self, received: &BufferedRequest) -> Option<BufferedRequest> {
+        let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
+        let hold = self.shared.in_flight.hold();
+        let deadline = received.deadline.clone();
+        reads.then(|| BufferedRequest { parts: Arc::clone(&received.parts), body: Bytes::new(), hold, deadline })
+    }
+
+    /// Answers a received request. A long response counts as held until its last byte is sent.
+    pub async fn respond_to_received(&self, received: BufferedRequest) -> Response<Bytes> {
+        let BufferedRequest { parts, body, hold, deadline } = received;
+        let span = self.start_span(&parts.method, &parts.headers);
+        let response = self.dispatch(Request::from_parts(Parts::clone(&parts), body), &deadline, &span).await;
+        drop(hold);
+        if response.body().len() <= LIGHT_BYTES {
+            return span.end(response);
+        }
+        let ServiceState { options, in_flight, .. } = &*self.shared;
+        if let Some(body) = in_flight.keep(response.body().clone()) {
+            return span.end(response.map(|_| body));
+        }
+        let failure = RequestError::TooManyRequests(options.max_bytes_in_flight);
+        span.end(self.reject(&parts, failure))
+    }
+}
