@@ -40,7 +40,7 @@ fn is_on(row: &Row, method: &str, pattern: &str) -> bool {
 }
 
 /// The first waits for a thread, and makes no call of the table. No request reaches the second; its sweeps have their rows.
-const NO_OPERATIONS: [&str; 2] = ["admit", "finish_sweeps"];
+const NO_OPERATIONS: [&str; 3] = ["admit", "admit_browsing", "finish_sweeps"];
 
 /// The public async functions of `Registry`, found in its source. The routes come from their table, but Rust has no
 /// list of the methods of a type, and some operations (sweeps, hints) have no route of their own. The lint
