@@ -45,7 +45,7 @@ fn main() -> ExitCode {
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            output::note(&if std::io::stderr().is_terminal() { error.for_person() } else { error.message });
+            output::note(&error.message);
             ExitCode::from(error.exit as u8)
         }
     }

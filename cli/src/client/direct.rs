@@ -1,10 +1,11 @@
 //! A registry in this process. A user who can write the data is its administrator; the routes still check and audit each change.
 
+use crate::terminal::Terminal;
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::{Request, Response};
 use registrar_access::{AuthMethod, Grant, Principal, Role};
-use registrar_client::InProcess;
+use registrar_client::{InProcess, Reporter};
 use registrar_http::{AccessMode, HttpService, Peer, ServerSettings, service};
 use registrar_registry::Registry;
 use registrar_server::DataLocation;
@@ -46,5 +47,9 @@ impl InProcess for DirectTransport {
     fn answer(&self, mut request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>> {
         request.extensions_mut().insert(Peer { principal: Some(self.principal.clone()), ..Peer::default() });
         Box::pin(self.service.respond(request))
+    }
+
+    fn is_for_person(&self) -> bool {
+        Terminal::Normal.is_for_person()
     }
 }

@@ -1,6 +1,6 @@
 //! Why a call or a command fails.
 
-use crate::refusal::RegistryRefusal;
+use crate::refusal::{RegistryRefusal, with_version_in_words};
 use registrar_net::{Cause, NoResponse};
 use std::fmt;
 
@@ -42,19 +42,11 @@ impl Exit {
 impl Failure {
     /// Returns the message with the cause before the HTTP status, and with Confluent's key of a version in words.
     pub fn for_person(&self) -> String {
-        let message = with_version_in_words(&self.message).unwrap_or_else(|| self.message.clone());
-        match RegistryRefusal::from_message(&message) {
+        match RegistryRefusal::from_message(&self.message) {
             Some(refusal) => refusal.for_person(),
-            None => message,
+            None => with_version_in_words(&self.message).unwrap_or_else(|| self.message.clone()),
         }
     }
-}
-
-fn with_version_in_words(message: &str) -> Option<String> {
-    let (before, key) = message.split_once("the schema {magic=1,keytype=SCHEMA,subject=")?;
-    let (subject, rest) = key.rsplit_once(",version=")?;
-    let (version, after) = rest.split_once('}')?;
-    Some(format!("{before}version {version} of {subject}{after}"))
 }
 
 impl From<String> for Failure {

@@ -1,7 +1,7 @@
 //! The two wordings of a registry's refusal: one for logs and scripts, and one for a terminal.
 //!
-//! [`crate::Failure`] is released with only an exit status and a message, so the message has to carry the HTTP status to the end of a
-//! command. This file is the only one that writes or reads that form.
+//! The client chooses the wording when it reads the response. Only the released [`crate::Failure::for_person`], which the
+//! commands do not call, has to read a message back.
 
 use http::StatusCode;
 use std::fmt;
@@ -26,11 +26,18 @@ impl<'a> RegistryRefusal<'a> {
 
     /// Returns the cause before the status.
     pub(crate) fn for_person(&self) -> String {
-        match self.cause {
-            Some(cause) => format!("{} (HTTP {})", cause.trim_end_matches('.'), self.status.as_u16()),
-            None => self.to_string(),
-        }
+        let Some(cause) = self.cause else { return self.to_string() };
+        let in_words = with_version_in_words(cause);
+        format!("{} (HTTP {})", in_words.as_deref().unwrap_or(cause).trim_end_matches('.'), self.status.as_u16())
     }
+}
+
+/// Replaces Confluent's key of a version, if a message has one.
+pub(crate) fn with_version_in_words(message: &str) -> Option<String> {
+    let (before, key) = message.split_once("the schema {magic=1,keytype=SCHEMA,subject=")?;
+    let (subject, rest) = key.rsplit_once(",version=")?;
+    let (version, after) = rest.split_once('}')?;
+    Some(format!("{before}version {version} of {subject}{after}"))
 }
 
 impl fmt::Display for RegistryRefusal<'_> {

@@ -12,6 +12,12 @@ use serde_json::Value;
 pub trait InProcess: Send + Sync {
     /// Answers a request, whose URI is a path.
     fn answer(&self, request: Request<Bytes>) -> BoxFuture<'_, Response<Bytes>>;
+
+    /// Returns whether a person reads the errors, so that a refusal begins with its cause.
+    #[doc(hidden)]
+    fn is_for_person(&self) -> bool {
+        false
+    }
 }
 
 /// A client that any number of calls may use at once.

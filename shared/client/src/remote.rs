@@ -17,7 +17,7 @@ pub struct Remote {
     /// The index of the URL that ended the last call.
     preferred: AtomicUsize,
     retries: Retries,
-    reporter: &'static dyn Reporter,
+    pub(crate) reporter: &'static dyn Reporter,
     credentials: Option<Credentials>,
     pub(crate) headers: HeaderMap,
     pub(crate) references: Option<ReferenceCache>,

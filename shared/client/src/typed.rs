@@ -56,6 +56,11 @@ impl Transport for TypedClient<'_> {
         let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
         let cause = body.get("message").map(plain);
         let refusal = RegistryRefusal { status, cause: cause.as_deref() };
+        let is_for_person = match self.0 {
+            RegistryClient::Remote(remote) => remote.reporter.is_for_person(),
+            RegistryClient::InProcess(registry) => registry.is_for_person(),
+        };
+        let refusal = if is_for_person { refusal.for_person() } else { refusal.to_string() };
         let proxy = match response.extensions().get() {
             Some(ViaProxy(proxy)) if cause.is_none() => format!(", or {proxy} does"),
             _ => String::new(),
