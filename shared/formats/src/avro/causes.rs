@@ -292,8 +292,14 @@ impl<'a> CauseFinder<'a> {
                     "/name".to_owned(),
                 )
             }
-            (findings::Cause::FixedSize, ..) => {
-                (about_type(format!("The size of {new} changes."), None), "/size".to_owned())
+            (findings::Cause::FixedSize, reader, _) => {
+                let sentence = match self.direction.arrange(reader, self.writer.kind(visit.pair.1)) {
+                    (SchemaKind::Fixed(after), SchemaKind::Fixed(before)) => {
+                        format!("The size of {new} changes from {} to {} bytes.", before.size, after.size)
+                    }
+                    _ => format!("The size of {new} changes."),
+                };
+                (about_type(sentence, None), "/size".to_owned())
             }
             (findings::Cause::Symbols, ..) => {
                 (self.missing_symbols(visit.pair).unwrap_or_default(), "/symbols".to_owned())

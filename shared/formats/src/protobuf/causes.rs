@@ -3,6 +3,7 @@
 
 use super::difference_kind::ProtobufDifferenceKind as Kind;
 use super::outline;
+use super::renamed_types::{RenamedType, find_renamed_types};
 use super::shared_file::SharedFile;
 use crate::Difference;
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
@@ -43,7 +44,21 @@ impl OutlineCache {
     ) -> Versions<'a> {
         let [new, old] = [new, old]
             .map(|files| types(files.iter().map(|(name, file)| (*name, &self.outlines[&file.address()])), is_wanted));
-        Versions { new, old, direction }
+        Versions { new, old, direction, renames: Vec::new() }
+    }
+
+    fn find_renames(&self, new: &Files<'_>, old: &Files<'_>) -> Vec<RenamedType> {
+        let old_files: HashMap<_, _> = old.iter().copied().collect();
+        let mut renames = Vec::new();
+        for (reference, file) in new {
+            let Some(old_file) = old_files.get(reference) else { continue };
+            renames.extend(find_renamed_types(
+                *reference,
+                &self.outlines[&file.address()],
+                &self.outlines[&old_file.address()],
+            ));
+        }
+        renames
     }
 
     fn read(&mut self, new: &Files<'_>, old: &Files<'_>) {
@@ -89,7 +104,13 @@ pub(super) fn of(
         wanted.insert(path);
     }
     memo.read(new, old);
-    let versions = memo.versions(new, old, direction, &|name| wanted.contains(name));
+    let mut versions = memo.versions(new, old, direction, &|name| wanted.contains(name));
+    let may_be_rename = |difference: &Difference| {
+        matches!(difference.kind.0, AnyDifferenceKind::Protobuf(Kind::MessageRemoved | Kind::FieldNamedTypeChanged))
+    };
+    if differences.iter().any(may_be_rename) {
+        versions.renames = memo.find_renames(new, old);
+    }
     let [new_file, old_file] = [new, old].map(|files| &memo.outlines[&files[0].1.address()]);
     let explained = |difference: &Difference| {
         let plain = Cause::plain(difference, direction);
@@ -125,6 +146,7 @@ fn package_change(new: &Outline, old: &Outline, direction: Direction) -> Cause {
 struct Versions<'a> {
     new: Types<'a>,
     old: Types<'a>,
+    renames: Vec<RenamedType>,
     direction: Direction,
 }
 
@@ -136,7 +158,7 @@ impl Versions<'_> {
             let old = olds()
                 .find(|old| old.full_name == new.full_name)
                 .or_else(|| olds().find(|old| old.reference == new.reference));
-            pairs.extend(old.map(|old| Pair { new, old, direction: self.direction }));
+            pairs.extend(old.map(|old| Pair { new, old, renames: &self.renames, direction: self.direction }));
         }
         pairs
     }
@@ -150,6 +172,11 @@ impl Versions<'_> {
         let mut cause = written.cause(None);
         let change = self.direction.arrange("is removed from its file or renamed", "is new, and old readers lack it").0;
         cause.sentence = format!("The message {} {change}.", cause.name);
+        let is_meant =
+            |rename: &&RenamedType| *self.direction.arrange(&rename.new_name, &rename.old_name).1 == written.full_name;
+        if let [only] = self.renames.iter().filter(is_meant).collect::<Vec<_>>()[..] {
+            cause = only.cause();
+        }
         cause.probe.type_name.clone_from(&written.full_name);
         Some(cause)
     }
@@ -181,6 +208,7 @@ impl TypeDefinition<'_> {
 struct Pair<'a> {
     new: &'a TypeDefinition<'a>,
     old: &'a TypeDefinition<'a>,
+    renames: &'a [RenamedType],
     direction: Direction,
 }
 
@@ -233,6 +261,12 @@ impl Pair<'_> {
                 );
             }
             (Some(new), Some(old)) if !is_about_presence && new.kind != old.kind => {
+                if kind == Kind::FieldNamedTypeChanged
+                    && new.type_names().ne(old.type_names())
+                    && let Some(rename) = self.renames.iter().find(|rename| rename.explains(new, old))
+                {
+                    return Some(Cause { probe: self.type_change(number, "").probe, ..rename.cause() });
+                }
                 // A new number would lose the old values, and the field would be required all the same.
                 let has_same_type = new.has_type_of(old, |_, _| false);
                 let (reader, writer) = self.direction.arrange(new.cardinality(), old.cardinality());

@@ -38,6 +38,7 @@ mod pair_memo;
 mod parse;
 mod path;
 mod pool;
+mod renamed_types;
 mod schema;
 mod scope;
 mod shared_file;

@@ -1,0 +1,90 @@
+//! Messages and enums that have only got another name.
+//!
+//! Renaming `KeyValue` to `Attribute` gives one difference for the message, and one for each field of that type. All of them
+//! get the rename as their cause. A new number would not cure such a field; it would only lose its values.
+
+use crate::cause::{Cause, Site};
+use crate::declared_type::TypeCategory;
+use crate::outline::{Declaration, Outline, TypeOutline};
+use std::collections::{HashMap, HashSet};
+
+/// With more removed or added types than this, a file counts as rewritten.
+const MAX_CANDIDATES: usize = 32;
+
+/// A removed type, and a new one of the same file that has all its fields.
+pub(super) struct RenamedType {
+    pub(super) old_name: String,
+    pub(super) new_name: String,
+    site: Site,
+}
+
+impl RenamedType {
+    /// Whether this rename is all that has happened to the type of a field.
+    pub(super) fn explains(&self, new: &Declaration, old: &Declaration) -> bool {
+        have_same_shape(new, old, |new, old| is_name_of(new, &self.new_name) && is_name_of(old, &self.old_name))
+    }
+
+    pub(super) fn cause(&self) -> Cause {
+        let sentence = format!(
+            "The type {} seems to be renamed to {}. A rename changes no bytes, but consumers that look a type up by its name no longer find it.",
+            self.old_name, self.site.owner
+        );
+        Cause { name: self.new_name.clone(), sentence, site: self.site.clone(), ..Cause::default() }
+    }
+}
+
+/// A field may name a type with any part of its package.
+fn is_name_of(written: &str, full_name: &str) -> bool {
+    full_name.strip_suffix(written.trim_start_matches('.')).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+}
+
+fn have_same_shape(new: &Declaration, old: &Declaration, is_renamed: impl Fn(&str, &str) -> bool) -> bool {
+    new.cardinality() == old.cardinality()
+        && new.type_names().count() == old.type_names().count()
+        && new.type_names().zip(old.type_names()).all(|(new, old)| new == old || is_renamed(new, old))
+}
+
+/// Returns the messages and enums of `file` that `other` lacks, with their full names.
+fn types_only_in<'a>(file: &'a Outline, other: &Outline) -> Vec<(String, &'a TypeOutline)> {
+    let known: HashSet<_> = other.types.iter().map(|declared| &declared.head.name).collect();
+    let package = file.namespace.as_ref().map(|package| format!("{package}.")).unwrap_or_default();
+    file.types
+        .iter()
+        .filter(|declared| matches!(declared.category(), TypeCategory::Message | TypeCategory::Enum))
+        .filter(|declared| !known.contains(&declared.head.name))
+        .map(|declared| (format!("{package}{}", declared.head.name), declared))
+        .collect()
+}
+
+/// Compares two versions of the file that is imported as `reference`. A type may be part of several results.
+pub(super) fn find_renamed_types(reference: Option<&str>, new: &Outline, old: &Outline) -> Vec<RenamedType> {
+    let added = types_only_in(new, old);
+    let removed = types_only_in(old, new);
+    if removed.is_empty() || added.len().max(removed.len()) > MAX_CANDIDATES {
+        return Vec::new();
+    }
+    // A renamed message may contain itself, or another renamed type.
+    let is_renamed = |new: &str, old: &str| {
+        added.iter().any(|(name, _)| is_name_of(new, name)) && removed.iter().any(|(name, _)| is_name_of(old, name))
+    };
+    let mut renames = Vec::new();
+    for (new_name, after) in &added {
+        let fields: HashMap<_, _> = after.fields.iter().map(|field| (field.name.as_str(), field)).collect();
+        let is_kept = |old: &Declaration| {
+            fields
+                .get(old.name.as_str())
+                .is_some_and(|new| new.number == old.number && have_same_shape(new, old, is_renamed))
+        };
+        for (old_name, before) in &removed {
+            if before.category() == after.category()
+                && before.fields.is_empty() == after.fields.is_empty()
+                && before.fields.iter().all(is_kept)
+            {
+                let site =
+                    Site { reference: reference.map(str::to_owned), owner: after.head.name.clone(), member: None };
+                renames.push(RenamedType { old_name: old_name.clone(), new_name: new_name.clone(), site });
+            }
+        }
+    }
+    renames
+}
