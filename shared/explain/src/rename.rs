@@ -1,7 +1,7 @@
 //! That an Avro field or type continues one of another name. Only the author knows that, so only the author's word makes an alias.
 
 use crate::planned_edit::{EditKind, PlannedEdit};
-use registrar_formats::review::{Cause, Declaration, Edit, Outline, Site, TypeOutline};
+use registrar_formats::review::{Cause, Declaration, Edit, Outline, Site, TypeCategory, TypeOutline};
 use std::fmt;
 
 /// An old and a new name. Each may have its record and its namespace in front.
@@ -56,7 +56,7 @@ impl Rename {
     pub(crate) fn aliases(&self, new: &Outline, old: &Outline, all: &[Self]) -> Vec<PlannedEdit> {
         let mut planned_edits =
             Vec::from_iter(self.types(new, old).and_then(|(after, before)| alias(after, None, &before.head.name)));
-        for after in new.types.iter().filter(|one| one.head.kind != "enum") {
+        for after in new.types.iter().filter(|one| one.category() != TypeCategory::Enum) {
             let Some(field) = after.fields.iter().find(|field| ends_with_name(&after.path_of(field), &self.new)) else {
                 continue;
             };

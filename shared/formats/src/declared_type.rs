@@ -3,6 +3,11 @@
 
 use crate::outline::{Declaration, TypeOutline};
 
+/// What stands between the names in the type of a field.
+const SEPARATORS: [char; 6] = [' ', ',', '<', '>', '(', ')'];
+/// The kinds of a JSON subschema that are no `$ref`, besides a list of types.
+const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", "null", "number", "object", "string"];
+
 /// How many values a Protobuf field has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
 #[strum(serialize_all = "lowercase")]
@@ -69,7 +74,19 @@ impl Declaration {
 
     /// The names in the type, outermost first: `map`, `string` and `Item` for `map<string, Item>`.
     pub fn type_names(&self) -> impl DoubleEndedIterator<Item = &str> {
-        self.unlabelled_type().split([' ', ',', '<', '>', '(', ')']).filter(|name| !name.is_empty())
+        self.unlabelled_type().split(SEPARATORS).filter(|name| !name.is_empty())
+    }
+
+    /// The printed type in pieces: each word, which may be empty, with the punctuation after it.
+    #[doc(hidden)]
+    pub fn type_words(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.kind.split_inclusive(SEPARATORS).map(|piece| piece.split_at(piece.trim_end_matches(SEPARATORS).len()))
+    }
+
+    /// The `$ref` of a JSON subschema that has no `type` beside it.
+    #[doc(hidden)]
+    pub fn bare_reference(&self) -> Option<&str> {
+        if JSON_KINDS.contains(&self.kind.as_str()) || self.kind.starts_with('[') { None } else { Some(&self.kind) }
     }
 
     /// Whether two Protobuf types have the same names, one of which may be written with more of its package, or names that `also` accepts.

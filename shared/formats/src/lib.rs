@@ -60,6 +60,7 @@
 pub mod avro;
 mod budget;
 mod cause;
+mod changed_part;
 mod compatibility;
 mod declared_type;
 mod difference;

@@ -4,18 +4,14 @@
 
 use crate::address::Address;
 use percent_encoding::percent_decode_str;
-use registrar_formats::review::{Outline, SubschemaRole, TreeRow};
+use registrar_formats::review::{Outline, SubschemaRole, TreeRow, TypeCategory};
 use registrar_model::SchemaType;
 use std::collections::{HashMap, HashSet};
 
-/// What stands between the names in the type of a field.
-pub(crate) const SEPARATORS: [char; 6] = ['<', '>', ',', ' ', '(', ')'];
 /// How many scopes around a field are searched.
 const MAX_SCOPES: usize = 16;
 /// A label is repeated for each type that its row names.
 const MAX_LABEL_BYTES: usize = 200;
-/// The kinds of a subschema that are no `$ref`.
-const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", "null", "number", "object", "string"];
 
 /// The pages of referenced versions, by the full names of their types. In JSON Schema, by the names of the references.
 pub(crate) type Imported = HashMap<String, Address>;
@@ -40,7 +36,7 @@ pub(crate) fn full_names(outline: &Outline) -> Vec<String> {
         (Some(package), SchemaType::Protobuf) => format!("{package}."),
         _ => String::new(),
     };
-    let named = outline.types.iter().filter(|one| !["file", "extend"].contains(&one.head.kind.as_str()));
+    let named = outline.types.iter().filter(|one| !matches!(one.category(), TypeCategory::File | TypeCategory::Extend));
     named.map(|one| format!("{package}{}", one.head.name)).collect()
 }
 
@@ -88,7 +84,7 @@ impl<'a> TypeNames<'a> {
         if self.is_json() {
             return Vec::from_iter(self.reference(row).and_then(|reference| self.referenced(&reference)));
         }
-        row.declaration.kind.split(SEPARATORS).filter_map(|name| self.named(name, row)).collect()
+        row.declaration.type_names().filter_map(|name| self.named(name, row)).collect()
     }
 
     /// A name of Avro or Protobuf is sought from the innermost scope outwards.
@@ -100,16 +96,12 @@ impl<'a> TypeNames<'a> {
         Some(Definition { page: self.imported.get(&key), key })
     }
 
-    /// The `$ref` of a subschema. It is the kind, unless there is a `type` beside it.
+    /// The `$ref` of a subschema.
     pub(crate) fn reference(&self, row: &TreeRow<'_>) -> Option<String> {
-        let kind = &row.declaration.kind;
         if !self.is_json() {
-            None
-        } else if JSON_KINDS.contains(&kind.as_str()) || kind.starts_with('[') {
-            text_of(row, "$ref")
-        } else {
-            Some(kind.clone())
+            return None;
         }
+        row.declaration.bare_reference().map(str::to_owned).or_else(|| text_of(row, "$ref"))
     }
 
     pub(crate) fn referenced(&self, reference: &str) -> Option<Definition<'a>> {

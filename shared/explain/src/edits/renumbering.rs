@@ -4,7 +4,7 @@
 //! `cents` the number 2 again, and `currency` a number that no version has used. It loses no value.
 
 use crate::planned_edit::{EditKind, PlannedEdit};
-use registrar_formats::review::{Declaration, Outline, Site, TypeOutline};
+use registrar_formats::review::{Declaration, Outline, Site, TypeCategory, TypeOutline};
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
 
@@ -36,7 +36,7 @@ fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<PlannedE
     let first_position = new.fields.iter().position(|field| field.name == *first_name).unwrap_or(0);
     let mut planned_edits = Vec::new();
     for (position, field) in new.fields.iter().enumerate() {
-        let is_moved_last = new.head.kind == "enum" && position < first_position;
+        let is_moved_last = new.category() == TypeCategory::Enum && position < first_position;
         let (number, effect) = if let Some(&number) = moved.get(field.name.as_str()) {
             (number, None)
         } else if field.number.is_some_and(|number| restored.contains(&number)) {

@@ -3,7 +3,7 @@
 use super::{FailedLookup, MAX_PLACES, references};
 use crate::registry::{Registry, is_hidden, users_of, visible};
 use registrar_client::{calls, next_query};
-use registrar_formats::review::{SubschemaRole, outline};
+use registrar_formats::review::{SubschemaRole, TypeCategory, outline};
 use registrar_formats::{Schema, guid};
 use registrar_model::{ContextName, SchemaContent, Subject};
 use std::collections::HashSet;
@@ -92,7 +92,10 @@ async fn with_same_names<R: Registry>(registry: &R, sent: &Schema) -> Result<Vec
 fn search_terms(sent: &Schema) -> String {
     let Ok(outline) = outline(sent) else { return String::new() };
     let is_json = matches!(sent, Schema::Json(_));
-    let first = outline.types.iter().find(|one| is_json || matches!(&*one.head.kind, "record" | "message"));
+    let first = outline
+        .types
+        .iter()
+        .find(|one| is_json || matches!(one.category(), TypeCategory::Record | TypeCategory::Message));
     let fields = first
         .iter()
         .flat_map(|one| &one.fields)

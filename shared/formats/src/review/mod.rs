@@ -29,6 +29,8 @@ mod spelling;
 mod wire_lint;
 
 pub use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
+#[doc(hidden)]
+pub use crate::changed_part::ChangedPart;
 pub use crate::declared_type::{Cardinality, TypeCategory};
 pub use crate::loss_kind::LossKind;
 pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};

@@ -5,9 +5,9 @@ use super::large_tree::{self, Entry};
 use crate::address::PageName;
 use crate::error::PageError;
 use crate::page::Page;
-use crate::type_names::{Definition, Imported, SEPARATORS, TypeNames, labels};
+use crate::type_names::{Definition, Imported, TypeNames, labels};
 use maud::{Markup, html};
-use registrar_formats::review::{Outline, TreeRow, field_tree};
+use registrar_formats::review::{Declaration, Outline, TreeRow, field_tree};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::collections::HashMap;
@@ -46,20 +46,20 @@ fn link(definition: &Definition<'_>, text: &str) -> Markup {
 
 fn linked_kind(row: &TreeRow<'_>, types: &TypeNames<'_>) -> Markup {
     let kind = cut::line(&row.declaration.kind);
+    let shown = Declaration { kind: kind.to_string(), ..Declaration::default() };
     html! {
         @if let Some(reference) = types.reference(row) {
-            @if reference != row.declaration.kind { (kind) " " }
+            @if row.declaration.bare_reference().is_none() { (kind) " " }
             @let text = cut::line(&reference);
             @if let Some(definition) = types.referenced(&reference) { (link(&definition, &text)) } @else { (text) }
         } @else if types.is_json() {
             (kind)
         } @else {
-            @for part in kind.split_inclusive(SEPARATORS) {
-                @let name = part.trim_end_matches(SEPARATORS);
+            @for (name, punctuation) in shown.type_words() {
                 @if let Some(definition) = types.named(name, row) {
                     (link(&definition, name.rsplit('.').next().unwrap_or(name)))
-                    (part[name.len()..])
-                } @else { (part) }
+                } @else { (name) }
+                (punctuation)
             }
         }
     }

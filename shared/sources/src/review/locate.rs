@@ -7,7 +7,7 @@ use crate::input::yaml_lines::YamlLines;
 use crate::invalid::InvalidText;
 use crate::text::{LinkedSchema, SchemaText, SourceFile};
 use registrar_explain::Declarations;
-use registrar_formats::review::Site;
+use registrar_formats::review::{Cause, ChangedPart, Site};
 use registrar_model::SchemaType;
 use std::collections::HashMap;
 
@@ -29,7 +29,7 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
         let Some(source) = sources.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
         let token = match (finding.site(), &finding.path) {
             (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
-            (Some(site), _) => source.site(site, kind),
+            (Some(site), _) => source.site(site, finding.cause().and_then(Cause::changed_part)),
             (None, Some(path)) => source.path(path),
             (None, None) => None,
         };
@@ -114,32 +114,28 @@ impl<'a> Source<'a> {
         self.parts.tokens.iter().position(|token| names_it(token.text))
     }
 
-    fn site(&self, site: &Site, kind: &str) -> Option<usize> {
-        let key = match kind {
-            _ if self.schema.schema_type == SchemaType::Json => return self.subschema(&site.owner, kind),
-            "PACKAGE_CHANGED" => return self.parts.package(),
-            "TYPE_MISMATCH"
-            | "MISSING_UNION_BRANCH"
-            | "LOGICAL_TYPE_CHANGED"
-            | "PRECISION_LOST"
-            | "BYTES_READ_AS_TEXT" => "type",
-            "MISSING_ENUM_SYMBOLS" | "SYMBOL_READ_AS_DEFAULT" => "symbols",
-            "FIXED_SIZE_MISMATCH" => "size",
+    fn site(&self, site: &Site, part: Option<ChangedPart>) -> Option<usize> {
+        let key = match part {
+            _ if self.schema.schema_type == SchemaType::Json => return self.subschema(&site.owner, part),
+            Some(ChangedPart::Package) => return self.parts.package(),
+            Some(ChangedPart::Type) => "type",
+            Some(ChangedPart::Symbols) => "symbols",
+            Some(ChangedPart::Size) => "size",
             _ => "name",
         };
         self.parts.find(&site.owner, site.member.as_deref(), key).or_else(|| self.path(&site.owner))
     }
 
-    fn subschema(&self, pointer: &str, kind: &str) -> Option<usize> {
+    fn subschema(&self, pointer: &str, part: Option<ChangedPart>) -> Option<usize> {
         let mut way = self.parts.way(pointer);
         let is_found = way.len() > pointer.matches('/').count();
         // The path of such a difference is that of the property.
-        if is_found && way.len() > 2 && kind.starts_with("TYPE_") && pointer.ends_with("/type") {
+        if is_found && way.len() > 2 && part == Some(ChangedPart::Type) && pointer.ends_with("/type") {
             way.pop();
         }
         // A name can be required without being a property.
         if !is_found
-            && kind.starts_with("REQUIRED_ATTRIBUTE")
+            && part == Some(ChangedPart::Requirement)
             && let Some((object, _)) = pointer.rsplit_once("/properties/")
         {
             way = self.parts.way(&format!("{object}/required"));

@@ -2,6 +2,7 @@
 
 use super::history::{Histories, History};
 use crate::text::LinkedSchema;
+use registrar_formats::review::TypeCategory;
 use registrar_model::SchemaType;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
@@ -32,8 +33,8 @@ fn top_level_types(schema: &LinkedSchema) -> BTreeSet<(Option<String>, String)> 
     }
     // An invalid file has a report of its own.
     let Ok(outline) = schema.outline() else { return BTreeSet::new() };
-    let heads = outline.types.into_iter().skip(1).map(|declared| declared.head);
-    let heads = heads.filter(|head| head.kind != "extend" && !head.name.contains('.'));
+    let types = outline.types.into_iter().skip(1).filter(|declared| declared.category() != TypeCategory::Extend);
+    let heads = types.map(|declared| declared.head).filter(|head| !head.name.contains('.'));
     heads.map(|head| (outline.namespace.clone(), head.name)).collect()
 }
 

@@ -12,7 +12,7 @@ use crate::limits::children;
 use crate::text::Json;
 use jsonschema::ValidationError;
 use jsonschema::error::ValidationErrorKind;
-use registrar_formats::review::{Cause, Step};
+use registrar_formats::review::{Cause, ChangedPart, Step};
 use serde_json::Value;
 use std::ops::ControlFlow;
 
@@ -128,7 +128,7 @@ impl<'a> Reason<'a> {
             Step::Item(at) | Step::Branch(at) => at.to_string(),
         };
         let keyword = match cause.site.owner.rsplit_once('/') {
-            _ if cause.kind == "REQUIRED_ATTRIBUTE_ADDED" => Some("required"),
+            _ if cause.changed_part() == Some(ChangedPart::Requirement) => Some("required"),
             Some((around, last)) if !around.ends_with("/properties") && ASSERTIONS.contains(&last) => Some(last),
             _ => None,
         };
