@@ -5,9 +5,12 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::WorkerFlags;
 use crate::help::online;
-use crate::output::listed;
+use crate::output::{listed, note};
+use crate::review::hints;
 use clap::Args;
-use registrar_transfer::{FolderApply, SchemaFolder};
+use registrar_client::{Error, RegistryClient};
+use registrar_sources::review::SuccessiveVersions;
+use registrar_transfer::{FolderApply, PlannedSubject, SchemaFolder};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -49,6 +52,28 @@ impl Apply {
         if refused > 0 {
             return Err(Exit::Finding.because("nothing is written"));
         }
+        let mut warnings = Box::pin(application.review(async |client, subject| {
+            let what = format!("whether {} loses data", subject.name);
+            hints::or_noted(&what, find_warnings(client, subject).await)
+        }))
+        .await?;
+        warnings.sort();
+        for line in warnings.iter().flatten() {
+            note(line);
+        }
         if self.dry_run { Ok(()) } else { Ok(application.write(&plan).await?) }
     }
+}
+
+/// Returns a line for each loss and hazard of the new versions of a subject.
+async fn find_warnings(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<Vec<String>, Error> {
+    let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config).await?;
+    let mut lines = Vec::new();
+    for version in subject.versions {
+        let warnings = versions.add_request(&version.body, version.referenced)?;
+        for line in hints::warning_lines(&warnings) {
+            lines.push(format!("{} v{}: {line}", subject.name, version.number));
+        }
+    }
+    Ok(lines)
 }

@@ -5,9 +5,11 @@ use crate::failure::Failure;
 use crate::flags::values::pair;
 use crate::help::online;
 use crate::output::facts;
+use crate::review::hints;
 use crate::sources::{SubjectName, VersionName};
 use clap::Args;
 use registrar_client::{Transport, calls};
+use registrar_sources::review::SuccessiveVersions;
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -39,8 +41,12 @@ impl Tag {
         let client = self.server.open().await?;
         let (subject, version) = self.subject.at(&client, self.version).await?;
         let version = version.unwrap_or_default();
+        let name = subject.to_string();
+        let before = SuccessiveVersions::read(&client, &name, None).await;
         let call = calls::tag(&subject, version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
         let version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
+        let warnings = async { before?.add_registered().await }.await;
+        hints::note_warnings(&hints::accepted_warnings(warnings));
         self.server.output.show(&version, &facts(&version, ["id", "version", "guid"]))
     }
 }

@@ -4,7 +4,7 @@ use super::schemas::{FetchedSchema, SchemaFlags};
 use crate::failure::{Exit, Failure};
 use crate::output::note;
 use registrar_client::{RegistryClient, Transport, calls};
-use registrar_codecs::{SchemaId, SchemaKey};
+use registrar_codecs::{Guid, SchemaId, SchemaKey};
 use registrar_model::Subject;
 
 /// Fetches the schema of an id as a consumer of the topic does. `part` is `key` or `value`.
@@ -24,18 +24,55 @@ pub(super) async fn fetch_for_topic(
         Err(failure) => return Err(failure),
     };
     match &schema.subject {
-        Some(owner) if owner.name() != subject => check_other_owner(client, &subject, owner, id).await?,
+        Some(owner) if owner.name() != subject => check_other_owner(client, topic, &subject, owner, id).await?,
         Some(owner) if !owner.context().is_default() => {
             note(&format!("the id {} of the topic {topic} is read from {owner}", id.get()));
+            if let Err(why) = warn_of_other_contexts(client, owner, &schema, id).await {
+                note(&format!("the other contexts are not searched for it: {why}"));
+            }
         }
         _ => {}
     }
     Ok(schema)
 }
 
+/// A record does not name its context, so the registry has taken the first that has the topic's subject.
+async fn warn_of_other_contexts(
+    client: &RegistryClient,
+    owner: &Subject,
+    schema: &FetchedSchema,
+    id: SchemaId,
+) -> Result<(), Failure> {
+    for name in client.list(calls::subjects().with("subjectPrefix", format!(":*:{}", owner.name()))).await? {
+        let other = Subject::parse(&name);
+        if other.name() != owner.name() || other == *owner {
+            continue;
+        }
+        let rival = match client.typed().schema_of_id(id, Some(&name)).await {
+            Err(error) if error.is_not_found() => continue,
+            response => response?.typed,
+        };
+        let is_same_schema = schema.guid.is_some() && rival.guid.as_deref().and_then(Guid::parse) == schema.guid;
+        if rival.subject.as_deref() == Some(name.as_str()) && !is_same_schema {
+            note(&format!(
+                "warning: {other} has the id {} too; to read the records with its schema, give --subject :{}:",
+                id.get(),
+                other.context().as_str()
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// The other naming strategies give `RECORD` and `TOPIC-RECORD`, and the name of a record has no hyphen.
+fn is_of_other_topic(subject: &Subject, topic: &str) -> bool {
+    subject.name().rsplit_once('-').is_some_and(|(prefix, _)| prefix != topic)
+}
+
 /// Judges an id that belongs to `owner`, and not to the subject of its topic.
 async fn check_other_owner(
     client: &RegistryClient,
+    topic: &str,
     subject: &str,
     owner: &Subject,
     id: SchemaId,
@@ -43,7 +80,15 @@ async fn check_other_owner(
     // A registry looks for a subject in the other contexts too.
     let expected = match client.typed().call(calls::version(subject, "latest")).await.map_err(Failure::from) {
         Ok(latest) => Subject::parse(&latest.subject),
-        Err(failure) if matches!(failure.exit, Exit::NotFound | Exit::Denied) => return Ok(()),
+        Err(failure) if matches!(failure.exit, Exit::NotFound | Exit::Denied) => {
+            if is_of_other_topic(owner, topic) {
+                note(&format!(
+                    "warning: the id {} belongs to {owner}, and the topic's subject {subject} is not found",
+                    id.get()
+                ));
+            }
+            return Ok(());
+        }
         Err(failure) => return Err(failure),
     };
     let id = id.get();

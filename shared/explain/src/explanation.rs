@@ -170,8 +170,8 @@ pub struct Explanations {
     pub breaks: Vec<Explanation>,
     /// Those of the compatible changes that lose values.
     pub losses: Vec<Explanation>,
-    /// Whether old records are proven to be unharmed in spite of the breaks.
-    pub(crate) are_breaks_harmless: bool,
+    /// Whether old records are unharmed in spite of the breaks; `None` if that is undecided.
+    pub(crate) are_breaks_harmless: Option<bool>,
 }
 
 type ImportExamples = HashMap<(Direction, String), Option<Example>>;
@@ -270,9 +270,11 @@ impl Explainer {
             policy: self.policy.unwrap_or(Policy::Strict),
         };
         let found = pair.explain(differences, &mut self.causes);
-        let are_breaks_harmless = direction == Direction::Backward
-            && !differences.is_empty()
-            && pair.reads_every_record(differences, &mut self.causes.at_most(MAX_STEPS_OF_ONE));
+        let are_breaks_harmless = if direction == Direction::Backward && !differences.is_empty() {
+            pair.reads_every_record(differences, &mut self.causes.at_most(MAX_STEPS_OF_ONE))
+        } else {
+            Some(false)
+        };
         let [breaks, losses] = [found.breaks, found.losses]
             .map(|all| all.into_iter().map(|cause| Explanation { cause, direction, example: None }).collect());
         Explanations { breaks, losses, are_breaks_harmless }

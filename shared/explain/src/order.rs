@@ -67,7 +67,12 @@ impl UpgradeSafety {
     /// Takes what was found in one direction.
     pub fn regard(&mut self, direction: Direction, found: &Explanations) {
         if !found.breaks.is_empty() {
-            self.raise(direction, if found.are_breaks_harmless { Risk::OnlyRefused } else { Risk::Harmed });
+            let risk = match found.are_breaks_harmless {
+                Some(true) => Risk::OnlyRefused,
+                None => Risk::Undecided,
+                Some(false) => Risk::Harmed,
+            };
+            self.raise(direction, risk);
         }
         for loss in &found.losses {
             self.regard_loss(&loss.cause, direction);

@@ -84,6 +84,11 @@ impl Budget {
     pub fn spend_reading(&mut self, bytes: usize) -> Result<(), Exceeded> {
         self.spend(bytes / BYTES_PER_STEP)
     }
+
+    /// Takes the steps of copying or scanning so many bytes, which is far cheaper than parsing them.
+    pub(crate) fn spend_copying(&mut self, bytes: usize) -> Result<(), Exceeded> {
+        self.spend(bytes / (16 * BYTES_PER_STEP))
+    }
 }
 
 impl Default for Budget {

@@ -7,7 +7,8 @@
 use crate::cause::Site;
 use crate::json_tags::{TAGS, texts};
 use crate::json_text::Value;
-use std::collections::BTreeMap;
+use registrar_java_regex::Pattern;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The records that a schema defines or reaches through its references.
 #[derive(Debug, Default)]
@@ -19,6 +20,30 @@ pub struct FieldGraph {
     pub roots: Vec<String>,
     /// The tags that no serializer reads.
     pub stray_tags: Vec<StrayTags>,
+    /// In JSON Schema, the members that an object may have, by its path.
+    pub objects: BTreeMap<String, ObjectMembers>,
+}
+
+/// What the subschemas at one path of a JSON Schema say about the names of members.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct ObjectMembers {
+    /// The names under `properties`. Serializers apply rules only to these.
+    pub declared: BTreeSet<String>,
+    /// The names under `required`.
+    pub required: BTreeSet<String>,
+    /// Whether a subschema forbids other members.
+    pub is_closed: bool,
+    pub(crate) patterns: Vec<String>,
+    pub(crate) describes_others: bool,
+}
+
+impl ObjectMembers {
+    /// Returns whether `patternProperties`, `additionalProperties` or `unevaluatedProperties` has a schema for an undeclared name.
+    pub fn describes(&self, name: &str) -> bool {
+        let matches = |pattern: &String| Pattern::compile(pattern).is_ok_and(|pattern| pattern.search(name).found);
+        self.describes_others || self.patterns.iter().any(matches)
+    }
 }
 
 /// An Avro record, a Protobuf message, or the objects at one path of a JSON Schema.
@@ -46,6 +71,7 @@ pub struct FieldNode {
     /// The tags on its declaration.
     pub tags: Vec<String>,
     /// The types of its values within arrays, maps and unions, without `null`. Each is a scalar or names a record of the graph.
+    /// The branches of an Avro union keep their order.
     pub types: Vec<String>,
     /// Whether it can be an array or a map.
     pub is_collection: bool,

@@ -22,7 +22,7 @@ const USUAL_LIMIT: usize = 1_000;
 
 /// A registry that is read or written as a whole. Its errors name it, since an import has two.
 pub struct Api {
-    client: Arc<RegistryClient>,
+    pub(crate) client: Arc<RegistryClient>,
     /// Stands before each path.
     prefix: String,
     /// The URL, for messages and the state file.

@@ -8,7 +8,8 @@ use crate::origins::folder::{self, FolderIds, ReadSchema};
 use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, plain};
+use registrar_client::{Error, RegistryClient, plain};
+use registrar_formats::NamedText;
 use registrar_model::Subject;
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -52,6 +53,26 @@ fn faults(folder: &Inventory) -> Vec<Finding> {
         }
     }
     faults
+}
+
+/// A subject that gets versions.
+pub struct PlannedSubject<'a> {
+    /// Its name, with the context.
+    pub name: String,
+    /// The configuration that the folder gives it.
+    pub config: Option<&'a Value>,
+    /// The versions that the registry lacks, in the order of their registration.
+    pub versions: Vec<PlannedVersion>,
+}
+
+/// A version that the registry lacks.
+pub struct PlannedVersion {
+    /// Its number in the folder.
+    pub number: u32,
+    /// The body of its registration, with the folder's numbers in its references.
+    pub body: Value,
+    /// The texts of all that it refers to.
+    pub referenced: Vec<NamedText>,
 }
 
 /// A folder on its way into a registry.
@@ -106,6 +127,28 @@ impl<'a> FolderApply<'a> {
             self.api.workers.each("comparing", known, compare).await?.into_iter().flatten().collect();
         older.sort();
         Ok(older)
+    }
+
+    /// Returns what `review` makes of each subject that gets versions, in any order. Call it after a `plan` without refusals.
+    pub async fn review<R>(
+        &self,
+        review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> R,
+    ) -> Result<Vec<R>, Error> {
+        let mut subjects = BTreeMap::<_, Vec<_>>::new();
+        for key in self.missing().into_iter().flatten() {
+            subjects.entry(&key.subject).or_default().push(key);
+        }
+        let version = |key: &VersionKey| PlannedVersion {
+            number: key.number,
+            body: json!(self.folder.versions[key].content),
+            referenced: soundness::referenced_texts(self.folder, key),
+        };
+        let work = async |(subject, keys): (&Subject, Vec<&VersionKey>)| {
+            let config = self.folder.setting(SettingKind::Config, subject);
+            let versions = keys.into_iter().map(&version).collect();
+            Ok(review(&self.api.client, PlannedSubject { name: shown(subject), config, versions }).await)
+        };
+        self.api.workers.each("reviewing", subjects, work).await
     }
 
     fn missing(&self) -> Vec<Vec<&VersionKey>> {

@@ -23,7 +23,7 @@ mod verify;
 mod version;
 
 pub use api::Api;
-pub use apply::{FolderApply, SchemaFolder};
+pub use apply::{FolderApply, PlannedSubject, PlannedVersion, SchemaFolder};
 pub use export::{Export, Exported};
 pub use finding::Finding;
 pub use import::{Comparison, Count, Import, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};

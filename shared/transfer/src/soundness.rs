@@ -84,7 +84,7 @@ pub(crate) fn is_stored_as(inventory: &Inventory, key: &VersionKey, text: &str) 
 }
 
 /// Resolves references depth first, each name once (rest-api.md §6.9). [`check`] reports those that are missing.
-fn referenced_texts(inventory: &Inventory, key: &VersionKey) -> Vec<NamedText> {
+pub(crate) fn referenced_texts(inventory: &Inventory, key: &VersionKey) -> Vec<NamedText> {
     let mut texts = Vec::new();
     let mut seen = HashSet::new();
     let mut stack = vec![(None, key.subject.context(), inventory.versions[key].content.references.iter())];

@@ -111,7 +111,9 @@ fn first_missing<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, path: &[
     for (index, name) in path.iter().enumerate() {
         let records = types.iter().filter_map(|name| graph.records.get(*name));
         let mut fields: Vec<&FieldNode> = records.flat_map(|record| &record.fields).collect();
-        if fields.is_empty() && (index > 0 || graph.records.is_empty()) {
+        // A JSON object without properties is free in form, or is where the graph cuts a recursion off.
+        let is_record = |name: &&String| graph.records.contains_key(*name) && !graph.objects.contains_key(*name);
+        if fields.is_empty() && (index > 0 || graph.records.is_empty()) && !types.iter().any(is_record) {
             return None;
         }
         fields.retain(|field| field.name == *name);

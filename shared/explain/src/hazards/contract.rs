@@ -71,6 +71,11 @@ impl Rules {
         Self::read(&body["metadata"], &body["ruleSet"])
     }
 
+    /// Returns whether a rule is about the encryption of fields.
+    pub fn has_field_encryption(&self) -> bool {
+        self.rule_set.iter().flat_map(|rules| &rules.domain_rules).any(|rule| has_type(rule, "ENCRYPT"))
+    }
+
     /// Returns what a registration with these members stores after the version `previous`, under the subject's configuration
     /// (rest-api.md §6.1 C4).
     pub fn effective(&self, previous: Option<&Self>, config: &Value) -> Result<Self, Error> {

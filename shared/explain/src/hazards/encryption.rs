@@ -1,11 +1,15 @@
 //! Finds the fields that one version encrypts and the next one writes as plain text.
 
-use super::contract::{has_type, rule_name, rule_tags};
+use super::contract::{Contract, has_type, rule_name, rule_tags};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
+use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
-use registrar_model::{Rule, RuleKind, RuleMode};
-use std::collections::{HashMap, HashSet};
+use registrar_model::{Rule, RuleKind, RuleMode, SchemaType};
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+/// The rule that encrypts a field, by the field's full name.
+type EncryptedFields<'a> = BTreeMap<&'a str, &'a Rule>;
 
 pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazard> {
     let was_encrypted = encrypted_fields(old);
@@ -13,9 +17,10 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
         return Vec::new();
     }
     let leaves_clients = old.contract.runs_in_clients() && !new.contract.runs_in_clients();
-    let is_encrypted = if leaves_clients { HashMap::new() } else { encrypted_fields(new) };
+    let is_encrypted = if leaves_clients { EncryptedFields::new() } else { encrypted_fields(new) };
     let mut hazards = Vec::new();
-    for (before, after) in pair_fields(&old.graph, &new.graph) {
+    let pairs = pair_fields(&old.graph, &new.graph);
+    for &(before, after) in &pairs {
         let Some(rule) = was_encrypted.get(before.full_name.as_str()) else { continue };
         if is_encrypted.contains_key(after.full_name.as_str()) {
             continue;
@@ -30,7 +35,107 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
         );
         hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, after, message));
     }
+    if !new.contract.active_rules().any(|rule| encrypts(rule, "ENCRYPT_PAYLOAD")) {
+        hazards.extend(check_undeclared(&old.graph, &new.graph, &was_encrypted));
+    }
+    let unions = pairs.iter().map(|(before, after)| (&before.types, &after.types));
+    // The roots of Protobuf are no union, since a producer names its message.
+    let is_avro = new.contract.schema.schema_type() == SchemaType::Avro;
+    for (before, after) in unions.chain(is_avro.then_some((&old.graph.roots, &new.graph.roots))) {
+        let known = shadowing_fields(&old.graph, before, &was_encrypted);
+        for (name, (plain, hidden)) in shadowing_fields(&new.graph, after, &is_encrypted) {
+            if !known.contains_key(name) && !was_encrypted.contains_key(name) && was_encrypted.contains_key(hidden) {
+                let message = format!(
+                    "{name} comes before the encrypted {hidden} in a union, so producers that choose a branch by its fields, as \
+                     Python's does, can write the value as plain text; tag it too, or put its record last."
+                );
+                hazards.push(Hazard::of_field(HazardKind::EncryptionAtRisk, plain, message));
+            }
+        }
+    }
     hazards
+}
+
+/// Returns, by full name, each plain field of a union's record that has an encrypted namesake in a later one, with that namesake.
+fn shadowing_fields<'a>(
+    graph: &'a FieldGraph,
+    branches: &[String],
+    encrypted: &EncryptedFields<'_>,
+) -> BTreeMap<&'a str, (&'a FieldNode, &'a str)> {
+    let mut shadowing = BTreeMap::new();
+    if branches.len() < 2 {
+        return shadowing;
+    }
+    let mut later = HashMap::new();
+    for field in branches.iter().rev().filter_map(|name| graph.records.get(name)).flat_map(|record| &record.fields) {
+        if encrypted.contains_key(field.full_name.as_str()) {
+            later.insert(&field.name, field.full_name.as_str());
+        } else if let Some(&hidden) = later.get(&field.name) {
+            shadowing.insert(field.full_name.as_str(), (field, hidden));
+        }
+    }
+    shadowing
+}
+
+/// A JSON property that leaves `properties` is no longer encrypted, although records may still have it.
+fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &EncryptedFields<'_>) -> Vec<Hazard> {
+    let mut hazards = Vec::new();
+    for (path, before) in &old.objects {
+        let Some(after) = new.objects.get(path) else { continue };
+        for name in before.declared.difference(&after.declared) {
+            let property = format!("{path}.{name}");
+            let inner = format!("{property}.");
+            let within = was_encrypted.range(inner.as_str()..).take_while(|(field, _)| field.starts_with(&inner));
+            for (&field, rule) in was_encrypted.get_key_value(property.as_str()).into_iter().chain(within) {
+                let is_described = after.describes(name);
+                let (kind, producers) = if after.required.contains(name) || (is_described && !before.describes(name)) {
+                    (HazardKind::EncryptionEnds, "producers")
+                } else if is_described || !after.is_closed {
+                    (HazardKind::EncryptionAtRisk, "producers that still send it")
+                } else {
+                    continue;
+                };
+                let message = format!(
+                    "{field} was encrypted by the rule {}, and {producers} would now write it as plain text; keep {name} under \
+                     \"properties\".",
+                    rule_name(rule)
+                );
+                hazards.push(Hazard { name: field.to_owned(), ..Hazard::of_schema(kind, message) });
+            }
+        }
+    }
+    hazards
+}
+
+pub(super) fn check_returned(
+    older: &[Contract<'_>],
+    latest: Contract<'_>,
+    new: Contract<'_>,
+) -> Result<Vec<Hazard>, SchemaError> {
+    let latest = TaggedFields::build(latest)?;
+    let new = TaggedFields::build(new)?;
+    let mut settled: HashSet<_> = encrypted_fields(&new).into_keys().map(str::to_owned).collect();
+    settled.extend(pair_fields(&latest.graph, &new.graph).into_iter().map(|(_, after)| after.full_name.clone()));
+    let mut hazards = Vec::new();
+    // Only the last version that had a field counts.
+    for &old in older.iter().rev() {
+        let old = TaggedFields::build(old)?;
+        let was_encrypted = encrypted_fields(&old);
+        for (before, after) in pair_fields(&old.graph, &new.graph) {
+            if settled.insert(after.full_name.clone())
+                && let Some(rule) = was_encrypted.get(before.full_name.as_str())
+            {
+                let message = format!(
+                    "{} was tagged for the rule {} before it was removed, and returns as plain text; {}.",
+                    after.full_name,
+                    rule_name(rule),
+                    remedy(&new, after, rule)
+                );
+                hazards.push(Hazard::of_field(HazardKind::EncryptionAtRisk, after, message));
+            }
+        }
+    }
+    Ok(hazards)
 }
 
 fn remedy(new: &TaggedFields<'_>, field: &FieldNode, old_rule: &Rule) -> String {
@@ -48,8 +153,7 @@ fn encrypts(rule: &Rule, rule_type: &str) -> bool {
         && matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead)
 }
 
-/// Returns the rule that encrypts a field, by the field's full name.
-fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> HashMap<&'a str, &'a Rule> {
+fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
     let rule_of = |field: &FieldNode| {
         fields.contract.active_rules().find(|rule| {
             encrypts(rule, "ENCRYPT_PAYLOAD")

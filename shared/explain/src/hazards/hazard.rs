@@ -21,6 +21,8 @@ pub struct Hazard {
 pub enum HazardKind {
     /// A field that was encrypted is written as plain text.
     EncryptionEnds,
+    /// A value that was encrypted may be written as plain text, depending on what producers send.
+    EncryptionAtRisk,
     /// A tag is where serializers do not read it.
     TagMisplaced,
     /// A tag, its key or its path is wrong only in its case.
@@ -29,7 +31,7 @@ pub enum HazardKind {
     TagWithoutField,
     /// A CEL rule names a field that the schema lacks.
     RuleWithoutField,
-    /// The schema is too large to check its tags and rules.
+    /// The tags and rules cannot be checked, as when the schema is too large.
     RulesUnchecked,
     /// The schema of a topic's keys gets another id.
     KeyChanged,
@@ -44,6 +46,7 @@ impl HazardKind {
     pub fn name(self) -> &'static str {
         match self {
             Self::EncryptionEnds => "ENCRYPTION_ENDS",
+            Self::EncryptionAtRisk => "ENCRYPTION_AT_RISK",
             Self::TagMisplaced => "TAG_MISPLACED",
             Self::TagCase => "TAG_CASE",
             Self::TagWithoutField => "TAG_WITHOUT_FIELD",
@@ -62,7 +65,8 @@ impl HazardKind {
 }
 
 impl Hazard {
-    pub(super) fn of_schema(kind: HazardKind, message: String) -> Self {
+    /// Returns a hazard that has no place within the schema.
+    pub fn of_schema(kind: HazardKind, message: String) -> Self {
         Self { kind, name: String::new(), site: Site::default(), message }
     }
 

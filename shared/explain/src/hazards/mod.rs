@@ -23,10 +23,7 @@ use tagged_fields::TaggedFields;
 
 /// Returns the hazards of a version, refusals first. `old` is the version that it follows, if there is one.
 pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<Hazard> {
-    let mut hazards = check_rules(old, new).unwrap_or_else(|error| {
-        let message = format!("The tags and rules are not checked against the schema, because {error}.");
-        vec![Hazard::of_schema(HazardKind::RulesUnchecked, message)]
-    });
+    let mut hazards = check_rules(old, new).unwrap_or_else(|error| unchecked(&error));
     if let (Some(subject), Some(old)) = (subject, old) {
         hazards.extend(kafka::check_key(subject, old, new));
         hazards.extend(kafka::check_first_message(subject, old, new));
@@ -34,6 +31,16 @@ pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contr
     let mut seen = HashSet::new();
     hazards.retain(|hazard| seen.insert(hazard.message.clone()));
     hazards
+}
+
+/// Returns a warning for each field that `latest` lacks, and that `new` brings back without the encryption that it has in `older`.
+pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: Contract<'_>) -> Vec<Hazard> {
+    encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(&error))
+}
+
+fn unchecked(error: &SchemaError) -> Vec<Hazard> {
+    let message = format!("The tags and rules are not checked against the schema, because {error}.");
+    vec![Hazard::of_schema(HazardKind::RulesUnchecked, message)]
 }
 
 fn check_rules(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<Hazard>, SchemaError> {

@@ -3,7 +3,7 @@
 
 use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
-use super::meaning::{AnnotatedType, Misreading, find_misreading};
+use super::meaning::{AnnotatedType, Misreading, find_misreading, find_shadowed_branch};
 use super::model::{Field, Graph, NodeId, Record, SchemaKind};
 use super::outline::{prop, short_kind_text};
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
@@ -78,6 +78,11 @@ pub(super) fn of(
         }
         let width = if let SchemaKind::Union(branches) = reader.kind(visit.pair.0) { branches.len() } else { 1 };
         budget.spend(width)?;
+        // Each field with a default is described with the name of its record, to see whether it is renamed.
+        if let SchemaKind::Record(record) = reader.kind(visit.pair.0) {
+            let defaults = record.fields.iter().filter(|field| field.default.is_some()).count();
+            budget.spend_copying(defaults * walk.names(visit.pair).0.len())?;
+        }
         if walk.is_full() {
             walk.found.push(Cause::undecided("there are too many changes to list"));
             break;
@@ -356,7 +361,15 @@ impl<'a> CauseFinder<'a> {
         }
         let reader = AnnotatedType { graph: self.reader, id: visit.pair.0 };
         let writer = AnnotatedType { graph: self.writer, id: visit.pair.1 };
-        let Some(Misreading { kind, effect, value }) = find_misreading(reader, writer) else { return };
+        let misreading = find_misreading(reader, writer).or_else(|| {
+            let (outer_reader, outer_writer) = self.visits[visit.parent?].pair;
+            find_shadowed_branch(
+                AnnotatedType { id: outer_reader, ..reader },
+                AnnotatedType { id: outer_writer, ..writer },
+                writer,
+            )
+        });
+        let Some(Misreading { kind, effect, value }) = misreading else { return };
         let cause = self.type_change(visit, reader.annotation().zip(writer.annotation()), &format!(", so {effect}"));
         self.add(Cause { kind: kind.name(), probe: Probe { value, ..Probe::default() }, ..cause });
     }

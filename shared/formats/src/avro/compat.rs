@@ -356,7 +356,7 @@ impl<'a> Checker<'a> {
 }
 
 /// Whether values of the type `from` can be read as `to`.
-fn promotes(from: Primitive, to: Primitive) -> bool {
+pub(super) fn promotes(from: Primitive, to: Primitive) -> bool {
     use Primitive::{Bytes, Double, Float, Int, Long, String};
     from == to
         || matches!(

@@ -1,5 +1,6 @@
 //! What the bytes of an Avro value mean, by its `logicalType` or by the `connect.name` of Kafka Connect and Debezium.
 
+use super::compat::promotes;
 use super::logical;
 use super::model::{Graph, NodeId, SchemaKind};
 use super::outline::prop;
@@ -61,7 +62,7 @@ pub(super) struct Misreading {
     pub(super) value: Option<String>,
 }
 
-/// A type that is no union.
+/// A type with the properties that give it a meaning.
 #[derive(Clone, Copy)]
 pub(super) struct AnnotatedType<'a> {
     pub(super) graph: &'a Graph,
@@ -75,6 +76,13 @@ impl<'a> AnnotatedType<'a> {
 
     fn primitive(self) -> Option<Primitive> {
         if let SchemaKind::Primitive(primitive) = self.graph.kind(self.id) { Some(*primitive) } else { None }
+    }
+
+    /// Returns the first branch of a union that can read a primitive type.
+    fn first_branch_for(self, written: Primitive) -> Option<Self> {
+        let SchemaKind::Union(branches) = self.graph.kind(self.id) else { return None };
+        let mut branches = branches.iter().map(|&id| Self { id, ..self });
+        branches.find(|branch| branch.primitive().is_some_and(|read| promotes(written, read)))
     }
 
     /// Readers ignore a logical type that is not valid for its type.
@@ -221,6 +229,24 @@ pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'
         return Some(Misreading { kind, effect, value: None });
     }
     find_lossy_conversion(reader, writer)
+}
+
+/// Java reads a `long` with the second branch of `["double", "long"]`, and fastavro with the first. `written` is the type `writer`,
+/// or one of its branches.
+pub(super) fn find_shadowed_branch(
+    reader: AnnotatedType<'_>,
+    writer: AnnotatedType<'_>,
+    written: AnnotatedType<'_>,
+) -> Option<Misreading> {
+    let primitive = written.primitive()?;
+    let first = reader.first_branch_for(primitive)?;
+    // If the writer's union has the same flaw, this change has not introduced it.
+    if writer.first_branch_for(primitive).is_some_and(|own| own.primitive() == first.primitive()) {
+        return None;
+    }
+    let misreading = find_lossy_conversion(first, written)?;
+    let effect = format!("{} by consumers that take the first matching branch, unlike Java", misreading.effect);
+    Some(Misreading { effect, ..misreading })
 }
 
 fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -> Option<Misreading> {

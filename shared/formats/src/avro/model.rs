@@ -119,6 +119,21 @@ impl Graph {
             .map(|(node, index)| (NodeId(u32::try_from(index).unwrap_or(u32::MAX)), node))
     }
 
+    /// Removes a property with this text from every type and field, and returns how many had it.
+    pub(super) fn remove_property(&mut self, name: &str, text: &str) -> usize {
+        let remove = |props: &mut Props| {
+            props.extract_if(.., |(key, value)| key == name && value.root().as_str() == Some(text)).count()
+        };
+        let mut count = 0;
+        for node in &mut self.nodes {
+            count += remove(&mut node.props);
+            if let SchemaKind::Record(record) = &mut node.kind {
+                count += record.fields.iter_mut().map(|field| remove(&mut field.props)).sum::<usize>();
+            }
+        }
+        count
+    }
+
     /// Replaces children by their targets, in the nodes from the one numbered `first` on.
     pub(super) fn replace_children(&mut self, first: usize, target: &HashMap<NodeId, NodeId>) {
         let resolve = |child: &mut NodeId| *child = target.get(child).copied().unwrap_or(*child);

@@ -91,6 +91,16 @@ impl AvroSchema {
         text::print(&self.inner.graph, self.inner.root, [])
     }
 
+    /// Returns the resolved schema without a property that has this text, and the number of places that had it.
+    pub(crate) fn without_property(&self, name: &str, value: &str) -> Result<(Self, usize), SchemaError> {
+        let mut graph = Graph::default();
+        let root = parse::read(&mut graph, &self.resolved(), Strictness::Existing)?;
+        let count = graph.remove_property(name, value);
+        let text = text::print(&graph, root, []);
+        let inner = Inner { graph, root, text, references: Arc::default(), known: Vec::new(), is_strict: false };
+        Ok((Self { inner: Arc::new(inner), strictness: Strictness::Existing }, count))
+    }
+
     /// Returns the resolved text for a reader that takes each name of a type as it is written: a name without a dot has no
     /// namespace. Avro's own syntax cannot always name such a type from within a namespace.
     pub fn with_full_names(&self) -> String {

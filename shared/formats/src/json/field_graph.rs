@@ -3,6 +3,7 @@
 use super::written::{Node, documents};
 use crate::cause::Site;
 use crate::field_graph::{FieldGraph, FieldNode, StrayPlace};
+use crate::json_tags::texts;
 use crate::json_text::Value;
 use crate::{NamedText, SchemaError};
 use std::collections::HashSet;
@@ -78,6 +79,9 @@ impl<'a> GraphBuilder<'a> {
                 field.types.push(field.full_name.clone());
                 self.add_object(&part, key, &field.full_name, &property.ancestors)?;
             }
+            if scalar_type(value).is_none() {
+                self.add_members(value, &field.full_name)?;
+            }
             self.search_skipped(&part, &field.full_name)?;
             parts.extend(parts_of(&part));
         }
@@ -102,6 +106,25 @@ impl<'a> GraphBuilder<'a> {
             self.spend(path.len() + properties.pointer.len() + size_of_val(ancestors))?;
             let ancestors = [ancestors, &[key]].concat();
             self.unread.push(Property { node: properties.child(name), parent: Some(path.to_owned()), name, ancestors });
+        }
+        Ok(())
+    }
+
+    fn add_members(&mut self, subschema: Value<'a>, path: &str) -> Result<(), SchemaError> {
+        let entries = |keyword| subschema.get(keyword).into_iter().flat_map(Value::members);
+        let declared: Vec<_> = entries("properties").map(|(name, _)| name.to_owned()).collect();
+        let required = subschema.get("required").map(texts).unwrap_or_default();
+        let allowing = entries("patternProperties").filter(|(_, schema)| schema.as_bool() != Some(false));
+        let patterns: Vec<_> = allowing.map(|(pattern, _)| pattern.to_owned()).collect();
+        self.spend(declared.iter().chain(&required).chain(&patterns).map(String::len).sum())?;
+        let members = self.graph.objects.entry(path.to_owned()).or_default();
+        members.declared.extend(declared);
+        members.required.extend(required);
+        members.patterns.extend(patterns);
+        members.is_closed |= subschema.as_bool() == Some(false);
+        if let Some(others) = subschema.get("additionalProperties").or(subschema.get("unevaluatedProperties")) {
+            members.is_closed |= others.as_bool() == Some(false);
+            members.describes_others |= others.members().next().is_some();
         }
         Ok(())
     }

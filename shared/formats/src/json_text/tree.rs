@@ -265,21 +265,22 @@ impl<'a> Value<'a> {
 
     /// The JSON pointer (RFC 6901) of the place `id` below this value; empty for the value itself.
     pub fn pointer_to(self, id: u32) -> String {
-        let mut stack = vec![(self, String::new())];
-        while let Some((value, path)) = stack.pop() {
+        // One path is shared, since a copy for each member would multiply the length of a long key.
+        let mut path = String::new();
+        let mut stack = vec![(self, 0, String::new())];
+        while let Some((value, parent_length, step)) = stack.pop() {
+            path.truncate(parent_length);
+            path.push_str(&step);
             if value.id == id {
                 return path;
             }
             // Ids ascend from children to parents: the place is not below a smaller id.
-            if value.id < id {
-                continue;
+            for (index, item) in value.items().enumerate().filter(|(_, item)| item.id >= id) {
+                stack.push((item, path.len(), format!("/{index}")));
             }
-            stack.extend(value.items().enumerate().map(|(index, item)| (item, format!("{path}/{index}"))));
-            stack.extend(
-                value
-                    .members()
-                    .map(|(key, item)| (item, format!("{path}/{}", key.replace('~', "~0").replace('/', "~1")))),
-            );
+            for (key, item) in value.members().filter(|(_, item)| item.id >= id) {
+                stack.push((item, path.len(), format!("/{}", key.replace('~', "~0").replace('/', "~1"))));
+            }
         }
         String::new()
     }

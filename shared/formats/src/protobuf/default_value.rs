@@ -1,4 +1,27 @@
-//! Whether the default of a field is a value of its type, as Java's runtime reads it.
+//! The default of a field, as Java's runtime reads it.
+
+/// The value of a field that is not set, whatever its spelling.
+#[derive(PartialEq)]
+pub(crate) enum DefaultValue<'a> {
+    Integer(i128),
+    FloatBits(u64),
+    Text(&'a str),
+}
+
+impl<'a> DefaultValue<'a> {
+    /// Reads the option `default` of a field with this scalar type.
+    pub(crate) fn of_scalar(scalar: &str, default: Option<&'a str>) -> Self {
+        let text = default.unwrap_or("0");
+        let value = match scalar {
+            "string" | "bytes" => None,
+            "bool" => Some(Self::Integer((text == "true").into())),
+            "float" => text.parse().ok().map(|value: f32| Self::FloatBits(value.to_bits().into())),
+            "double" => text.parse().ok().map(|value: f64| Self::FloatBits(value.to_bits())),
+            _ => parse_integer(text).map(Self::Integer),
+        };
+        value.unwrap_or(Self::Text(default.unwrap_or_default()))
+    }
+}
 
 /// Checks a default of a scalar type.
 ///

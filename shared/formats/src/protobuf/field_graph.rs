@@ -2,26 +2,25 @@
 
 use super::model::{Field, File, Label, Message, Type};
 use super::scope::Scope;
+use super::shared_file::Import;
 use super::symbols::join;
+use super::tags;
 use super::type_name::{self, TypeExpression};
-use super::{shared_file, tags};
+use crate::SchemaError;
 use crate::cause::Site;
 use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
-use crate::{NamedText, SchemaError};
 use std::collections::HashMap;
 
 /// The messages of all files by full name.
 type MessageIndex<'a> = HashMap<String, (&'a Message, Site)>;
 
-pub(crate) fn build(text: &str, references: &[NamedText]) -> Result<FieldGraph, SchemaError> {
-    let file = shared_file::read(text)?;
-    let imports: Vec<_> = references.iter().map(|import| shared_file::read(&import.text)).collect::<Result<_, _>>()?;
+pub(super) fn build(file: &File, imports: &[Import]) -> Result<FieldGraph, SchemaError> {
     let mut messages = MessageIndex::new();
-    index_messages(&file, None, &mut messages);
+    index_messages(file, None, &mut messages);
     let mut unread: Vec<String> = messages.keys().cloned().collect();
     unread.sort();
-    for (import, reference) in imports.iter().zip(references) {
-        index_messages(import, Some(&reference.name), &mut messages);
+    for import in imports {
+        index_messages(&import.file, Some(&import.name), &mut messages);
     }
     let package = file.package.as_deref().unwrap_or_default();
     let roots = file.types.iter().filter_map(Type::message).map(|message| join(package, &message.name)).collect();

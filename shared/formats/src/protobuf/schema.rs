@@ -163,6 +163,10 @@ impl ProtobufSchema {
         }
     }
 
+    pub(crate) fn field_graph(&self) -> Result<crate::field_graph::FieldGraph, SchemaError> {
+        super::field_graph::build(&self.inner.file, &self.inner.references)
+    }
+
     /// Adds the changes since `old` that harm records.
     pub(crate) fn find_losses(
         &self,

@@ -92,8 +92,8 @@ impl PairAnalysis<'_> {
         Causes { breaks, losses, has_unknown_symbols }
     }
 
-    /// Whether the reader is proven to read every record, although the check has found these differences.
-    pub fn reads_every_record(self, differences: &[Difference], budget: &mut Budget) -> bool {
+    /// Whether the reader reads every record, although the check has found these differences. `None` if that is undecided.
+    pub fn reads_every_record(self, differences: &[Difference], budget: &mut Budget) -> Option<bool> {
         use ProtobufDifferenceKind::{FieldNumericLabelChanged, OneofFieldRemoved, RequiredFieldRemoved};
         let may_be_harmless = |difference: &Difference| {
             matches!(
@@ -102,12 +102,19 @@ impl PairAnalysis<'_> {
                     | AnyDifferenceKind::Protobuf(FieldNumericLabelChanged | OneofFieldRemoved | RequiredFieldRemoved)
             )
         };
+        if !differences.iter().all(may_be_harmless) {
+            return Some(false);
+        }
         let mut harms = Vec::new();
-        differences.iter().all(may_be_harmless)
-            && self.find_harms(&OldNames::new(), budget, &mut harms).is_ok()
-            && harms
-                .iter()
-                .all(|harm| matches!(harm.loss_kind(), Some(LossKind::NumberNotReserved | LossKind::NumberReused)))
+        let mut is_decided = self.find_harms(&OldNames::new(), budget, &mut harms).is_ok();
+        for harm in harms {
+            match harm.loss_kind() {
+                Some(LossKind::NumberNotReserved | LossKind::NumberReused) => {}
+                Some(LossKind::Undecided) => is_decided = false,
+                _ => return Some(false),
+            }
+        }
+        is_decided.then_some(true)
     }
 
     /// The one analysis behind every report. It adds all that happens to records to `harms`, whatever the check says.

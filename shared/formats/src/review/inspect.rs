@@ -29,12 +29,12 @@ pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
 }
 
 impl FieldGraph {
-    /// Builds the graph. Fails if a reference is invalid, or if a JSON Schema has too many paths.
+    /// Builds the graph. Only JSON Schema needs `references`, and fails if it has too many paths.
     pub fn build(schema: &Schema, references: &[NamedText]) -> Result<Self, SchemaError> {
         match schema {
             Schema::Avro(schema) => avro::field_graph::build(&schema.resolved()),
             Schema::Json(schema) => json::field_graph::build(schema.text(), references),
-            Schema::Protobuf(schema) => protobuf::field_graph::build(schema.text(), references),
+            Schema::Protobuf(schema) => schema.field_graph(),
         }
     }
 }

@@ -1,10 +1,11 @@
 //! Why a lookup does not find a version, and what cures that.
 
-use super::spelling::{JAVA_STRING, is_of_java};
+use super::spelling::{JAVA_STRING, remove_java_strings};
 use super::{Change, first_changes, outline};
 use crate::cause::brief;
 use crate::{Schema, SchemaType};
 use registrar_model::Reference;
+use std::cmp::Ordering;
 
 const CHANGE_BYTES: usize = 1 << 20;
 const NAMED_CHANGES: usize = 3;
@@ -74,7 +75,9 @@ pub fn mismatch(
     }
     let (sent, stored) =
         if sent.schema_type() == SchemaType::Protobuf { (sent_normal, normal) } else { (sent, stored) };
-    let (Ok(new), Ok(old)) = (outline(sent), outline(stored)) else {
+    let (sent, sent_java_strings) = remove_java_strings(sent);
+    let (stored, stored_java_strings) = remove_java_strings(stored);
+    let (Ok(new), Ok(old)) = (outline(&sent), outline(&stored)) else {
         return found(usize::MAX, &format!("has another text; {REGISTER}"));
     };
     let changes = first_changes(&old, &new, CHANGE_BYTES);
@@ -84,18 +87,17 @@ pub fn mismatch(
             "differs only in spelling or order, and was not normalized; register the schema with --normalize, and set normalize.schemas=true in the producer",
         );
     }
-    by_changes(&changes.changes, changes.count, &setting)
+    by_changes(&changes.changes, changes.count, sent_java_strings.cmp(&stored_java_strings), &setting)
 }
 
-fn by_changes(changes: &[Change], count: usize, setting: &str) -> Mismatch {
-    let (java, others): (Vec<_>, Vec<_>) = changes.iter().partition(|one| is_of_java(one));
-    let is_sent_by_java = java.iter().any(|one| one.new.as_ref().is_some_and(|kind| kind.contains(JAVA_STRING)));
+/// `java_strings` says whether the request has [`JAVA_STRING`] in more places than the version.
+fn by_changes(changes: &[Change], count: usize, java_strings: Ordering, setting: &str) -> Mismatch {
     let are_all = |aspects: &[&str]| {
-        others.iter().all(|one| one.aspect.as_deref().is_some_and(|aspect| aspects.contains(&aspect)))
+        changes.iter().all(|one| one.aspect.as_deref().is_some_and(|aspect| aspects.contains(&aspect)))
     };
-    let text = match others.first().map(|first| brief(&first.path)) {
-        None if java.is_empty() => format!("has the same fields in another text; {REGISTER}"),
-        None if is_sent_by_java => {
+    let text = match changes.first().map(|first| brief(&first.path)) {
+        None if java_strings.is_eq() => format!("has the same fields in another text; {REGISTER}"),
+        None if java_strings.is_gt() => {
             format!("lacks only {JAVA_STRING}; set avro.remove.java.properties=true in the producer")
         }
         None => {
@@ -108,8 +110,7 @@ fn by_changes(changes: &[Change], count: usize, setting: &str) -> Mismatch {
             format!("has the fields of {path} in another order; use that order, or {REGISTER}")
         }
         Some(_) => {
-            let (mut named, count): (Vec<_>, _) =
-                (others.iter().take(NAMED_CHANGES).map(|one| clause(one)).collect(), count - java.len());
+            let mut named: Vec<_> = changes.iter().take(NAMED_CHANGES).map(clause).collect();
             named.extend((count > NAMED_CHANGES).then(|| format!("and makes {} more changes", count - NAMED_CHANGES)));
             return Mismatch {
                 distance: 2 + count,

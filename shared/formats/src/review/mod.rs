@@ -52,4 +52,6 @@ pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, ro
 pub use crate::likeness::Likeness;
 pub use file_paths::{PlacedDocument, document_paths, path_of_url, relative_to};
 pub use remedy::remedy;
+#[doc(hidden)]
+pub use spelling::remove_java_strings;
 pub use spelling::{JAVA_STRING, is_of_java, likeness};

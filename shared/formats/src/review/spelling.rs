@@ -1,8 +1,8 @@
 //! Whether a schema that a client has sent is a file in the client's own spelling.
 
 use super::changes::Change;
+use crate::Schema;
 use crate::likeness::Likeness;
-use crate::{Schema, SchemaType, Strictness, parse};
 
 /// Java's code generator adds this property to each string and map.
 pub const JAVA_STRING: &str = "avro.java.string";
@@ -22,17 +22,25 @@ pub fn likeness(sent: &Schema, file: &Schema) -> Likeness {
 
 fn plain_text(schema: &Schema) -> Option<String> {
     let plain = match schema {
-        // The printed text has no blanks, and within a string its quotes would be escaped.
-        Schema::Avro(avro) => {
-            let text = avro.resolved().replace(&format!(",\"{JAVA_STRING}\":\"String\""), "");
-            parse(SchemaType::Avro, &text, &[], Strictness::Existing).ok()?
-        }
+        Schema::Avro(avro) => Schema::Avro(avro.without_property(JAVA_STRING, "String").ok()?.0),
         other => other.clone(),
     };
     Some(plain.normalized().unwrap_or(plain).text().to_owned())
 }
 
-/// Whether a change only adds or removes [`JAVA_STRING`].
+/// Returns a schema without [`JAVA_STRING`], and the number of places that had it. A schema that cannot be resolved stays as it is.
+#[doc(hidden)]
+pub fn remove_java_strings(schema: &Schema) -> (Schema, usize) {
+    if let Schema::Avro(avro) = schema
+        && let Ok((plain, count @ 1..)) = avro.without_property(JAVA_STRING, "String")
+    {
+        return (Schema::Avro(plain), count);
+    }
+    (schema.clone(), 0)
+}
+
+/// Whether a change only adds or removes [`JAVA_STRING`]. It has only the printed types to go by, so prefer [`likeness`], which
+/// compares the schemas.
 pub fn is_of_java(change: &Change) -> bool {
     let property = format!("{JAVA_STRING}=\"String\"");
     let bare = |kind: &String| kind.replace(&format!("({property})"), "").replace(&format!("{property}, "), "");

@@ -7,6 +7,7 @@ use super::lint_rule::{Lint, LintRule};
 use super::pairing;
 use crate::declared_type::{Cardinality, TypeCategory};
 use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::protobuf::default_value::DefaultValue;
 
 /// The attribute of a field that lists the constants of its enum.
 pub(super) const CONSTANTS: &str = "constants";
@@ -24,12 +25,17 @@ pub(super) fn changes(old: &Outline, new: &Outline) -> Vec<Lint> {
         let message = format!("the package was {}; restore it", old.namespace.as_deref().unwrap_or("absent"));
         return vec![LintRule::PackageChanged.at("(file)".to_owned(), message)];
     }
+    let [old_enums, new_enums] = [old, new].map(first_constants);
+    let keeps_default = |before: &Declaration, after: &Declaration| {
+        attribute(before, "default") == attribute(after, "default")
+            || default_value(before, &old_enums) == default_value(after, &new_enums)
+    };
     for (before, after) in pairing::types(old, new).kept {
         found.extend(dropped_reservations(before, after));
         match after.category() {
             TypeCategory::Service => found.extend(calls(before, after)),
             TypeCategory::Enum => found.extend(first_value(before, after)),
-            _ => found.extend(fields(before, after)),
+            _ => found.extend(fields(before, after, keeps_default)),
         }
     }
     found
@@ -54,7 +60,26 @@ fn has_moved_enum(old: &Declaration, new: &Declaration) -> bool {
     has_same_names && before.split(' ').all(|constant| kept.contains(constant))
 }
 
-fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
+/// Returns the first constant of each enum of a file, by the enum's resolved name.
+fn first_constants(file: &Outline) -> BTreeMap<String, &str> {
+    let package = file.namespace.as_ref().map(|package| format!(".{package}")).unwrap_or_default();
+    let enums = file.types.iter().filter(|named| named.category() == TypeCategory::Enum);
+    enums.filter_map(|named| Some((format!("{package}.{}", named.head.name), &*named.fields.first()?.name))).collect()
+}
+
+fn default_value<'a>(field: &'a Declaration, first_constants: &BTreeMap<String, &'a str>) -> DefaultValue<'a> {
+    let default = attribute(field, "default");
+    match first_constants.get(field.unlabelled_type()) {
+        Some(&first) => DefaultValue::Text(default.unwrap_or(first)),
+        None => DefaultValue::of_scalar(&field.facts.plain_type, default),
+    }
+}
+
+fn fields(
+    old: &TypeOutline,
+    new: &TypeOutline,
+    keeps_default: impl Fn(&Declaration, &Declaration) -> bool,
+) -> Vec<Lint> {
     let mut before: BTreeMap<_, _> = old.fields.iter().map(|field| (field.number, field)).collect();
     let mut found = Vec::new();
     for field in &new.fields {
@@ -77,13 +102,13 @@ fn fields(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
         if !is_read_as(earlier, field) && !has_moved_enum(earlier, field) {
             report(LintRule::TypeChanged, format!("its type was {old_kind}; add a new field instead"));
         }
-        for (rule, name) in [(LintRule::DefaultChanged, "default"), (LintRule::OneofChanged, "oneof")] {
-            if attribute(earlier, name) != attribute(field, name) {
-                report(
-                    rule,
-                    format!("its {name} was {}; add a new field instead", attribute(earlier, name).unwrap_or("absent")),
-                );
-            }
+        let former =
+            |name| format!("its {name} was {}; add a new field instead", attribute(earlier, name).unwrap_or("absent"));
+        if !keeps_default(earlier, field) {
+            report(LintRule::DefaultChanged, former("default"));
+        }
+        if attribute(earlier, "oneof") != attribute(field, "oneof") {
+            report(LintRule::OneofChanged, former("oneof"));
         }
     }
     for removed in before.into_values().filter(|field| field.cardinality() == Cardinality::Required) {

@@ -229,3 +229,77 @@ fn a_change_too_deep_to_follow_is_undecided() {
         assert!(analyse(&["string", "null"].map(chain), Policy::Strict, 2_000_000).found[0].is_undecided());
     });
 }
+
+#[test]
+fn a_union_branch_that_comes_before_the_exact_one_can_lose_values() {
+    for (old, new, part) in [
+        (json!("long"), json!(["double", "long"]), "9007199254740992 by consumers that take the first"),
+        (json!(["null", "bytes"]), json!(["null", "string", "bytes"]), "first matching branch"),
+        (json!(["long", "float"]), json!(["float", "long"]), "first matching branch"),
+        (json!("long"), json!(["long", "double"]), ""),
+        (json!("int"), json!(["double", "int"]), ""),
+        (json!(["double", "long"]), json!(["null", "double", "long"]), ""),
+    ] {
+        expect(&[old, new].map(|kind| record(&json!([{"name": "a", "type": kind}]))), part);
+    }
+}
+
+#[test]
+fn the_first_constant_matters_only_to_a_field_that_falls_back_on_it() {
+    for (field, part) in [
+        ("optional E a = 1", "first constant"),
+        ("optional E a = 1 [default = A]", ""),
+        ("required E a = 1", ""),
+        ("repeated E a = 1", ""),
+    ] {
+        let user = format!("message M {{ {field}; }}");
+        let enums = ["enum E { A = 1; B = 2; }", "enum E { B = 2; A = 1; }"];
+        expect(&enums.map(|definition| proto(&user, definition)), part);
+        expect(&enums.map(|definition| proto(&format!("{user} {definition}"), "")), part);
+    }
+}
+
+#[test]
+fn lint_compares_protobuf_defaults_by_value() {
+    for (kind, old, same, other) in [
+        ("double", "[default = 1]", "1.0", "1.5"),
+        ("int32", "[default = 0x10]", "16", "10"),
+        ("int32", "", "0", "1"),
+        ("string", "", "''", "'0'"),
+        ("bool", "", "false", "true"),
+        ("E", "", "A", "B"),
+    ] {
+        let version = |option: &str| message(&format!("enum E {{ A = 1; B = 2; }} optional {kind} a = 1 {option};"));
+        let count = |value| lint_schemas(&[version(old)], &version(&format!("[default = {value}]"))).unwrap().len();
+        assert_eq!([same, other].map(count), [0, 1], "{kind}");
+    }
+}
+
+#[test]
+fn a_pattern_that_spells_out_its_matches_is_decided() {
+    let named = hidden(&json!({"properties": {"e": {"type": "string"}, "f": {"type": "string"}}}));
+    for (pattern, part) in [("^e$", ""), ("^(e|f)$", ""), ("^(e|g)$", "refuse"), ("^e|f$", "refuse"), ("^e", "refuse")]
+    {
+        expect(&[named.clone(), hidden(&json!({"patternProperties": {pattern: {"type": "string"}}}))], part);
+    }
+    let short = |length| hidden(&json!({"type": "string", "pattern": "^a", "maxLength": length}));
+    expect(&[short(1), hidden(&json!({"const": "a"}))], "");
+    expect(&[short(2), hidden(&json!({"const": "a"}))], "const");
+}
+
+#[test]
+fn the_budget_pays_for_the_names_in_losses() {
+    let long = "k".repeat(20_000);
+    let objects = ["string", "null"].map(|kind| {
+        let properties: Map<_, _> = (0..50).map(|index| (format!("p{index}"), json!({"type": kind}))).collect();
+        hidden(&json!({"properties": {&long: {"properties": properties}}}))
+    });
+    let records = [0, 500].map(|count| {
+        let fields: Vec<_> =
+            (0..count).map(|index| json!({"name": format!("f{index}"), "type": "int", "default": 0})).collect();
+        record(&json!([{"name": "a", "type": {"type": "record", "name": long, "fields": fields}}]))
+    });
+    for versions in [objects, records] {
+        assert_eq!(analyse(&versions, Policy::Lenient, 200_000).exceeded, Some(Exceeded::Steps(200_000)));
+    }
+}

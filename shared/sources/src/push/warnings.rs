@@ -118,7 +118,9 @@ impl Push<'_> {
             let unit = &self.graph.units[step.unit];
             step.is_unnormalized && !unit.is_copy && unit.settings.normalize.is_none()
         };
-        let files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
+        let mut files: Vec<_> = plan.iter().filter(is_affected).map(|step| &step.file).collect();
+        files.sort();
+        files.dedup();
         if self.is_push_command && !files.is_empty() {
             self.options.reporter.warn(&format!(
                 "producers with normalize.schemas=true do not find {}; set `normalize = true` for these files in registrar.toml to register the normalized form too",

@@ -3,19 +3,21 @@
 use super::finding::Finding;
 use super::history::History;
 use super::locate::locate;
-use crate::registered;
+use crate::registered::{self, HistoryDepth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient, Whole, calls};
-use registrar_explain::hazards::{Contract, Hazard, Rules, find_hazards, find_version_conflicts};
+use registrar_explain::hazards::{
+    Contract, Hazard, HazardKind, Rules, find_hazards, find_returned_fields, find_version_conflicts,
+};
 use registrar_model::SchemaType;
 use serde_json::{Value, json};
 
 /// A schema with the metadata and rules that hold for it.
 #[derive(Clone, Copy)]
-struct RuledSchema<'a> {
-    schema: &'a LinkedSchema,
-    rules: &'a Rules,
+pub(super) struct RuledSchema<'a> {
+    pub(super) schema: &'a LinkedSchema,
+    pub(super) rules: &'a Rules,
 }
 
 /// Returns the hazards of a file as warnings, by the rules of `registrar.toml` before and after the change.
@@ -35,7 +37,28 @@ pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error
         Err(error) => return Ok(vec![Finding { is_warning: true, ..Finding::new("NOT_CHECKED", error.message) }]),
     };
     let subjects: Vec<_> = history.subjects.iter().map(String::as_str).collect();
-    Ok(into_warnings(compare(&subjects, old, RuledSchema { schema: new, rules: &rules })?, new))
+    let ruled = RuledSchema { schema: new, rules: &rules };
+    let mut hazards = compare(&subjects, old, ruled)?;
+    if let Some(old) = old.filter(|old| old.rules.has_field_encryption()) {
+        hazards.extend(compare_with_older(history.older.iter().chain(&history.earlier), old, ruled)?);
+        hazards.extend(check_dropped_settings(old.rules, &history.settings));
+    }
+    Ok(into_warnings(hazards, new))
+}
+
+/// A version inherits what `registrar.toml` no longer names, so encryption goes on where the files no longer show it.
+fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
+    let had_tags = old.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());
+    let key = match (&new.rules, &new.metadata) {
+        (None, _) => "rules",
+        (_, None) if had_tags => "metadata",
+        _ => return None,
+    };
+    let message = format!(
+        "New versions inherit the {key} that registrar.toml no longer has, so from now on only a command that asks the \
+         registry can notice that an encryption ends; keep `{key}` in registrar.toml."
+    );
+    Some(Hazard::of_schema(HazardKind::RulesUnchecked, message))
 }
 
 /// Returns the hazards of a schema as warnings, against the latest version of a subject.
@@ -50,13 +73,20 @@ pub async fn find_subject_hazards(
     let config = registered::config(client, subject).await?;
     let rules = effective_rules(&settings.complete(json!({})), old, &config)?;
     let mut hazards = compare(&[subject], old, RuledSchema { schema: new, rules: &rules })?;
+    if let Some(old) = old.filter(|old| old.rules.has_field_encryption()) {
+        let versions = registered::versions(client, subject, HistoryDepth::Live).await?;
+        hazards.extend(compare_with_older(versions.iter(), old, RuledSchema { schema: new, rules: &rules })?);
+    }
     if new.own.schema_type == SchemaType::Avro {
         hazards.extend(find_version_conflicts(&client.typed(), subject, &new.registered).await?);
     }
     Ok(into_warnings(hazards, new))
 }
 
-async fn read_latest(client: &RegistryClient, subject: &str) -> Result<Option<(LinkedSchema, Rules)>, Error> {
+pub(super) async fn read_latest(
+    client: &RegistryClient,
+    subject: &str,
+) -> Result<Option<(LinkedSchema, Rules)>, Error> {
     let Some(latest) = registered::latest(client, subject).await? else { return Ok(None) };
     let Whole { typed, json } = client.schema(calls::version(subject, latest.version).read_as()).await?;
     let label = format!("subject:{subject}@{}", latest.version);
@@ -64,12 +94,16 @@ async fn read_latest(client: &RegistryClient, subject: &str) -> Result<Option<(L
     Ok(Some((registered::linked(client, typed, label).await?, rules)))
 }
 
-fn effective_rules(given: &Value, old: Option<RuledSchema<'_>>, config: &Value) -> Result<Rules, Error> {
+pub(super) fn effective_rules(given: &Value, old: Option<RuledSchema<'_>>, config: &Value) -> Result<Rules, Error> {
     let rules = Rules::from_json(given).and_then(|rules| rules.effective(old.map(|old| old.rules), config));
     rules.map_err(|error| format!("the metadata and rules cannot be read, so they are not checked: {error}").into())
 }
 
-fn compare(subjects: &[&str], old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<Hazard>, Error> {
+pub(super) fn compare(
+    subjects: &[&str],
+    old: Option<RuledSchema<'_>>,
+    new: RuledSchema<'_>,
+) -> Result<Vec<Hazard>, Error> {
     // An invalid schema has a report of its own.
     let Ok(parsed) = new.schema.parsed() else { return Ok(Vec::new()) };
     let new_version = new.schema.version(parsed);
@@ -86,6 +120,25 @@ fn compare(subjects: &[&str], old: Option<RuledSchema<'_>>, new: RuledSchema<'_>
         hazards.extend(further);
     }
     Ok(hazards)
+}
+
+/// Reads the tags of all `versions` under the rules of the latest.
+fn compare_with_older<'a>(
+    versions: impl Iterator<Item = &'a LinkedSchema>,
+    latest: RuledSchema<'_>,
+    new: RuledSchema<'_>,
+) -> Result<Vec<Hazard>, Error> {
+    let parse = |schema: &LinkedSchema| schema.parsed().map(|parsed| schema.version(parsed));
+    // No record was written with an invalid schema.
+    let older: Vec<_> = versions.filter(|version| !version.has_texts_of(latest.schema)).flat_map(parse).collect();
+    let Ok(new_version) = parse(new.schema) else { return Ok(Vec::new()) };
+    if older.is_empty() {
+        return Ok(Vec::new());
+    }
+    let older: Vec<_> = older.iter().map(|version| Contract::from(version).with_rules(latest.rules)).collect();
+    let latest_version = parse(latest.schema)?;
+    let latest = Contract::from(&latest_version).with_rules(latest.rules);
+    Ok(find_returned_fields(&older, latest, Contract::from(&new_version).with_rules(new.rules)))
 }
 
 fn into_warnings(hazards: Vec<Hazard>, schema: &LinkedSchema) -> Vec<Finding> {

@@ -49,6 +49,13 @@ struct Neighbours<'a> {
 impl Linter<'_> {
     /// Returns a report for each file.
     pub fn lint_files(&self, histories: Histories) -> Result<Vec<SchemaReport>, Error> {
+        let is_uncompared = |history: &History| history.settings.version.is_some() && history.earlier.is_empty();
+        if !self.has_revision && histories.all.iter().any(is_uncompared) {
+            self.review.reporter.warn(
+                "files that are versions of one subject are not compared with each other; to find the losses of new ones, run \
+                 `registrar lint --git main`",
+            );
+        }
         let moves = find_type_moves(&histories);
         let linted: HashSet<_> = histories.all.iter().map(|history| history.new.own.path().as_os_str()).collect();
         let mut reports = Vec::new();

@@ -17,6 +17,7 @@ mod report;
 mod revision;
 mod subject;
 mod subject_match;
+mod successive;
 mod verdict;
 
 pub(crate) use finding::merge_causes;
@@ -34,4 +35,5 @@ pub use report::{SchemaReport, SchemaResult};
 pub use revision::Revision;
 pub use subject::SubjectCheck;
 pub(crate) use subject::{is_incompatible, level_in};
+pub use successive::SuccessiveVersions;
 pub use verdict::Review;

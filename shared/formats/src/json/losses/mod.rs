@@ -24,6 +24,7 @@ use crate::{Budget, Exceeded};
 use formula::{Constraint, Formulas, Keyword, Literal};
 use registrar_model::Policy;
 use solver::{Solver, Violation};
+use std::cell::LazyCell;
 use std::collections::HashSet;
 
 const MAX_SEARCHES: usize = 200;
@@ -44,16 +45,26 @@ pub(super) fn find(
     formulas.classify(budget)?;
     let describer = Describer { formulas: &formulas, reader, writer, direction };
     let mut solver = Solver::new(&formulas, policy, budget);
+    let document_bytes: LazyCell<usize, _> = LazyCell::new(|| {
+        let documents = reader.documents.iter().chain(writer.documents.iter());
+        documents.map(|document| document.root().to_text(KeyOrder::Kept).len()).sum()
+    });
     let mut names = HashSet::new();
     for _ in 0..MAX_SEARCHES {
         let problem = vec![Literal::holding(writer_root), Literal::failing(formulas.reader_root)];
         let Some(witness) = solver.find_value(problem)? else { return Ok(()) };
         let Some(violation) = witness.violation else { break };
         solver.exclude(violation.term);
-        if names.insert(dotted(&violation.route)) {
-            losses.push(describer.describe(violation, witness.is_uncertain));
-            // Finding a pointer walks the document.
+        let name = dotted(&violation.route);
+        solver.budget.spend_reading(name.len())?;
+        if names.insert(name) {
+            let loss = describer.describe(violation, witness.is_uncertain);
+            let kept_bytes = loss.name.len() + loss.site.owner.len();
+            losses.push(loss);
+            solver.budget.spend_reading(kept_bytes)?;
+            // Finding a pointer and quoting a keyword can each walk the whole document.
             solver.budget.spend(formulas.terms.len())?;
+            solver.budget.spend_copying(*document_bytes)?;
         }
     }
     losses.push(Cause::undecided("the schema has further changes of validating keywords"));

@@ -107,6 +107,7 @@ impl<'a> Solver<'_, 'a> {
 
     fn find_member(&mut self, demands: &ObjectDemands<'a>, name: &'a str, mut literals: Vec<Literal>) -> Solution {
         let formulas = self.formulas;
+        self.budget.spend_copying(name.len())?;
         for atom in &demands.by_name[name] {
             literals.extend(formulas.terms[atom.term].operands.iter().map(|&term| Literal { term, holds: atom.holds }));
         }

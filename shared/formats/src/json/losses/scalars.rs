@@ -34,12 +34,34 @@ impl RangeEnd {
     }
 }
 
+fn is_literal(letter: char) -> bool {
+    letter.is_ascii_alphanumeric() || "-_:/@ ".contains(letter)
+}
+
+/// Returns all strings below a length that can match a pattern, if the pattern spells them out as `^a$` and `^(a|b)$` do.
+fn list_matches(pattern: &str, too_long: usize) -> Option<Vec<Scalar<'_>>> {
+    let (prefix, _) = literal_prefix(pattern);
+    if prefix.len() + 1 >= too_long {
+        return Some(vec![Scalar::Text(prefix)]);
+    }
+    let body = pattern.strip_prefix('^')?.strip_suffix('$')?;
+    let group = body.strip_prefix("(?:").or(body.strip_prefix('(')).and_then(|group| group.strip_suffix(')'));
+    let choices = group.map_or_else(|| vec![body], |group| group.split('|').collect());
+    choices.into_iter().map(|choice| choice.chars().all(is_literal).then_some(Scalar::Text(choice))).collect()
+}
+
+impl<'a> Sought<'a> {
+    fn admits(&self, value: &Scalar<'a>) -> bool {
+        !matches!((self, value), (Self::NameOtherThan(names), Scalar::Text(name)) if names.contains(name))
+    }
+}
+
 /// Returns the text with which every match of a pattern begins, and whether the pattern demands no more than that.
 fn literal_prefix(pattern: &str) -> (&str, bool) {
     let Some(body) = pattern.strip_prefix('^').filter(|body| !body.contains('|')) else {
         return ("", matches!(pattern, "" | ".*"));
     };
-    let rest = body.trim_start_matches(|letter: char| letter.is_ascii_alphanumeric() || "-_:/@ ".contains(letter));
+    let rest = body.trim_start_matches(is_literal);
     let optional = usize::from(rest.starts_with(['?', '*', '{']));
     (&body[..(body.len() - rest.len()).saturating_sub(optional)], matches!(rest, "" | ".*"))
 }
@@ -56,11 +78,7 @@ impl<'a> Solver<'_, 'a> {
         });
         if let Some(values) = lists.min_by_key(|values| values.len()) {
             self.budget.spend(values.len())?;
-            let is_sought = |value: &&Scalar<'a>| match (sought, value) {
-                (Sought::NameOtherThan(names), Scalar::Text(name)) => !names.contains(name),
-                _ => true,
-            };
-            return self.try_values(values.iter().filter(is_sought), types, atoms);
+            return self.try_values(values.iter().filter(|value| sought.admits(value)), types, atoms);
         }
         let mut witness =
             self.try_values(&[Scalar::Null, Scalar::Boolean(false), Scalar::Boolean(true)], types, atoms)?;
@@ -70,7 +88,7 @@ impl<'a> Solver<'_, 'a> {
             }
         }
         if witness.is_none() && types & STRING != 0 {
-            witness = self.find_string(atoms)?;
+            witness = self.find_string(sought, atoms)?;
         }
         Ok(witness)
     }
@@ -196,7 +214,7 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(Witness::uncertain_if(is_uncertain)))
     }
 
-    fn find_string(&mut self, atoms: &[Literal]) -> Solution {
+    fn find_string(&mut self, sought: &Sought<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let sizes = self.sizes(STRING, atoms);
         if sizes.is_empty() {
@@ -204,6 +222,13 @@ impl<'a> Solver<'_, 'a> {
         }
         if sizes == (0..1) {
             return self.try_values([&Scalar::Text("")], STRING, atoms);
+        }
+        for &atom in atoms.iter().filter(|atom| atom.holds) {
+            if let Constraint::Pattern(pattern) = *formulas.constraint(atom)
+                && let Some(values) = list_matches(pattern, sizes.end)
+            {
+                return self.try_values(values.iter().filter(|value| sought.admits(value)), STRING, atoms);
+            }
         }
         let is_syntax =
             |atom: &Literal| matches!(formulas.constraint(*atom), Constraint::Pattern(_) | Constraint::Format(_));
@@ -223,7 +248,7 @@ impl<'a> Solver<'_, 'a> {
         let may_be_implied =
             |known: Literal, other: Literal| match (formulas.constraint(known), formulas.constraint(other)) {
                 (Constraint::Format(_), Constraint::Format(_)) | (_, Constraint::Type(_)) => false,
-                _ => !other.holds,
+                (known, demand) => !other.holds && implied_truth(known, demand) != Some(false),
             };
         let is_uncertain = met.iter().any(|&known| {
             formulas.constraint(known) != formulas.constraint(met[0])

@@ -52,14 +52,13 @@ impl TypePair<'_, '_> {
                 }
             }
         }
-        losses.extend(self.first_constant_change(new, old));
         Ok(losses)
     }
 
     /// The first constant of an enum is the value of a field that is not set.
-    fn first_constant_change(self, new: &Enum, old: &Enum) -> Option<Cause> {
-        let after = new.constants.first()?;
-        let before = old.constants.first()?;
+    pub(super) fn first_constant_change(self) -> Option<Cause> {
+        let after = self.new.definition.as_enum()?.constants.first()?;
+        let before = self.old.definition.as_enum()?.constants.first()?;
         // An open enum begins with zero, although normalizing sorts negative constants before it.
         let default = |is_closed, first| if is_closed { first } else { 0 };
         if default(self.new.is_closed, after.number) == default(self.old.is_closed, before.number)

@@ -4,7 +4,7 @@ use super::types::{FieldType, NamedType, ValueType};
 use super::{PairName, TypePair};
 use crate::cause::{Cause, Step, brief};
 use crate::loss_kind::LossKind;
-use crate::protobuf::default_value::parse_integer;
+use crate::protobuf::default_value::{DefaultValue, parse_integer};
 use crate::protobuf::model::{Field, Label, Message};
 use crate::protobuf::outline::labelled;
 use crate::protobuf::scope::Scope;
@@ -22,14 +22,6 @@ fn fields_by_number(message: &Message) -> FieldsByNumber<'_> {
 struct TypedField<'a> {
     field: &'a Field,
     resolved: FieldType<'a>,
-}
-
-/// The value of a field that is not set, whatever its spelling.
-#[derive(PartialEq)]
-enum DefaultValue<'a> {
-    Integer(i128),
-    FloatBits(u64),
-    Text(&'a str),
 }
 
 impl TypedField<'_> {
@@ -51,25 +43,17 @@ impl TypedField<'_> {
     }
 
     fn default_value(&self) -> DefaultValue<'_> {
+        if let ValueType::Scalar(scalar) = &self.resolved.value {
+            return DefaultValue::of_scalar(scalar, self.field.default.as_deref());
+        }
         let text = self.default_text();
-        let value = match &self.resolved.value {
-            ValueType::Scalar("string" | "bytes") => None,
-            ValueType::Scalar("bool") => Some(DefaultValue::Integer((text == "true").into())),
-            ValueType::Scalar("float") => {
-                text.parse().ok().map(|value: f32| DefaultValue::FloatBits(value.to_bits().into()))
-            }
-            ValueType::Scalar("double") => text.parse().ok().map(|value: f64| DefaultValue::FloatBits(value.to_bits())),
-            other => {
-                let constant = other
-                    .as_enum()
-                    .and_then(|definition| definition.constants.iter().find(|constant| constant.name == text));
-                constant
-                    .map(|constant| constant.number.into())
-                    .or_else(|| parse_integer(text))
-                    .map(DefaultValue::Integer)
-            }
-        };
-        value.unwrap_or(DefaultValue::Text(text))
+        let mut constants = self.resolved.value.as_enum().into_iter().flat_map(|definition| &definition.constants);
+        let number = constants.find(|constant| constant.name == text).map(|constant| constant.number.into());
+        number.or_else(|| parse_integer(text)).map_or(DefaultValue::Text(text), DefaultValue::Integer)
+    }
+
+    fn can_be_unset(&self) -> bool {
+        self.field.label != Some(Label::Required) && !self.is_repeated()
     }
 }
 
@@ -113,7 +97,10 @@ impl<'a> TypePair<'_, 'a> {
             let Some(resolved) = self.search.old.field_type(&old_scope, &before.type_name) else { continue };
             let before = TypedField { field: before, resolved };
             let (reader, writer) = direction.arrange(&after, &before);
-            losses.extend(FieldPair { owners: self, reader, writer }.compare(inner, budget)?);
+            let loss = FieldPair { owners: self, reader, writer }.compare(inner, budget)?;
+            // Many fields can repeat a long name of their enum.
+            budget.spend_reading(loss.as_ref().map_or(0, |loss| loss.sentence.len()))?;
+            losses.extend(loss);
         }
         for field in
             read.values().filter(|field| field.label == Some(Label::Required) && !written.contains_key(&field.tag))
@@ -176,7 +163,7 @@ impl<'a> FieldPair<'_, 'a> {
             }
             (ValueType::Named(new), ValueType::Named(old)) => {
                 inner.extend(search.name_pair(new, old));
-                None
+                self.first_constant_change(new, old)
             }
             _ => self.unfit_value(),
         };
@@ -216,13 +203,25 @@ impl<'a> FieldPair<'_, 'a> {
         Some(loss)
     }
 
+    fn defaults_to_first_constant(self) -> bool {
+        let sides = [self.reader, self.writer];
+        sides.iter().all(|side| side.field.default.is_none() && side.resolved.value.as_enum().is_some())
+    }
+
+    /// The order of an enum's constants matters only to a field that can fall back on the first.
+    fn first_constant_change(self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Cause> {
+        if !self.defaults_to_first_constant() || !self.writer.can_be_unset() {
+            return None;
+        }
+        TypePair { search: self.owners.search, new, old }.first_constant_change()
+    }
+
     fn default_change(self) -> Option<Cause> {
         let (new, old) = self.owners.search.direction.arrange(self.reader, self.writer);
-        // The comparison of the two enums reports another first constant.
-        let is_left_to_enums =
-            [new, old].iter().all(|side| side.field.default.is_none() && side.resolved.value.as_enum().is_some());
-        let has_no_default = self.writer.field.label == Some(Label::Required) || self.writer.is_repeated();
-        if is_left_to_enums || has_no_default || new.default_value() == old.default_value() {
+        if self.defaults_to_first_constant()
+            || !self.writer.can_be_unset()
+            || new.default_value() == old.default_value()
+        {
             return None;
         }
         let [after, before] = [new, old].map(|side| brief(side.default_text()));
@@ -254,7 +253,9 @@ impl<'a> FieldPair<'_, 'a> {
         budget: &mut Budget,
     ) -> Result<Option<Cause>, Exceeded> {
         let Some((after, before)) = new.definition.as_enum().zip(old.definition.as_enum()) else { return Ok(None) };
-        let losses = TypePair { search: self.owners.search, new, old }.compare_enums(after, before, budget)?;
+        let mut losses = TypePair { search: self.owners.search, new, old }.compare_enums(after, before, budget)?;
+        losses.extend(self.first_constant_change(new, old));
+        budget.spend_copying(losses.iter().map(|loss| loss.sentence.len()).sum())?;
         // The first constant usually means "not set" in both, so a later one is the better example.
         let by_kind = losses.iter().filter_map(|loss| Some((loss.loss_kind()?, loss)));
         let worst =
