@@ -42,16 +42,21 @@ impl Diff {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let search = self.sources.search(self.new.path().or(self.old.path()), &[])?;
         let old = self.sources.load(&search, &self.old).await?;
-        let new = self.sources.load(&search, &self.new).await?;
-        old.check_comparable(&new)?;
+        let new_set = self.sources.load(&search, &self.new).await?;
+        old.check_comparable(&new_set)?;
         let old = old.schemas();
-        let new = new.schemas();
+        let new = new_set.schemas();
         let mut values = Vec::new();
         let mut text = Vec::new();
         for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
             let old = old.get(key).copied();
             let new = new.get(key).copied();
             let mut found = between(old, new)?;
+            if old.is_none()
+                && let Some(previous) = new_set.previous_version(key)
+            {
+                found.extend(between(Some(previous), new)?);
+            }
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()
             {

@@ -34,6 +34,7 @@ impl Init {
         }
         let path = self.folder.join(PROJECT_FILE);
         file.write(&path, &Terminal::Normal)?;
-        write_out(format!("wrote {} for {} schemas\n", path.display(), file.schema_count).as_bytes())
+        let noun = if file.schema_count == 1 { "schema" } else { "schemas" };
+        write_out(format!("wrote {} for {} {noun}\n", path.display(), file.schema_count).as_bytes())
     }
 }

@@ -3,7 +3,7 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::output::{lines, table};
+use crate::output::{lines, note, table};
 use crate::sources::{SubjectName, VersionName, parse_version};
 use crate::terminal::Terminal;
 use clap::Args;
@@ -48,7 +48,11 @@ impl Pull {
             pull.add(&subject.to_string(), &version.to_string()).await?;
         }
         let files = pull.write(&self.to, self.replace).await?;
-        let rows: Vec<_> = files.iter().map(|one| [lines([&one.file]), lines([&one.source])]).collect();
+        let mut rows = Vec::new();
+        for file in &files {
+            let sources = std::iter::once(&file.source).chain(&file.further_sources);
+            rows.extend(sources.map(|source| [lines([&file.file]), lines([source])]));
+        }
         self.server.output.show(&json!(files), &table(&rows))
     }
 
@@ -90,6 +94,14 @@ async fn expanded(
         let mut names =
             client.list(calls::subjects().with_each("subjectPrefix", glob.0.starts_with(':').then_some(":*:"))).await?;
         let is_name = names.contains(&glob.0);
+        let everywhere = SubjectGlob(format!(":*:{}", glob.0));
+        let is_elsewhere = |name: &&String| name.starts_with(":.") && everywhere.matches(&Subject::parse(name));
+        if let Some(name) = names.iter().find(is_elsewhere) {
+            note(&format!(
+                "{subject} leaves out other contexts, as in {name}; the pattern {} covers all",
+                everywhere.0
+            ));
+        }
         names.retain(|name| if is_name { *name == glob.0 } else { glob.matches(&Subject::parse(name)) });
         if names.is_empty() {
             return Err(Exit::NotFound.because(format!("{subject} matches no subject")));

@@ -1,11 +1,15 @@
 //! Says which files `registrar.toml` keeps out of a command, so that none drops out of CI unseen.
 
+mod changes;
+
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
 use crate::search::FileSearch;
 use crate::tree::{FileTree, relative};
+use crate::versions::{has_version_number, is_version_alias};
 use registrar_client::{Error, Reporter};
 use std::collections::{BTreeMap, HashSet};
+use std::path::{Path, PathBuf};
 
 /// Joins the first few names, and counts the rest.
 pub(crate) fn name_some(names: &[impl AsRef<str>]) -> String {
@@ -15,6 +19,44 @@ pub(crate) fn name_some(names: &[impl AsRef<str>]) -> String {
 }
 
 impl FileSearch {
+    /// Returns the key of `registrar.toml` that leaves a file out, if one does.
+    fn find_omitting_key(&self, file: &Path, top: &Path) -> Option<&'static str> {
+        let project = &self.project;
+        if project.configured_exclusion(file, top).is_some() {
+            return Some("exclude");
+        }
+        let mut folders = project.roots().iter().chain(project.include());
+        if project.roots().is_empty() || folders.any(|folder| file.starts_with(folder)) { None } else { Some("roots") }
+    }
+
+    fn find_series_folders<'a>(&self, files: &'a [PathBuf], top: &Path) -> HashSet<&'a Path> {
+        files
+            .iter()
+            .filter(|file| self.project.version_of(file, top).is_some())
+            .filter_map(|file| file.parent())
+            .collect()
+    }
+
+    /// Warns of files such as `1.1.0-rc1.json` and `current.json` beside numbered versions.
+    fn warn_of_unnumbered_versions(&self, files: &[PathBuf], top: &Path, reporter: &dyn Reporter) {
+        let folders = self.find_series_folders(files, top);
+        let is_unnumbered = |file: &&PathBuf| {
+            file.parent().is_some_and(|folder| folders.contains(folder))
+                && Syntax::of(file).is_some()
+                && (is_version_alias(file)
+                    || has_version_number(&file.file_name().unwrap_or_default().to_string_lossy()))
+                && self.project.rule(file, top).is_none_or(|rule| !rule.versions && !rule.gives_subjects())
+                && self.find_omitting_key(file, top).is_none()
+        };
+        let names: Vec<_> = files.iter().filter(is_unnumbered).map(|file| relative(file, top)).collect();
+        if !names.is_empty() {
+            reporter.warn(&format!(
+                "not compared with the numbered versions in the same folder: {}; name such a file like those, or add it to `exclude` in {PROJECT_FILE}",
+                name_some(&names)
+            ));
+        }
+    }
+
     /// Counts the excluded files, and warns of each rule that has no effect because its files are not read.
     pub fn report_exclusions(&self, reporter: &dyn Reporter) -> Result<(), Error> {
         let project = &self.project;
@@ -26,24 +68,23 @@ impl FileSearch {
         let mut used_rules = HashSet::new();
         let mut unread_by_rule = BTreeMap::<_, Vec<_>>::new();
         let mut singled_out = Vec::new();
-        for file in FileTree::Disk.files_below(top)? {
+        let files = FileTree::Disk.files_below(top)?;
+        self.warn_of_unnumbered_versions(&files, top, reporter);
+        for file in files {
             if Syntax::of(&file).is_none() && project.language_of(&file, top).is_none() {
                 continue;
             }
             let exclusion = project.configured_exclusion(&file, top);
             excluded += usize::from(exclusion.is_some());
             let Some(rule) = project.rule(&file, top) else { continue };
-            let mut folders = project.roots().iter().chain(project.include());
-            let is_in_roots = project.roots().is_empty() || folders.any(|folder| file.starts_with(folder));
             let pattern = rule.files.to_string();
-            if exclusion.is_none() && is_in_roots {
+            let Some(key) = self.find_omitting_key(&file, top) else {
                 used_rules.insert(pattern);
                 continue;
-            }
+            };
             if rule.gives_subjects() && !rule.versions && exclusion.is_some_and(|glob| glob.spells_out(&file)) {
                 singled_out.push((pattern.clone(), relative(&file, top)));
             }
-            let key = if exclusion.is_some() { "exclude" } else { "roots" };
             unread_by_rule.entry((pattern, key)).or_default().push(relative(&file, top));
         }
         for ((_, key), files) in unread_by_rule.iter().filter(|((pattern, _), _)| !used_rules.contains(pattern)) {

@@ -194,8 +194,27 @@ impl Repository {
         Ok(content)
     }
 
+    /// Returns the tracked files that differ between a revision and the work tree.
+    pub(crate) fn list_edited_files(&self, revision: &str) -> Result<BTreeSet<PathBuf>, Error> {
+        if self.is_unborn(revision) {
+            return Ok(BTreeSet::new());
+        }
+        let revision = self.resolve(revision)?;
+        let names =
+            output(&self.top, &["diff", "--name-only", "--no-renames", "-z", "--end-of-options", &revision, "--"])?;
+        Ok(names
+            .split(|&byte| byte == 0)
+            .filter(|name| !name.is_empty())
+            .map(|name| self.top.join(path_of(name)))
+            .collect())
+    }
+
+    pub(crate) fn is_shallow(&self) -> Result<bool, Error> {
+        Ok(git(&self.top, &["rev-parse", "--is-shallow-repository"])?.trim() == "true")
+    }
+
     pub(crate) fn check_not_shallow(&self) -> Result<(), Error> {
-        if git(&self.top, &["rev-parse", "--is-shallow-repository"])?.trim() == "true" {
+        if self.is_shallow()? {
             return Err(
                 ErrorKind::Usage.because("a shallow clone lacks the earlier versions; run `git fetch --unshallow`")
             );

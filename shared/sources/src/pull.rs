@@ -1,10 +1,13 @@
 //! Registered schemas with their references as files that other tools can use.
 
+mod levels;
+mod names;
+mod refresh;
 pub(crate) mod rules;
 
 use crate::bundle::bundle_documents;
 use crate::input::Syntax;
-use crate::push::compare_spelling;
+use crate::push::{VERSION_PROPERTY, compare_spelling};
 use crate::registered;
 use crate::text::{LinkedSchema, SchemaText};
 use crate::tree::{real_path, relative, with_slashes};
@@ -17,6 +20,7 @@ use registrar_formats::{NamedText, Schema, Strictness, parse};
 use registrar_model::{Reference, SchemaType, Subject};
 use rules::Destination;
 use serde::Serialize;
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::fs;
 use std::io::Write;
@@ -31,8 +35,17 @@ const MAX_FILES: usize = 10_000;
 pub struct PulledFile {
     /// Its path in the folder.
     pub file: String,
-    /// Its subject and version, or `built in`.
+    /// Its subject and version, `built in`, or `rules` for `registrar.toml`.
     pub source: String,
+    /// The versions of further subjects that have the same file.
+    #[serde(rename = "furtherSources", skip_serializing_if = "Vec::is_empty")]
+    pub further_sources: Vec<String>,
+    /// Whether the project has it already, with these subjects.
+    #[serde(skip)]
+    is_of_project: bool,
+    /// Whether it stays as it is on the disk.
+    #[serde(skip)]
+    is_kept: bool,
     #[serde(skip)]
     text: String,
     #[serde(skip)]
@@ -65,6 +78,8 @@ pub struct Pull<'a> {
     files: BTreeMap<PathBuf, PulledFile>,
     asked: Vec<RequestedSchema>,
     is_tree: bool,
+    /// Whether the user has named a version, which is then no update of the project.
+    has_numbered_version: bool,
 }
 
 /// A schema that the user has named, with all that it refers to.
@@ -84,7 +99,7 @@ struct RequiredFile {
 impl RequestedSchema {
     /// Gives each file its path. So far an import has the name of its reference.
     fn placed(language: SchemaType, mut own: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
-        own.file = with_extension(&Subject::parse(&own.subject).name().replace(':', "_"), language);
+        own.file = with_extension(&names::make_safe_path(Subject::parse(&own.subject).name()), language);
         check_inside(Path::new(&own.file), &own.source)?;
         let mut needed = Vec::new();
         if language == SchemaType::Json {
@@ -131,6 +146,12 @@ fn with_extension(name: &str, language: SchemaType) -> String {
     if Syntax::of(Path::new(name)) == Some(syntax) { name.into() } else { format!("{name}.{extension}") }
 }
 
+/// A registry adds a property of its own to a text that is registered a second time.
+fn has_authored_metadata(metadata: &Value) -> bool {
+    !metadata.is_null()
+        && *metadata != json!({"properties": {VERSION_PROPERTY: metadata["properties"][VERSION_PROPERTY]}})
+}
+
 /// Refuses what could lead out of the folder on any system, and hidden names such as `.git`.
 fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
     let is_plain = |part: Component<'_>| {
@@ -152,11 +173,12 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
 impl<'a> Pull<'a> {
     /// Nothing is called yet. With `is_tree`, the files are meant to be pushed again, so each subject gets one file and a rule.
     pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
-        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree }
+        Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree, has_numbered_version: false }
     }
 
     /// Reads a version, or `latest`, with all that it refers to.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
+        self.has_numbered_version |= version != "latest";
         let mut waiting = vec![(None, Subject::parse(subject), version.to_owned())];
         let mut found = Vec::new();
         let mut seen = HashSet::new();
@@ -178,7 +200,7 @@ impl<'a> Pull<'a> {
                 .map_err(Error::from)
                 .map_err(|why| why.kind.because(format!("{subject}@{version}: {why}")))?;
             let source = format!("{subject}@{}", answer.version.map_or(version, |number| number.to_string()));
-            if !json["metadata"].is_null() || !json["ruleSet"].is_null() {
+            if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
                 self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
             }
             let own = Rc::new(registered::text_of(&answer, source.clone())?);
@@ -197,6 +219,7 @@ impl<'a> Pull<'a> {
                 subject: subject.to_string(),
                 subjects: vec![subject.to_string()],
                 version: answer.version.unwrap_or_default(),
+                ..PulledFile::default()
             });
         }
         self.asked.push(RequestedSchema::placed(language, found.remove(0), found)?);
@@ -331,10 +354,10 @@ impl<'a> Pull<'a> {
         schemas.any(|one| one.record_name().is_some_and(|name| !seen.insert(name.to_owned())))
     }
 
-    fn add_own_text(&mut self, file: String, text: &str) {
+    fn add_own_text(&mut self, file: String, source: &str, text: &str) {
         self.files.insert(
             file.clone().into(),
-            PulledFile { file, source: "built in".to_owned(), text: text.to_owned(), ..PulledFile::default() },
+            PulledFile { file, source: source.to_owned(), text: text.to_owned(), ..PulledFile::default() },
         );
     }
 
@@ -351,25 +374,58 @@ impl<'a> Pull<'a> {
                 && !self.files.contains_key(Path::new(&file))
             {
                 waiting.extend(imports(text));
-                self.add_own_text(file, text);
+                self.add_own_text(file, "built in", text);
             }
         }
     }
 
-    /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
-    pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<PulledFile>, Error> {
+    /// Decides the path and the text of each file.
+    async fn place_files(&mut self, destination: &mut Destination, replaces: bool) -> Result<(), Error> {
         let mut asked = std::mem::take(&mut self.asked);
+        let mut owners = Vec::new();
+        if self.is_tree || (replaces && !self.has_numbered_version) {
+            match destination.read_owners() {
+                Ok(units) => owners = units,
+                Err(why) => {
+                    self.reporter.warn(&format!("the subjects are not matched with the project's files: {why}"))
+                }
+            }
+            self.is_tree = self.is_tree
+                || asked.iter().any(|schema| owners.iter().any(|unit| unit.subjects.contains(&schema.own.subject)));
+        }
         if self.is_tree {
             self.align_imports(&mut asked).await?;
+            names::separate_names(&mut asked);
         }
         self.merge(&asked).await?;
         self.add_built_in();
+        if self.is_tree && destination.search.project.exists() {
+            Box::pin(self.place_in_project(&asked, &owners, destination)).await?;
+        }
+        let imports = asked.iter().flat_map(|schema| &schema.imports).map(|import| &import.pulled);
+        let sources: HashMap<_, _> = imports
+            .chain(asked.iter().map(|schema| &schema.own))
+            .map(|pulled| (&pulled.subject, &pulled.source))
+            .collect();
+        for file in self.files.values_mut() {
+            let others = file.subjects.iter().filter(|subject| **subject != file.subject);
+            file.further_sources = others.filter_map(|subject| sources.get(subject).copied().cloned()).collect();
+            if !file.subjects.contains(&file.subject) && !file.further_sources.is_empty() {
+                file.source = file.further_sources.remove(0);
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
+    pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<PulledFile>, Error> {
         let mut destination = Destination::find(folder)?;
+        self.place_files(&mut destination, replaces).await?;
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
         let rules = destination.plan_rules(&files, self.is_tree || self.repeats_a_record())?;
         let at = |path: &Path, why: &dyn std::fmt::Display| Error::from(format!("{}: {why}", path.display()));
-        for (path, pulled) in &self.files {
+        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             let target = folder.join(path);
             for above in path.ancestors().filter(|above| above.file_name().is_some()) {
                 if folder.join(above).is_symlink() {
@@ -382,7 +438,7 @@ impl<'a> Pull<'a> {
                     return Err(at(&folder.join(above), &"it would be a file and a folder; nothing is written"));
                 }
             }
-            let may_go = replaces && target.is_file() && Syntax::of(path).is_some();
+            let may_go = replaces && target.is_file() && (pulled.is_of_project || Syntax::of(path).is_some());
             if target.exists()
                 && !may_go
                 && fs::read(&target).map_err(|error| at(&target, &error))? != pulled.text.as_bytes()
@@ -390,7 +446,7 @@ impl<'a> Pull<'a> {
                 return Err(at(&target, &"it exists with different content; --replace overwrites schema files"));
             }
         }
-        for (path, pulled) in &self.files {
+        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             let target = folder.join(path);
             fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| at(&target, &error))?;
             fs::write(&target, &pulled.text).map_err(|error| at(&target, &error))?;
@@ -400,8 +456,11 @@ impl<'a> Pull<'a> {
             let partial = path.with_added_extension("part");
             let written = fs::File::create_new(&partial).and_then(|mut file| file.write_all(text.as_bytes()));
             written.and_then(|()| fs::rename(&partial, &path)).map_err(|error| at(&partial, &error))?;
-            self.add_own_text(relative(&path, &real_path(folder)?), &text);
+            self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);
         }
-        Ok(self.files.into_values().collect())
+        if self.is_tree {
+            self.warn_of_other_levels(&destination).await;
+        }
+        Ok(self.files.into_values().filter(|file| !file.source.is_empty()).collect())
     }
 }

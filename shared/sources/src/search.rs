@@ -55,6 +55,8 @@ pub(crate) struct Entry {
     pub(crate) version: Option<Version>,
     /// Under a rule with `versions`: the earlier files of its major version, the oldest first.
     pub(crate) earlier_files: Option<Vec<LinkedSchema>>,
+    /// Whether its subject has a file with a higher version number.
+    pub(crate) has_later_file: bool,
     /// It is not asked for, and serves only as an earlier version of what is.
     pub(crate) is_beside: bool,
 }
@@ -163,6 +165,7 @@ impl Entry {
             settings: Settings::default(),
             version: None,
             earlier_files: None,
+            has_later_file: false,
             is_beside: false,
         }
     }
@@ -371,7 +374,7 @@ impl FileSearch {
             {
                 continue;
             }
-            let is_declared = self.project.lists_subjects_of(&file, root);
+            let is_declared = self.project.lists_subjects_of(&file, root) || reader.is_broken_version(&file);
             let reason = if is_declared || layout.version(&file).is_some() {
                 ReadReason::Named(None)
             } else {
@@ -473,7 +476,9 @@ impl FileSearch {
                 settings.level_place = Some(SettingPlace::Manifest);
             }
             let member = if is_single { None } else { member };
-            set.entries.insert((key, member), Entry { schema, subjects, settings, version, earlier_files, is_beside });
+            let has_later_file = !reader.link_later_files(&schema, 1)?.is_empty();
+            let entry = Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_beside };
+            set.entries.insert((key, member), entry);
         }
         set.imported = reader.imported.take();
         Ok(set)

@@ -8,11 +8,21 @@
 //! | `click/1.0.0.yaml` | `click` | nothing |
 //! | `click/1.1.0.yaml` | `click` | `1.0.0.yaml` |
 //! | `click/2.0.0.yaml` | `click` | nothing |
+//!
+//! `check` and `push` share one invariant: a subject gets its files in the order of their numbers, so its latest version is the
+//! newest file. An older file stays as it was registered, even if its imports change, and adding or editing one is refused.
+
+mod own_text;
+
+pub(crate) use own_text::has_own_text_of;
 
 use crate::imports::{Reader, Schemas};
 use crate::input::{ReadReason, Syntax};
-use crate::review::History;
-use crate::search::Entry;
+use crate::project::Names;
+use crate::review::{Finding, History, SchemaReport, SchemaResult};
+use crate::search::{Entry, SchemaKey, SchemaSet};
+use crate::settings::Settings;
+use crate::subjects::record_of;
 use crate::text::{LinkedSchema, SchemaText};
 use crate::tree::unreadable;
 use registrar_client::Error;
@@ -23,6 +33,9 @@ use std::rc::Rc;
 const SEPARATORS: [char; 3] = ['.', '-', '_'];
 /// Iglu has a folder for the language between a schema's name and its versions.
 const IGLU_FOLDER: &str = "jsonschema";
+/// A number that begins with this or more is a date.
+const FIRST_YEAR: u64 = 1_900;
+const PRERELEASE_WORDS: [&str; 5] = ["alpha", "beta", "dev", "pre", "rc"];
 
 /// The file of each version number, by series.
 pub(crate) type SeriesIndex = HashMap<PathBuf, BTreeMap<Vec<u64>, PathBuf>>;
@@ -41,6 +54,39 @@ fn parse_number(text: &str) -> Option<Vec<u64>> {
     text.strip_prefix(['v', 'V']).unwrap_or(text).split(SEPARATORS).map(|part| part.parse().ok()).collect()
 }
 
+/// Returns whether a name has something like `1.2` in it.
+pub(crate) fn has_version_number(name: &str) -> bool {
+    name.as_bytes().array_windows().any(|[before, between, after]| {
+        before.is_ascii_digit() && SEPARATORS.contains(&char::from(*between)) && after.is_ascii_digit()
+    })
+}
+
+/// Returns whether a file has a name that repositories give to a copy of the newest version.
+pub(crate) fn is_version_alias(file: &Path) -> bool {
+    file.file_stem().is_some_and(|stem| stem == "latest" || stem == "current")
+}
+
+/// Returns the refusal of a new or edited file that would be registered after `newer`.
+pub(crate) fn report_out_of_order(file: &LinkedSchema, settings: &Settings, newer: &LinkedSchema) -> SchemaReport {
+    let alternative = if FileVersion::major_of(file) == FileVersion::major_of(newer) {
+        ""
+    } else {
+        ", or give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule"
+    };
+    let why = format!(
+        "this text would replace the newer {} as the latest version; put the change into a file with a higher number{alternative}",
+        newer.own.label
+    );
+    let remedy = settings
+        .accept_entry(None, file)
+        .map(|entry| format!("to keep this text without registering it, add to `accept` in registrar.toml: {entry}"));
+    SchemaReport::failed(
+        &file.own.label,
+        SchemaResult::Refused,
+        Finding { remedy, ..Finding::new("VERSION_ORDER", why) },
+    )
+}
+
 impl FileVersion {
     /// Reads `click/1.1.0.yaml`, `click/jsonschema/1-1-0`, `click/1.1.0/event.json` and `click-v2.avsc`.
     pub(crate) fn parse(file: &Path) -> Option<Self> {
@@ -53,6 +99,10 @@ impl FileVersion {
         }
         for (at, _) in stem.match_indices(SEPARATORS) {
             if let Some(number) = parse_number(&stem[at + 1..]) {
+                // `1.1.0-rc.1` is not the first version of `1.1.0-rc`.
+                if has_version_number(&stem[..at]) && PRERELEASE_WORDS.iter().any(|word| stem[..at].ends_with(word)) {
+                    return None;
+                }
                 return Some(Self { series: folder.join(&stem[..at]), number, is_folder: false });
             }
         }
@@ -60,9 +110,16 @@ impl FileVersion {
         Some(Self { series: folder.with_file_name(stem), number, is_folder: false })
     }
 
-    /// A plain count such as `v2` has no major version, or else no two files would ever be compared.
+    /// A plain count such as `v2` has no major version, or else no two files would ever be compared. Nor has a date.
     pub(crate) fn major(&self) -> Option<u64> {
-        if self.number.len() > 1 { self.number.first().copied() } else { None }
+        match self.number[..] {
+            [major, _, ..] if major < FIRST_YEAR => Some(major),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn major_of(file: &LinkedSchema) -> Option<u64> {
+        Self::parse(file.own.path())?.major()
     }
 }
 
@@ -122,15 +179,38 @@ impl Reader<'_> {
         Ok(earlier)
     }
 
-    /// Returns the files after this one in its series, the oldest first.
-    pub(crate) fn link_later_files(&mut self, own: &SchemaText) -> Result<Vec<LinkedSchema>, Error> {
+    /// Returns at most `limit` of the files after this one in its subject, the oldest first.
+    pub(crate) fn link_later_files(&mut self, schema: &LinkedSchema, limit: usize) -> Result<Vec<LinkedSchema>, Error> {
         let mut later = Vec::new();
-        if let Some(version) = self.version_of(own.path()) {
-            for (_, file) in self.files_of_series(&version)?.iter().filter(|(number, _)| **number > version.number) {
-                later.extend(self.read_sibling(file, own)?);
+        let Some(version) = self.version_of(schema.own.path()) else { return Ok(later) };
+        let subjects = self.subjects_of_version(schema);
+        for (_, file) in self.files_of_series(&version)?.iter().filter(|(number, _)| **number > version.number) {
+            let Some(text) = self.read_sibling(file, &schema.own)? else { continue };
+            let linked = self.link(text)?;
+            if self.subjects_of_version(&linked).iter().any(|subject| subjects.contains(subject)) {
+                later.push(linked);
+            }
+            if later.len() == limit {
+                break;
             }
         }
-        later.into_iter().map(|text| self.link(text)).collect()
+        Ok(later)
+    }
+
+    /// A template with `{major}` or `{record}` splits a series. A file that it cannot name has a report of its own.
+    fn subjects_of_version(&self, schema: &LinkedSchema) -> Vec<String> {
+        let names = Names { path: "", record: &|| record_of(schema) };
+        self.project.subjects(schema.own.path(), &self.roots[0], &names).unwrap_or_default()
+    }
+
+    /// Returns whether a numbered file is empty or malformed. In a folder, it would otherwise pass as no schema.
+    pub(crate) fn is_broken_version(&mut self, file: &Path) -> bool {
+        let is_broken = |text: &Rc<SchemaText>| {
+            !text.text.trim_start().starts_with(['{', '[']) || crate::input::json::read(&text.text).is_err()
+        };
+        self.version_of(file).is_some()
+            && matches!(Syntax::of(file), Some(Syntax::Json | Syntax::Yaml))
+            && self.read(file, ReadReason::Named(None)).is_ok_and(|schemas| schemas.iter().any(is_broken))
     }
 
     /// Returns the earlier files of the same major version; `None` if the file is no version.
@@ -139,6 +219,13 @@ impl Reader<'_> {
         let mut earlier = self.read_earlier_versions(own)?;
         earlier.retain(|old| FileVersion::parse(old.path()).is_some_and(|old| old.major() == version.major()));
         earlier.into_iter().map(|old| self.link(old)).collect::<Result<_, _>>().map(Some)
+    }
+}
+
+impl SchemaSet {
+    /// Returns the file before a numbered one in its major version.
+    pub fn previous_version(&self, key: &SchemaKey) -> Option<&LinkedSchema> {
+        self.entries.get(key)?.earlier_files.as_ref()?.last()
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod left_out;
 mod missing;
+mod originals;
 mod output;
 mod proposals;
 mod roots;
@@ -18,6 +19,7 @@ use crate::push::read_tree;
 use crate::search::{FileSearch, SchemaKey};
 use crate::subjects::path_below;
 use crate::tree::{FileTree, real_path, relative};
+use crate::versions::is_version_alias;
 use glob::Pattern;
 use left_out::LeftOut;
 use missing::{MissingImports, is_vendored};
@@ -72,6 +74,7 @@ pub fn first_project_file(
     let mut draft = ProposedConfig::new(folder, options, reporter)?;
     draft.adopt_pulled_rules();
     draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top, &draft.replaces)?);
+    draft.prefer_originals()?;
     draft.find_versions(options.versions)?;
     let missing = draft.find_imports()?;
     for find in [left_out::repeated, left_out::unlinked] {
@@ -161,6 +164,22 @@ impl<'a> ProposedConfig<'a> {
             .extend(self.pulled.exclude.iter().map(|pattern| (pattern.clone(), "a registry has it built in")));
     }
 
+    fn prefer_originals(&mut self) -> Result<(), Error> {
+        if self.replaces.is_empty() {
+            return Ok(());
+        }
+        let originals = originals::find_originals(self.search()?.list(&FileTree::Disk, "", self.folder)?);
+        for (copy, original) in originals {
+            let original = path_below(&original, &self.top);
+            self.pulled.move_subjects(&path_below(&copy, &self.top), &original);
+            self.leave_out(
+                [(copy, format!("it is a pulled copy of {original}, which gets its subjects; you can delete it"))]
+                    .into(),
+            );
+        }
+        Ok(())
+    }
+
     fn find_versions(&mut self, is_asked: bool) -> Result<(), Error> {
         let search = self.search()?;
         let listed = search.list(&FileTree::Disk, "", self.folder)?.schemas;
@@ -176,17 +195,10 @@ impl<'a> ProposedConfig<'a> {
         }
         let is_beside_versions =
             |file: &Path| file.parent().is_some_and(|folder| self.versions.folders.contains(folder));
-        let is_alias = |file: &&PathBuf| file.file_stem().is_some_and(|stem| stem == "latest" || stem == "current");
-        let (aliases, others): (Vec<_>, Vec<_>) =
-            schemas.iter().filter(is_alias).partition(|file| is_beside_versions(file));
+        let aliases: Vec<_> =
+            schemas.iter().filter(|file| is_version_alias(file) && is_beside_versions(file)).collect();
         for file in &aliases {
-            // A bare name also covers the schemas that are added later.
-            let name = file.file_name().unwrap_or_default();
-            let pattern = if others.iter().any(|other| other.ends_with(name)) {
-                self.glob(file)
-            } else {
-                name.to_string_lossy().into_owned()
-            };
+            let pattern = self.glob(file);
             self.excluded_patterns.insert(pattern, "the numbered files beside it are the versions");
         }
         if !aliases.is_empty() {

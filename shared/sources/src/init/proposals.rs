@@ -81,7 +81,7 @@ impl VersionRules {
         let mut by_series = BTreeMap::<_, Vec<_>>::new();
         for file in files {
             if let Some(version) = FileVersion::parse(file)
-                && (version.major().is_some() || (is_asked && version.is_folder))
+                && (version.number.len() > 1 || (is_asked && version.is_folder))
                 && (schemas.contains(file) || is_json_schema_without_extension(file))
             {
                 by_series.entry(version.series.clone()).or_default().push((file, version));

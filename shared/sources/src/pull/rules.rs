@@ -4,15 +4,20 @@ use super::PulledFile;
 use crate::exclusions::name_some;
 use crate::input::Syntax;
 use crate::project::{Names, PROJECT_FILE, Project};
+use crate::push::graph::SchemaNode;
+use crate::push::read_tree;
+use crate::search::FileSearch;
 use crate::subjects::record_of;
 use crate::text::{LinkedSchema, SchemaText};
-use crate::tree::{real_path, relative};
+use crate::tree::{FileTree, real_path, relative};
 use glob::Pattern;
-use registrar_client::{Error, Reporter};
+use registrar_client::{Error, Reporter, Silent};
+use registrar_model::SchemaType;
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
+use toml::Spanned;
 
 /// A `registrar.toml` as `pull` writes it. Each pattern begins with `//`.
 #[derive(Default)]
@@ -35,6 +40,21 @@ struct Rule {
     subjects: Vec<String>,
 }
 
+/// Where the lists of subjects stand in any `registrar.toml`.
+#[derive(Deserialize)]
+struct LocatedRules {
+    subjects: Vec<LocatedList>,
+}
+
+#[derive(Deserialize)]
+struct LocatedList {
+    subjects: Option<Spanned<Vec<String>>>,
+}
+
+fn pattern_of(file: &str) -> String {
+    format!("//{}", Pattern::escape(file))
+}
+
 impl PulledRules {
     /// Returns `None` if anybody has added to the file, so that rewriting it would lose something.
     pub(crate) fn parse(text: &str) -> Option<Self> {
@@ -48,7 +68,7 @@ impl PulledRules {
     fn of_files(files: &[&PulledFile]) -> Self {
         let mut rules = Self::default();
         for file in files {
-            let pattern = format!("//{}", Pattern::escape(&file.file));
+            let pattern = pattern_of(&file.file);
             if file.subjects.is_empty() {
                 rules.exclude.insert(pattern);
             } else {
@@ -61,18 +81,18 @@ impl PulledRules {
     /// Adds rules whose patterns begin at `folder`, which is a relative path or `.`.
     pub(crate) fn merge(&mut self, other: Self, folder: &str) {
         let prefix = if folder == "." { "//".to_owned() } else { format!("//{}/", Pattern::escape(folder)) };
-        let moved: HashSet<_> = other.subjects.values().flatten().collect();
-        // Two subjects that shared a file may have one each now.
-        for subjects in self.subjects.values_mut() {
-            if subjects.iter().any(|subject| !moved.contains(subject)) {
-                subjects.retain(|subject| !moved.contains(subject));
-            }
-        }
         self.exclude.extend(other.exclude.iter().map(|pattern| pattern.replacen("//", &prefix, 1)));
         for (pattern, mut subjects) in other.subjects {
             let known = self.subjects.entry(pattern.replacen("//", &prefix, 1)).or_default();
             subjects.retain(|subject| !known.contains(subject));
             known.extend(subjects);
+        }
+    }
+
+    /// Gives the subjects of one file to another.
+    pub(crate) fn move_subjects(&mut self, from: &str, to: &str) {
+        if let Some(subjects) = self.subjects.remove(&pattern_of(from)) {
+            self.subjects.entry(pattern_of(to)).or_default().extend(subjects);
         }
     }
 
@@ -91,8 +111,8 @@ impl PulledRules {
 
 /// The configuration that holds for the folder of a pull.
 pub(super) struct Destination {
-    folder: PathBuf,
-    project: Project,
+    pub(super) folder: PathBuf,
+    pub(super) search: FileSearch,
 }
 
 impl Destination {
@@ -100,16 +120,93 @@ impl Destination {
         let folder = real_path(folder)?;
         let project = Project::find(None, &folder, None)?;
         let is_inside = project.folder().is_some_and(|top| folder.starts_with(top));
-        Ok(Self { folder, project: if is_inside { project } else { Project::default() } })
+        let project = if is_inside { project } else { Project::default() };
+        Ok(Self { folder, search: FileSearch { project, ..FileSearch::default() } })
+    }
+
+    /// Returns the project's schemas in the folder, and of a series only the newest. A folder below a root may be meant for
+    /// copies, so there only the files count whose rules name subjects.
+    pub(super) fn read_owners(&self) -> Result<Vec<SchemaNode>, Error> {
+        let project = &self.search.project;
+        let Some(top) = project.folder() else { return Ok(Vec::new()) };
+        let mut paths = Vec::new();
+        for path in project.default_paths() {
+            if !self.search.list(&FileTree::Disk, "", &path)?.schemas.is_empty() {
+                paths.push(path);
+            }
+        }
+        let is_whole = top == self.folder || project.roots().iter().any(|root| root.starts_with(&self.folder));
+        let mut units = read_tree(&self.search, &paths, &Silent)?.units;
+        units.retain(|unit| {
+            let file = unit.schema.own.path();
+            file.starts_with(&self.folder) && unit.later_files.is_empty() && (is_whole || self.has_named_subjects(file))
+        });
+        Ok(units)
+    }
+
+    fn has_named_subjects(&self, file: &Path) -> bool {
+        self.search.project.rule(file, &self.folder).is_some_and(|rule| rule.versions || rule.gives_subjects())
+    }
+
+    /// Returns whether a file exists, and its rule lists other subjects than these.
+    pub(super) fn is_taken(&self, name: &str, subjects: &[String]) -> bool {
+        let project = &self.search.project;
+        let file = self.folder.join(name);
+        let names = Names { path: name, record: &|| None };
+        file.exists()
+            && project.lists_subjects_of(&file, &self.folder)
+            && project
+                .subjects(&file, &self.folder, &names)
+                .is_ok_and(|listed| !listed.iter().any(|subject| subjects.contains(subject)))
+    }
+
+    /// Returns the folder for a new file: that of the pull, unless it lies above the roots.
+    pub(super) fn choose_root(&self, language: Option<SchemaType>, owners: &[SchemaNode]) -> &Path {
+        let roots = self.search.project.roots();
+        if roots.iter().any(|root| self.folder.starts_with(root)) {
+            return &self.folder;
+        }
+        let lacks_language = |root: &&PathBuf| {
+            !owners.iter().any(|unit| Some(unit.schema.own.schema_type) == language && unit.root == **root)
+        };
+        roots.iter().filter(|root| root.starts_with(&self.folder)).min_by_key(lacks_language).unwrap_or(&self.folder)
+    }
+
+    /// Takes subjects out of the lists that have others too, and keeps the rest of the text as it is.
+    pub(super) fn remove_subjects(&mut self, removed: &HashSet<String>) -> Result<(), Error> {
+        let project = &self.search.project;
+        let Some(path) = project.file() else { return Ok(()) };
+        if removed.is_empty() {
+            return Ok(());
+        }
+        let mut text = project.text().to_owned();
+        let rules: LocatedRules = toml::from_str(&text).map_err(|error| format!("{}: {error}", path.display()))?;
+        for list in rules.subjects.into_iter().rev().filter_map(|rule| rule.subjects) {
+            let kept: Vec<_> =
+                list.get_ref().iter().filter(|subject| !removed.contains(&project.in_context(subject))).collect();
+            if !kept.is_empty() && kept.len() < list.get_ref().len() {
+                text.replace_range(list.span(), &json!(kept).to_string());
+            }
+        }
+        self.search.project = Project::of_text(path, text, None)?;
+        Ok(())
+    }
+
+    /// Returns whether a push of the project reads a file of the pull.
+    pub(super) fn is_pushed(&self, name: &str) -> bool {
+        let project = &self.search.project;
+        let file = self.folder.join(name);
+        !project.excludes(&file, &self.folder)
+            && (project.roots().is_empty() || project.roots().iter().any(|root| file.starts_with(root)))
     }
 
     /// Returns whether a push would leave a file out, or register it under the subjects that it came from.
     fn keeps_subjects(&self, pulled: &PulledFile) -> bool {
-        let project = &self.project;
+        let project = &self.search.project;
         let file = self.folder.join(&pulled.file);
         let root = project.roots().iter().filter(|root| file.starts_with(root)).max();
         let Some(syntax) = Syntax::of(&file) else { return true };
-        if project.excludes(&file, &self.folder) || (root.is_none() && !project.roots().is_empty()) {
+        if pulled.is_of_project || !self.is_pushed(&pulled.file) {
             return true;
         }
         let schema = LinkedSchema::new(
@@ -138,12 +235,13 @@ impl Destination {
         may_create: bool,
     ) -> Result<Option<(PathBuf, String)>, Error> {
         let astray: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
-        let top = self.project.folder().unwrap_or(&self.folder);
+        let top = self.search.project.folder().unwrap_or(&self.folder);
         let path = top.join(PROJECT_FILE);
         let below = relative(&self.folder, top);
-        let text = if self.project.exists() {
-            let is_refresh =
-                files.iter().any(|file| self.project.lists_subjects_of(&self.folder.join(&file.file), top));
+        let text = if self.search.project.exists() {
+            let is_refresh = files.iter().any(|file| {
+                file.is_of_project || self.search.project.lists_subjects_of(&self.folder.join(&file.file), top)
+            });
             if astray.is_empty() || path.is_symlink() || !(is_refresh || (may_create && top == self.folder)) {
                 return Ok(None);
             }
@@ -157,23 +255,23 @@ impl Destination {
             PulledRules::of_files(files).to_text()
         };
         // TOML cannot append a table to a list that is written as `subjects = [...]`.
-        if text == self.project.text() || text.parse::<toml::Table>().is_err() {
+        if text == self.search.project.text() || text.parse::<toml::Table>().is_err() {
             return Ok(None);
         }
-        self.project = Project::of_text(&path, text.clone(), None)?;
+        self.search.project = Project::of_text(&path, text.clone(), None)?;
         Ok(Some((path, text)))
     }
 
     fn extend_text(&self, mut astray: Vec<&PulledFile>, below: &str) -> String {
-        if let Some(mut rules) = PulledRules::parse(self.project.text()) {
+        if let Some(mut rules) = PulledRules::parse(self.search.project.text()) {
             rules.merge(PulledRules::of_files(&astray), below);
             return rules.to_text();
         }
         // Only the first rule of a file counts.
-        astray.retain(|file| self.project.rule(&self.folder.join(&file.file), &self.folder).is_none());
+        astray.retain(|file| self.search.project.rule(&self.folder.join(&file.file), &self.folder).is_none());
         let mut rules = PulledRules::default();
         rules.merge(PulledRules::of_files(&astray), below);
-        format!("{}{}", self.project.text(), rules.subject_tables())
+        format!("{}{}", self.search.project.text(), rules.subject_tables())
     }
 
     pub(super) fn warn_of_lost_subjects(&self, files: &[&PulledFile], reporter: &dyn Reporter) {
@@ -183,12 +281,12 @@ impl Destination {
                 built_in.push(&file.file);
             } else {
                 reporter.warn(&format!(
-                    "`push` would give {} another subject; to push it, give it a rule with `subjects = {}` in {PROJECT_FILE}",
+                    "`push` would give {} another subject; to push it, pull with a pattern such as '*', or give it a rule with `subjects = {}` in {PROJECT_FILE}",
                     file.file, json!(file.subjects)
                 ));
             }
         }
-        if self.project.exists() && !built_in.is_empty() {
+        if self.search.project.exists() && !built_in.is_empty() {
             reporter.warn(&format!(
                 "`push` would create subjects for the built-in {}; add these to `exclude` in {PROJECT_FILE}",
                 name_some(&built_in)

@@ -96,7 +96,8 @@ impl Push<'_> {
             step.refuse(report);
             return Ok(());
         }
-        self.compare_in_series(step).await?;
+        let report = self.check_in_series(step, &self.review).await?;
+        step.refuse(report);
         if step.is_forced() && verdict.is_some() {
             // This fails without the permission to force.
             self.ask(step, requests).await?;
@@ -108,7 +109,7 @@ impl Push<'_> {
     }
 
     async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
-        if step.version.is_some() {
+        if !step.adds_version() {
             return self.check_mode(step, requests).await;
         }
         let unit = &self.graph.units[step.unit];

@@ -23,8 +23,8 @@ pub(crate) struct SchemaNode {
     pub(crate) imports: Vec<(String, usize)>,
     /// The file before it in its series of versions.
     pub(crate) previous: Option<usize>,
-    /// The files after it, which need not be part of the push.
-    pub(super) later_files: Vec<LinkedSchema>,
+    /// The files after it in its subject, which need not be part of the push.
+    pub(crate) later_files: Vec<LinkedSchema>,
     /// Whether it is stored with its imported types inside, and so has no references.
     pub(super) is_inline: bool,
     /// Whether a rule lists all its subjects.
@@ -84,7 +84,6 @@ impl ImportGraph {
             let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
             let previous = readers[reader].read_earlier_versions(&own)?.pop();
             graph.units[next].previous = previous.map(|previous| place_of(&mut graph.units, reader, previous));
-            graph.units[next].later_files = readers[reader].link_later_files(&own)?;
             graph.units[next].settings = settings;
             graph.units[next].is_inline = is_inline;
             roots.learn(&own, &imports);
@@ -92,6 +91,7 @@ impl ImportGraph {
                 imports.into_iter().map(|one| (one.name, place_of(&mut graph.units, reader, one.schema))).collect();
             graph.units[next].imports = imports;
             graph.units[next].schema = readers[reader].link(own)?;
+            graph.units[next].later_files = readers[reader].link_later_files(&graph.units[next].schema, usize::MAX)?;
             next += 1;
         }
         graph.order();

@@ -20,6 +20,7 @@ mod warnings;
 pub use given::GivenReference;
 pub(crate) use series::is_compatible;
 pub use single::Submission;
+pub(crate) use status::VERSION_PROPERTY;
 pub use status::{FileStatus, FoundVersion, compare_spelling, has_java_strings};
 pub use step::{Action, Step};
 
@@ -38,6 +39,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
+use std::rc::Rc;
 
 /// A tree on its way into a registry.
 pub struct Push<'a> {
@@ -45,6 +47,8 @@ pub struct Push<'a> {
     graph: ImportGraph,
     /// The version of each registered schema, by the place of its unit and its subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
+    /// The versions of each subject that has a series of files.
+    alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
     /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
     is_push_command: bool,
     options: PushOptions,
@@ -142,6 +146,7 @@ impl<'a> Push<'a> {
             client,
             graph,
             versions: RefCell::default(),
+            alignments: RefCell::default(),
             is_push_command: true,
             options,
             review: Review::new(options.reporter),
@@ -258,7 +263,11 @@ impl<'a> Push<'a> {
         step.had_rules = latest.rule_set.is_some();
         step.action = Action::Update;
         let status = Box::pin(self.lookup(step).status(&latest)).await?;
-        Box::pin(self.apply_status(step, status)).await?;
+        if unit.settings.version.is_some() && !unit.is_copy {
+            Box::pin(self.apply_status_in_series(step, status)).await?;
+        } else {
+            Box::pin(self.apply_status(step, status)).await?;
+        }
         if step.version.is_some()
             && let Some(finding) = unit.missing_imports()
         {
@@ -302,9 +311,10 @@ impl<'a> Push<'a> {
             }
             step.is_level_written = true;
         }
-        if step.version.is_some() {
+        if !step.adds_version() {
             return Ok(());
         }
+        Box::pin(self.mark_rollback(step)).await?;
         // An import may have stayed in a producer's spelling, and then a lookup may find this file as it is.
         if step.equivalent.is_some()
             && let Some(found) = self.lookup(step).find().await?
@@ -313,7 +323,7 @@ impl<'a> Push<'a> {
             self.keep_version(step, found);
             return Ok(());
         }
-        let call = calls::register(subject, self.body(step))
+        let call = calls::register(&step.subject, self.body(step))
             .flag("force", step.is_forced())
             .flag("normalize", unit.is_normalized());
         let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {

@@ -5,7 +5,8 @@ use super::{Action, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, SchemaResult};
 use registrar_client::{Error, Transport, calls};
-use registrar_text::date_time;
+use registrar_explain::REGISTRY_FLAGS;
+use registrar_text::{Command, date_time};
 
 /// As the `version` of a registration, it makes a new version of a known text. That differs by `VERSION_PROPERTY`.
 pub(super) const NEXT_VERSION: i32 = -1;
@@ -35,8 +36,17 @@ impl Push<'_> {
             step.action = Action::Older;
         } else {
             let origin = self.origin_of_latest(&step.subject).await?;
+            let remedy = if unit.settings.version.is_some() {
+                "add that version as a file with a higher number".to_owned()
+            } else if unit.settings.name.is_none() || unit.schema.own.is_converted() {
+                "bring the file up to that version".to_owned()
+            } else {
+                let flags = self.options.reporter.given_flags(&REGISTRY_FLAGS);
+                let pull = Command::new("pull", &[&step.subject]).flags(["--replace"]).flags(flags);
+                format!("fetch that version with `{pull}` beside registrar.toml")
+            };
             let why = format!(
-                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; change the file, delete the later versions, or give --allow-older"
+                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; {remedy}, or give --allow-older"
             );
             let finding = Finding {
                 remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),

@@ -1,20 +1,24 @@
-//! The compatibility of a file that is one version of a series (see `versions`).
+//! Pushes a file that is one version of a series (see `versions`).
 //!
-//! A registry compares a new version with its latest one, or with all. A file is to be compared with the earlier files of its
-//! major version. So the verdict is made here, and the version is forced if only the registry's comparison fails.
+//! A registry compares a new version with its latest one, or with all. A file is to be compared only within its major version.
+//! So the verdict is made here, and the version is forced if the registry would refuse it for an earlier major version alone.
 
-use super::status::compare_spelling;
+mod alignment;
+
+pub(super) use alignment::SeriesAlignment;
+
 use super::warnings::effective_rules;
-use super::{Push, Step};
+use super::{Action, FileStatus, Push, Step};
 use crate::registered::{self, HistoryDepth};
 use crate::review::{History, Review, SchemaReport, SchemaResult};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
-use crate::versions::FileVersion;
+use crate::versions::{FileVersion, has_own_text_of, report_out_of_order};
+use alignment::is_version_of;
 use registrar_client::Error;
-use registrar_formats::review::Likeness;
 use registrar_formats::{ProtobufRules, compatibility_with};
 use registrar_model::{Level, Policy};
+use std::rc::Rc;
 
 /// Returns the bare verdict of a registry on one pair of versions.
 pub(crate) fn is_compatible(new: &LinkedSchema, old: &LinkedSchema, level: Level, policy: Policy) -> bool {
@@ -26,89 +30,190 @@ pub(crate) fn is_compatible(new: &LinkedSchema, old: &LinkedSchema, level: Level
     (!level.checks_backward() || reads(&new, &old)) && (!level.checks_forward() || reads(&old, &new))
 }
 
-fn is_version_of(version: &LinkedSchema, file: &LinkedSchema) -> bool {
-    matches!(compare_spelling(version, file), Ok(Likeness::Same | Likeness::Stripped))
-}
-
 impl Push<'_> {
     /// Judges the first unit as a push would, for `check --subject`.
     pub(super) async fn check_one_version(&mut self, subject: &str, review: &Review) -> Result<SchemaReport, Error> {
-        self.plan().await?;
-        let mut step = Step::new(0, subject, &self.graph.units[0].schema.own.label);
-        if self.registered_version(0, subject).is_some() {
-            return Ok(SchemaReport {
-                source: step.file,
-                verdict: SchemaResult::Compatible,
-                ..SchemaReport::default()
-            });
+        self.options.allows_older = false;
+        let plan = self.plan().await?;
+        let mut step = plan
+            .into_iter()
+            .find(|step| step.unit == 0 && (step.subject == subject || step.action == Action::Refused))
+            .ok_or("the file has no such subject")?;
+        if step.adds_version() {
+            return self.check_in_series(&mut step, review).await;
         }
-        self.check_in_series(&mut step, review).await
+        let verdict = if step.action == Action::Refused { SchemaResult::Refused } else { SchemaResult::Compatible };
+        Ok(SchemaReport { source: step.file, verdict, findings: step.findings, ..SchemaReport::default() })
     }
 
-    pub(super) async fn compare_in_series(&self, step: &mut Step) -> Result<(), Error> {
-        let report = self.check_in_series(step, &self.review).await?;
-        step.refuse(report);
-        let later_files = &self.graph.units[step.unit].later_files;
-        if !step.adds_version() || step.latest.is_none() || later_files.is_empty() {
+    /// Returns the places of the earlier files in the subject of a step, the oldest first.
+    fn earlier_in_subject(&self, step: &Step) -> Vec<usize> {
+        let units = &self.graph.units;
+        let mut places: Vec<_> = self.graph.earlier_versions(&units[step.unit]).collect();
+        places.retain(|place| units[*place].subjects.contains(&step.subject));
+        places.reverse();
+        places
+    }
+
+    /// Reads each subject once.
+    async fn align(&self, step: &Step) -> Result<Rc<SeriesAlignment>, Error> {
+        let known = self.alignments.borrow().get(&step.subject).cloned();
+        if known.is_some() || step.latest.is_none() {
+            return Ok(known.unwrap_or_default());
+        }
+        let units = &self.graph.units;
+        let places = self.earlier_in_subject(step).into_iter().chain([step.unit]);
+        let files: Vec<_> = places.map(|place| &units[place].schema).chain(&units[step.unit].later_files).collect();
+        let alignment = Rc::new(SeriesAlignment::read(self.client, &step.subject, &files).await?);
+        self.alignments.borrow_mut().insert(step.subject.clone(), Rc::clone(&alignment));
+        Ok(alignment)
+    }
+
+    /// Decides whether the step of a version file writes a version.
+    pub(super) async fn apply_status_in_series(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        if unit.schema.parsed().is_err() {
             return Ok(());
         }
-        for latest in registered::versions(self.client, &step.subject, HistoryDepth::Latest).await? {
-            if let Some(newer) = later_files.iter().find(|file| is_version_of(&latest, file)) {
-                self.options.reporter.warn(&format!(
-                    "{} comes after the newer {} in {}, because a registry only appends versions",
-                    step.file, newer.own.label, step.subject
-                ));
+        let alignment = self.align(step).await?;
+        let registered = alignment.position_of(&unit.schema).map(|position| alignment.stored[position].found);
+        let newer = unit.later_files.iter().rfind(|file| alignment.position_of(file).is_some());
+        match (status, registered, newer) {
+            (FileStatus::Older(found), None, Some(_)) => self.keep_version(step, found),
+            (_, None, Some(newer)) => self.skip_or_refuse(step, newer).await?,
+            // A rollback: a new file with the text of an older one.
+            (FileStatus::Older(found), None, None) => step.restores = Some(found.version),
+            // The file before it is still to be registered, so the version that a lookup finds will not stay the latest.
+            (_, None, None) if !self.pending_files_before(step, &alignment).is_empty() => {}
+            // References lead to the file's own spelling, which may come after a producer's.
+            (FileStatus::Older(found), Some(first), _)
+                if !unit.later_files.is_empty() && found.version > first.version =>
+            {
+                self.keep_version(step, found);
             }
+            (FileStatus::Older(_) | FileStatus::Changed | FileStatus::NotInline, Some(found), _)
+                if !unit.later_files.is_empty() =>
+            {
+                self.keep_version(step, found);
+            }
+            _ => self.apply_status(step, status).await?,
+        }
+        Ok(())
+    }
+
+    /// Handles a file that has no version, although the `newer` one has.
+    async fn skip_or_refuse(&self, step: &mut Step, newer: &LinkedSchema) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        let mut report = report_out_of_order(&unit.schema, &unit.settings, newer);
+        if self.graph.units.iter().any(|user| user.imports.iter().any(|(_, to)| *to == step.unit))
+            || !self.is_push_command
+        {
+            // A reference needs a version.
+            report.findings[0].remedy = None;
+            step.refuse(report);
+        } else if self.options.allows_older
+            || unit.settings.acceptance(None, &unit.schema).is_some()
+            || self.was_deleted(step).await?
+        {
+            self.options
+                .reporter
+                .note(&format!("{} is not registered, because the newer {} is", step.file, newer.own.label));
+            step.action = Action::Unchanged;
+        } else {
+            step.refuse(report);
+        }
+        Ok(())
+    }
+
+    async fn was_deleted(&self, step: &Step) -> Result<bool, Error> {
+        let versions = registered::versions(self.client, &step.subject, HistoryDepth::WithDeleted).await?;
+        Ok(versions.iter().any(|version| has_own_text_of(version, &self.graph.units[step.unit].schema)))
+    }
+
+    /// Marks a file that repeats a text from before its previous file. This very push may have registered both.
+    pub(super) async fn mark_rollback(&self, step: &mut Step) -> Result<(), Error> {
+        let previous =
+            self.earlier_in_subject(step).pop().and_then(|place| self.registered_version(place, &step.subject));
+        if let Some(previous) = previous
+            && step.restores.is_none()
+            && let Some(found) = self.lookup(step).find().await?
+            && found.version < previous
+        {
+            step.restores = Some(found.version);
         }
         Ok(())
     }
 
     /// Also marks the step if it must be forced.
-    async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
+    pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
         let (level, policy) = effective_rules(self.client, &step.subject, &unit.settings).await?;
         let level = review.level.unwrap_or(level);
-        let mut pending = self.pending_files_before(step);
-        let mut stored = Vec::new();
-        if level.is_transitive() {
-            stored = registered::versions(self.client, &step.subject, HistoryDepth::Live).await?;
-        } else if pending.is_empty() {
-            stored = registered::versions(self.client, &step.subject, HistoryDepth::Latest).await?;
-        } else {
+        let alignment = self.align(step).await?;
+
+        // What the registry will compare it with.
+        let mut pending = self.pending_files_before(step, &alignment);
+        let start = self.find_start_of_major(step, &alignment, &pending);
+        let mut stored: Vec<_> = alignment.stored.iter().enumerate().collect();
+        if !level.is_transitive() {
             pending.truncate(1);
+            stored.retain(|(_, version)| pending.is_empty() && Some(version.found.version) == step.latest);
         }
+
+        // What it must be compatible with.
         let mut earlier = self.graph.earlier_of_major(unit, level.is_transitive());
-        earlier.extend(self.versions_without_file(step, &stored));
+        for (position, version) in &stored {
+            if *position >= start && !earlier.iter().any(|file| is_version_of(&version.schema, file)) {
+                earlier.push(version.schema.clone());
+            }
+        }
+        let is_first_of_major = earlier.is_empty();
         let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
         let report = review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier) })?;
+        let mut compared = stored.iter().map(|(_, version)| &version.schema).chain(pending);
         if report.verdict == SchemaResult::Accepted {
             step.accepted = unit.settings.acceptance(None, &unit.schema).map(str::to_owned);
-        } else if report.findings.is_empty() {
-            step.permitted_break =
-                !stored.iter().chain(pending).all(|old| is_compatible(&unit.schema, old, level, policy));
+        } else if report.findings.is_empty() && !compared.all(|old| is_compatible(&unit.schema, old, level, policy)) {
+            step.permitted_break = is_first_of_major;
+            step.skips_earlier_majors = !is_first_of_major;
         }
         Ok(report)
     }
 
     /// Returns the earlier files that this push registers, the newest first.
-    fn pending_files_before(&self, step: &Step) -> Vec<&LinkedSchema> {
+    fn pending_files_before(&self, step: &Step, alignment: &SeriesAlignment) -> Vec<&LinkedSchema> {
         let units = &self.graph.units;
-        let is_pending = |place: &usize| {
-            units[*place].subjects.contains(&step.subject) && self.registered_version(*place, &step.subject).is_none()
-        };
-        self.graph.earlier_versions(&units[step.unit]).filter(is_pending).map(|place| &units[place].schema).collect()
+        if alignment.position_of(&units[step.unit].schema).is_some() {
+            return Vec::new();
+        }
+        let places = self.earlier_in_subject(step).into_iter().rev();
+        places
+            .take_while(|place| self.registered_version(*place, &step.subject).is_none())
+            .map(|place| &units[place].schema)
+            .collect()
     }
 
-    /// Returns the versions of producers, and the former texts of edited files. No version number permits a break with these.
-    /// Their major version is unknown, so in a series with several, only the latest version counts.
-    fn versions_without_file(&self, step: &Step, stored: &[LinkedSchema]) -> Vec<LinkedSchema> {
-        let unit = &self.graph.units[step.unit];
-        let earlier = self.graph.earlier_versions(unit).map(|place| &self.graph.units[place].schema);
-        let files: Vec<_> = earlier.chain(&unit.later_files).collect();
-        let major = |file: &LinkedSchema| FileVersion::parse(file.own.path())?.major();
-        let has_one_major = files.iter().all(|file| major(file) == major(&unit.schema));
-        let skipped = if has_one_major { 0 } else { stored.len().saturating_sub(1) };
-        let has_file = |version: &LinkedSchema| files.iter().any(|file| is_version_of(version, file));
-        stored.iter().skip(skipped).filter(|version| !has_file(version)).cloned().collect()
+    /// Returns how many stored versions are known to be of earlier major versions. A later one without a file may be a
+    /// producer's, or the former text of this file, so no version number permits a break with it.
+    fn find_start_of_major(&self, step: &Step, alignment: &SeriesAlignment, pending: &[&LinkedSchema]) -> usize {
+        let units = &self.graph.units;
+        let major = FileVersion::major_of(&units[step.unit].schema);
+        if pending.iter().any(|file| FileVersion::major_of(file) != major) {
+            return alignment.stored.len();
+        }
+        let mut start = 0;
+        for place in self.earlier_in_subject(step).into_iter().chain([step.unit]) {
+            let file = &units[place].schema;
+            let Some(position) = alignment.position_of(file) else { continue };
+            if FileVersion::major_of(file) == major {
+                return start.min(position);
+            }
+            // Producers may have registered the file again in their spelling.
+            let versions = &alignment.stored[position..];
+            start = position
+                + 1
+                + versions[1..].iter().take_while(|later| is_version_of(&later.schema, &versions[0].schema)).count();
+        }
+        start
     }
 }

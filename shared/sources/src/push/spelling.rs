@@ -46,9 +46,12 @@ impl Push<'_> {
                 self.keep_equivalent(step, found, "it is a copy under `include`");
             }
             FileStatus::OnlyEquivalent(found) => step.equivalent = Some(found),
-            FileStatus::Older(found) if unit.settings.version.is_some() => self.keep_version(step, found),
+            FileStatus::Older(found) if unit.is_copy && unit.settings.version.is_some() => {
+                self.keep_version(step, found)
+            }
             FileStatus::Older(found) => self.plan_revert(step, found).await?,
-            FileStatus::NotInline | FileStatus::Changed if self.keeps_registered_contract(step) => {
+            // A copy lacks the metadata of its owner.
+            FileStatus::NotInline | FileStatus::Changed if unit.is_copy && self.are_registered(&unit.imports) => {
                 if let Some(found) = self.find_equivalent(step).await? {
                     self.keep_version(step, found);
                 }
@@ -84,12 +87,6 @@ impl Push<'_> {
             step.file, found.version, step.subject
         ));
         self.keep_version(step, found);
-    }
-
-    /// A copy lacks the metadata of its owner. In a series, new metadata and rules go to the newest file alone.
-    fn keeps_registered_contract(&self, step: &Step) -> bool {
-        let unit = &self.graph.units[step.unit];
-        (unit.is_copy || !unit.later_files.is_empty()) && self.are_registered(&unit.imports)
     }
 
     async fn find_equivalent(&self, step: &Step) -> Result<Option<FoundVersion>, Error> {

@@ -22,7 +22,7 @@ use registrar_model::SchemaType;
 use serde_json::{Value, json};
 
 /// A registry sets this property to tell a text apart from an equal, earlier version.
-pub(super) const VERSION_PROPERTY: &str = "confluent:version";
+pub(crate) const VERSION_PROPERTY: &str = "confluent:version";
 
 /// A version that stands for a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -49,9 +49,12 @@ pub struct Step {
     /// The older version whose text becomes the latest again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) restores: Option<u32>,
-    /// Whether it is forced, because the registry would compare it with a file of another major version, or with a later one.
+    /// Whether it is forced as the first file of a major version.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) permitted_break: bool,
+    /// Whether it is forced only because a transitive level would compare it with earlier major versions.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(super) skips_earlier_majors: bool,
     /// The version in which a producer has spelled the file.
     #[serde(skip)]
     pub(super) equivalent: Option<FoundVersion>,
@@ -75,7 +78,7 @@ pub struct Step {
     pub(super) is_written: bool,
     #[serde(rename = "levelWritten")]
     pub(super) is_level_written: bool,
-    findings: Vec<Finding>,
+    pub(super) findings: Vec<Finding>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) warnings: Vec<Finding>,
     #[serde(flatten)]
@@ -95,6 +98,7 @@ impl Step {
             accepted: None,
             restores: None,
             permitted_break: false,
+            skips_earlier_majors: false,
             equivalent: None,
             explicit_version: None,
             is_unnormalized: false,
@@ -129,7 +133,7 @@ impl Step {
     }
 
     pub(super) fn is_forced(&self) -> bool {
-        self.accepted.is_some() || self.permitted_break
+        self.accepted.is_some() || self.permitted_break || self.skips_earlier_majors
     }
 
     /// Returns whether it is still to register a version.
@@ -140,6 +144,8 @@ impl Step {
     fn purpose(&self) -> &'static str {
         if self.permitted_break {
             ", as a break that its version number permits"
+        } else if self.skips_earlier_majors {
+            ", compared only within its major version"
         } else if self.explicit_version.is_some() {
             ", with its types inline"
         } else if self.equivalent.is_some() {

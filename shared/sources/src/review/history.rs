@@ -15,6 +15,7 @@ use crate::text::LinkedSchema;
 use registrar_client::{Error, Reporter};
 use registrar_model::{Level, SchemaType};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
 
 /// A schema with what it is compared with.
 pub struct History {
@@ -65,7 +66,7 @@ impl Purpose {
 pub struct Histories {
     /// One for each schema.
     pub all: Vec<History>,
-    /// The reports of the changed files that could not be read.
+    /// The reports of the changed files that could not be read, or that come out of order in a series.
     pub unchecked: Vec<SchemaReport>,
     /// The schemas of the base that have been edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
@@ -102,7 +103,7 @@ pub(super) struct Comparison {
     has_base: bool,
     replaced: Vec<LinkedSchema>,
     unchecked: Vec<SchemaReport>,
-    reporter: &'static dyn Reporter,
+    pub(super) reporter: &'static dyn Reporter,
 }
 
 impl History {
@@ -178,7 +179,13 @@ impl Comparison {
                 history.add_folder_versions(&self.new.entries[key], &self.new, old, needs_all);
             }
             for version in versions {
-                history.add(version, decides_verdict);
+                if self.new.entries[key].has_later_file && version.own.text == history.new.own.text {
+                    // It stays as it was registered, so a change of its imports does not reach it.
+                    let unchanged = LinkedSchema::new(Rc::clone(&version.own), history.new.imports.to_vec());
+                    history.add(&unchanged, decides_verdict);
+                } else {
+                    history.add(version, decides_verdict);
+                }
             }
         }
         if !is_base {

@@ -17,6 +17,7 @@
 use super::history::{Comparison, History, Purpose};
 use super::pairing::pair;
 use super::repair::{check_valid, has_valid_version};
+use crate::exclusions::name_some;
 use crate::git::{Commit, Edit, Repository};
 use crate::input::Syntax;
 use crate::search::{Entry, FileSearch, SchemaKey, SchemaSet};
@@ -61,11 +62,18 @@ impl Trail {
     /// deleted in another folder.
     fn add_candidates(&mut self, commit: &Commit, history: &History) {
         let may_rename = commit.files_with(Edit::Added).any(|file| self.files.contains(file));
-        let is_namesake =
-            |file: &Path| history.earlier.is_empty() && file.file_stem() == history.new.own.path().file_stem();
+        let own = &history.new.own;
+        let record = own.record_name().and_then(|name| name.rsplit('.').next());
+        let names = [simplify_stem(own.path()), record.and_then(|name| simplify_stem(Path::new(name)))];
+        let is_namesake = |file: &Path| history.earlier.is_empty() && names.contains(&simplify_stem(file));
         self.candidates
             .extend(commit.files_with(Edit::Deleted).filter(|file| may_rename || is_namesake(file)).cloned());
     }
+}
+
+/// Makes `order_paid.avsc` and `OrderPaid.avsc` namesakes.
+fn simplify_stem(file: &Path) -> Option<String> {
+    Some(file.file_stem()?.to_string_lossy().to_lowercase().replace(['-', '_'], ""))
 }
 
 impl HistoryReader<'_> {
@@ -92,6 +100,13 @@ impl HistoryReader<'_> {
                     trail.add_candidates(&commit, &comparison.histories[key]);
                 }
             }
+        }
+        if !trails.is_empty() && self.repository.is_shallow()? {
+            let labels: Vec<_> = trails.keys().map(|key| &comparison.histories[key].new.own.label).collect();
+            comparison.reporter.warn(&format!(
+                "a shallow clone cannot show whether {} existed before; to compare with deleted files, run: git fetch --unshallow",
+                name_some(&labels)
+            ));
         }
         Ok(())
     }
@@ -220,7 +235,14 @@ impl HistoryReader<'_> {
 
     /// Lists the tree of a revision, and reads these files with their imports.
     fn read_linked(&self, revision: &str, files: &BTreeSet<PathBuf>) -> Result<SchemaSet, Error> {
-        self.search.all_at(self.repository, revision, &self.paths, Some(files))
+        let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        // A root may have been renamed since a file was deleted from it.
+        let top = self.search.project.folder().unwrap_or(&self.repository.top);
+        let outside =
+            files.iter().filter(|file| file.starts_with(top) && !roots.iter().any(|root| file.starts_with(root)));
+        let folders: BTreeSet<_> = outside.filter_map(|file| file.parent()).collect();
+        let paths: Vec<_> = folders.into_iter().map(Path::to_owned).chain(self.paths.iter().cloned()).collect();
+        self.search.all_at(self.repository, revision, &paths, Some(files))
     }
 }
 

@@ -3,7 +3,7 @@
 use super::history::{Comparison, Histories, Purpose};
 use super::history_reader::HistoryReader;
 use super::pairing::FormerKeys;
-use super::subject_match::{Change, SubjectMatch, successions};
+use super::subject_match::{Change, SubjectChanges, SubjectMatch, successions};
 use crate::git::Repository;
 use crate::search::{Entry, FileSearch, SchemaKey, SchemaSet};
 use crate::subjects::record_of;
@@ -36,10 +36,14 @@ impl Revision<'_> {
         let mut former = self.named_pairs(&new)?;
         let repository = self.repository()?;
         let (mut old, change) = self.read(search, &repository, &new)?;
-        match successions(search, &repository, self.name, self.paths, change) {
-            Ok(all) => all.into_iter().for_each(|one| follow(one, [&mut new, &mut old], &mut former, purpose)),
+        search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
+        let changes = successions(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
             // The revision cannot be repaired, and could not be pushed.
-            Err(why) => reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name)),
+            reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
+            SubjectChanges::default()
+        });
+        for succession in changes.matches {
+            follow(succession, [&mut new, &mut old], &mut former, purpose);
         }
         let mut comparison = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
         self.add_earlier_settings(search, &repository, &mut comparison)?;
@@ -48,7 +52,14 @@ impl Revision<'_> {
         reader.add_versions(&mut comparison)?;
         comparison.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))?;
         comparison.remove_invalid_versions();
-        Ok(comparison.finish())
+        let mut histories = comparison.finish();
+        if purpose != Purpose::Lint {
+            histories
+                .all
+                .retain(|history| changes.out_of_order.iter().all(|report| report.source != history.new.own.label));
+            histories.unchecked.extend(changes.out_of_order);
+        }
+        Ok(histories)
     }
 
     /// An edit of `registrar.toml` alone can end a field's encryption, so the revision's own tags and rules are needed.
@@ -134,10 +145,10 @@ fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
     let names = |one: &LinkedSchema| {
         (record_of(one), one.own.links.needed.clone(), one.outline().ok().map(|all| all.namespace))
     };
-    let reaches_further = |(key, Entry { schema: new, .. }): (&SchemaKey, &Entry)| {
+    let reaches_further = |(key, Entry { schema: new, has_later_file, .. }): (&SchemaKey, &Entry)| {
         let old = &old.entries[key].schema;
         (imports_from_outside && old.imports != new.imports)
-            || (old.own.text != new.own.text && names(old) != names(new))
+            || (old.own.text != new.own.text && (*has_later_file || names(old) != names(new)))
     };
     if new.asked().any(|(key, _)| !old.entries.contains_key(key)) {
         Change::NewFiles

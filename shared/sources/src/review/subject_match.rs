@@ -1,5 +1,8 @@
 //! Which version `push` would have a schema follow: the one that had its subject in a revision, by that revision's `registrar.toml`.
 
+mod series;
+
+use super::SchemaReport;
 use super::refusals::units_at;
 use crate::git::Repository;
 use crate::push::graph::SchemaNode;
@@ -8,6 +11,7 @@ use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use crate::tree::FileTree;
 use registrar_client::Error;
+use series::NumberedFiles;
 use std::collections::HashMap;
 use std::path::PathBuf;
 
@@ -28,6 +32,14 @@ pub(super) struct SubjectMatch {
     pub(super) settings: Settings,
 }
 
+/// What follows from the subjects that files have now and had in the revision.
+#[derive(Default)]
+pub(super) struct SubjectChanges {
+    pub(super) matches: Vec<SubjectMatch>,
+    /// The refusals of version files that are added or edited below a newer one.
+    pub(super) out_of_order: Vec<SchemaReport>,
+}
+
 /// Returns the successions of the schemas at `paths` and of all that they import.
 pub(super) fn successions(
     search: &FileSearch,
@@ -35,13 +47,13 @@ pub(super) fn successions(
     revision: &str,
     paths: &[PathBuf],
     change: Change,
-) -> Result<Vec<SubjectMatch>, Error> {
+) -> Result<SubjectChanges, Error> {
     let project = search.project.as_in(&search.tree_at(repository, revision, paths)?)?;
     // A root may be a link that leads elsewhere now.
     let is_same_project = project.has_text_of(&search.project) && project.roots() == search.project.roots();
     let may_change_owners = change == Change::NewFiles || !is_same_project;
     if change == Change::Local && !may_change_owners {
-        return Ok(Vec::new());
+        return Ok(SubjectChanges::default());
     }
     let mut paths: Vec<_> = paths.iter().filter(|path| path.is_dir() || path.is_file()).cloned().collect();
     let new = units_at(search, &FileTree::Disk, "", &paths)?;
@@ -59,29 +71,47 @@ pub(super) fn successions(
 }
 
 /// Returns the schemas that have each subject.
-fn owners(units: &[SchemaNode]) -> HashMap<&String, Vec<&LinkedSchema>> {
+fn owners(units: &[SchemaNode]) -> HashMap<&String, Vec<&SchemaNode>> {
     let mut owners = HashMap::<_, Vec<_>>::new();
     for unit in units {
         for subject in &unit.subjects {
-            owners.entry(subject).or_default().push(&unit.schema);
+            owners.entry(subject).or_default().push(unit);
         }
     }
     owners
 }
 
-fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> Vec<SubjectMatch> {
+fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
     let now = owners(new);
     let before = owners(old);
-    let mut all = Vec::new();
-    for SchemaNode { schema, subjects, settings, .. } in new.iter().filter(|unit| unit.settings.version.is_none()) {
-        // `push` refuses a subject that several files have.
-        for subject in subjects.iter().filter(|subject| now[subject].len() == 1) {
-            if let Some(&[old]) = before.get(subject).map(Vec::as_slice)
+    let mut series = HashMap::new();
+    let mut changes = SubjectChanges::default();
+    for unit @ SchemaNode { schema, subjects, settings, .. } in new {
+        let mut refusal = None;
+        for subject in subjects {
+            let Some(old_owners) = before.get(subject) else { continue };
+            let predecessor = if settings.version.is_some() {
+                let [old_files, new_files] = &*series
+                    .entry(subject)
+                    .or_insert_with(|| [NumberedFiles::new(old_owners), NumberedFiles::new(&now[subject])]);
+                refusal = refusal.or_else(|| old_files.check_order(unit));
+                old_files.find_predecessor(schema, new_files)
+            } else {
+                let newest: Vec<_> = old_owners.iter().copied().filter(|owner| owner.later_files.is_empty()).collect();
+                // `push` refuses a subject that several files have.
+                if newest.len() == 1 && now[subject].len() == 1 { Some(&newest[0].schema) } else { None }
+            };
+            if let Some(old) = predecessor
                 && (old.own.identity() != schema.own.identity() || old.own.text != schema.own.text)
             {
-                all.push(SubjectMatch { new: schema.clone(), old: old.clone(), settings: settings.clone() });
+                changes.matches.push(SubjectMatch {
+                    new: schema.clone(),
+                    old: old.clone(),
+                    settings: settings.clone(),
+                });
             }
         }
+        changes.out_of_order.extend(refusal);
     }
-    all
+    changes
 }

@@ -1,0 +1,63 @@
+//! Names the schemas that a change adds or edits, and that `registrar.toml` keeps out of the check.
+
+use super::name_some;
+use crate::git::Repository;
+use crate::imports::Reader;
+use crate::input::ReadReason;
+use crate::project::PROJECT_FILE;
+use crate::search::{FileSearch, SchemaSet};
+use crate::tree::{FileTree, relative};
+use crate::versions::is_version_alias;
+use registrar_client::{Error, Reporter};
+use std::collections::{BTreeMap, HashSet};
+use std::path::Path;
+
+impl FileSearch {
+    /// `checked` has the schemas of the command by their absolute paths.
+    pub(crate) fn warn_of_unchecked_changes(
+        &self,
+        repository: &Repository,
+        revision: &str,
+        checked: &SchemaSet,
+        reporter: &dyn Reporter,
+    ) -> Result<(), Error> {
+        let project = &self.project;
+        let Some(top) = project.folder().filter(|top| top.starts_with(&repository.top)) else { return Ok(()) };
+        let files = FileTree::Disk.files_below(top)?;
+        let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![top.to_owned()]);
+        let other_projects: Vec<_> = files
+            .iter()
+            .filter(|file| file.ends_with(PROJECT_FILE))
+            .filter_map(|file| file.parent())
+            .filter(|folder| *folder != top)
+            .collect();
+        let series_folders = self.find_series_folders(&files, top);
+        let read: HashSet<_> = checked.entries.keys().map(|(file, _)| file).chain(&checked.imported).collect();
+        let mut left_out = Vec::new();
+        for file in files.iter().filter(|file| !read.contains(file) && reader.syntax_of(file).is_some()) {
+            let is_alias =
+                is_version_alias(file) && file.parent().is_some_and(|folder| series_folders.contains(folder));
+            if !is_alias && !other_projects.iter().any(|folder| file.starts_with(folder)) {
+                left_out.extend(self.find_omitting_key(file, top).map(|key| (key, file)));
+            }
+        }
+        if left_out.is_empty() {
+            return Ok(());
+        }
+        let known = repository.files(revision)?;
+        let edited = repository.list_edited_files(revision)?;
+        let mut names_by_key = BTreeMap::<_, Vec<_>>::new();
+        for (key, file) in left_out {
+            let is_changed = edited.contains(file) || !known.contains_key(file);
+            // A file that cannot be read may be a schema.
+            if is_changed && !reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty()) {
+                names_by_key.entry(key).or_default().push(relative(file, top));
+            }
+        }
+        for (key, names) in names_by_key {
+            reporter
+                .warn(&format!("changed, but not checked because of `{key}` in {PROJECT_FILE}: {}", name_some(&names)));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,40 @@
+//! A pull in a producer's repository brings copies of the files that its build uses. Authors will edit those originals.
+
+use crate::push::compare_spelling;
+use crate::search::Listing;
+use crate::subjects::record_of;
+use crate::text::LinkedSchema;
+use registrar_formats::review::Likeness;
+use registrar_model::SchemaType;
+use std::collections::{BTreeMap, HashMap};
+use std::path::PathBuf;
+
+/// Returns the original of each pulled file that has one, and that nothing imports by its path.
+pub(super) fn find_originals(Listing { mut reader, schemas, .. }: Listing<'_>) -> BTreeMap<PathBuf, PathBuf> {
+    // A rule cannot name one of several types in a file. Files that cannot be linked are reported later.
+    let linked: Vec<_> =
+        schemas.into_iter().filter(|own| own.member.is_none()).filter_map(|own| reader.link(own).ok()).collect();
+    let imported = reader.imported.take();
+    let mut by_name = HashMap::<_, Vec<_>>::new();
+    for schema in &linked {
+        let own = &schema.own;
+        if (own.schema_type == SchemaType::Avro || (schema.imports.is_empty() && !imported.contains(own.path())))
+            && let Some(name) = own.links.defined.first().cloned().or_else(|| record_of(schema))
+        {
+            by_name.entry(name).or_default().push(schema);
+        }
+    }
+    let mut originals = BTreeMap::new();
+    for namesakes in by_name.into_values() {
+        let (pulled, authored): (Vec<&LinkedSchema>, Vec<&LinkedSchema>) = namesakes
+            .into_iter()
+            .partition(|schema| reader.project.lists_subjects_of(schema.own.path(), &reader.roots[0]));
+        for copy in pulled {
+            let original = authored
+                .iter()
+                .find(|file| matches!(compare_spelling(copy, file), Ok(Likeness::Same | Likeness::Stripped)));
+            originals.extend(original.map(|original| (copy.own.path().to_owned(), original.own.path().to_owned())));
+        }
+    }
+    originals
+}

@@ -1,0 +1,49 @@
+//! `check --git` knows only the level and the policy of `registrar.toml`, and a pulled subject may have others.
+
+use super::Pull;
+use super::rules::Destination;
+use crate::exclusions::name_some;
+use crate::input::Syntax;
+use crate::project::PROJECT_FILE;
+use crate::registered;
+use crate::review::level_in;
+use registrar_model::{Level, Policy, SchemaType};
+use std::collections::BTreeMap;
+
+impl Pull<'_> {
+    /// They are not written into the rules, because `push` would then undo an administrator's later change.
+    pub(super) async fn warn_of_other_levels(&self, destination: &Destination) {
+        let mut subjects_by_setting = BTreeMap::<_, Vec<_>>::new();
+        for (path, file) in self.files.iter().filter(|(_, file)| destination.is_pushed(&file.file)) {
+            let settings = destination.search.project.settings(&destination.folder.join(path), &destination.folder);
+            let is_json = Syntax::of(path).map(Syntax::language) == Some(SchemaType::Json);
+            for subject in &file.subjects {
+                let config = match registered::config(self.client, subject).await {
+                    Ok(config) => config,
+                    Err(why) => {
+                        return self
+                            .reporter
+                            .warn(&format!("the levels of the subjects are not compared with {PROJECT_FILE}: {why}"));
+                    }
+                };
+                if let Some(level) = level_in(&config)
+                    && level != settings.level.unwrap_or(Level::Backward)
+                {
+                    subjects_by_setting.entry(("level", level.name())).or_default().push(subject);
+                }
+                if let Some(policy) = config["compatibilityPolicy"].as_str().and_then(Policy::parse)
+                    && is_json
+                    && policy != settings.policy.unwrap_or(Policy::Strict)
+                {
+                    subjects_by_setting.entry(("policy", policy.name())).or_default().push(subject);
+                }
+            }
+        }
+        for ((key, value), subjects) in subjects_by_setting {
+            self.reporter.warn(&format!(
+                "the registry has the {key} {value} for {}; for `check --git` to use it, add `{key} = \"{value}\"` to their rules, once `init` has written {PROJECT_FILE}",
+                name_some(&subjects)
+            ));
+        }
+    }
+}

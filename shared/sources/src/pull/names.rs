@@ -1,0 +1,39 @@
+//! File names for subjects, which may have any characters.
+
+use super::RequestedSchema;
+use crate::tree::is_skipped;
+use std::collections::HashMap;
+
+/// Returns a relative path that stays inside its folder, and that `push` does not skip as hidden.
+pub(super) fn make_safe_path(subject: &str) -> String {
+    let plain = subject.replace(|letter: char| letter.is_control() || "\\:".contains(letter), "_");
+    let make_visible =
+        |part: &str| if part.is_empty() || is_skipped(part.as_ref()) { format!("_{part}") } else { part.to_owned() };
+    plain.split('/').map(make_visible).collect::<Vec<_>>().join("/")
+}
+
+/// Returns `a.avsc`, or else `a~2.avsc` and so on. After a `-`, the number would be read as a version.
+pub(super) fn find_free_name(wanted: &str, is_taken: impl Fn(&str) -> bool) -> String {
+    let (stem, extension) = wanted.rsplit_once('.').unwrap_or((wanted, ""));
+    let mut name = wanted.to_owned();
+    let mut number = 1;
+    while is_taken(&name) {
+        number += 1;
+        name = format!("{stem}~{number}.{extension}");
+    }
+    name
+}
+
+/// Gives different subjects different files, also on a disk that ignores case. An import must keep its name.
+pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
+    let imports = asked.iter().flat_map(|schema| &schema.imports);
+    let mut taken: HashMap<_, _> =
+        imports.map(|import| (import.pulled.file.to_lowercase(), import.pulled.clone())).collect();
+    for RequestedSchema { own, .. } in asked {
+        own.file = find_free_name(&own.file, |name| {
+            let other = taken.get(&name.to_lowercase());
+            other.is_some_and(|other| other.subject != own.subject && (other.file != name || other.text != own.text))
+        });
+        taken.insert(own.file.to_lowercase(), own.clone());
+    }
+}

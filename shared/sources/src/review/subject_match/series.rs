@@ -1,0 +1,50 @@
+//! The rules of `push` for a series of version files (see `versions`), with a Git revision in the place of the registry.
+
+use crate::push::graph::SchemaNode;
+use crate::review::SchemaReport;
+use crate::text::LinkedSchema;
+use crate::versions::{FileVersion, has_own_text_of, report_out_of_order};
+use std::collections::BTreeMap;
+
+/// The files of one subject by their numbers. A file that is no version has the empty number.
+pub(super) struct NumberedFiles<'a>(BTreeMap<Vec<u64>, &'a LinkedSchema>);
+
+fn number_of(file: &LinkedSchema) -> Vec<u64> {
+    FileVersion::parse(file.own.path()).map(|version| version.number).unwrap_or_default()
+}
+
+impl<'a> NumberedFiles<'a> {
+    pub(super) fn new(units: &[&'a SchemaNode]) -> Self {
+        let later = units.iter().flat_map(|unit| &unit.later_files);
+        Self(later.chain(units.iter().map(|unit| &unit.schema)).map(|file| (number_of(file), file)).collect())
+    }
+
+    /// Returns the file of the revision that `file` replaces or follows, unless the present files show that already.
+    pub(super) fn find_predecessor(&self, file: &LinkedSchema, present: &Self) -> Option<&'a LinkedSchema> {
+        let number = number_of(file);
+        if let Some(same) = self.0.get(&number) {
+            return Some(same);
+        }
+        if present.0.range(..number).any(|(earlier, _)| !self.0.contains_key(earlier)) {
+            return None;
+        }
+        let (newest_number, &newest) = self.0.last_key_value()?;
+        // Without its file, `push` cannot know the major version of the latest version, and permits no break.
+        let Some(kept) = present.0.get(newest_number) else { return Some(newest) };
+        let has_other_imports = kept.own.text == newest.own.text && kept.imports != newest.imports;
+        (has_other_imports && FileVersion::major_of(newest) == FileVersion::major_of(file)).then_some(newest)
+    }
+
+    /// Refuses a file that is added or edited below one that the revision has. A repair passes, since nothing was pushed.
+    pub(super) fn check_order(&self, unit: &SchemaNode) -> Option<SchemaReport> {
+        let old = self.0.get(&number_of(&unit.schema));
+        if old.is_some_and(|old| has_own_text_of(old, &unit.schema) || old.validated().is_err())
+            || unit.schema.validated().is_err()
+            || unit.settings.acceptance(None, &unit.schema).is_some()
+        {
+            return None;
+        }
+        let newer = unit.later_files.iter().rfind(|file| self.0.contains_key(&number_of(file)))?;
+        Some(report_out_of_order(&unit.schema, &unit.settings, newer))
+    }
+}
