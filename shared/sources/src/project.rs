@@ -17,7 +17,7 @@ use registrar_text::Comments;
 use rule::SubjectRule;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use toml::Spanned;
@@ -420,6 +420,7 @@ impl Project {
             level_place: self.place_of(level),
             policy_place: self.place_of(policy),
             lint: all.lint.and(rule.map(|rule| &rule.lint)),
+            exposed_fields: BTreeSet::new(),
             accepted: all.accept.iter().filter(|one| Some(&one.file) == name.as_ref()).cloned().collect(),
             name,
             normalize: rule.and_then(|rule| rule.normalize).or(all.normalize),

@@ -31,6 +31,8 @@ pub struct Settings {
     pub(crate) rules: Option<Map<String, Value>>,
     pub(crate) lint: LintExemptions,
     pub(crate) accepted: Vec<Acceptance>,
+    /// The fields whose encryption the change ends. An entry in `accept` covers exactly these.
+    pub(crate) exposed_fields: BTreeSet<String>,
     /// The path of the file from the folder of the configuration, if there is one.
     pub(crate) name: Option<String>,
 }
@@ -119,10 +121,12 @@ fn normal_text(schema: &LinkedSchema) -> String {
     parsed.normalized().unwrap_or(parsed).text().to_owned()
 }
 
-fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
+fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema, exposed_fields: &BTreeSet<String>) -> String {
     let imports: BTreeSet<_> = new.imports.iter().map(|one| &one.schema.text).collect();
     let mut hash = Sha256::new();
-    for text in [&old.map(normal_text).unwrap_or_default(), &new.own.text].into_iter().chain(imports) {
+    for text in
+        [&old.map(normal_text).unwrap_or_default(), &new.own.text].into_iter().chain(imports).chain(exposed_fields)
+    {
         // The documentation of IDL has the line ends of the checkout, escaped.
         hash.update(text.replace("\\r\\n", "\\n"));
         hash.update([0]);
@@ -144,10 +148,10 @@ impl Settings {
     fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
         if self.version.is_some() {
             // The file's name already says which step is meant.
-            return digest(None, new);
+            return digest(None, new, &self.exposed_fields);
         }
         let inlined = if self.inline == Some(true) { old.and_then(LinkedSchema::inlined) } else { None };
-        digest(inlined.as_ref().or(old), new)
+        digest(inlined.as_ref().or(old), new, &self.exposed_fields)
     }
 
     /// Returns the reason if the configuration accepts exactly this text after `old`.

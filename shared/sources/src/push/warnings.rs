@@ -3,7 +3,9 @@
 use super::{Push, Step};
 use crate::exclusions::name_some;
 use crate::registered::{self, HistoryDepth};
-use crate::review::{Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, level_in};
+use crate::review::{
+    Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, level_in, with_exposed_fields,
+};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
@@ -71,8 +73,9 @@ impl Push<'_> {
         if ended.is_empty() {
             return Ok(());
         }
-        let old = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
-        if !self.is_push_command || unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
+        let settings = with_exposed_fields(&unit.settings, &ended);
+        let old = self.predecessor(&step.subject, &settings, &unit.schema).await?;
+        if !self.is_push_command || settings.acceptance(old.as_ref(), &unit.schema).is_some() {
             step.warnings.extend(ended);
             return Ok(());
         }
@@ -86,7 +89,7 @@ impl Push<'_> {
             warnings: std::mem::take(&mut step.warnings),
             ..SchemaReport::default()
         };
-        report.offer_acceptance(&unit.settings, old.as_ref(), &unit.schema);
+        report.offer_acceptance(&settings, old.as_ref(), &unit.schema);
         step.refuse(report);
         Ok(())
     }

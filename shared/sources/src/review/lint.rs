@@ -4,7 +4,7 @@
 //! encryption. An entry in `accept` lets the whole change pass. Other hazards are warnings.
 
 use super::finding::Finding;
-use super::hazards::{find_file_hazards, find_subject_hazards};
+use super::hazards::{find_file_hazards, find_subject_hazards, with_exposed_fields};
 use super::history::{Histories, History};
 use super::losses::find_losses;
 use super::moved_types::{TypeMove, find_type_moves};
@@ -110,6 +110,7 @@ impl Linter<'_> {
         let (refusals, warnings): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
         // Only the rules have changed if a known text ends an encryption.
         let old = if refusals.is_empty() { earlier.last() } else { history.earlier.back() };
+        let settings = &with_exposed_fields(settings, &refusals);
         findings.extend(refusals.into_iter().map(|refusal| Finding { is_warning: false, ..refusal }));
         if !findings.is_empty() && settings.acceptance(old, new).is_some() {
             findings.clear();

@@ -24,6 +24,7 @@ pub(crate) use finding::merge_causes;
 pub use finding::{Finding, Place};
 pub use fix::FixError;
 pub use hazards::find_subject_hazards;
+pub(crate) use hazards::with_exposed_fields;
 pub use history::{Histories, History, Purpose, against_sets};
 pub use lint::Linter;
 pub(crate) use locate::place_of_import;
