@@ -11,6 +11,8 @@ const IN_PROGRESS: &str = "TransactionInProgressException";
 
 const DENIED: &str = "AccessDeniedException";
 const EXPIRED: &str = "ExpiredTokenException";
+/// Other services of AWS, and so a proxy that checks credentials with them, use this spelling.
+const EXPIRED_SHORT: &str = "ExpiredToken";
 const NO_TABLE: &str = "ResourceNotFoundException";
 
 /// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request. The last
@@ -29,9 +31,10 @@ const TRANSIENT: [&str; 8] = [
     "TransactionConflictException",
 ];
 
-const REFUSED: [&str; 8] = [
+const REFUSED: [&str; 9] = [
     DENIED,
     EXPIRED,
+    EXPIRED_SHORT,
     "IncompleteSignatureException",
     "InvalidSignatureException",
     "MissingAuthenticationTokenException",
@@ -83,7 +86,7 @@ where
             } else if REFUSED.contains(&code) {
                 let cause = match code {
                     NO_TABLE => RefusalCause::MissingTable,
-                    EXPIRED => RefusalCause::ExpiredCredentials,
+                    EXPIRED | EXPIRED_SHORT => RefusalCause::ExpiredCredentials,
                     DENIED => RefusalCause::Denied,
                     _ => RefusalCause::Other,
                 };

@@ -116,6 +116,9 @@ impl DataLocation {
         }
         let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
         let store = if let Self::Table { name, .. } = self {
+            if !opened.is_read_only {
+                opened.store.check_counter().await.map_err(|error| self.store_error(error))?;
+            }
             opened.store.with_outage_watch(name, Concurrency::ManyRequests)
         } else {
             opened.store
@@ -142,7 +145,7 @@ impl DataLocation {
         PlaceError::Store { place: self.to_string(), source }
     }
 
-    /// As [`DataLocation::connect`], but no byte of a folder changes.
+    /// As [`DataLocation::connect`], but no byte of a folder's data changes.
     pub async fn connect_to_read(&self, cache_bytes: usize) -> Result<OpenStore, PlaceError> {
         let Self::Folder(folder) = self else { return self.connect(cache_bytes).await };
         let folder = FolderTable::open_to_read(folder)?;

@@ -61,6 +61,9 @@ impl TableSetup {
         // Expiry could delete the items of another program.
         let store = Store::new(Arc::new(self.table.clone()), Runtime::system());
         if !repeated(async || self.table.is_empty().await).await? && !store.has_layout().await? {
+            if store.layout_of_remains().await?.is_some() {
+                return Err(StoreError::lost_layout());
+            }
             return Err(StoreError::refused(
                 "it has items that registrar has not written; choose another name".to_owned(),
             ));

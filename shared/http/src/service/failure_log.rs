@@ -1,4 +1,4 @@
-//! Puts the cause of every server error into the log, at a limited rate for each cause.
+//! Puts the cause of every server error into the log, at a limited rate for each cause and for all together.
 
 use crate::auth::RateLimiter;
 use crate::protocol::error_response::ErrorResponse;
@@ -6,14 +6,23 @@ use registrar_api::ErrorCode;
 
 const LINES_PER_SECOND: u32 = 1;
 const BURST_LINES: u32 = 5;
-/// Causes count as the same if they begin with the same letters. Their numbers are times and counts of attempts.
+/// The limits of all causes together, for texts that differ each time.
+const ALL_LINES_PER_SECOND: u32 = 5;
+const ALL_BURST_LINES: u32 = 25;
+/// Causes count as the same if they begin with the same letters. Words with digits are left out: they are times, counts and ids.
 const COMPARED_LETTERS: usize = 160;
 
-pub(crate) struct FailureLog(RateLimiter);
+pub(crate) struct FailureLog {
+    by_cause: RateLimiter,
+    overall: RateLimiter,
+}
 
 impl FailureLog {
     pub(super) fn new() -> Self {
-        Self(RateLimiter::new(LINES_PER_SECOND, BURST_LINES))
+        Self {
+            by_cause: RateLimiter::new(LINES_PER_SECOND, BURST_LINES),
+            overall: RateLimiter::new(ALL_LINES_PER_SECOND, ALL_BURST_LINES),
+        }
     }
 
     /// Decides the `detail` of an error, which is logged when the response is made. `now` is in milliseconds.
@@ -23,11 +32,15 @@ impl FailureLog {
             refusal.detail.get_or_insert_with(|| refusal.message.clone());
         }
         let Some(detail) = refusal.detail.take() else { return refusal };
-        let cause: String = detail.chars().filter(char::is_ascii_alphabetic).take(COMPARED_LETTERS).collect();
-        refusal.detail = match self.0.take(&cause, now) {
+        let words = detail.split([' ', '"']).filter(|word| !word.contains(|letter: char| letter.is_ascii_digit()));
+        let cause: String =
+            words.flat_map(str::chars).filter(char::is_ascii_alphabetic).take(COMPARED_LETTERS).collect();
+        let Some(similar) = self.by_cause.take(&cause, now) else { return refusal };
+        refusal.detail = match self.overall.take("", now) {
             None => None,
-            Some(0) => Some(detail),
-            Some(left_out) => Some(format!("{detail} ({left_out} similar failures were not logged)")),
+            Some(0) if similar == 0 => Some(detail),
+            Some(0) => Some(format!("{detail} ({similar} similar failures were not logged)")),
+            Some(others) => Some(format!("{detail} (at least {} failures were not logged)", similar + others)),
         };
         refusal
     }

@@ -6,7 +6,7 @@
 use crate::table::Item;
 use crate::table::attributes::Attributes;
 use crate::{FetchedItems, Key, RefusalCause, Store, StoreError};
-use registrar_model::{IdRange, SchemaId};
+use registrar_model::{ContextName, IdRange, SchemaId};
 use std::sync::{MutexGuard, PoisonError};
 
 pub(crate) const FLOOR: &str = "fi";
@@ -90,7 +90,23 @@ impl Store {
                 "a restore has not ended; if it was stopped, run the same `registrar restore` again",
             ));
         }
-        if self.stored_ids().identity == read.identity { Ok(()) } else { Err(lost_layout()) }
+        if self.stored_ids().identity == read.identity { Ok(()) } else { Err(StoreError::lost_layout()) }
+    }
+
+    /// Refuses a table whose default context has schemas but no counter, as a copy may that has brought the layout item first.
+    /// A table with that counter costs one read.
+    pub async fn check_counter(&self) -> Result<(), StoreError> {
+        let context = ContextName::default_context();
+        if !self.counters(&context).await?.is_empty() {
+            return Ok(());
+        }
+        let has_ids = self.sample_schema_items().await?.iter().any(|key| match key {
+            Key::Version(subject, _) => subject.context().is_default(),
+            Key::Schema(context, _) => context.is_default(),
+            _ => false,
+        });
+        // Another process may have registered the first schema meanwhile. It has written the counter before that.
+        if has_ids && self.counters(&context).await?.is_empty() { Err(lost_item("id counter")) } else { Ok(()) }
     }
 
     /// Refuses to draw from a range in which a restore may have lost ids.
@@ -126,13 +142,18 @@ impl StoreError {
             "the id range {range} ends below {floor}, the lowest id that is safe since a restore; set REGISTRAR_ID_RANGE to a higher range"
         ))
     }
+
+    /// The error for data that has schemas or settings, but no layout item.
+    pub fn lost_layout() -> Self {
+        lost_item("META item")
+    }
 }
 
-pub(crate) fn lost_layout() -> StoreError {
-    unsafe_ids(
-        "the data has lost its META item, so the next id is unknown. If it is an unfinished copy, finish the copy. Otherwise run \
-         `registrar restore --table TABLE --first-id ID` (for a folder, --data DIR) with an ID above all ids that were ever assigned",
-    )
+fn lost_item(item: &str) -> StoreError {
+    unsafe_ids(&format!(
+        "the data has lost its {item}, so the next id is unknown. If it is an unfinished copy, finish the copy. Otherwise run \
+         `registrar restore --table TABLE --first-id ID` (for a folder, --data DIR) with an ID above all ids that were ever assigned"
+    ))
 }
 
 fn unsafe_ids(why: &str) -> StoreError {

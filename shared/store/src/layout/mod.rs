@@ -127,7 +127,7 @@ impl Store {
 
     fn note_lost_layout(&self) -> StoreError {
         self.shared.has_lost_layout.store(true, Ordering::Relaxed);
-        ids::lost_layout()
+        StoreError::lost_layout()
     }
 
     fn note_layout(&self, item: &Item) -> Result<Layout, StoreError> {
@@ -176,16 +176,26 @@ impl Store {
 
     /// The keys of some items of subjects and schemas. Only a scan finds them without knowing a name or an id.
     async fn sample_schema_items(&self) -> Result<Vec<Key>, StoreError> {
-        match self.retry_call(|| self.shared.table.scan(None, SAMPLE_ITEMS)).await.map_err(StoreError::from) {
-            Ok(page) => {
-                Ok(page.items.iter().filter_map(|(at, _)| Key::parse(&at.pk, &at.sk)).filter(is_of_schema).collect())
+        let mut keys = Vec::new();
+        let mut left = SAMPLE_ITEMS;
+        let mut after = None;
+        loop {
+            let page = self.retry_call(|| self.shared.table.scan(after.as_ref(), left)).await;
+            let page = match page.map_err(StoreError::from) {
+                // A role that was written for an earlier release must still be able to start a new table.
+                Err(error @ StoreError::Refused(RefusalCause::Denied, _)) => {
+                    tracing::warn!(%error, "without dynamodb:Scan, a half-copied table cannot be told from a new one");
+                    return Ok(keys);
+                }
+                page => page?,
+            };
+            keys.extend(page.items.iter().filter_map(|(at, _)| Key::parse(&at.pk, &at.sk)).filter(is_of_schema));
+            left = left.saturating_sub(page.items.len());
+            after = page.next;
+            // A page may be short or empty although the table goes on.
+            if !keys.is_empty() || left == 0 || after.is_none() {
+                return Ok(keys);
             }
-            // A role that was written for an earlier release must still be able to start a new table.
-            Err(error @ StoreError::Refused(RefusalCause::Denied, _)) => {
-                tracing::warn!(%error, "without dynamodb:Scan, a half-copied table cannot be told from a new one");
-                Ok(Vec::new())
-            }
-            Err(error) => Err(error),
         }
     }
 }

@@ -36,7 +36,11 @@ impl RetryBudget<'_> {
     pub async fn conflict(&mut self, doing: &str) -> Result<(), StoreError> {
         self.attempts += 1;
         Metric::Conflicts.count(&[]);
-        self.check(doing, self.deadline.left_for_attempt(self.runtime.now()))?;
+        self.check(doing, self.deadline.left_for_attempt(self.runtime.now())).map_err(|RetriesExhausted(why)| {
+            StoreError::Exhausted(format!(
+                "{why}: it conflicts with other writes (TransactionConflict, or a failed condition)"
+            ))
+        })?;
         self.wait_after(self.attempts - 1).await;
         Ok(())
     }

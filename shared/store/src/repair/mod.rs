@@ -61,7 +61,7 @@ impl Store {
         let before = self.scan_all().await?;
         let mut table_repair = TableRepair::new(self.for_step().with_body_cache(0), before.clone());
         if !before.is_empty() {
-            table_repair.get(&Key::Layout).ok_or_else(crate::layout::ids::lost_layout)?;
+            table_repair.get(&Key::Layout).ok_or_else(StoreError::lost_layout)?;
             table_repair.repair_all(describer).await?;
         }
         let TableRepair { items, mut report, .. } = table_repair;

@@ -42,7 +42,8 @@ async fn a_request_may_compute_for_longer_than_its_deadline(table: TestTable) {
     assert!(matches!(&late, Err(StoreError::Exhausted(why)) if why.starts_with("no time is left")), "{late:?}");
 
     // An operation that was overtaken does not start again: otherwise it could compute for ever.
-    assert!(in_server.retry_budget().conflict("compare").await.is_err());
+    let overtaken = in_server.retry_budget().conflict("compare").await.unwrap_err();
+    assert!(overtaken.to_string().contains("conflicts with other writes"), "{overtaken}");
     assert!(in_server.retry_budget().transient("throttled").await.is_ok());
 }
 

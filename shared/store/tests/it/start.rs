@@ -18,6 +18,9 @@ static SEED: AtomicU64 = AtomicU64::new(2);
 /// Whether the table exists before the start.
 const BEFORE: [bool; 2] = [false, true];
 
+/// The position of the scan among the calls of a first start.
+const SCAN: usize = 5;
+
 fn with_faults(at: &InMemory) -> (Faults, Store) {
     let faults = Faults::around(at.table());
     // Each process has tokens of its own.
@@ -80,7 +83,9 @@ async fn each_call_of_a_start_may_fail(table: TestTable) {
                 faults.at_call(number + 1, fault);
                 let started = start(&store).await;
                 assert_eq!(faults.left(), 0, "{what}");
-                assert_eq!(started.is_ok(), !fault.is_final(), "{what}: {started:?}");
+                // A role of an earlier release may lack the permission to scan.
+                let is_denied_scan = number == SCAN && fault == Fault::Refused;
+                assert_eq!(started.is_ok(), !fault.is_final() || is_denied_scan, "{what}: {started:?}");
                 check(&at, &what).await;
             }
         }

@@ -215,7 +215,10 @@ impl Table for Faults {
     }
 
     fn scan<'a>(&'a self, after: Option<&'a PrimaryKey>, limit: usize) -> TableCall<'a, ScanPage> {
-        Box::pin(with(self.script.next(Operation::Range), self.inner.scan(after, limit)))
+        match self.script.next(Operation::Range) {
+            Some(Effect::Fail(Fault::ShortPage)) => self.inner.scan(after, 1),
+            effect => Box::pin(with(effect, self.inner.scan(after, limit))),
+        }
     }
 
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {

@@ -21,8 +21,10 @@ pub(super) fn all_unprocessed(body: &[u8]) -> Result<HttpResponse, ConnectorErro
 /// A page without items; the next page starts with what this one left out.
 pub(super) fn empty_page(body: &[u8]) -> Result<HttpResponse, ConnectorError> {
     let asked = parsed(body);
+    // A scan names no partition.
+    let pk = asked["ExpressionAttributeValues"].get(":pk").cloned().unwrap_or_else(|| json!({ "S": BEGIN }));
     let next = match &asked[START] {
-        Value::Null => json!({ "pk": asked["ExpressionAttributeValues"][":pk"], "sk": { "S": BEGIN } }),
+        Value::Null => json!({ "pk": pk, "sk": { "S": BEGIN } }),
         start => start.clone(),
     };
     respond(200, &json!({ "Items": [], "Count": 0, "ScannedCount": 0, "LastEvaluatedKey": next }))
@@ -30,7 +32,7 @@ pub(super) fn empty_page(body: &[u8]) -> Result<HttpResponse, ConnectorError> {
 
 /// A request that continues from an empty first page is sent on as one for the first page.
 pub(super) fn from_the_start(request: HttpRequest) -> HttpRequest {
-    if request::operation(&request) != "Query" {
+    if !["Query", "Scan"].iter().any(|name| request::operation(&request) == *name) {
         return request;
     }
     let mut asked = parsed(request::body(&request));
