@@ -174,6 +174,13 @@ class FolderOperator(Operator):
 
         self.damage(flip)
 
+    def cut_the_log(self):
+        def cut(log, sound):
+            os.truncate(log, self.random.randrange(sound))
+            log.with_name(self.random.choice(["lock", "items.db-shm"])).unlink()
+
+        self.damage(cut)
+
     def lose_the_database(self):
         harm = self.random.choice([os.remove, lambda file: os.truncate(file, 0)])
         self.damage(lambda log, _: harm(log.with_name("items.db")))
@@ -308,7 +315,7 @@ class TableOperator(Operator):
 def test_nothing_gets_a_second_meaning_in_a_folder(seed, serve, registrar, stub, tmp_path):
     operator = FolderOperator(seed, serve, registrar, stub, tmp_path)
     incidents = [operator.flip_a_byte, operator.lose_the_database, operator.name_a_drill, operator.name_a_copy, operator.restore_in_place,
-                 operator.kill_a_restore, operator.move_in_two_passes, operator.corrupt_a_page]
+                 operator.kill_a_restore, operator.move_in_two_passes, operator.corrupt_a_page, operator.cut_the_log]
     operator.play([*operator.random.sample(incidents, len(incidents)), operator.load_bundle, *operator.random.sample(incidents, 2)])
 
 

@@ -1,5 +1,6 @@
 //! A consistent copy of a folder, also while a server writes to it.
 
+use crate::damage::LostWrites;
 use crate::data_dir::{DataDir, FORMAT, Format, LOCK, create_durably};
 use crate::{FolderTable, Marker, OpenError, disk, private, readers, sql};
 use rusqlite::Connection;
@@ -19,7 +20,7 @@ pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
     if source.is_still_damaged()? {
         return Err(OpenError::unusable(from, disk::DAMAGED));
     }
-    let db = reader(&source)?;
+    let db = reader(&source, &source.uri(&source.database())?)?;
     refuse_files(to, "a backup")?;
     let target = DataDir::claim(to)?;
     Marker::Backup.put(to)?;
@@ -31,21 +32,24 @@ pub fn backup(from: &Path, to: &Path) -> Result<u64, OpenError> {
 pub struct RestoreCopy {
     /// The open table.
     pub folder: FolderTable,
-    /// Whether the copy ends where the log of its source is damaged.
+    /// Whether the source may have lost its last writes.
     pub is_cut_short: bool,
 }
 
 impl RestoreCopy {
-    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A damaged log is refused
-    /// unless the caller `accepts_damage`.
+    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A source that has lost
+    /// writes is refused unless the caller `accepts_damage`.
     pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
         let source = open_for_reading(from)?;
-        if !accepts_damage {
-            source.check_log()?;
-        }
-        let is_cut_short = source.damage_of_log()?.is_some();
-        source.check_database()?;
-        let db = reader(&source)?;
+        let loss = source.find_lost_writes()?;
+        let uri = match loss {
+            Some(loss) if !accepts_damage => return Err(source.refusal(loss)),
+            // The file alone is the state of one moment. With that log it would be a mix of two.
+            Some(LostWrites::ForeignLog) => source.uri_without_log()?,
+            _ => source.uri(&source.database())?,
+        };
+        source.check_database(&uri)?;
+        let db = reader(&source, &uri)?;
         if !Marker::Restoring.is_in(to) {
             refuse_files(to, "a restore")?;
             create_durably(&std::path::absolute(to).map_err(|error| OpenError::io(to, "find the folder", error))?)?;
@@ -55,7 +59,7 @@ impl RestoreCopy {
         let target = DataDir::claim(to)?;
         clear(&target)?;
         fill(&target, &db)?;
-        Ok(Self { folder: FolderTable::over(target)?, is_cut_short })
+        Ok(Self { folder: FolderTable::over(target)?, is_cut_short: loss.is_some() })
     }
 
     /// Removes a copy that was refused. It must be closed.
@@ -76,6 +80,7 @@ fn clear(dir: &DataDir) -> Result<(), OpenError> {
     for file in [dir.path().join(FORMAT)].into_iter().chain(of_database).filter(|file| file.exists()) {
         fs::remove_file(&file).map_err(|error| OpenError::io(&file, "remove the file", error))?;
     }
+    dir.forget_last_commit()?;
     Marker::Damaged.remove(dir.path())?;
     Marker::New.remove(dir.path())
 }
@@ -91,9 +96,9 @@ fn open_for_reading(folder: &Path) -> Result<DataDir, OpenError> {
     Ok(source)
 }
 
-fn reader(source: &DataDir) -> Result<Connection, OpenError> {
+fn reader(source: &DataDir, uri: &str) -> Result<Connection, OpenError> {
     let file = source.database();
-    readers::open(&source.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))
+    readers::open(uri).map_err(|error| OpenError::sqlite(Some(&file), &error))
 }
 
 fn refuse_files(folder: &Path, work: &str) -> Result<(), OpenError> {

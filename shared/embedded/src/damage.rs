@@ -11,42 +11,66 @@ const NO_DATABASE: &str = "has been used, but its items.db is missing or empty; 
     --first-id ID`, or serve a new folder with a REGISTRAR_ID_RANGE above all ids that were ever assigned";
 const FOREIGN_LOG: &str = "its items.db and items.db-wal are from different moments, so it may lack acknowledged writes. That happens \
     when a folder is copied while it is served, or over an earlier copy. Stop the original's server and run `rsync -a --delete ORIGINAL/ \
-    COPY/`. If the original is gone, run `registrar restore BACKUP --data NEW --first-id ID`";
+    COPY/`. If the original is gone, run `registrar restore FOLDER --data NEW --first-id ID`, where FOLDER is a backup or this folder";
+const MISSING_COMMITS: &str = "lacks writes that were acknowledged: its items.db-wal is missing or cut short, or its items.db was replaced \
+    by an older one. If it is a copy, stop the original's server and run `rsync -a --delete ORIGINAL/ COPY/`. Otherwise run `registrar \
+    restore FOLDER --data NEW --first-id ID`, where FOLDER is a backup or this folder";
+
+/// How a folder shows that it has lost writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LostWrites {
+    /// The log belongs to another state of the database file.
+    ForeignLog,
+    /// The log cannot be read from this byte on.
+    DamagedLog { offset: usize },
+    /// The database and its log end before the commit that the lock file names.
+    MissingCommits,
+}
 
 impl DataDir {
     pub(crate) fn check_whole(&self) -> Result<(), OpenError> {
-        self.check_log()?;
-        self.check_database()
+        if let Some(loss) = self.find_lost_writes()? {
+            return Err(self.refusal(loss));
+        }
+        self.check_database(&self.uri(&self.database())?)
     }
 
     pub(crate) fn check_finished(&self) -> Result<(), OpenError> {
         if Marker::Restoring.is_in(self.path()) { Err(OpenError::unusable(self.path(), UNFINISHED)) } else { Ok(()) }
     }
 
-    /// The offset from which the log cannot be read, although whole transactions follow.
-    pub(crate) fn damage_of_log(&self) -> Result<Option<usize>, OpenError> {
-        log::damage(&self.log()).map_err(|error| OpenError::io(&self.log(), "read the log", error))
-    }
-
-    pub(crate) fn check_log(&self) -> Result<(), OpenError> {
-        let Some(offset) = self.damage_of_log()? else { return Ok(()) };
-        let why = format!(
-            "is damaged or missing from about byte {offset}, before writes that were acknowledged; `registrar restore FOLDER --data NEW --first-id ID` \
-             restores a backup, or what this folder has before the damage"
-        );
-        Err(OpenError::unusable(&self.log(), &why))
-    }
-
-    fn check_log_belongs(&self) -> Result<(), OpenError> {
-        // The server has checked this at its start.
+    pub(crate) fn find_lost_writes(&self) -> Result<Option<LostWrites>, OpenError> {
+        let unreadable = |error| OpenError::io(&self.log(), "read the log", error);
+        let damage = log::damage(&self.log()).map_err(unreadable)?.map(|offset| LostWrites::DamagedLog { offset });
+        // The server has checked the stamps at its start.
         if self.is_served() {
-            return Ok(());
+            return Ok(damage);
         }
-        let logged = log::stamps(&self.log()).map_err(|error| OpenError::io(&self.log(), "read the log", error))?;
         let file = self.database();
-        match Stamp::of_file(&file).map_err(|error| OpenError::io(&file, "read the file", error))? {
-            Some(stamp) if !stamp.matches_log(&logged) => Err(OpenError::unusable(self.path(), FOREIGN_LOG)),
-            _ => Ok(()),
+        let Some(stamp) = Stamp::of_file(&file).map_err(|error| OpenError::io(&file, "read the file", error))? else {
+            return Ok(damage);
+        };
+        let logged = log::stamps(&self.log()).map_err(unreadable)?;
+        if !stamp.matches_log(&logged) {
+            return Ok(Some(LostWrites::ForeignLog));
+        }
+        let newest = logged.last().unwrap_or(&stamp);
+        let is_behind = self.last_commit()?.is_some_and(|commit| newest.is_before(commit));
+        Ok(damage.or(is_behind.then_some(LostWrites::MissingCommits)))
+    }
+
+    pub(crate) fn refusal(&self, loss: LostWrites) -> OpenError {
+        match loss {
+            LostWrites::ForeignLog => OpenError::unusable(self.path(), FOREIGN_LOG),
+            LostWrites::MissingCommits => OpenError::unusable(self.path(), MISSING_COMMITS),
+            LostWrites::DamagedLog { offset } => {
+                let why = format!(
+                    "is damaged or missing from about byte {offset}, before writes that were acknowledged. If the folder is a copy, copy \
+                     it again. Otherwise `registrar restore FOLDER --data NEW --first-id ID` restores a backup, or what this folder has \
+                     before the damage"
+                );
+                OpenError::unusable(&self.log(), &why)
+            }
         }
     }
 
@@ -65,16 +89,15 @@ impl DataDir {
         }
     }
 
-    pub(crate) fn check_database(&self) -> Result<(), OpenError> {
-        self.check_log_belongs()?;
-        if Marker::New.is_in(self.path()) || self.has_items()? { Ok(()) } else { Err(self.no_database()) }
+    pub(crate) fn check_database(&self, uri: &str) -> Result<(), OpenError> {
+        if Marker::New.is_in(self.path()) || self.has_items(uri)? { Ok(()) } else { Err(self.no_database()) }
     }
 
     pub(crate) fn no_database(&self) -> OpenError {
         OpenError::unusable(self.path(), NO_DATABASE)
     }
 
-    pub(crate) fn has_items(&self) -> Result<bool, OpenError> {
+    pub(crate) fn has_items(&self, uri: &str) -> Result<bool, OpenError> {
         let file = self.database();
         // Even a reader removes the log of a database without bytes.
         match file.metadata() {
@@ -84,7 +107,7 @@ impl DataDir {
             }
             _ => return Ok(false),
         }
-        let has_items = readers::open(&self.uri(&file)?).and_then(|db| {
+        let has_items = readers::open(uri).and_then(|db| {
             let finds = |query| db.prepare(query)?.exists(());
             Ok(finds("SELECT 1 FROM sqlite_schema WHERE name = 'items'")? && finds("SELECT 1 FROM items")?)
         });

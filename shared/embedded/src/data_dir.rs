@@ -1,7 +1,7 @@
 //! The folder that holds a database: its lock, its format file and its data file.
 //!
 //! ```text
-//! DIR/lock           locked while a process has the data open; empty
+//! DIR/lock           locked while a process has the data open; empty, or the number of the last commit
 //! DIR/format         one line, "registrar-data 2": checked at every start
 //! DIR/items.db       the database, with SQLite's -wal and -shm files beside it
 //! DIR/registrar.db   the database of format 1, if the folder was made by registrar 0.1.0
@@ -14,6 +14,7 @@ use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
 use crate::error::OpenError;
+use crate::last_commit::{self, LastCommit};
 use crate::{Marker, private};
 
 pub(crate) const LOCK: &str = "lock";
@@ -57,7 +58,7 @@ impl DataDir {
         create_durably(&dir)?;
         private::close_if_empty(&dir);
         let path = dir.join(LOCK);
-        match private::file().create(true).truncate(false).open(&path) {
+        match private::file().read(true).create(true).truncate(false).open(&path) {
             Ok(file) => {
                 locked(&dir, file.try_lock())?;
                 Ok(Self { dir, read_only: false, lock: Some(file) })
@@ -116,6 +117,25 @@ impl DataDir {
         self.read_only = true;
     }
 
+    /// The last commit that the folder is known to have had.
+    pub(crate) fn last_commit(&self) -> Result<Option<u32>, OpenError> {
+        let Some(lock) = &self.lock else { return Ok(None) };
+        last_commit::read(lock).map_err(|e| OpenError::io(&self.dir.join(LOCK), "read the file", e))
+    }
+
+    /// Prepares the folder for a new database, whose commits are counted from 0.
+    pub(crate) fn forget_last_commit(&self) -> Result<(), OpenError> {
+        let (Some(lock), Some(_)) = (&self.lock, self.last_commit()?) else { return Ok(()) };
+        let emptied = lock.set_len(0).and_then(|()| lock.sync_all());
+        emptied.map_err(|e| OpenError::io(&self.dir.join(LOCK), "empty the file", e))
+    }
+
+    /// The result shares the lock, so the folder stays locked until both are dropped.
+    pub(crate) fn track_commits(&self) -> Result<LastCommit, OpenError> {
+        let lock = self.lock.as_ref().ok_or_else(|| OpenError::in_use(&self.dir))?;
+        lock.try_clone().map(LastCommit::new).map_err(|e| OpenError::io(&self.dir.join(LOCK), "open the file", e))
+    }
+
     pub(crate) fn path(&self) -> &Path {
         &self.dir
     }
@@ -138,8 +158,17 @@ impl DataDir {
     /// The URI by which `SQLite` reads a database of this folder. In a read-only folder it cannot make the files of a
     /// write-ahead log, and without a log it needs none (`immutable`).
     pub(crate) fn uri(&self, file: &Path) -> Result<String, OpenError> {
+        let has_log = fs::metadata(file.with_extension("db-wal")).is_ok_and(|log| log.len() > 0);
+        self.uri_with(file, self.read_only && !has_log)
+    }
+
+    /// The URI by which `SQLite` reads the database file alone, even if a log lies beside it.
+    pub(crate) fn uri_without_log(&self) -> Result<String, OpenError> {
+        self.uri_with(&self.database(), true)
+    }
+
+    fn uri_with(&self, file: &Path, is_fixed: bool) -> Result<String, OpenError> {
         let name = file.to_str().ok_or_else(|| OpenError::unusable(&self.dir, "has a name that is not UTF-8"))?;
-        let is_fixed = self.read_only && !fs::metadata(format!("{name}-wal")).is_ok_and(|log| log.len() > 0);
         let escaped = name.replace('%', "%25").replace('?', "%3f").replace('#', "%23");
         Ok(format!("file://{escaped}?{}", if is_fixed { "immutable=1" } else { "mode=ro" }))
     }
@@ -163,6 +192,7 @@ impl DataDir {
             Err(_) if has_database(&self.dir)? => return Err(OpenError::no_format(&self.dir)),
             Err(_) if self.log().exists() => return Err(self.no_database()),
             Err(_) => {
+                self.forget_last_commit()?;
                 Marker::New.put(&self.dir)?;
                 return self.write_format().map(|()| Format::Current);
             }

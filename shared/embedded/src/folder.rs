@@ -54,7 +54,7 @@ impl FolderTable {
         Self::over(dir)
     }
 
-    /// Opens an existing table without changing a byte of its folder. Every write is refused.
+    /// Opens an existing table without changing a byte of its data. Every write is refused, but damage still leaves [`Marker::Damaged`].
     pub fn open_to_read(dir: &Path) -> Result<Self, OpenError> {
         let dir = DataDir::inspect(dir)?;
         if dir.format()? == Format::First {
@@ -103,8 +103,11 @@ impl FolderTable {
     fn watch_for_damage<T>(&self, result: Result<T, AttemptError>) -> Result<T, AttemptError> {
         let shows_damage =
             matches!(result, Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::Damaged, _))));
-        if shows_damage && !self.is_damaged.swap(true, Ordering::AcqRel) && !self.is_read_only() {
-            tracing::error!(folder = %self.dir.path().display(), "{}", disk::DAMAGED);
+        if shows_damage && !self.is_damaged.swap(true, Ordering::AcqRel) {
+            if !self.is_read_only() {
+                tracing::error!(folder = %self.dir.path().display(), "{}", disk::DAMAGED);
+            }
+            // A reader marks the folder too: `verify` meets pages that a server might not read for months.
             if let Err(error) = Marker::Damaged.put(self.dir.path()) {
                 tracing::error!(%error, "the next start will not know of the damage");
             }
@@ -132,7 +135,7 @@ impl FolderTable {
     }
 
     fn end_being_new(&self) -> Result<(), OpenError> {
-        if self.dir.has_items()? {
+        if self.dir.has_items(&self.dir.uri(&self.dir.database())?)? {
             Marker::New.remove(self.dir.path())?;
             self.is_new.store(false, Ordering::Release);
         }
@@ -160,7 +163,7 @@ fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
     private::create_database(&file).map_err(|error| OpenError::io(&file, "create the database", error))?;
     // `SQLite` syncs the folder with the first commit to a log, which makes the names of both files durable.
     let db = writer::open(&file).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
-    Writer::start(db).map_err(|error| OpenError::io(dir.path(), "start the writer", error))
+    Writer::start(db, dir.track_commits()?).map_err(|error| OpenError::io(dir.path(), "start the writer", error))
 }
 
 impl Table for FolderTable {

@@ -18,6 +18,7 @@ mod error;
 mod fairness;
 mod folder;
 mod group;
+mod last_commit;
 mod log;
 mod marker;
 mod memory;

@@ -2,6 +2,7 @@
 //!
 //! `SQLite` takes the first frame with a wrong checksum for the end of the log. That is right for a write that was cut off. But each
 //! transaction is synced before the next begins, so a whole transaction behind that frame proves that acknowledged writes are damaged.
+//! So does the log's index, the `-shm` file, if it counts more frames than the log has: `SQLite` updates it only after the sync.
 
 use crate::stamp::Stamp;
 use std::fs::File;
@@ -15,12 +16,9 @@ const MAGIC: u32 = 0x377f_0682;
 
 type Checksum = (u32, u32);
 
-/// Returns the offset of the damage that hides whole transactions, if the log has any.
+/// Returns the offset of the damage that hides or has removed whole transactions, if the log has any.
 pub(crate) fn damage(log: &Path) -> io::Result<Option<usize>> {
-    if is_removed(log)? {
-        return Ok(Some(0));
-    }
-    let scan = || read_file(log, |_| {});
+    let scan = || find_damage(log);
     // A server may be writing, and a frame that was read half-written is whole by the second time.
     let Some(offset) = scan()? else { return Ok(None) };
     Ok((scan()? == Some(offset)).then_some(offset))
@@ -49,16 +47,50 @@ fn read_file(log: &Path, visit: impl FnMut(&[u8])) -> io::Result<Option<usize>> 
     }
 }
 
-/// Whether the log is gone although its index, which a crash has left, counts frames that the database lacks.
-fn is_removed(log: &Path) -> io::Result<bool> {
-    let index = log.with_extension("db-shm");
-    if (log.try_exists()? && log.metadata()?.len() > 0) || !index.try_exists()? {
-        return Ok(false);
+fn find_damage(log: &Path) -> io::Result<Option<usize>> {
+    // The index is read first, since the log of a running server grows.
+    let index = LogIndex::read(log)?;
+    let mut frames = 0;
+    let mut end = HEADER_BYTES;
+    let damage = read_file(log, |frame| {
+        frames += 1;
+        end += frame.len();
+    })?;
+    let Some(index) = index.filter(|index| index.frames > frames) else { return Ok(damage) };
+    Ok(match read_header::<HEADER_BYTES>(log)? {
+        None => Some(0),
+        Some(header) if header[16..24] == index.salts => Some(end),
+        // The index is never synced, so after a power failure it may describe an earlier log.
+        Some(_) => damage,
+    })
+}
+
+/// What the `-shm` file says about its log (`https://sqlite.org/walformat.html`).
+struct LogIndex {
+    frames: u32,
+    salts: [u8; 8],
+}
+
+impl LogIndex {
+    /// Returns `None` unless there is an index that counts frames which the database file lacks.
+    fn read(log: &Path) -> io::Result<Option<Self>> {
+        let Some(header) = read_header::<100>(&log.with_extension("db-shm"))? else { return Ok(None) };
+        // The index starts with two copies of one header, which differ while it is being written.
+        let is_whole = header[..48] == header[48..96];
+        let [frames, copied] = [16, 96].map(|at| u32::from_ne_bytes(word(&header, at).to_be_bytes()));
+        let salts = std::array::from_fn(|at| header[32 + at]);
+        Ok((is_whole && frames > copied).then_some(Self { frames, salts }))
     }
-    let mut header = [0; 100];
-    let is_whole = fill(&mut File::open(index)?, &mut header)?;
-    let [frames, copied] = [16, 96].map(|at| u32::from_ne_bytes(word(&header, at).to_be_bytes()));
-    Ok(is_whole && frames > copied)
+}
+
+/// Returns `None` if the file is missing or shorter.
+fn read_header<const BYTES: usize>(path: &Path) -> io::Result<Option<[u8; BYTES]>> {
+    let mut header = [0; BYTES];
+    match File::open(path) {
+        Ok(mut file) => Ok(fill(&mut file, &mut header)?.then_some(header)),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
 }
 
 /// `visit` gets each frame before the first invalid one.

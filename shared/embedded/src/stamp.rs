@@ -35,10 +35,14 @@ impl WriterId {
 
     /// Stamps the open transaction.
     pub(crate) fn stamp(self, db: &Connection) -> rusqlite::Result<()> {
-        let last: i32 = db.prepare_cached("PRAGMA user_version")?.query_row((), |row| row.get(0))?;
-        let commit = next_commit(last.cast_unsigned());
+        let commit = next_commit(read_commit(db)?);
         db.execute_batch(&format!("PRAGMA user_version = {commit}; PRAGMA application_id = {}", self.0))
     }
+}
+
+/// Returns the number of the last commit that the connection sees.
+pub(crate) fn read_commit(db: &Connection) -> rusqlite::Result<u32> {
+    db.prepare_cached("PRAGMA user_version")?.query_row((), |row| row.get(0)).map(i32::cast_unsigned)
 }
 
 fn next_commit(commit: u32) -> u32 {
@@ -71,6 +75,11 @@ impl Stamp {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error),
         }
+    }
+
+    /// Whether `commit` came after this one. The numbers wrap around, so half of them count as later.
+    pub(crate) fn is_before(self, commit: u32) -> bool {
+        (1..=MASK / 2).contains(&(commit.wrapping_sub(self.commit) & MASK))
     }
 
     /// Whether a log with these stamps belongs to a file with this one.

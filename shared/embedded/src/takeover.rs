@@ -44,6 +44,7 @@ pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
     if items == 0 {
         crate::Marker::New.put(dir.path())?;
     }
+    dir.forget_last_commit()?;
     dir.write_format()?;
     tracing::info!(items, "taken over; registrar.db is no longer used");
     Ok(())

@@ -1,6 +1,7 @@
 //! The one thread that writes to a folder. It commits all plans that wait as one group.
 
 use crate::group::{self, WriteResult};
+use crate::last_commit::LastCommit;
 use crate::stamp::WriterId;
 use crate::{other_writers, sql};
 use registrar_store::StoreError;
@@ -75,9 +76,9 @@ pub(crate) fn open(file: &Path) -> rusqlite::Result<Connection> {
 }
 
 impl Writer {
-    pub(crate) fn start(db: Connection) -> std::io::Result<Self> {
+    pub(crate) fn start(db: Connection, last_commit: LastCommit) -> std::io::Result<Self> {
         let (queue, jobs) = mpsc::channel();
-        let thread = thread::Builder::new().name("writer".to_owned()).spawn(move || work(&db, &jobs))?;
+        let thread = thread::Builder::new().name("writer".to_owned()).spawn(move || work(&db, &jobs, last_commit))?;
         Ok(Self { queue, _thread: JoinOnDrop(Some(thread)) })
     }
 
@@ -90,13 +91,15 @@ impl Writer {
     }
 }
 
-fn work(db: &Connection, jobs: &Receiver<Job>) {
+fn work(db: &Connection, jobs: &Receiver<Job>, mut last_commit: LastCommit) {
     let writer = WriterId::random();
+    last_commit.record(db);
     while let Ok(first) = jobs.recv() {
         tracing::trace!(step = "writer woken");
         let group = one_group(std::iter::once(first).chain(jobs.try_iter()));
         let plans: Vec<_> = group.iter().map(|(plan, _)| plan.writes()).collect();
         let verdicts = group::commit(db, &plans, Some(writer));
+        last_commit.record(db);
         for ((_, response), verdict) in group.into_iter().zip(verdicts) {
             // The request may be gone.
             let _ = response.send(verdict);

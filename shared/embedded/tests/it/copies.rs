@@ -62,7 +62,7 @@ async fn the_log_of_a_copy_that_was_served_does_not_fit_the_original() {
         FolderTable::open(&mixed).unwrap_err(),
         FolderTable::open_to_read(&mixed).unwrap_err(),
         backup(&mixed, &target).unwrap_err(),
-        RestoreCopy::make(&mixed, &target, true).unwrap_err(),
+        RestoreCopy::make(&mixed, &target, false).unwrap_err(),
     ] {
         assert!(error.to_string().contains(MIXED), "{error}");
     }
@@ -89,6 +89,7 @@ async fn a_damaged_database_takes_no_write_until_it_is_replaced() {
     FolderTable::open(&dir).unwrap().commit(&count_up("a", 0)).await.unwrap();
     Connection::open(&file).unwrap().execute_batch("INSERT INTO items VALUES ('b', '', zeroblob(20000))").unwrap();
     let sound = fs::read(&file).unwrap();
+    let before = snapshot(&dir, "damaged-page-before");
     // This breaks the chain of the large item's pages, which no write below touches.
     let mut damaged = sound.clone();
     damaged[sound.len() - 2 * 4_096..].fill(0xff);
@@ -104,6 +105,6 @@ async fn a_damaged_database_takes_no_write_until_it_is_replaced() {
     drop(folder);
     assert!(backup(&dir, &scratch("damaged-backup")).unwrap_err().to_string().contains("is damaged"));
 
-    fs::write(&file, sound).unwrap();
+    copy_over(&before, &dir);
     FolderTable::open(&dir).unwrap().commit(&count_up("a", 1)).await.unwrap();
 }

@@ -93,7 +93,7 @@ impl Restore {
             Ok(mut restored) => {
                 if copy.is_cut_short {
                     restored.warnings.push(format!(
-                        "the log of {} is damaged, and the writes after the damage are lost",
+                        "{} is damaged or incomplete, and any writes after the damage are lost",
                         backup.display()
                     ));
                 }
