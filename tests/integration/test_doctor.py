@@ -2,7 +2,11 @@
 import contextlib
 import itertools
 import json
+import os
+import signal
 import socket
+import subprocess
+import threading
 from dataclasses import replace
 from urllib.parse import unquote
 
@@ -10,11 +14,12 @@ import pytest
 
 from serve.access.workplace import Certificate
 from serve.http_client import Http
+from serve.process import binary, clean_env
 from serve.receiver import Receiver
 from serve.stub import Response, forward
 
 WRITES = ["write latency", "read-your-writes", "encoded subjects", "large schema", "gzip", "concurrency", "lookup", "compatibility", "deletion",
-          "web UI", "web UI forms", "clean-up"]
+          "lists", "web UI", "web UI forms", "clean-up"]
 
 
 @pytest.fixture
@@ -67,6 +72,7 @@ def test_tls_credentials_and_roles(serve, doctor, registrar, tmp_path):
     status, checks = doctor(url, "--ca-file", "ca.pem", "--write", env=keys["operator"])
     assert (status, statuses(checks, "left out", "warning")) == (0, ["codecs", "web UI forms", "revocation", "feed", "idle"]), checks
     assert "only an administrator" in checks["revocation"]["detail"]
+    assert "access to the table is not tested" in checks["web UI forms"]["detail"]
 
 
 @pytest.mark.parametrize(("status", "body", "cause", "exit_status"), [
@@ -129,6 +135,32 @@ def test_a_size_limit_that_the_operator_has_chosen_is_no_failure(serve, doctor, 
     assert registrar("rules", "add", "--preset", "production", "--url", server.url).returncode == 0
     status, checks = doctor(server.url, "--write")
     assert (status, checks["large schema"]["status"]) == (0, "left out") and is_empty(server), checks
+
+
+def test_a_small_size_limit_and_no_search_are_no_failure(serve, doctor):
+    status, checks = doctor(serve(env={"REGISTRAR_MAX_SCHEMA_BYTES": "10000", "REGISTRAR_SEARCH": "false"}).url, "--write")
+    assert (status, checks["gzip"]["status"]) == (0, "left out") and "the search is off" in checks["lists"]["detail"], checks
+
+
+@pytest.mark.parametrize(("subject", "interrupt"), [("latency", signal.SIGINT), ("reads", signal.SIGTERM)])
+def test_an_interrupted_run_removes_the_write_that_was_in_flight(subject, interrupt, serve, stub):
+    server, has_written = serve(), threading.Event()
+
+    def gateway(request):
+        if request.method != "POST" or subject not in request.path:
+            return forward(server.url, request)
+        process.send_signal(interrupt)
+        # A doctor that does not wait for this request cleans up and exits meanwhile.
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(1)
+        response = forward(server.url, request)
+        has_written.set()
+        return response
+
+    command = [os.path.abspath(binary()), "doctor", stub(gateway).url, "--write"]
+    process = subprocess.Popen(command, env=clean_env({}), stdout=subprocess.PIPE, text=True)
+    report = process.communicate(timeout=60)[0]
+    assert has_written.wait(60) and is_empty(server) and "a signal" in report and "is removed" in report, report
 
 
 def test_a_closed_port(doctor):

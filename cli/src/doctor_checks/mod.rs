@@ -7,6 +7,7 @@ mod formats;
 mod function;
 mod idle;
 mod invalidation;
+mod lists;
 mod lookups;
 mod probe;
 mod reading;

@@ -4,12 +4,13 @@ use super::causes::{NO_REGISTRY, refused, unanswered};
 use super::function::StackFunction;
 use super::report::Problem;
 use bytes::Bytes;
-use http::{Request, Response};
+use http::{Method, Request, Response};
 use registrar_access::Action;
 use registrar_api::{ErrorBody, ErrorDetail, Explanation};
 use registrar_client::{Call, RegistryClient, Transport, calls, is_unknown_route};
 use serde::de::DeserializeOwned;
 use std::time::{Duration, Instant};
+use tokio::sync::{RwLock, RwLockReadGuard};
 
 /// How often a call is repeated for its median.
 const REPETITIONS: usize = 9;
@@ -25,11 +26,22 @@ pub(super) enum Permissions {
 
 pub(super) struct Probe<'a> {
     client: &'a RegistryClient,
+    /// Each request that may write shares this lock while it is in flight.
+    writes: RwLock<()>,
 }
 
 impl<'a> Probe<'a> {
     pub(super) fn new(client: &'a RegistryClient) -> Self {
-        Self { client }
+        Self { client, writes: RwLock::new(()) }
+    }
+
+    /// Returns once no write is in flight. The lock is fair, so none starts meanwhile.
+    pub(super) async fn wait_for_writes(&self) {
+        drop(self.writes.write().await);
+    }
+
+    async fn track(&self, method: &Method) -> Option<RwLockReadGuard<'_, ()>> {
+        if method.is_safe() { None } else { Some(self.writes.read().await) }
     }
 
     /// Returns the addresses, with commas between.
@@ -38,10 +50,12 @@ impl<'a> Probe<'a> {
     }
 
     pub(super) async fn respond<T>(&self, call: &Call<T>) -> Result<Response<Bytes>, Problem> {
+        let _in_flight = self.track(&call.method).await;
         self.client.typed().respond(call).await.map_err(unanswered)
     }
 
     pub(super) async fn exchange(&self, request: Request<Bytes>) -> Result<Response<Bytes>, Problem> {
+        let _in_flight = self.track(request.method()).await;
         self.client.typed().exchange(request).await.map_err(unanswered)
     }
 

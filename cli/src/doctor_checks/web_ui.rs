@@ -16,8 +16,11 @@ use registrar_client::{Call, calls};
 use registrar_settings::declared;
 
 const SIGN_IN: &str = "/ui/sign-in";
+const START: &str = "/ui/subjects";
+const SUBJECT: &str = "/ui/subject";
 const DELETE: &str = "/ui/delete";
 const STYLESHEET: &str = "/ui/assets/style.css";
+const SCRIPT: &str = "/ui/assets/script.js";
 const ROLE: &str = "the role: the web UI cannot read its session secret, or cannot use the table; its log says which";
 const SESSION: &str =
     "the gateway: it drops cookies or changes pages, or the servers behind it have different session keys";
@@ -43,13 +46,15 @@ async fn open(browser: &mut Browser<'_>, key: &ScratchKey) -> Result<CheckOutcom
         _ => expect_status(&entrance, StatusCode::SEE_OTHER, "/ui")?,
     }
     // A registry without authentication has no sign-in page.
-    let path = if matches!(key, ScratchKey::NotNeeded) { "/ui/subjects" } else { SIGN_IN };
+    let path = if matches!(key, ScratchKey::NotNeeded) { START } else { SIGN_IN };
     let page = browser.get(path).await?;
     expect_status(&page, StatusCode::OK, path)?;
-    let query = text_after(&page, STYLESHEET)
-        .ok_or_else(|| Problem::wrong(format!("{path} is no page of the web UI"), SESSION))?;
-    expect_status(&browser.get(&format!("{STYLESHEET}{query}")).await?, StatusCode::OK, STYLESHEET)?;
-    Ok(CheckOutcome::Passed(format!("{path} opens, with its stylesheet")))
+    for asset in [STYLESHEET, SCRIPT] {
+        let query = text_after(&page, asset)
+            .ok_or_else(|| Problem::wrong(format!("{path} is no page of the web UI"), SESSION))?;
+        expect_status(&browser.get(&format!("{asset}{query}")).await?, StatusCode::OK, asset)?;
+    }
+    Ok(CheckOutcome::Passed(format!("{path} opens, with its stylesheet and script")))
 }
 
 async fn submit_forms(
@@ -58,28 +63,34 @@ async fn submit_forms(
     key: &ScratchKey,
 ) -> Result<CheckOutcome, Problem> {
     const OTHER_ORIGIN: &str = "the web UI accepts them only at another address (REGISTRAR_UI_URL; on AWS, UiUrl)";
+    let not_signed_in =
+        |why: &str| CheckOutcome::LeftOut(format!("{why}; so the web UI's access to the table is not tested"));
     match key {
-        ScratchKey::Unavailable(why) => return Ok(CheckOutcome::left_out(why)),
+        ScratchKey::Unavailable(why) => return Ok(not_signed_in(why)),
         ScratchKey::NotNeeded => {}
         ScratchKey::Created(key) => {
             if !browser.submit(SIGN_IN, &[("secret", key)]).await? {
-                return Ok(CheckOutcome::left_out(OTHER_ORIGIN));
+                return Ok(not_signed_in(OTHER_ORIGIN));
             }
         }
     }
     scratch.register("web-ui", "web UI").await?;
     let subject = scratch.named("web-ui");
-    let form = browser.get(&format!("{DELETE}?{}", encode_form(&[("subject", &subject)]))).await?;
-    if form.status() == StatusCode::FORBIDDEN && is_page(&form) {
-        return Ok(CheckOutcome::left_out("a custom policy does not let the temporary key delete a subject"));
+    let of_context = encode_form(&[("context", &scratch.context)]);
+    let of_subject = encode_form(&[("subject", &subject)]);
+    for (path, query) in [(START, &of_context), (SUBJECT, &of_subject), (DELETE, &of_subject)] {
+        let page = browser.get(&format!("{path}?{query}")).await?;
+        if page.status() == StatusCode::FORBIDDEN && is_page(&page) {
+            return Ok(CheckOutcome::LeftOut(format!("a custom policy does not let the temporary key open {path}")));
+        }
+        expect_status(&page, StatusCode::OK, path)?;
     }
-    expect_status(&form, StatusCode::OK, DELETE)?;
     if !browser.submit(DELETE, &[("subject", &subject), ("confirmation", &subject)]).await? {
         return Ok(CheckOutcome::left_out(OTHER_ORIGIN));
     }
     match scratch.probe.call(calls::versions(&subject)).await {
         Err(problem) if problem.error().is_not_found() => {
-            Ok(CheckOutcome::Passed("a session has deleted a scratch subject".to_owned()))
+            Ok(CheckOutcome::Passed("a session has listed, opened and deleted a scratch subject".to_owned()))
         }
         Err(problem) => Err(problem),
         Ok(_) => Err(Problem::wrong("the API still lists a subject that the web UI has deleted", TWO_REGISTRIES)),

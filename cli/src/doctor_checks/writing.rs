@@ -5,7 +5,7 @@ use super::probe::{Probe, millis};
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use super::sample::has_doc;
 use super::scratch::{ScratchContext, ScratchKey};
-use super::{OptionalChecks, feed, formats, invalidation, lookups, refusals, web_ui};
+use super::{OptionalChecks, feed, formats, invalidation, lists, lookups, refusals, web_ui};
 use bytes::Bytes;
 use flate2::read::GzDecoder;
 use futures_util::future::join_all;
@@ -20,6 +20,7 @@ use std::time::Instant;
 
 /// More than one item of DynamoDB holds even after compression, and less than a load balancer lets through in base64.
 const LARGE_BYTES: usize = 650_000;
+const OVER_LIMIT: &str = "a content rule or a size limit of the registry refuses it";
 const WRITERS: usize = 8;
 const ROUNDS: usize = 5;
 pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
@@ -40,6 +41,8 @@ pub(super) async fn check(probe: &Probe<'_>, extras: &OptionalChecks, report: &m
             // The default action of a signal then stays, which is to end the process.
             Err(_) => std::future::pending().await,
         }
+        // The registry finishes a write even if its client has gone, and might do so after the clean-up.
+        probe.wait_for_writes().await;
     };
     let is_complete = tokio::select! {
         () = Box::pin(scratch.check_all(extras, report)) => true,
@@ -53,6 +56,11 @@ pub(super) async fn check(probe: &Probe<'_>, extras: &OptionalChecks, report: &m
         report.note("writes", CheckOutcome::Failed(problem));
     }
     report.add("clean-up", scratch.remove().await);
+}
+
+/// Whether the whole request has reached the registry, and a limit that the operator has chosen refuses it.
+fn is_chosen_limit(problem: &Problem) -> bool {
+    matches!(problem.code(), Some(ErrorCode::SchemaTooLarge | ErrorCode::ContentRuleBroken))
 }
 
 impl ScratchContext<'_> {
@@ -77,7 +85,7 @@ impl ScratchContext<'_> {
         } else {
             report.note(
                 "extensions",
-                CheckOutcome::left_out("only a registrar has the codecs, refusals, web UI and API keys"),
+                CheckOutcome::left_out("only a registrar has the search, codecs, refusals, web UI and API keys"),
             );
         }
         match cursor {
@@ -101,6 +109,7 @@ impl ScratchContext<'_> {
 
     /// Checks what registrar adds to Confluent's API.
     async fn check_extensions(&self, extras: &OptionalChecks, report: &mut DoctorReport) {
+        report.add("lists", lists::check(self).await);
         report.add("codecs", formats::check_codecs(self).await);
         report.add("refusals", refusals::check(self, extras.patience).await);
         let key = self.create_key().await.unwrap_or_else(|problem| {
@@ -149,14 +158,7 @@ impl ScratchContext<'_> {
     async fn large_schema(&self) -> Result<CheckOutcome, Problem> {
         let doc: String = std::iter::repeat_with(fastrand::alphanumeric).take(LARGE_BYTES).collect();
         let id = match self.register("large", &doc).await {
-            // The operator has chosen this limit, and the whole request has reached the registry.
-            Err(problem)
-                if matches!(problem.code(), Some(ErrorCode::SchemaTooLarge | ErrorCode::ContentRuleBroken)) =>
-            {
-                return Ok(CheckOutcome::LeftOut(
-                    "a content rule or a size limit of the registry refuses it".to_owned(),
-                ));
-            }
+            Err(problem) if is_chosen_limit(&problem) => return Ok(CheckOutcome::left_out(OVER_LIMIT)),
             registered => registered?,
         };
         self.read_back("large", id, &doc, FRONT_RECODES).await?;
@@ -165,7 +167,10 @@ impl ScratchContext<'_> {
 
     async fn gzip(&self) -> Result<CheckOutcome, Problem> {
         let doc = "This text can be compressed. ".repeat(500);
-        self.register("gzip", &doc).await?;
+        match self.register("gzip", &doc).await {
+            Err(problem) if is_chosen_limit(&problem) => return Ok(CheckOutcome::left_out(OVER_LIMIT)),
+            registered => registered?,
+        };
         let request = Request::get(calls::version(self.named("gzip"), 1).path).header(ACCEPT_ENCODING, "gzip");
         // A REST API chooses by this header whether it passes a binary response on.
         let request = request.header(ACCEPT, "application/json");
