@@ -19,6 +19,21 @@ def exported(front, pattern):
     return files
 
 
+def as_over_a_table(call):
+    status, body = call.forward()
+    return status, body | {"alone": False} if call.path.startswith("/x/refusals") else body
+
+
+def test_a_pattern_finds_a_subject_that_has_only_settings(source):
+    for name in ("cart", "other", "third"):
+        source.register(name, '"int"')
+    source.configure("configured", compatibility="NONE")
+    for number, (registry, pattern) in enumerate([(source, "c*"), (source, "*red"), (Front(source, as_over_a_table), "conf*")]):
+        ended = run("export", registry, "--folder", f"part{number}", "--only", pattern)
+        assert ended.answer["settings"] == 1 and "may miss" not in ended.notes, pattern
+        assert "matches no subject" in run("export", registry, "--folder", "none", "--only", "absent*", status=1).notes
+
+
 def test_a_part_is_the_same_whether_it_is_read_alone_or_cut_from_the_whole(rich):
     rich.register(":.us:base", record("Base"))
     rich.must("POST", "/subjects/drafted/drafts", referrer("Base", ":.us:base"))
@@ -31,7 +46,7 @@ def test_a_part_is_the_same_whether_it_is_read_alone_or_cut_from_the_whole(rich)
     seen = []
 
     def watch(call):
-        status, body = call.forward()
+        status, body = as_over_a_table(call)
         seen.append(call.path + json.dumps(body))
         return status, body
 
@@ -42,7 +57,7 @@ def test_a_part_is_the_same_whether_it_is_read_alone_or_cut_from_the_whole(rich)
         assert exported(watched, pattern) == exported(earlier, pattern), pattern
         assert not [text for text in seen if "/x/inventory" in text or "Unrelated" in text], pattern
     assert "matches no subject" in run("export", rich, "--folder", "none", "--only", "absent", status=1).notes
-    assert "--also names" in run("export", rich, "--folder", "some", "--only", "conf*", "--also", "configured").notes
+    assert "--also names" in run("export", watched, "--folder", "some", "--only", "conf*", "--also", "configured").notes
 
 
 @pytest.mark.parametrize("most", [None, 40])

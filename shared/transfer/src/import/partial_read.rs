@@ -1,7 +1,7 @@
 //! Reads only what [`super::selection`] will keep, so that the work of `export --only` does not grow with the registry.
 
 use super::mapping::alias_targets;
-use super::selection::needed_versions;
+use super::selection::{matching_subjects, needed_versions};
 use crate::api::Api;
 use crate::inventory::{Inventory, shown};
 use crate::origins::catalog::Catalog;
@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 const UNLISTED: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
 
 /// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead: because it
-/// is another product, whose responses can only be interpreted together, or because a subject is damaged.
+/// is another product, whose responses can only be interpreted together, because a subject is damaged, or because no list has a match.
 pub(crate) async fn read_matching(
     api: &Api,
     only: &[String],
@@ -48,6 +48,12 @@ async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -
         let Some(subjects) = list_candidates(api, glob).await? else { return Ok(None) };
         chosen.extend(subjects);
     }
+    let wildcards: Vec<_> = globs.iter().filter(|glob| glob.0.contains('*')).collect();
+    let catalog = match wildcards.first() {
+        Some(glob) if is_scan_cheap(api, glob).await? => Catalog::read(api, false).await?,
+        _ => None,
+    };
+    chosen.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().cloned()));
     chosen.retain(|subject| matches(subject) && subject.check().is_ok());
 
     let mut inventory = Inventory { catalog: Some(Catalog { drafted, ..Catalog::default() }), ..Inventory::default() };
@@ -70,10 +76,24 @@ async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -
     if !further_contexts.is_empty() {
         server::read_some_contexts(api, &further_contexts, &mut inventory).await?;
     }
-    if globs.iter().any(|glob| glob.0.contains('*')) {
+    // A pattern without a match fails the export, so that verdict is worth a scan.
+    let subjects = matching_subjects(&inventory, globs);
+    if catalog.is_none() && wildcards.iter().any(|glob| !subjects.iter().any(|subject| glob.matches(subject))) {
+        return Ok(None);
+    }
+    if !wildcards.is_empty() && catalog.is_none_or(|catalog| catalog.hidden_subjects > 0) {
         inventory.notes.insert(UNLISTED.to_owned());
     }
     Ok(Some(inventory))
+}
+
+/// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. Only its list of refusals
+/// says so. The pattern serves as the subject, since the caller's permissions may be limited to such names.
+async fn is_scan_cheap(api: &Api, glob: &SubjectGlob) -> Result<bool, Error> {
+    let subject = glob.0.replace(":*:", "").replace('*', "x");
+    let call = calls::refusals(&subject);
+    let response = api.respond(&call).await?;
+    Ok(api.read(&call, &response).is_ok_and(|refusals| refusals.alone))
 }
 
 fn contexts_of(inventory: &Inventory, chosen: &BTreeSet<Subject>) -> BTreeSet<ContextName> {

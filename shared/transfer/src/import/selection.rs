@@ -12,9 +12,7 @@ use std::collections::BTreeSet;
 /// Keeps the chosen subjects with all that belongs to them, the subjects of their aliases, and the versions that they refer to.
 /// Returns the subjects that are only referred to.
 pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTreeSet<Subject>, String> {
-    let mut chosen = source.scopes();
-    chosen.extend(source.entries.keys().map(|key| key.scope.clone()));
-    chosen.retain(|scope| !scope.is_context() && only.iter().any(|glob| glob.matches(scope)));
+    let mut chosen = matching_subjects(source, only);
     if let Some(SubjectGlob(glob)) = only.iter().find(|glob| !chosen.iter().any(|subject| glob.matches(subject))) {
         return Err(format!("--only {glob} matches no subject of the source; the prefix `:*:` means every context"));
     }
@@ -39,6 +37,14 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     source.first_id = None;
     source.is_part = true;
     Ok(needed.into_iter().map(|key| key.subject).filter(|subject| !chosen.contains(subject)).collect())
+}
+
+/// The subjects of which the source has anything, and which match one of the patterns.
+pub(super) fn matching_subjects(source: &Inventory, only: &[SubjectGlob]) -> BTreeSet<Subject> {
+    let mut subjects = source.scopes();
+    subjects.extend(source.entries.keys().map(|key| key.scope.clone()));
+    subjects.retain(|scope| !scope.is_context() && only.iter().any(|glob| glob.matches(scope)));
+    subjects
 }
 
 /// The configuration of a context also holds for subjects that are not chosen, so it stays behind.
