@@ -101,29 +101,35 @@ def test_any_order_of_edit_produce_pull_and_push_keeps_the_invariants(online, tm
 
 
 @pytest.mark.parametrize("seed", seeds(2, 20))
-def test_check_and_push_refuse_exactly_the_breaks_within_a_major_version(online, tmp_path, seed):
+def test_check_and_push_agree_and_the_newest_file_is_the_latest_version(online, tmp_path, seed):
     chance = random.Random(seed)
     level = ["BACKWARD", "FULL_TRANSITIVE"][seed % 2]
-    files = {"click/1.0.avsc": record("Click", page="int")}
-    commit(tmp_path, files | {"registrar.toml": f'level = "{level}"\n[[subjects]]\nfiles = "click"\nversions = true'})
-    kinds = {1: "int"}
-    for minor in range(6, 14):
-        major = chance.randint(1, len(kinds) + 1)
-        kind = chance.choice(["int", "string"])
-        status = 0 if kinds.setdefault(major, kind) == kind else 3
-        name = f"click/{major}.{minor}.avsc"
-        schema = record("Click", page=kind) | {"doc": name}
-        write(tmp_path, {name: schema})
-        said(online("check", "--git=main"), status)
-        said(online("push", *chance.choice([[], ["--dry-run"], [name]])), status)
-        if status:
-            write(tmp_path, {name: None})
-        else:
-            files[name] = schema
-            commit(tmp_path, {})
+    inline = chance.choice(["true", "false"])
+    files = {(1, 0): record("Click", page="int", user="User") | {"doc": "first"}}
+    commit(tmp_path, {"click/1.0.avsc": files[1, 0], "user.avsc": record("User"),
+                      "registrar.toml": f'roots = ["."]\nlevel = "{level}"\ninline = {inline}\n[[subjects]]\nfiles = "click"\nversions = true'})
     said(online("push"))
-    found = [Registry(online.url).do("POST", "/subjects/click", {"schema": json.dumps(schema)})["version"] for schema in files.values()]
-    assert sorted(found) == Registry(online.url).get("/subjects/click/versions")
+    for step in range(6, 16):
+        newest = max(files)
+        number = chance.choice([(newest[0], step), (newest[0] + 1, step), (1, step), chance.choice(list(files))])
+        name = "click/{}.{}.avsc".format(*number)
+        schema = record("Click", page=chance.choice(["int", "string"]), user="User") | {"doc": f"step {step}"}
+        if number > newest and chance.random() < 0.3:
+            schema = chance.choice([old for old in files.values() if old != files[newest]] or [schema])
+        if chance.random() < 0.3:
+            write(tmp_path, {"user.avsc": add_field("user.avsc", (tmp_path / "user.avsc").read_text(), step)})
+        is_break = number[0] == newest[0] and schema["fields"] != files[newest]["fields"]
+        status = 3 if number < newest or is_break else 0
+        write(tmp_path, {name: schema})
+        said(online("check", "--git=main", *chance.choice([[], [name]])), status)
+        said(online("push", *chance.choice([[], ["--dry-run"], [name]])), status)
+        if not status:
+            files[number] = schema
+        commit(tmp_path, {name: files.get(number), "step.txt": str(step)})
+        said(online("push"))
+        latest = Registry(online.url).get("/subjects/click/versions/latest")
+        assert json.loads(latest["schema"])["doc"] == files[max(files)]["doc"]
+        assert "changes: 0," in said(online("push"))
 
 
 @pytest.mark.parametrize("name, rule, subjects", [

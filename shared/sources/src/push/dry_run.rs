@@ -221,7 +221,7 @@ impl Push<'_> {
             // The configuration can turn the strict rules off.
             let is_readable = unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok());
             if !is_readable || registered::config(self.client, &step.subject).await?["validateNewSchemas"] != false {
-                return Ok(SchemaReport::invalid(&unit.schema.own, &why));
+                return Ok(SchemaReport::invalid_with_imports(&unit.schema, &why));
             }
         }
         if step.latest.is_none() {

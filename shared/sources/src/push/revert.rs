@@ -39,14 +39,14 @@ impl Push<'_> {
             let remedy = if unit.settings.version.is_some() {
                 "add that version as a file with a higher number".to_owned()
             } else if unit.settings.name.is_none() || unit.schema.own.is_converted() {
-                "bring the file up to that version".to_owned()
+                "copy that version into the file".to_owned()
             } else {
                 let flags = self.options.reporter.given_flags(&REGISTRY_FLAGS);
                 let pull = Command::new("pull", &[&step.subject]).flags(["--replace"]).flags(flags);
                 format!("fetch that version with `{pull}` beside registrar.toml")
             };
             let why = format!(
-                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; {remedy}, or give --allow-older"
+                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; {remedy}, change the file, or give --allow-older"
             );
             let finding = Finding {
                 remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),

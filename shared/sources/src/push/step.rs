@@ -160,6 +160,7 @@ impl Step {
         (self.warnings, self.advice) = (report.warnings, report.advice);
         if !report.findings.is_empty() {
             (self.action, self.findings) = (Action::Refused, report.findings);
+            self.restores = None;
         }
     }
 

@@ -241,7 +241,12 @@ impl HistoryReader<'_> {
         let outside =
             files.iter().filter(|file| file.starts_with(top) && !roots.iter().any(|root| file.starts_with(root)));
         let folders: BTreeSet<_> = outside.filter_map(|file| file.parent()).collect();
-        let paths: Vec<_> = folders.into_iter().map(Path::to_owned).chain(self.paths.iter().cloned()).collect();
+        let here = real_path(Path::new("."))?;
+        let paths: Vec<_> = folders
+            .into_iter()
+            .map(|folder| PathBuf::from(relative(folder, &here)))
+            .chain(self.paths.iter().cloned())
+            .collect();
         self.search.all_at(self.repository, revision, &paths, Some(files))
     }
 }

@@ -32,7 +32,9 @@ impl<'a> NumberedFiles<'a> {
         // Without its file, `push` cannot know the major version of the latest version, and permits no break.
         let Some(kept) = present.0.get(newest_number) else { return Some(newest) };
         let has_other_imports = kept.own.text == newest.own.text && kept.imports != newest.imports;
-        (has_other_imports && FileVersion::major_of(newest) == FileVersion::major_of(file)).then_some(newest)
+        // To `push`, a mere copy with a new major version is the newest file with other imports.
+        let may_break = FileVersion::major_of(newest) != FileVersion::major_of(file) && !has_own_text_of(newest, file);
+        (has_other_imports && !may_break).then_some(newest)
     }
 
     /// Refuses a file that is added or edited below one that the revision has. A repair passes, since nothing was pushed.
