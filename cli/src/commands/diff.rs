@@ -7,7 +7,8 @@ use crate::review::report::is_coloured;
 use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags, VersionName};
 use clap::{Args, ColorChoice};
 use registrar_client::Silent;
-use registrar_formats::review::{Change, Likeness, changes, comparable, is_of_java, outline};
+use registrar_formats::Schema;
+use registrar_formats::review::{Change, Likeness, changes, comparable, outline, remove_java_strings};
 use registrar_sources::push::{FileStatus, Submission, compare_spelling, has_java_strings};
 use registrar_sources::{FileSearch, LinkedSchema};
 use serde_json::json;
@@ -60,9 +61,8 @@ impl Diff {
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()
             {
-                let (version, file) = if new.is_of_file() { (old, new) } else { (new, old) };
                 let status = Box::pin(self.file_status(&search)).await?;
-                drop_spellings(&mut found, version, file, status)?;
+                drop_spellings(&mut found, old, new, status)?;
                 if found.is_empty() {
                     found.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
                 }
@@ -126,17 +126,26 @@ fn between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec
             new: new.map(language),
         }]);
     };
-    let [before, after] = comparable(&old.parsed()?, &new.parsed()?).each_ref().map(outline);
+    compare_outlines(old, new, |schema| schema)
+}
+
+fn compare_outlines(
+    old: &LinkedSchema,
+    new: &LinkedSchema,
+    prepare: fn(Schema) -> Schema,
+) -> Result<Vec<Change>, Failure> {
+    let [before, after] = comparable(&prepare(old.parsed()?), &prepare(new.parsed()?)).each_ref().map(outline);
     Ok(changes(&before.map_err(|error| old.invalid(&error))?, &after.map_err(|error| new.invalid(&error))?))
 }
 
 /// Between a file and a registered version, a producer's spelling is no change, unless `push` would register the file for it.
 fn drop_spellings(
     found: &mut Vec<Change>,
-    version: &LinkedSchema,
-    file: &LinkedSchema,
+    old: &LinkedSchema,
+    new: &LinkedSchema,
     status: Option<FileStatus>,
 ) -> Result<(), Failure> {
+    let (version, file) = if new.is_of_file() { (old, new) } else { (new, old) };
     let likeness = match status {
         Some(FileStatus::FollowedByEquivalent { lacks_options: true, .. }) => Likeness::Stripped,
         Some(FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. }) => Likeness::Same,
@@ -147,8 +156,13 @@ fn drop_spellings(
     match likeness {
         Likeness::Same => found.clear(),
         Likeness::Stripped => found.retain(|change| change.aspect.as_deref() == Some("options")),
-        Likeness::Different if found.iter().all(is_of_java) => {}
-        Likeness::Different => found.retain(|change| !is_of_java(change)),
+        Likeness::Different if has_java_strings(version) && old.own.schema_type == new.own.schema_type => {
+            let others = compare_outlines(old, new, |schema| remove_java_strings(&schema).0)?;
+            if !others.is_empty() {
+                *found = others;
+            }
+        }
+        Likeness::Different => {}
     }
     Ok(())
 }

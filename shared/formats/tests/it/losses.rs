@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 use crate::support::small_stack::on_small_stack;
-use registrar_formats::review::{LintRule, Losses, introduced_lints, lint_schemas, losses, outline};
+use registrar_formats::review::{LintRule, Losses, introduced_lints, lint_schemas, losses, mismatch, outline};
 use registrar_formats::{Budget, Exceeded, NamedText, Policy, Schema, SchemaType, Strictness, parse};
 use registrar_model::Level;
 use serde_json::{Map, Value, json};
@@ -301,5 +301,20 @@ fn the_budget_pays_for_the_names_in_losses() {
     });
     for versions in [objects, records] {
         assert_eq!(analyse(&versions, Policy::Lenient, 200_000).exceeded, Some(Exceeded::Steps(200_000)));
+    }
+}
+
+#[test]
+fn the_string_property_of_java_is_told_from_other_changes() {
+    // Another property is printed before it.
+    let plain = record(&json!([{"name": "a", "type": {"type": "string", "a": 1}}]));
+    let string = json!({"type": "string", "a": 1, "avro.java.string": "String"});
+    let java = record(&json!([{"name": "a", "type": string}]));
+    let longer = record(&json!([{"name": "a", "type": string}, {"name": "b", "type": "int"}]));
+    for (sent, stored, part) in
+        [(&java, &plain, "lacks only"), (&plain, &java, "only in having"), (&longer, &plain, "request adds R.b;")]
+    {
+        let text = mismatch((sent, &[]), (stored, &[]), None).text;
+        assert!(text.contains(part), "{text}");
     }
 }
