@@ -1,5 +1,6 @@
 """Tags and rules that do not fit their schema, judged by Confluent's Python producer, and the hazards of Kafka itself."""
 import base64
+import copy
 import dataclasses
 import json
 import random
@@ -97,6 +98,8 @@ def write_project(folder, topic, body, **entry):
 
 def produce(url, topic, body, value):
     """Makes the contract the latest version whatever it does, and returns the bytes that the producer then writes."""
+    # The producer encrypts in place.
+    value = copy.deepcopy(value)
     registry = Registry(url)
     registry.do("POST", f"/subjects/{topic}-value/versions?force=true", body)
     rules = RuleRegistry()
@@ -172,12 +175,69 @@ def test_every_other_way_of_writing_warns_when_inherited_encryption_ends(online,
     assert done.returncode == 0 and "hotel.Papers.document was encrypted" in done.stderr, done
 
 
+TAGGED = {"confluent:tags": ["PII"]}
+STRING = {"type": "string"}
+CARD = record("Card", pin=("string", TAGGED))
+NOTE = record("Note", pin="string")
+
+
+def contract(schema, language="AVRO"):
+    return {"schemaType": language, "schema": json.dumps(schema), "ruleSet": {"domainRules": [ENCRYPT]}}
+
+
+def json_object(**properties):
+    return {"type": "object", "properties": properties}
+
+
+@pytest.mark.parametrize(("keywords", "status"), [
+    ({"required": ["pin"]}, 3), ({"additionalProperties": STRING | TAGGED}, 3), ({"patternProperties": {"^p": STRING | TAGGED}}, 3),
+    ({"patternProperties": {"^x": STRING}}, 0), ({}, 0), (None, 0),
+])
+def test_a_property_that_is_no_longer_declared_is_no_longer_encrypted(online, tmp_path, keywords, status):
+    Registry(online.url).do("PUT", "/config", {"compatibility": "NONE"})
+    value = {"card": {"pin": SECRET}}
+    assert SECRET.encode() not in produce(online.url, "cards", contract(json_object(card=json_object(pin=STRING | TAGGED)), "JSON"), value)
+    new = contract(json_object() if keywords is None else json_object(card={"type": "object", **keywords}), "JSON")
+    write_project(tmp_path, "cards", contract(json_object() | {"additionalProperties": False}, "JSON"))
+    assert "plain text" not in said(online("push", "--dry-run"))
+    write_project(tmp_path, "cards", new)
+    done = online("push", "--dry-run")
+    assert done.returncode == status and "$.card.pin was encrypted" in said(done), done
+    assert SECRET.encode() in produce(online.url, "cards", new, value)
+
+
+@pytest.mark.parametrize(("later", "is_plain"), [
+    ([[NOTE, CARD]], True), ([[CARD, NOTE]], False), ([[CARD, NOTE], [NOTE, CARD]], True),
+    ([record("Card"), record("Card", pin=("string", {"default": ""}))], True),
+    ([record("Card"), record("Card", pin=("string", {"default": "", **TAGGED}))], False),
+])
+def test_a_namesake_that_takes_an_encrypted_value_gets_a_warning(online, tmp_path, later, is_plain):
+    *earlier, new = (contract(record("Payment", by=kind)) for kind in [CARD, *later])
+    value = {"by": {"pin": SECRET}}
+    for body in earlier:
+        assert SECRET.encode() not in produce(online.url, "cards", body, value)
+    write_project(tmp_path, "cards", new)
+    done = online("push", "--dry-run")
+    assert (done.returncode, "plain text" in said(done)) == (0, is_plain), done
+    assert (SECRET.encode() in produce(online.url, "cards", new, value)) == is_plain
+
+
+@pytest.mark.parametrize("command", ["apply all --dry-run", "apply all", "tag cards --remove Card.pin=PII"])
+def test_apply_and_tag_warn_when_encryption_ends(online, tmp_path, command):
+    Registry(online.url).do("POST", "/subjects/cards/versions", contract(CARD))
+    assert online("tag", "cards", "--add", "Card.pin=SHORT").stderr == ""
+    (tmp_path / "all/cards").mkdir(parents=True)
+    (tmp_path / "all/cards/v1.avsc").write_text(json.dumps(record("Card", pin="string")))
+    done = online(*command.split())
+    assert done.returncode == 0 and "Card.pin was encrypted" in done.stderr, done
+
+
 def test_a_cel_rule_gets_a_warning_exactly_if_the_producer_fails(online, tmp_path):
-    crate = record("Crate", grams="int", label="string", box=record("Box", width="int"), notes={"type": "map", "values": "int"})
-    value = {"grams": 5, "label": "a", "box": {"width": 2}, "notes": {"weight": 1}}
+    crate = record("Crate", grams="int", label="string", box=record("Box", width="int"), notes={"type": "map", "values": "int"}, lid=record("Lid"))
+    value = {"grams": 5, "label": "a", "box": {"width": 2}, "notes": {"weight": 1}, "lid": {}}
     fitting = ["message.grams-message.box.width > 0", "message.label.startsWith('a')", "message.label != 'message.weight'",
                "message.notes.weight > 0", "!has(message.weight) || message.weight > 0"]
-    for number, expression in enumerate([*fitting, "message.weight > 0", "message['weight'] > 0", "9-message.box.depth > 0"]):
+    for number, expression in enumerate([*fitting, "message.weight > 0", "message['weight'] > 0", "9-message.box.depth > 0", "message.lid.size > 0"]):
         rule = {"name": "positive", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": expression}
         body = {"schema": json.dumps(crate), "ruleSet": {"domainRules": [rule]}}
         write_project(tmp_path, f"crates{number}", body)
@@ -229,6 +289,10 @@ def test_decode_reads_each_record_in_the_context_of_its_topic(online):
         {"key": None, "value": {"cents": 1}}, {"key": {"sensor": 1}, "value": {"degrees": 1}}, {"key": None, "value": {"refund": 1}}], done
     assert "warning" not in done.stderr
     assert "belongs to Refund" in online("decode", input=printed("payments", 2)).stderr
+    assert "warning: the id 1 belongs to payments-value" in online("decode", input=printed("unknown", 1)).stderr
+    for context, field in (("twin", "degrees"), ("yard", "metres")):
+        registry.register(f":.{context}:readings-value", record("R", **{field: "int"}))
+        assert (f"--subject :.{context}:" in online("decode", input=printed("readings", 1)).stderr) == (context == "yard")
     unrelated = online("decode", input=printed("readings", 3))
     assert unrelated.returncode != 0 and unrelated.stdout == "" and "--subject :.:" in unrelated.stderr, unrelated
     assert json.loads(online("decode", "--subject", ":.:", input=printed("readings", 3)).stdout) == {"fee": 1}

@@ -50,6 +50,56 @@ def test_only_the_version_that_makes_a_loss_gets_a_header_a_log_line_and_a_count
     assert "tolls" in line and "fee" in line
 
 
+@pytest.mark.parametrize("language", HISTORIES)
+def test_the_warning_costs_no_table_call(serve, language):
+    """At the level NONE the server looks for no loss, so that registration is the baseline."""
+    port = reserved_port()
+    wire = Http(serve("--metrics-listen", f"127.0.0.1:{port}").url)
+
+    def table_calls():
+        text = Http(f"http://127.0.0.1:{port}").get("/metrics").body.decode()
+        return sum(map(int, re.findall(r"^registrar_table_calls_total{.*} (\d+)", text, re.MULTILINE)))
+
+    costs = []
+    for level in ("BACKWARD", "NONE"):
+        subject = f":.{level.lower()}:tolls"
+        assert wire.put(f"/config/{subject}", {"compatibility": level}).status == 200
+        for body in HISTORIES[language][:3]:
+            before = table_calls()
+            made = wire.post(f"/subjects/{subject}/versions", body | {"metadata": {"properties": {"level": level}}})
+        assert (made.status, made.headers.get("warning") is None) == (200, level == "NONE")
+        costs.append(table_calls() - before)
+    assert costs[0] == costs[1] > 0
+
+
+@pytest.mark.parametrize("registered", [0, 2])
+def test_apply_warns_of_the_version_that_makes_a_loss(online, tmp_path, registered):
+    (tmp_path / "all/tolls").mkdir(parents=True)
+    for number, body in enumerate(HISTORIES["avro"], 1):
+        (tmp_path / f"all/tolls/v{number}.avsc").write_text(body["schema"])
+        if number == registered:
+            assert "warning" not in online("apply", "all").stderr
+    for flags, expected in ((["--dry-run"], ["v3"]), ([], ["v3"]), ([], [])):
+        done = online("apply", "all", *flags)
+        assert (done.returncode, re.findall(r"tolls (v\d): warning", done.stderr)) == (0, expected), done
+
+
+def test_lint_says_that_it_has_not_compared_the_files_of_versions(online, tmp_path):
+    (tmp_path / "tolls").mkdir()
+    (tmp_path / "registrar.toml").write_text('subjects = [{files = "**", versions = true}]')
+    for number in (1, 2):
+        (tmp_path / f"tolls/v{number}.avsc").write_text(toll(2 * number)["schema"])
+    assert "not compared with each other" in online("lint").stderr
+
+
+@pytest.mark.parametrize(("old", "new", "order"), [("^[ab]+$", "^[ba]+$", None), ("^a", "^b", "none"), ("^(a|b)$", "^[abc]$", "consumers-first")])
+def test_no_order_is_called_unsafe_unless_an_old_record_fails(online, tmp_path, old, new, order):
+    for name, pattern in (("old.json", old), ("new.json", new)):
+        (tmp_path / name).write_text(json_toll(pattern=pattern)["schema"])
+    [report] = json.loads(online("check", "new.json", "--against", "old.json", "--json").stdout)
+    assert (report["verdict"], report.get("upgrade")) == ("incompatible", order)
+
+
 def test_a_schema_that_is_too_large_to_search_is_accepted_and_says_so(serve):
     wire = Http(serve().url)
     wire.post("/subjects/tolls/versions", json_toll())
