@@ -21,15 +21,22 @@ NOBODY = "http://127.0.0.1:1"
 
 
 @contextlib.contextmanager
-def scripted(*answers):
-    """A server with these answers in turn: status, body and further headers. Yields its URL and the requests."""
+def scripted(*answers, route=None, others=None):
+    """A server with these answers in turn: status, body and further headers. Yields its URL and the requests that got them.
+
+    With a `route`, only that method and path get them, and `others` has the lasting answers of the other paths that exist.
+    """
     seen, left = [], list(answers)
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             self.body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-            seen.append(self)
-            answer = left.pop(0)
+            path = self.path.split("?")[0]
+            if route in (None, f"{self.command} {path}"):
+                seen.append(self)
+                answer = left.pop(0)
+            else:
+                answer = others.get(path, NO_ROUTE)
             if answer == SILENT:
                 self.rfile.read()
             elif answer != HANG_UP:
@@ -53,9 +60,6 @@ def basic(user_info):
 
 
 def answers_and_retries():
-    write("a.avsc", '"int"')
-    old_subject = [(404, {"error_code": 40401}), (200, {"compatibilityLevel": "FULL"}), (200, [1]), (200, [1]), (200, {"schema": '"long"'})]
-    advice = [NO_ROUTE] * 3
     for line, answers, status, shown in (
         ("health", [BUSY, HANG_UP, (429, {}), EMPTY], 0, "healthy"),
         ("health --retries 1", [BUSY, BUSY], 6, "503"),
@@ -72,11 +76,6 @@ def answers_and_retries():
         ("backup copy", [], 7, "needs a registrar"),
         ("subjects", [(200, ["a"]), (200, ["b\x1b"]), EMPTY], 0, "a\nb \n"),
         ("subjects", [(200, [], ("Link", '<?cursor=x>; rel="next"')), (200, ["b"])], 0, "b\n"),
-        ("register a a.avsc", [BUSY, (200, {"id": 7})], 0, "id  7\n"),
-        ("check a.avsc --subject a", [NO_ROUTE, NO_ROUTE, *old_subject, *advice, NO_ROUTE, NO_ROUTE], 3, "TYPE_MISMATCH"),
-        ("check a.avsc --subject a", [NO_ROUTE, (200, {"is_compatible": True}), (200, {}), *old_subject, *advice, NO_ROUTE, NO_ROUTE], 0, "verdict counts"),
-        ("check a.avsc --subject a", [NO_ROUTE, (200, {"is_compatible": False, "messages": ["own rule"]}), (200, {}), (403, {}), NO_ROUTE, NO_ROUTE],
-         3, "own rule"),
     ):
         with scripted(*answers) as (url, seen):
             done = registrar(*line.split(), "--url", url)
@@ -84,6 +83,24 @@ def answers_and_retries():
     with scripted(BUSY) as (busy, refused), scripted((200, ["a"]), EMPTY) as (url, seen):
         done = registrar("subjects", "--retries", "0", "--url", ",".join([NOBODY, busy, url]))
     checks.equal((done.stdout, len(refused), seen[1].path), ("a\n", 1, "/subjects?deleted=false&offset=1"), "the URL that answers is kept")
+
+
+def verdicts_of_another_registry():
+    """These commands also read for their advice and warnings, in an order that is not promised."""
+    write("a.avsc", '"int"')
+    version = (200, {"subject": "a", "id": 1, "version": 1, "schema": '"long"'})
+    old_subject = {"/config/a": (404, {"error_code": 40401}), "/config": (200, {"compatibilityLevel": "FULL"}),
+                   "/subjects/a/versions": (200, [1]), "/subjects/a/versions/1": version, "/subjects/a/versions/latest": version}
+    check = ("check a.avsc --subject a", "/compatibility/subjects/a/versions")
+    for line, route, answers, others, status, shown in (
+        ("register a a.avsc", "/subjects/a/versions", [BUSY, (200, {"id": 7})], {}, 0, "id  7\n"),
+        (*check, [NO_ROUTE], old_subject, 3, "TYPE_MISMATCH"),
+        (*check, [(200, {"is_compatible": True})], old_subject, 0, "verdict counts"),
+        (*check, [(200, {"is_compatible": False, "messages": ["own rule"]})], {"/config/a": (403, {})}, 3, "own rule"),
+    ):
+        with scripted(*answers, route="POST " + route, others=others) as (url, seen):
+            done = registrar(*line.split(), "--url", url)
+        checks.true((done.returncode, len(seen)) == (status, len(answers)) and shown in done.stdout + done.stderr, f"{line}: {shown!r}", repr(done))
 
 
 def profiles():
@@ -136,7 +153,7 @@ def oauth():
 
 
 def sigv4():
-    with scripted((200, {"id": 1})) as (url, seen):
+    with scripted((200, {"id": 1}), route="POST /stage/subjects/%3A.a%3Ab%2Fc%20d/versions", others={}) as (url, seen):
         registrar("register", ":.a:b/c d", write("a.avsc", '"int"'), "--normalize", "--url", url + "/stage", env={
             "REGISTRAR_SIGV4_SERVICE": "execute-api", "REGISTRAR_SIGV4_REGION": "eu-west-1",
             "AWS_ACCESS_KEY_ID": "id", "AWS_SECRET_ACCESS_KEY": "secret", "AWS_SESSION_TOKEN": "session"})
@@ -159,4 +176,4 @@ def client_certificate():
 
 
 if __name__ == "__main__":
-    run_all("connections", answers_and_retries, profiles, bad_settings, oauth, sigv4, client_certificate)
+    run_all("connections", answers_and_retries, verdicts_of_another_registry, profiles, bad_settings, oauth, sigv4, client_certificate)

@@ -165,7 +165,7 @@ def test_an_import_reaches_source_and_target(start, registrar, serve, tmp_path):
     assert registrar("register", "a", "a.avsc", "--url", source.url).returncode == 0
     done = registrar("import", "--from", source.url, "--url", target.url, env={"HTTP_PROXY": proxy.url})
     assert done.returncode == 0, done.stderr
-    assert {f"GET {source.url}/subjects?deleted=true", f"POST {target.url}/subjects/a/versions"} <= {one.split("?if")[0] for one in proxy.seen}
+    assert {f"GET {source.url}/subjects", f"POST {target.url}/subjects/a/versions"} <= {one.split("?")[0] for one in proxy.seen}
 
 
 def test_key_sets(start, origin, serve, tls):

@@ -67,7 +67,7 @@ def test_the_table_of_another_program_is_left_alone(table, tables):
 
 def test_the_policy_has_the_actions_of_the_template_on_one_table_and_one_log(table):
     missing = table("role", "for-role")
-    assert missing.returncode == 1 and "run `registrar table create`" in missing.stderr
+    assert missing.returncode == 1 and "run `registrar table create --table for-role`" in missing.stderr
     assert table("create", "for-role").returncode == 0
     on_table, on_log = json.loads(table("role", "for-role", "--function", "schemas").stdout)["Statement"]
     assert set(on_table["Action"]) == {"dynamodb:" + action for action in WRITE}

@@ -185,7 +185,8 @@ def test_cargo_runs_each_test_and_links_no_empty_program(member):
     programs = {program["name"]: program for program in manifest.get("bin", [])}
     target = manifest.get("lib", {}) if is_library else programs.get(manifest["package"]["name"], {})
     assert target.get("test", True) == bool(re.search(r"#\[(tokio::)?test\b", source))
-    assert target.get("doctest", True) or not re.search(r"//[/!] ```", source)
+    # Every second fence opens a block, and rustdoc does not run one that is marked as text.
+    assert target.get("doctest", True) or set(re.findall(r"//[/!] ```(.*)", source)[::2]) <= {"text"}
     assert not list(folder.glob("tests/*.rs")) and {path.parent.name for path in folder.glob("tests/*/main.rs")} <= {"it", "durability"}
     for path in folder.glob("tests/it/*.rs"):
         assert path.stem == "main" or f"mod {path.stem};" in path.with_name("main.rs").read_text()

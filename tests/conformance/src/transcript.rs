@@ -25,7 +25,8 @@ impl TranscriptLine {
         let is_kept = |name: &str| !TRANSPORT.contains(&name) && (name != "content-length" || is_length_kept);
         let body = without_times(&reply.text());
         // A tag is a hash of the body with its times, which an answer without a body does not show.
-        let tag_varies = body.is_empty() || body != reply.text();
+        // A list of refusals is masked only where the server is alone, but its tag must be masked on both sides of a comparison.
+        let tag_varies = body.is_empty() || body != reply.text() || request.target.starts_with("/x/refusals");
         let mask = |(name, value): &(String, String)| {
             let random = (name == "x-request-id" && request.request_id().is_none())
                 || (name == "etag" && tag_varies)
