@@ -14,7 +14,7 @@ use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
 use registrar_sources::review::{
-    FixError, Histories, Purpose, Review, SchemaReport, SchemaResult, SubjectCheck, find_subject_hazards,
+    FixError, Purpose, Review, SchemaReport, SchemaResult, SubjectCheck, find_subject_hazards,
 };
 use registrar_text::Command;
 use std::collections::HashSet;
@@ -123,11 +123,10 @@ impl Check {
         if let Some(subject) = &self.history.subject {
             return Ok(vec![self.against_subject(&subject.to_string(), review).await?]);
         }
-        let Histories { all: histories, unchecked, .. } =
-            self.history.compare(Purpose::Check(self.level), review.reporter).await?;
-        let refused = self.history.refusals(&histories, review.reporter)?;
+        let histories = self.history.compare(Purpose::Check(self.level), review.reporter).await?;
+        let refused = self.history.refusals(&histories.all, review.reporter)?;
         let mut reports = Vec::new();
-        for history in &histories {
+        for history in &histories.all {
             let mut report = review.check_compatibility(history)?;
             if report.findings.is_empty() && refused.iter().any(|other| other.source == report.source) {
                 continue;
@@ -137,7 +136,8 @@ impl Check {
             }
             reports.push(report);
         }
-        Ok(reports.into_iter().chain(refused).chain(unchecked).collect())
+        histories.follow_moved_messages(&mut reports);
+        Ok(reports.into_iter().chain(refused).chain(histories.unchecked).collect())
     }
 
     async fn against_subject(&self, subject: &str, review: &Review) -> Result<SchemaReport, Failure> {

@@ -6,6 +6,7 @@
 use crate::explanation::MAX_LINE_CHARS;
 use crate::fix::{Fix, FixCaveat, join_clauses};
 use crate::registry::{Registry, visible};
+use crate::rename::Rename;
 use registrar_access::{Action, Grant};
 use registrar_api::{ErrorCode, Explanation, Validation};
 use registrar_client::{Call, calls};
@@ -30,8 +31,8 @@ pub enum Advice {
     Fallback {
         /// What to do.
         advice: Box<Self>,
-        /// Whether later changes go unchecked too. Such advice is given only on request.
-        ends_checks: bool,
+        /// Whether it is given only on request, even to a user who has no other way out.
+        is_on_request: bool,
     },
     /// A command.
     Run {
@@ -112,6 +113,8 @@ pub struct Suggestions {
     pub is_cut_short: bool,
     /// Whether the first way out is the policy LENIENT, which then fixes all findings.
     pub is_fixed_by_lenient: bool,
+    /// The JSON properties that seem to be renamed. The first way out is about them.
+    pub renamed_properties: Vec<Rename>,
     /// The entry for `accept` in `registrar.toml` that lets exactly this change pass.
     pub accept_entry: Option<String>,
     /// The check that applies the best edit once it gets `--fix`.
@@ -207,7 +210,7 @@ impl Suggestions {
         }
         let has_better_way = self.accept_entry.is_some() || self.edits.first().is_some_and(|fix| !fix.has_effects());
         match self.ways_out.first() {
-            Some(Advice::Fallback { advice, ends_checks: false }) if !has_better_way => vec![advice.line()],
+            Some(Advice::Fallback { advice, is_on_request: false }) if !has_better_way => vec![advice.line()],
             _ => Vec::new(),
         }
     }
@@ -230,7 +233,7 @@ impl Suggestions {
             Some(FixCaveat::Guess(renames)) => ("If this is a rename", &renames[..]),
             Some(FixCaveat::Effects(_)) => return format!("To keep this change, {}", describe_with_effects(fix)),
         };
-        let summary = shorten(&fix.summary(), MAX_LINE_CHARS);
+        let summary = shorten(&fix.summary, MAX_LINE_CHARS);
         match &self.check_command {
             Some(check) if fix.is_of_file => {
                 let mut command = check.clone().flags(["--fix"]);
@@ -251,6 +254,10 @@ impl Suggestions {
         // The findings above give the line numbers.
         let mut diff: Vec<_> = fix.shown.lines().filter(|line| self.is_verbose || !line.starts_with("@@")).collect();
         let is_cut = diff.len() > limit;
+        if is_cut && !self.is_verbose && fix.planned_edits.len() > 1 && fix.renumbered.is_empty() {
+            // Scraps of several edits say less than the sentence above them.
+            return Vec::new();
+        }
         if is_cut {
             // A long hunk would otherwise show only what is removed.
             diff.retain(|line| line.starts_with('+'));
@@ -265,7 +272,7 @@ impl Suggestions {
 }
 
 fn describe_with_effects(fix: &Fix) -> String {
-    let summary = shorten(&fix.summary(), MAX_LINE_CHARS);
+    let summary = shorten(&fix.summary, MAX_LINE_CHARS);
     match &fix.objection {
         Some(FixCaveat::Effects(effects)) => {
             format!("{summary}. However, {}.", shorten(&join_clauses(effects), MAX_LINE_CHARS))

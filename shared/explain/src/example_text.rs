@@ -66,9 +66,11 @@ impl<'a> Focus<'a> {
         // The first of these tests that any part passes chooses the parts.
         let tests: [&dyn Fn(&Part<'_>) -> bool; 3] = [&is_named, &holds_field, &differs];
         let test = tests.into_iter().find(|test| parts.iter().any(test));
-        let chosen = parts.iter().filter(|part| test.map_or(self.field.is_none(), |test| test(part)));
+        let chosen = parts.iter().filter(|part| test.is_none_or(|test| test(part)));
+        // Of a message that lacks the field, one part shows what sort of message it is.
+        let limit = if test.is_none() && self.field.is_some() { 1 } else { MAX_PARTS };
         let mut texts = Vec::new();
-        for part in chosen.take(MAX_PARTS) {
+        for part in chosen.take(limit) {
             let key = part.key.map(|key| format!("{}:", Value::from(key))).unwrap_or_default();
             texts.push(key + &self.print(part.value, part.other));
         }

@@ -29,6 +29,8 @@ pub struct Fix {
     pub renames: Vec<Rename>,
     /// Whether the text is that of the user's file, and not a translation of IDL or YAML.
     pub is_of_file: bool,
+    /// What the user is to do, as an imperative clause.
+    pub(crate) summary: String,
     /// Each edited declaration, with the instruction for it.
     pub(crate) planned_edits: Vec<(Site, String)>,
     /// The Protobuf fields and constants whose numbers it corrects.
@@ -93,14 +95,6 @@ impl Fix {
         rewritten(file, &edits.collect::<Vec<_>>())
     }
 
-    /// Returns what the user is to do, as an imperative clause.
-    pub(crate) fn summary(&self) -> String {
-        let mut seen = HashSet::new();
-        let mut instructions: Vec<_> = self.planned_edits.iter().map(|(_, instruction)| instruction.clone()).collect();
-        instructions.retain(|instruction| seen.insert(instruction.clone()));
-        join_clauses(&instructions)
-    }
-
     /// Whether old values or their types change even if each guess is right.
     pub(crate) fn has_effects(&self) -> bool {
         matches!(self.objection, Some(FixCaveat::Effects(_)))
@@ -111,5 +105,17 @@ pub(crate) fn join_clauses(clauses: &[String]) -> String {
     match clauses {
         [first, rest @ ..] if clauses.len() > MAX_CLAUSES => format!("{first} (and {} more)", rest.len()),
         _ => clauses.join(", and "),
+    }
+}
+
+/// Returns a list such as `a, b and c`, or `a, b, c and 4 more`.
+pub(crate) fn list_names<'a>(names: impl Iterator<Item = &'a str>) -> String {
+    let names: Vec<_> = names.collect();
+    match &names[..] {
+        _ if names.len() > MAX_CLAUSES => {
+            format!("{} and {} more", names[..MAX_CLAUSES].join(", "), names.len() - MAX_CLAUSES)
+        }
+        [first @ .., last] if !first.is_empty() => format!("{} and {last}", first.join(", ")),
+        _ => names.concat(),
     }
 }

@@ -2,8 +2,8 @@
 
 use crate::edits;
 use crate::explanation::Version;
-use crate::fix::{Fix, FixCaveat, diffs};
-use crate::planned_edit::{AllowedEdits, EditKind, PlannedEdit};
+use crate::fix::{Fix, FixCaveat, diffs, join_clauses};
+use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
 use registrar_formats::review::{Cause, Direction, causes, links, losses, outline};
@@ -60,17 +60,14 @@ impl CandidateFix {
     }
 
     /// An edit can also have an effect that nobody has meant: with an alias, a field may read old values in another unit.
-    fn effects(&self, original: &Self) -> Vec<String> {
+    fn side_effects(&self, original: &Self) -> Vec<String> {
         let known: HashSet<_> = original.causes.iter().map(|(_, cause)| (cause.kind, &cause.site)).collect();
         let losses =
             self.causes.iter().map(|(_, cause)| cause).filter(|cause| !known.contains(&(cause.kind, &cause.site)));
-        let mut all: Vec<_> =
-            self.planned_edits.iter().filter_map(|planned_edit| planned_edit.effect.clone()).collect();
-        if all.is_empty() {
-            all.extend(losses.map(|cause| format!("old values of {} are read differently", cause.name)));
-            all.dedup();
-        }
-        all
+        let mut effects: Vec<_> =
+            losses.map(|cause| format!("old values of {} are read differently", cause.name)).collect();
+        effects.dedup();
+        effects
     }
 }
 
@@ -229,10 +226,21 @@ impl<'a> FixSearch<'a> {
         if draft.schema.text() == latest.schema.text() {
             return true;
         }
-        draft.planned_edits.iter().all(|planned_edit| planned_edit.edit_kind == EditKind::Widen)
-            && self
-                .differences(&draft.schema, latest, Direction::Forward, Level::Forward, Policy::Strict)
-                .is_some_and(|differences| differences.is_empty())
+        let mut widened =
+            draft.planned_edits.iter().filter(|planned_edit| planned_edit.edit_kind == EditKind::Widen).peekable();
+        if widened.peek().is_none() {
+            return false;
+        }
+        let Some(differences) =
+            self.differences(&draft.schema, latest, Direction::Forward, Level::Forward, Policy::Strict)
+        else {
+            return false;
+        };
+        // Where a change remains, the field allows a value that the latest version cannot read.
+        let edited = (&draft.schema, self.question.new.references.as_slice());
+        let remaining = causes(edited, latest.parts(), Direction::Forward, &differences, &mut self.budget).breaks;
+        let sites: HashSet<_> = remaining.iter().map(|cause| &cause.site).collect();
+        widened.any(|planned_edit| !sites.contains(&planned_edit.site))
     }
 
     /// Returns an edited draft that passes.
@@ -284,7 +292,9 @@ impl<'a> FixSearch<'a> {
     }
 
     fn fix(&self, draft: CandidateFix, original: &CandidateFix) -> Fix {
-        let effects = draft.effects(original);
+        let schema_type = draft.schema.schema_type();
+        let summary = EditSummary::of(&draft.planned_edits, schema_type);
+        let effects = if summary.effects.is_empty() { draft.side_effects(original) } else { summary.effects };
         let objection = if !effects.is_empty() {
             Some(FixCaveat::Effects(effects))
         } else if draft.renames.iter().any(|one| !self.question.renames.contains(one)) {
@@ -292,7 +302,6 @@ impl<'a> FixSearch<'a> {
         } else {
             None
         };
-        let schema_type = draft.schema.schema_type();
         let (diff, shown) = diffs(schema_type, &original.text, &draft.text);
         let planned_edits = draft
             .planned_edits
@@ -312,6 +321,7 @@ impl<'a> FixSearch<'a> {
             objection,
             renames: draft.renames,
             is_of_file,
+            summary: join_clauses(&summary.instructions),
             planned_edits,
             renumbered,
         }

@@ -19,7 +19,9 @@ mod order;
 mod planned_edit;
 mod registry;
 mod rename;
+mod renamed_properties;
 mod request;
+mod safe_steps;
 mod tokens;
 
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};

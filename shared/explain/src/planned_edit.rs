@@ -1,5 +1,6 @@
 //! Which edit is tried for a cause, and what it does to old values.
 
+use crate::fix::list_names;
 use registrar_formats::SchemaType;
 use registrar_formats::review::{Cause, Edit, Site};
 
@@ -39,14 +40,73 @@ pub(crate) struct PlannedEdit {
 }
 
 /// Returns the name of a field with that of its type. The finding has already given the namespace.
-fn short_name(cause: &Cause) -> &str {
+pub(crate) fn short_name(cause: &Cause) -> &str {
+    // A `$ref` may have reached a JSON property by a longer way than that of its declaration.
+    if cause.site.reference.is_none()
+        && let Some(pointer) = cause.site.owner.strip_prefix("#/properties/")
+        && let Some(detour) = cause.name.strip_suffix(pointer.replace("/properties/", ".").trim_end_matches("/type"))
+        && detour.ends_with('.')
+    {
+        return &cause.name[detour.len()..];
+    }
     match cause.name.rmatch_indices('.').nth(1) {
         Some((dot, _)) if cause.site.member.is_some() => &cause.name[dot + 1..],
         _ => &cause.name,
     }
 }
 
+fn describe_widening(names: &str) -> String {
+    format!("consumers must then handle both types of {names}")
+}
+
+/// What the edits of one fix do and cost. Edits of one kind share a clause, as in "make a, b and c optional".
+#[derive(Default)]
+pub(crate) struct EditSummary {
+    pub(crate) instructions: Vec<String>,
+    pub(crate) effects: Vec<String>,
+}
+
+impl EditSummary {
+    pub(crate) fn of(planned_edits: &[PlannedEdit], schema_type: SchemaType) -> Self {
+        let mut summary = Self::default();
+        let mut remaining: Vec<_> = planned_edits.iter().collect();
+        while let Some(&first) = remaining.first() {
+            let (group, others): (Vec<&PlannedEdit>, _) =
+                remaining.into_iter().partition(|other| first.shares_clause_with(other));
+            summary.add(&group, schema_type);
+            remaining = others;
+        }
+        summary
+    }
+
+    fn add(&mut self, group: &[&PlannedEdit], schema_type: SchemaType) {
+        let names = list_names(group.iter().map(|planned_edit| planned_edit.name.as_str()));
+        match group[0].edit_kind {
+            EditKind::Widen if group.len() > 1 => {
+                self.instructions.push(format!("make each of {names} a union of its new and its old type"));
+                self.effects.push(describe_widening(&names));
+            }
+            EditKind::Edit(Edit::Renumber(..)) if group.len() > 1 => {
+                self.instructions.push(format!("give {names} new numbers and reserve the old ones"));
+                self.effects.push(format!("{names} are then empty in old messages"));
+            }
+            _ => {
+                self.instructions.push(PlannedEdit { name: names, ..group[0].clone() }.instruction(schema_type));
+                self.effects.extend(group.iter().filter_map(|planned_edit| planned_edit.effect.clone()));
+            }
+        }
+    }
+}
+
 impl PlannedEdit {
+    fn shares_clause_with(&self, other: &Self) -> bool {
+        match (&self.edit_kind, &other.edit_kind) {
+            (EditKind::Edit(Edit::Renumber(..)), EditKind::Edit(Edit::Renumber(..))) => true,
+            (EditKind::SetNumber { .. }, EditKind::SetNumber { .. }) => self.site.owner == other.site.owner,
+            (own, others) => own == others,
+        }
+    }
+
     /// An alias is never chosen here, since only a rename makes one.
     pub(crate) fn of(cause: &Cause, age: usize, allowed_edits: AllowedEdits) -> Option<Self> {
         let name = if cause.name.is_empty() { "the schema" } else { short_name(cause) };
@@ -66,9 +126,7 @@ impl PlannedEdit {
             (Some(edit @ Edit::Renumber(..)), AllowedEdits::Costly) => {
                 (EditKind::Edit(edit.clone()), Some(format!("{name} is then empty in old messages")))
             }
-            (None, AllowedEdits::Costly) if cause.is_type_change() => {
-                (EditKind::Widen, Some(format!("consumers must then handle both types of {name}")))
-            }
+            (None, AllowedEdits::Costly) if cause.is_type_change() => (EditKind::Widen, Some(describe_widening(name))),
             _ => return None,
         };
         Some(Self { site: cause.site.clone(), name: name.to_owned(), edit_kind, age, effect })

@@ -1,13 +1,15 @@
 //! A check that asks for advice, and the settings under which its schema would pass as it is.
 
 use crate::advice::{Advice, Suggestions};
-use crate::explanation::Version;
+use crate::explanation::{MAX_LINE_CHARS, Version};
+use crate::fix::list_names;
 use crate::fix_search::FixSearch;
 use crate::rename::Rename;
+use crate::renamed_properties::find_renamed_properties;
 use registrar_access::Action;
 use registrar_formats::{Policy, ProtobufRules};
 use registrar_model::Level;
-use registrar_text::Command;
+use registrar_text::{Command, shorten};
 
 /// A check of one schema.
 pub struct AdviceRequest<'a> {
@@ -55,6 +57,13 @@ pub enum SettingPlace {
     Flag,
     /// This `registrar.toml`, in this line if it names the setting.
     Project(String, Option<usize>),
+    /// The `[[subjects]]` rule of one file, which may not exist yet.
+    Rule {
+        /// The `registrar.toml`.
+        project: String,
+        /// The pattern that matches only that file.
+        pattern: String,
+    },
     /// The `subject.json` beside the file.
     Manifest,
 }
@@ -90,7 +99,14 @@ impl AdviceRequest<'_> {
     /// Returns the ways out, the safest first.
     fn ways_out(&self, search: &mut FixSearch<'_>) -> Suggestions {
         let mut ways_out = Vec::new();
-        let is_fixed_by_lenient = search.is_fixed_by_lenient();
+        let latest = self.earlier.first();
+        let renamed_properties =
+            latest.map(|old| find_renamed_properties(&self.new.schema, &old.schema)).unwrap_or_default();
+        if !renamed_properties.is_empty() {
+            ways_out.push(advise_both_names(&renamed_properties));
+        }
+        // LENIENT would hide a rename. It is offered once the old property is back.
+        let is_fixed_by_lenient = renamed_properties.is_empty() && search.is_fixed_by_lenient();
         if is_fixed_by_lenient {
             ways_out.push(self.situation.policy.change(
                 "If producers write only declared properties, use the policy LENIENT".to_owned(),
@@ -105,13 +121,16 @@ impl AdviceRequest<'_> {
             let command = Command::new("register", &["NEW-SUBJECT", file]).flags(flags);
             let advice =
                 Advice::run("A new topic can use this schema as it is", command, Action::RegisterSchema, subject);
-            ways_out.push(Advice::Fallback { advice: Box::new(advice), ends_checks: false });
+            ways_out.push(Advice::Fallback { advice: Box::new(advice), is_on_request: false });
         }
         // A project lets one break pass with `accept`. NONE would end the checks of all its subjects.
         if !(ends_checks && matches!(self.situation.level, SettingPlace::Project(..))) {
-            ways_out.push(Advice::Fallback { advice: Box::new(self.change_level(level)), ends_checks });
+            // A flag changes nothing in the registry, and a level is made transitive for the sake of old records.
+            let is_on_request =
+                ends_checks || self.level.is_transitive() || matches!(self.situation.level, SettingPlace::Flag);
+            ways_out.push(Advice::Fallback { advice: Box::new(self.change_level(level)), is_on_request });
         }
-        Suggestions { ways_out, is_fixed_by_lenient, ..Suggestions::default() }
+        Suggestions { ways_out, is_fixed_by_lenient, renamed_properties, ..Suggestions::default() }
     }
 
     fn change_level(&self, level: Level) -> Advice {
@@ -130,6 +149,14 @@ impl AdviceRequest<'_> {
     }
 }
 
+fn advise_both_names(renames: &[Rename]) -> Advice {
+    let old = shorten(&list_names(renames.iter().map(|rename| rename.old.as_str())), MAX_LINE_CHARS);
+    let new = shorten(&list_names(renames.iter().map(|rename| rename.new.as_str())), MAX_LINE_CHARS);
+    Advice::Note(format!(
+        "This seems to rename {old} to {new}, which old records lack. Keep {old} declared, add {new} as optional, and write both while consumers move."
+    ))
+}
+
 impl SettingPlace {
     /// Takes a setting as `registrar.toml`, the command `config` and the command `check` spell it.
     fn change(
@@ -145,6 +172,13 @@ impl SettingPlace {
             }
             Self::Flag => Advice::Note(format!("{purpose}; check with: {of_check}")),
             Self::Project(file, line) => Advice::Set { purpose, file: file.clone(), line: *line, setting },
+            Self::Rule { project, pattern } => {
+                let (key, value) = setting;
+                let pattern = serde_json::Value::from(pattern.as_str());
+                Advice::Note(format!(
+                    "{purpose}; in {project}, add to the [[subjects]] rule of this file, or else to a new one with files = {pattern}: {key} = \"{value}\""
+                ))
+            }
             Self::Manifest => Advice::Note(format!(
                 "{purpose}; set that as the compatibilityLevel in the subject.json of its folder."
             )),

@@ -11,6 +11,7 @@ use std::path::PathBuf;
 
 /// The characters of a source line that are shown. A generated schema is often one line.
 const MAX_EXCERPT: usize = 160;
+pub(super) const INVALID_SCHEMA: &str = "INVALID_SCHEMA";
 
 /// One reason why a schema fails, or loses values.
 #[derive(Default, Serialize)]
@@ -136,7 +137,7 @@ impl Finding {
             Some(cause) => &cause.sentence,
             None => &self.message,
         };
-        if self.explanation.is_none() && self.hazard.is_none() {
+        if self.explanation.is_none() && self.hazard.is_none() && self.kind != INVALID_SCHEMA {
             return None;
         }
         Some((
@@ -179,6 +180,7 @@ pub(crate) fn merge_causes<'a>(findings: impl Iterator<Item = (&'a str, &'a mut 
             (
                 one.is_repeat,
                 one.explanation.as_ref().map(|own| (own.cause.site.reference.is_some(), own.example.is_none())),
+                one.place.as_ref().is_some_and(|place| place.is_in_import),
             )
         });
         let Some(((own, first), others)) = group.split_first_mut() else { continue };

@@ -101,7 +101,7 @@ impl Linter<'_> {
         if !(history.is_unchanged && is_known)
             && let Err(error) = new.validated()
         {
-            return Ok(SchemaReport::invalid(&new.own, &error));
+            return Ok(SchemaReport::invalid_with_imports(new, &error));
         }
         let mut findings = Vec::new();
         if !history.is_unchanged || neighbours.has_outside_change {

@@ -1,8 +1,10 @@
 //! Protobuf types that a change has moved from one file to another. They are paired by their full names.
 
 use super::history::{Histories, History};
+use super::locate::locate;
+use super::{Finding, Place, SchemaReport};
 use crate::text::LinkedSchema;
-use registrar_formats::review::TypeCategory;
+use registrar_formats::review::{ChangedPart, Direction, TypeCategory};
 use registrar_model::SchemaType;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
@@ -68,4 +70,40 @@ pub(super) fn find_type_moves(histories: &Histories) -> Vec<TypeMove> {
         }
     }
     moves
+}
+
+fn is_removed_message(finding: &Finding) -> bool {
+    finding.explanation.as_ref().is_some_and(|explanation| {
+        explanation.direction == Direction::Backward
+            && explanation.cause.changed_part() == Some(ChangedPart::MissingMessage)
+    })
+}
+
+impl Histories {
+    /// Points each finding of a removed message to the file that has the message now.
+    pub fn follow_moved_messages(&self, reports: &mut [SchemaReport]) {
+        let findings = reports.iter_mut().flat_map(|report| &mut report.findings);
+        let removals: Vec<_> = findings.filter(|finding| is_removed_message(finding)).collect();
+        if removals.is_empty() {
+            return;
+        }
+        let moves = find_type_moves(self);
+        for finding in removals {
+            let (Some(explanation), Some(place)) = (&mut finding.explanation, &finding.place) else { continue };
+            let cause = &mut explanation.cause;
+            let is_meant = |moved: &&TypeMove| {
+                moved.contains(&cause.site.owner)
+                    && moved.from.is_some_and(|from| self.all[from].new.own.path() == place.path)
+            };
+            let Some(moved) = moves.iter().find(is_meant) else { continue };
+            let destination = &self.all[moved.to].new;
+            cause.sentence = format!(
+                "The message {} has moved from {} to {}, so consumers of the old file's subject no longer find it.",
+                cause.name, place.file, destination.own.label
+            );
+            let mut arrival = Finding { path: Some(cause.site.owner.clone()), ..Finding::default() };
+            locate(std::iter::once(&mut arrival), destination);
+            finding.place = arrival.place.map(|found| Place { is_in_import: place.is_in_import, ..found });
+        }
+    }
 }

@@ -3,6 +3,7 @@
 use crate::input::json;
 use crate::search::{Entry, SchemaKey, SchemaSet};
 use registrar_formats::json_text::{KeyOrder, Value};
+use registrar_formats::review::TypeCategory;
 use registrar_model::SchemaType;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -145,8 +146,9 @@ fn names(entry: &Entry) -> IdentifyingNames {
         && let Ok(outline) = entry.schema.outline()
     {
         let package = outline.namespace.unwrap_or_default();
-        for head in outline.types.into_iter().skip(1).map(|one| one.head) {
-            if own.schema_type == SchemaType::Protobuf && head.kind != "extend" {
+        let types = outline.types.into_iter().skip(1).filter(|declared| declared.category() != TypeCategory::Extend);
+        for head in types.map(|declared| declared.head) {
+            if own.schema_type == SchemaType::Protobuf {
                 marks.insert(format!("{package}.{}", head.name));
             } else if own.links.defined.first() == Some(&head.name) {
                 marks.extend(head.aliases);

@@ -1,19 +1,22 @@
 //! Findings as text, for people, for logs and for GitHub.
 //!
 //! A finding has its cause, its line and an example. The best fix follows once for each file. Without `--verbose`, findings
-//! that follow from one mistake are printed as one, and only the first finding of each kind has an example.
+//! that follow from one mistake are printed as one, and so are three or more breaks of one kind. Only the first
+//! finding of each kind has an example and the safe steps.
 
 use super::finding::{Finding, Place};
 use registrar_client::Reporter;
 use registrar_explain::Suggestions;
-use registrar_formats::review::{Cause, Direction, LossKind};
+use registrar_formats::review::{Cause, Direction, Edit, LossKind};
 use registrar_text::printable_line;
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// How many fields a line lists.
 const MAX_FIELDS: usize = 8;
 /// How many files, or their entries for `accept`, a line lists.
 const MAX_FILES: usize = 3;
+/// So many breaks of one kind are printed as one.
+const MIN_SIMILAR: usize = 3;
 
 pub(super) const RED: u8 = 31;
 pub(super) const GREEN: u8 = 32;
@@ -78,15 +81,8 @@ impl<'a> Paragraph<'a> {
                 details.extend(explanation.example_lines());
             }
         }
-        if advice.edits.is_empty() {
+        if advice.edits.is_empty() && (has_example || advice.is_verbose || !is_break(finding)) {
             details.extend(finding.remedy.clone());
-        }
-        if !finding.reaches.is_empty() {
-            let files: Vec<_> = finding.reaches.iter().map(String::as_str).collect();
-            details.push(format!(
-                "It also reaches {}.",
-                list(&files, if advice.is_verbose { usize::MAX } else { MAX_FILES })
-            ));
         }
         Self { finding, sentence, details }
     }
@@ -146,6 +142,11 @@ impl<'a> Paragraph<'a> {
     }
 }
 
+/// Whether it is an explained incompatibility, and no loss or finding of a lint rule.
+fn is_break(finding: &Finding) -> bool {
+    finding.cause().is_some_and(|cause| cause.difference.is_some() && cause.kind == finding.kind)
+}
+
 fn list(names: &[&str], limit: usize) -> String {
     if names.len() <= limit {
         return names.join(", ");
@@ -160,6 +161,14 @@ enum CommonCause<'a> {
     Renumbering(&'a str),
     /// The policy STRICT refuses this kind of change.
     StrictPolicy(&'a str),
+    /// One kind of edit is made in many places of a file.
+    RepeatedEdit {
+        /// The keyword of JSON Schema, or else the kind of the finding.
+        what: &'a str,
+        file: &'a str,
+        against: Option<&'a str>,
+        direction: Option<&'a str>,
+    },
 }
 
 impl<'a> CommonCause<'a> {
@@ -169,14 +178,36 @@ impl<'a> CommonCause<'a> {
         }
         (advice.is_fixed_by_lenient && !finding.is_warning).then_some(Self::StrictPolicy(finding.kind))
     }
+
+    fn of_edit(finding: &'a Finding) -> Option<Self> {
+        let cause = finding.cause()?;
+        // Each guessed rename needs its own sentence, and so does each renamed or moved type.
+        let is_field = cause.site.member.is_some() || cause.site.owner.starts_with('#');
+        if !is_break(finding) || !is_field || cause.name.is_empty() || matches!(cause.edit, Some(Edit::Alias(_))) {
+            return None;
+        }
+        let what = match cause.site.owner.rsplit_once('/') {
+            Some((parent, keyword)) if !parent.ends_with("/properties") => keyword,
+            _ => finding.kind,
+        };
+        let file = &finding.place.as_ref()?.file;
+        Some(Self::RepeatedEdit { what, file, against: finding.against.as_deref(), direction: finding.direction })
+    }
 }
 
 /// Puts the findings with a common cause together, and each other one into a group of its own.
-fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions) -> Vec<Vec<&'a Finding>> {
+fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Style) -> Vec<Vec<&'a Finding>> {
+    let mut counts = HashMap::<_, usize>::new();
+    for edit in findings.iter().copied().filter_map(CommonCause::of_edit) {
+        *counts.entry(edit).or_default() += 1;
+    }
+    // In a pull request, each edited line gets its own annotation.
+    counts.retain(|_, count| *count >= MIN_SIMILAR && style != Style::Github);
     let mut groups = Vec::<Vec<&Finding>>::new();
     let mut positions = HashMap::new();
     for &finding in findings {
-        let position = match CommonCause::of(finding, advice) {
+        let repeated_edit = CommonCause::of_edit(finding).filter(|edit| counts.contains_key(edit));
+        let position = match CommonCause::of(finding, advice).or(repeated_edit) {
             Some(common) if !advice.is_verbose => *positions.entry(common).or_insert(groups.len()),
             _ => groups.len(),
         };
@@ -194,6 +225,10 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
     // A field that has moved shows a renumbering best, unless that would turn an error into a warning.
     let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
     let mut paragraph = Paragraph::new(shown.unwrap_or(group[0]), has_example, advice);
+    if group.len() > 1 && CommonCause::of(group[0], advice).is_none() {
+        paragraph.details.push(describe_similar(&group[1..]));
+        return paragraph;
+    }
     let causes = group.iter().filter_map(|finding| finding.cause());
     let mut names: Vec<&str> = causes.map(|cause| cause.site.member.as_deref().unwrap_or(&cause.name)).collect();
     let mut seen = HashSet::new();
@@ -211,12 +246,33 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
     paragraph
 }
 
-fn paragraphs<'a>(findings: &[&'a Finding], advice: &Suggestions) -> Vec<Paragraph<'a>> {
+fn describe_similar(findings: &[&Finding]) -> String {
+    let mut fields = Vec::new();
+    for finding in findings {
+        if let Some((cause, place)) = finding.cause().zip(finding.place.as_ref()) {
+            fields.push(format!("{} (line {})", cause.site.member.as_ref().unwrap_or(&cause.name), place.line));
+        }
+    }
+    let fields: Vec<_> = fields.iter().map(String::as_str).collect();
+    format!("The same kind of change is in {}.", list(&fields, MAX_FIELDS))
+}
+
+fn paragraphs<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Style) -> Vec<Paragraph<'a>> {
     let mut kinds = HashSet::new();
+    let mut named_importers = BTreeSet::new();
     let mut paragraphs = Vec::new();
-    for group in group_findings(findings, advice) {
+    for group in group_findings(findings, advice, style) {
         let is_first_of_kind = kinds.insert(group[0].cause().map(|cause| cause.kind));
-        paragraphs.push(describe_group(&group, is_first_of_kind || group.len() > 1, advice));
+        let mut paragraph = describe_group(&group, is_first_of_kind || group.len() > 1, advice);
+        let importers: BTreeSet<_> =
+            group.iter().copied().flat_map(|finding| &finding.reaches).map(String::as_str).collect();
+        if !importers.is_empty() && (advice.is_verbose || !importers.is_subset(&named_importers)) {
+            let limit = if advice.is_verbose { usize::MAX } else { MAX_FILES };
+            let files: Vec<_> = importers.into_iter().collect();
+            paragraph.details.push(format!("It also reaches {}.", list(&files, limit)));
+            named_importers.extend(files);
+        }
+        paragraphs.push(paragraph);
     }
     paragraphs
 }
@@ -243,7 +299,7 @@ pub(crate) fn explained_lines<'a>(
     style: Style,
 ) -> Vec<String> {
     let findings: Vec<_> = findings.filter(|finding| !finding.is_repeat).collect();
-    let mut paragraphs = paragraphs(&findings, advice);
+    let mut paragraphs = paragraphs(&findings, advice, style);
     let Some(first) = paragraphs.first_mut() else { return Vec::new() };
     let advice_lines = advice_lines(&findings, advice);
     if style == Style::Github {

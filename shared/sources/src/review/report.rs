@@ -1,14 +1,17 @@
 //! What `check` and `lint` found in one schema.
 
-use super::finding::{Finding, merge_causes};
+use super::finding::{Finding, INVALID_SCHEMA, merge_causes};
 use super::locate::{locate, place_of_fault};
 use super::printing::{GREEN, RED, Style, explained_lines};
 use crate::{InvalidText, LinkedSchema, SchemaText, Settings};
 use registrar_client::Reporter;
 use registrar_explain::{Suggestions, UpgradeOrder};
+use registrar_formats::review::links;
+use registrar_model::Level;
 use registrar_text::printable_line;
 use serde::Serialize;
 
+use std::collections::HashSet;
 use std::rc::Rc;
 
 /// The verdict on one schema.
@@ -72,11 +75,34 @@ pub enum SchemaResult {
     Flawed,
 }
 
+fn has_syntax_error(schema: &SchemaText) -> bool {
+    match schema.protobuf.get() {
+        Some(parsed) => parsed.is_err(),
+        None => schema.fault.is_some() || links(schema.schema_type, &schema.text).is_err(),
+    }
+}
+
 impl SchemaReport {
     /// Returns the report of a schema that no registry would take.
     pub fn invalid(schema: &SchemaText, why: &InvalidText) -> Self {
-        let finding = Finding { place: place_of_fault(schema, why), ..Finding::new("INVALID_SCHEMA", why.to_string()) };
+        let finding = Finding { place: place_of_fault(schema, why), ..Finding::new(INVALID_SCHEMA, why.to_string()) };
         Self::failed(&schema.label, SchemaResult::Invalid, finding)
+    }
+
+    /// The same, but a syntax error in an imported file is reported at its own line, so that all importers share one finding.
+    pub(crate) fn invalid_with_imports(schema: &LinkedSchema, why: &InvalidText) -> Self {
+        let mut imports = schema.imports.iter().map(|import| &import.schema);
+        if !has_syntax_error(&schema.own)
+            && let Some(import) = imports.find(|import| import.file.is_some() && has_syntax_error(import))
+            && let Err(cause) = LinkedSchema::new(Rc::clone(import), Vec::new()).validated()
+        {
+            let mut report = Self { source: schema.own.label.clone(), ..Self::invalid(import, &cause) };
+            for place in report.findings.iter_mut().filter_map(|finding| finding.place.as_mut()) {
+                place.is_in_import = true;
+            }
+            return report;
+        }
+        Self::invalid(&schema.own, why)
     }
 
     pub(crate) fn failed(source: &str, verdict: SchemaResult, finding: Finding) -> Self {
@@ -95,9 +121,23 @@ impl SchemaReport {
         for finding in &mut self.findings {
             finding.remedy = finding.explanation.as_ref().and_then(|one| self.advice.remedy(&one.cause));
         }
+        if self.advice.edits.is_empty() && self.advice.renamed_properties.is_empty() && !self.advice.is_fixed_by_lenient
+        {
+            self.name_safe_steps();
+        }
         for finding in self.findings.iter_mut().chain(&mut self.warnings) {
             let cause = finding.cause().filter(|cause| self.advice.is_due_to_renumbering(cause));
             finding.renumbered_type = cause.map(|cause| cause.site.owner.clone());
+        }
+    }
+
+    fn name_safe_steps(&mut self) {
+        let Some(level) = self.level.and_then(Level::parse) else { return };
+        let against_latest = self.findings.iter().filter(|finding| !finding.is_against_older);
+        let changed_now: HashSet<_> = against_latest.filter_map(Finding::site).cloned().collect();
+        for finding in &mut self.findings {
+            let Some(explanation) = &finding.explanation else { continue };
+            finding.remedy = explanation.safe_steps(level, !changed_now.contains(&explanation.cause.site));
         }
     }
 
@@ -169,6 +209,7 @@ impl SchemaReport {
         all.extend(explained_lines(&self.source, self.findings.iter().chain(&self.warnings), &self.advice, style));
         // Nobody upgrades to a schema that is refused.
         if (self.findings.is_empty() || (self.advice.is_verbose && self.has_own_cause()))
+            && (!self.is_unaffected() || self.advice.is_verbose)
             && let Some(order) = self.upgrade
             && (order != UpgradeOrder::None || self.advice.edits.is_empty() || self.advice.is_verbose)
             && (self.warnings.is_empty() || order != UpgradeOrder::Any)

@@ -62,7 +62,7 @@ impl<'a> SubjectCheck<'a> {
         if verdict.error_code == Some(ErrorCode::InvalidSchema.number())
             && let Err(why) = new.validated()
         {
-            return SchemaReport::invalid(&new.own, &why);
+            return SchemaReport::invalid_with_imports(new, &why);
         }
         let broken = verdict.violations.into_iter().filter(|one| one.level == "ERROR");
         let mut findings: Vec<_> = broken
@@ -103,7 +103,7 @@ impl<'a> SubjectCheck<'a> {
             Err(failure) if failure.is_not_found() => return self.check_locally(new).await,
             Err(failure) if response.status() == StatusCode::UNPROCESSABLE_ENTITY => {
                 let why = new.validated().err().unwrap_or_else(|| cause_first(failure).message.into());
-                return Ok(SchemaReport::invalid(&new.own, &why));
+                return Ok(SchemaReport::invalid_with_imports(new, &why));
             }
             answer => answer?,
         };

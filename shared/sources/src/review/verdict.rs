@@ -104,7 +104,7 @@ impl CheckRules<'_> {
         }
         let new = match history.new.validated() {
             Ok(new) => new,
-            Err(error) => return Ok(SchemaReport::invalid(own, &error)),
+            Err(error) => return Ok(SchemaReport::invalid_with_imports(&history.new, &error)),
         };
         if history.earlier.is_empty() {
             return Ok(SchemaReport { source, verdict: SchemaResult::New, ..SchemaReport::default() });
@@ -183,9 +183,16 @@ impl CheckRules<'_> {
             (Some(place), _) => place.clone(),
             (None, None) => SettingPlace::Flag,
         };
+        let policy = match (place(self.review.policy.is_some(), settings.policy_place.as_ref()), &settings.name) {
+            // For the whole project, LENIENT would also let the real breaks of closed schemas pass.
+            (SettingPlace::Project(project, None), Some(name)) => {
+                SettingPlace::Rule { project, pattern: format!("//{}", glob::Pattern::escape(name)) }
+            }
+            (other, _) => other,
+        };
         SettingSources {
             level: place(self.review.level.is_some(), settings.level_place.as_ref()),
-            policy: place(self.review.policy.is_some(), settings.policy_place.as_ref()),
+            policy,
             subject: self.subject.map(str::to_owned),
             file: if is_on_disk(new) { new.own.label.clone() } else { "FILE".to_owned() },
             flags: self.review.reporter.given_flags(&SOURCE_FLAGS),
