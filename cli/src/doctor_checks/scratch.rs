@@ -25,7 +25,7 @@ pub(super) struct ScratchContext<'a> {
     pub(super) sample: SampleFormat,
     /// All languages that the registry accepts.
     pub(super) samples: Vec<SampleFormat>,
-    /// With its dot.
+    /// The name of the scratch context, with its leading dot.
     pub(super) context: String,
     /// Who the caller is, and whether it may manage keys.
     pub(super) caller: Permissions,

@@ -63,7 +63,11 @@ pub(crate) fn is_condition_failure<E: ProvideErrorMetadata>(error: &SdkError<E>)
     error.as_service_error().and_then(ProvideErrorMetadata::code) == Some("ConditionalCheckFailedException")
 }
 
-/// Server errors and lost answers pass. An error with an unknown code is a bug of this program.
+/// Decides whether a failed call is retried, and whether it counts towards an outage.
+///
+/// `Lost` (a 5xx or no response) may have taken effect, and `Busy` (a code in `TRANSIENT`) has not. Both are retried, and count as
+/// failures in the circuit breaker, which takes `Busy` for throttling. Of the `Permanent` errors, only expired credentials count.
+/// An unknown code is reported as a bug of this program. `cancelled` in `write.rs` classifies the reasons of a cancelled transaction.
 pub(crate) fn classify<E>(error: &SdkError<E>) -> AttemptError
 where
     E: ProvideErrorMetadata + Error + 'static,

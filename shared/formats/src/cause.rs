@@ -16,7 +16,7 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// Turns the new and the old of a kind into the reader's and the writer's, and those back.
+    /// Turns `(new, old)` into `(reader, writer)`, or the reverse. It keeps the order for `Backward`, and swaps it for `Forward`.
     pub fn arrange<T>(self, first: T, second: T) -> (T, T) {
         if self == Self::Backward { (first, second) } else { (second, first) }
     }

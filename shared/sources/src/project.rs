@@ -321,7 +321,8 @@ impl Project {
         self.section.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone())
     }
 
-    /// A pattern may begin at the file's own folder, at the folder that the command reads, or at the working directory.
+    /// A pattern may begin at the folder of `registrar.toml`, at one of its `roots`, or at the folder that the command reads. Without a
+    /// `registrar.toml`, the working directory takes the place of its folder.
     fn relative_paths(&self, file: &Path, root: &Path) -> Vec<RelativePath> {
         let top = self.folder.clone().or_else(|| std::env::current_dir().ok());
         let bases = top.iter().map(PathBuf::as_path).chain([root]).chain(self.roots().iter().map(PathBuf::as_path));

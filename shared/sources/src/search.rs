@@ -57,7 +57,7 @@ pub(crate) struct Entry {
     pub(crate) earlier_files: Option<Vec<LinkedSchema>>,
     /// Whether its subject has a file with a higher version number.
     pub(crate) has_later_file: bool,
-    /// It is not asked for, and serves only as an earlier version of what is.
+    /// Whether the schema is not among those that the command checks, and was read only as an earlier version of one of them.
     pub(crate) is_beside: bool,
 }
 

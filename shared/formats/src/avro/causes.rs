@@ -158,7 +158,8 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Returns the branch of the reader's union that reads a type, or else the one that continues it.
+    /// Returns the branch of the reader's union that can read the written type. If there is none, returns the branch that seems to be
+    /// another version of that type, judging by its name, an alias or a guessed rename.
     fn meant_branch(&self, (union, written): TypePair) -> Option<(usize, NodeId)> {
         let SchemaKind::Union(branches) = self.reader.kind(union) else { return None };
         let all = || branches.iter().copied().enumerate();
@@ -351,7 +352,7 @@ impl<'a> CauseFinder<'a> {
         if self.fits.get(&visit.pair) == Some(&false) {
             return;
         }
-        // That old readers take a new symbol for the default is what the default is for.
+        // A removed symbol is a loss. A new symbol is only a hint, because an enum's default exists so that old readers can read it.
         if let Some(cause) = self.missing_symbols(visit.pair) {
             let kind = self.direction.arrange(LossKind::SymbolReadAsDefault, LossKind::UnknownSymbol).0.name();
             return self.add(Cause { kind, ..cause });

@@ -1,6 +1,7 @@
 //! Responses that are cached, by the bytes of their requests (`docs/internals/response-cache.md`).
 //!
-//! A request finds its response behind the authorizer, where one read confirms it. If it needs no read, `serve` asks before anything else.
+//! `run_with_cache` looks a response up after authentication, and confirms it with one read of the table. `serve` first tries
+//! `respond_from_cache`, which succeeds only if neither the response nor the caller needs such a read.
 
 mod entries;
 
@@ -192,7 +193,8 @@ impl HttpService {
         };
         let run = || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
         let Some(cached) = cache.entries.get(&key).filter(admits) else {
-            // Builds check ever new texts, whereas serializers repeat their requests.
+            // CI jobs check the compatibility of texts that seldom come again, so such a check is cached only if it is repeated
+            // or the cache is nearly empty.
             if route.about.rule == AccessRule::Subject(Action::CheckCompatibility)
                 && !cache.entries.admits_one_off(&key)
             {

@@ -55,7 +55,7 @@ pub struct Route {
 pub(crate) struct RouteInfo {
     /// Unique; names the call in generated clients.
     pub(crate) id: &'static str,
-    /// The right that it needs.
+    /// The permission that the caller needs.
     pub(crate) rule: AccessRule,
     /// The heading in the document.
     pub(crate) group: &'static str,
@@ -224,13 +224,13 @@ impl Route {
         self
     }
 
-    /// Serializers ask it, and it gives no verdict, so its last good responses are sent during an outage of the table.
+    /// Lets cached responses be sent during an outage of the table. Use it for routes that serializers need, except compatibility checks.
     pub(crate) const fn outlasts_outage(mut self) -> Self {
         self.outlasts_outage = true;
         self
     }
 
-    /// This process may keep those of its responses that the operation vouches for. They depend on no header.
+    /// Lets this process cache a response if the operation has called `Store::responds_with`. The response must depend on no header.
     pub(crate) const fn cacheable(mut self) -> Self {
         self.is_cacheable = true;
         self
@@ -282,7 +282,7 @@ impl Route {
     }
 }
 
-/// The function that answers a call. Every `async fn(Call) -> Answer` is one.
+/// The function that answers a call. Every `async fn(Call) -> HandlerResult` is one.
 pub(crate) trait Handler: Sync {
     /// The future of the function, on the heap: the futures of two functions have different sizes.
     fn run(&self, call: Call) -> Pin<Box<dyn Future<Output = HandlerResult> + Send>>;

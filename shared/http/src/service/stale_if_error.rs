@@ -32,7 +32,7 @@ impl LastGood {
     }
 }
 
-/// A body in a form that only the lenient reader of requests understands counts as if it did.
+/// Whether the body may have a reference to the latest version of a subject. A body that `serde_json` cannot read is assumed to have one.
 fn may_refer_to_latest(body: &[u8]) -> bool {
     #[derive(serde::Deserialize)]
     struct Sent {

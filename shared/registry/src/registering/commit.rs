@@ -1,4 +1,5 @@
-//! The writes of a registration: the notes that come first, then the transaction.
+//! The writes of a registration. The search hint, the id counter, the context record, and an intent with its pins and chunks are
+//! written first, where they are needed. One transaction then creates the version. `docs/internals/storage.md` defines these terms.
 
 use super::approve::Approval;
 use super::reads::RegistrationReads;

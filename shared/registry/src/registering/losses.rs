@@ -16,7 +16,7 @@ const MAX_DESCRIBED: usize = 3;
 const MAX_SENTENCE_CHARS: usize = 400;
 
 impl Registry {
-    /// Returns `None` for a version that loses nothing.
+    /// Returns `None` for a version that loses nothing. A report whose `count` is 0 means that the search could not be completed.
     pub(super) fn find_losses(
         &self,
         registration: &Registration<'_>,

@@ -21,7 +21,7 @@ pub(crate) struct RegistrationReads {
     pub(crate) ids: ContentIds,
     /// Soft-deleted versions with the id of the new one, which replaces those that nothing refers to.
     pub(crate) replaced: Vec<VersionRow>,
-    /// The hash of the content that an import's id has already, or the id that an earlier attempt has drawn.
+    /// The hash of the content that already has the wanted id. That id is named by an import, or was drawn by an earlier attempt.
     pub(crate) taken_by: Option<Sha256Hash>,
     /// The version that an import writes over.
     pub(crate) overwritten: Option<VersionRow>,
@@ -56,7 +56,7 @@ impl Registry {
         Ok(reads)
     }
 
-    /// Reads the evidence. It is a conflict if something shows that the head is no longer current.
+    /// Reads the lookup row, the content's ids and the versions to compare. Returns `Abort::Conflict` if they show an outdated head.
     pub(super) async fn read_for_registration(
         &self,
         registration: &Registration<'_>,
@@ -71,7 +71,7 @@ impl Registry {
         self.reads(registration, &fetched, None)
     }
 
-    /// The evidence in the items that were read; `all` are the rows of the subject, if every version counts.
+    /// Decodes the fetched items and checks them against the head. `all` has every version of the subject, if they had to be read.
     fn reads(
         &self,
         registration: &Registration<'_>,

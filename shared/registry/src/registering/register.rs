@@ -90,7 +90,7 @@ impl Registry {
         options: &RegisterOptions,
         reservations: &Reservations,
     ) -> Result<Registered, Abort> {
-        // This attempt may end before the content rules.
+        // Clear the violations of an earlier attempt, because this attempt may end before it applies the content rules.
         if let RegisterPurpose::Validate(log) = &options.purpose {
             log.replace(Vec::new());
         }
@@ -153,6 +153,7 @@ impl Registry {
             }
         }
 
+        // Releases 0.1.0 and 0.2.0 stored Protobuf descriptors without their `features` options, so that form is looked up too.
         if let Some(existing) = Box::pin(self.existing_without_features(&read, prepared, request, options)).await? {
             self.confirm_latest(resolved).await?;
             return Ok(existing);
@@ -233,7 +234,7 @@ impl Registry {
         Ok(Registered { losses, ..response(id)? })
     }
 
-    /// Returns the newest version that was compared.
+    /// Refuses an incompatible schema. Otherwise returns the newest version that was compared, which `find_losses` needs.
     async fn check_compatible(
         &self,
         registration: &Registration<'_>,

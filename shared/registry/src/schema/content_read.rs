@@ -48,7 +48,7 @@ impl ContentRead {
 }
 
 impl SubjectState {
-    /// As [`ContentRead::disabled_equal`], from the lookup row of a content. An import is refused for no state.
+    /// As [`ContentRead::disabled_equal`], from the lookup row of a content. A disabled version never blocks an import.
     pub(crate) fn disabled_equal(&self, found: Option<&FoundVersion>, lookup: Option<&Lookup>) -> Option<Version> {
         let filed = lookup.filter(|lookup| lookup.is_live(&self.head));
         let (version, state) =

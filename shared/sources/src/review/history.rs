@@ -4,7 +4,7 @@
 //! is the *base*: only there are files paired by similarity, and removed or unreadable files reported.
 //!
 //! For example, `check v3 --against v1 v2` adds `v2` as the base and then `v1`. At a transitive level, both decide the verdict.
-//! Otherwise `v1` is kept only to warn of drift. With `--git`, the revision is the base, and `past` adds older commits.
+//! Otherwise `v1` is kept only to warn of drift. With `--git`, the revision is the base, and `HistoryReader` adds older commits.
 
 use super::pairing::{FormerKeys, Pairs, pair};
 use super::repair::remove_invalid_versions;

@@ -38,7 +38,7 @@ impl Revision<'_> {
         let (mut old, change) = self.read(search, &repository, &new)?;
         search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
         let changes = successions(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
-            // The revision cannot be repaired, and could not be pushed.
+            // This is only a warning, because the user cannot change the base revision, and `push` would have refused it.
             reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
             SubjectChanges::default()
         });

@@ -20,7 +20,9 @@ use std::path::PathBuf;
 pub(super) enum Change {
     /// No edit can give a subject to another file, or comes of an import from outside the paths.
     Local,
+    /// An edit changes a record name, a namespace or the imports that a file needs, or may come from an import outside the paths.
     Texts,
+    /// The revision lacks at least one of the schemas.
     NewFiles,
 }
 
@@ -40,7 +42,7 @@ pub(super) struct SubjectChanges {
     pub(super) out_of_order: Vec<SchemaReport>,
 }
 
-/// Returns the successions of the schemas at `paths` and of all that they import.
+/// Matches the schemas at `paths`, and all that they import, with the schemas that had their subjects in the revision.
 pub(super) fn successions(
     search: &FileSearch,
     repository: &Repository,

@@ -8,6 +8,8 @@
 //! | probing | `probing` | first attempts are sent, and retries wait | closed at any response; open after 7 steps without one |
 //! | open | `outage` | fail at once | closed when a probe gets a response |
 //!
+//! A 5xx, throttling and expired credentials are failures. Any other result counts as a response, even a conflict or denied access.
+//!
 //! There is no half-open state in which requests try their luck, because probes do that. A server probes every second. A function is
 //! frozen between requests, so there a request waits for a short probe. So does a request that wakes a paused server.
 //!
@@ -79,7 +81,7 @@ struct BreakerState {
     failures: u32,
     /// When a call last failed, in milliseconds, and why.
     last_failure: Option<(u64, String)>,
-    /// How many of these failures were throttling.
+    /// How many of the failures since the last response were `AttemptError::Busy`, which is taken for throttling.
     throttled: u32,
     /// When a response last followed throttling that was no outage, in milliseconds.
     overloaded: Option<u64>,

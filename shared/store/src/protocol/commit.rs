@@ -19,7 +19,8 @@ struct CommitAttempts {
     decisive: Vec<bool>,
     /// The scope whose settings the transaction changes.
     scope: Option<Scope>,
-    /// The first of the writes that any writer of a subject may conflict with, if the transaction has all 16 of a kind.
+    /// If the transaction writes all 16 guard items or all cache epochs, this is the index of the first such write. The writer of any
+    /// subject may conflict with these writes.
     everywhere_from: Option<usize>,
     conflicts: u32,
     /// Whether a send may have taken effect.
@@ -36,7 +37,8 @@ impl Store {
         Box::pin(async move {
             let released = std::mem::take(&mut plan.released);
             for action in &mut plan.actions {
-                // The name of such an intent is as old as its version. With this time it does not count as abandoned.
+                // The id of this intent has the time at which its version was registered. The current time is stored as well, so
+                // that the intent does not look abandoned.
                 if let (Key::Intent(..), Change::Put(item)) = (&action.key, &mut action.change) {
                     item.push((WRITTEN, number(self.runtime().now_millis())));
                 }
@@ -176,8 +178,8 @@ impl Store {
     }
 }
 
-/// The writer of a head makes the plan fail. So does the writer of a fingerprint, or it makes a share that spares the plan
-/// that item.
+/// Whether a `TransactionConflict` on this item should restart the operation instead of resending the transaction. Another write of
+/// a head makes the plan's condition fail. Another write of a fingerprint does so too, or creates a share that a new plan can use instead.
 fn is_decisive(action: &Action) -> bool {
     matches!(action.key, Key::Head(_) | Key::Fingerprint(..)) && !matches!(action.change, Change::Check)
 }

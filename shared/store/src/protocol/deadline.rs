@@ -133,7 +133,8 @@ impl FailedAttempts<'_> {
         self.of_call > 0
     }
 
-    /// Together with those of the request's calls beside it, once it has failed twice. Many calls may each fail once, and then succeed.
+    /// Returns the lost attempts of this call. From the second on, the lost attempts of the request's concurrent calls are included.
+    /// They are left out before that, because many calls may each fail once and then succeed.
     pub(crate) fn counted(&self) -> u32 {
         if self.of_call > 1 { self.deadline.with(|clock| clock.lost) } else { self.of_call }
     }

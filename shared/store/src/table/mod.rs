@@ -41,8 +41,8 @@ pub trait Table: Send + Sync + fmt::Debug {
     /// Puts or updates one item, and returns it as it is afterwards; `None` if a test fails.
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>>;
 
-    /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only the
-    /// first start, an upgrade, a verification and the inventory of an export do this.
+    /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only work on
+    /// the whole table does this, such as the first start, an upgrade, a verification, a repair or the inventory of an export.
     fn scan<'a>(&'a self, _after: Option<&'a PrimaryKey>, _limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(async {
             Err(StoreError::Refused(RefusalCause::Denied, "this table cannot be scanned".to_owned()).into())

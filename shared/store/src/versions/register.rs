@@ -29,13 +29,13 @@ use registrar_model::{DatedState, Guid, MetadataDiscriminator, SchemaId, SchemaT
 pub struct ContentKeys {
     /// Of the exact content.
     pub hash: Sha256Hash,
-    /// Of the content as lookups file it.
+    /// The hash of the form in which lookups compare contents. It is the key of the lookup row.
     pub equality: Sha256Hash,
     /// Tells its metadata apart from others with the same `equality`.
     pub discriminator: MetadataDiscriminator,
-    /// `equality` had the content no references; only of a content that has some.
+    /// The `equality` hash computed with an empty list of references. It is `None` if the content has no references.
     pub inlined: Option<Sha256Hash>,
-    /// Its name everywhere.
+    /// The guid, which identifies the content in all contexts.
     pub guid: Guid,
 }
 
