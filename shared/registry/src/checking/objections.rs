@@ -95,7 +95,7 @@ impl Registry {
 
     /// Whether a live version has the content. Refuses that of a disabled one.
     async fn has_content(&self, state: &SubjectState, candidate: &Candidate) -> Result<bool, Abort> {
-        let lookup = self.store.lookup(&state.subject, candidate.keys.equality).await?;
+        let lookup = self.store.lookup(&state.subject, candidate.keys().equality).await?;
         let read = ContentRead { state: state.clone(), candidate: candidate.clone(), lookup };
         let found = self.find(&read, VersionFilter::any(VersionScope::Live)).await?;
         match read.disabled_equal(found.as_ref()) {

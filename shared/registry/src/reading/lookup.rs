@@ -146,7 +146,7 @@ impl Registry {
             }
             let version = found.version;
             let id = found.id;
-            let guid = candidate.keys.guid;
+            let guid = candidate.keys().guid;
             let state = found.state;
             let ts = None;
             let deleted = None;
@@ -173,7 +173,7 @@ impl Registry {
     /// reference then misses it by its hash and answers the stored row. Only in IMPORT is that worth further reads.
     async fn has_newer_id(&self, read: &ContentRead, id: SchemaId) -> Result<bool, RegistryError> {
         let subject = &read.state.subject;
-        let keys = &read.candidate.keys;
+        let keys = read.candidate.keys();
         let context = subject.context();
         let mut others = self.store.guid(keys.guid).await?;
         others.retain(|(of, other)| of == context && *other != id);
@@ -214,7 +214,7 @@ impl Registry {
         if !has_versions(&state.head, deleted) {
             return Ok(());
         }
-        let row = self.store.lookup(subject, read.candidate.keys.equality).await?;
+        let row = self.store.lookup(subject, read.candidate.keys().equality).await?;
         let head = self.store.head(subject).await?;
         // A row that was there before and did not count still does not.
         let still_absent = row == read.lookup || row.is_none_or(|row| !deleted && !row.is_live(&head));

@@ -34,12 +34,12 @@ impl Registry {
         if !state.has_layout() || !self.store.has_seen_layout() {
             Box::pin(self.store.check_layout(true)).await?;
         }
-        let body = Body::encode(&candidate.content, candidate.keys.hash, self.store.keys())?;
+        let body = Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
         // The hint goes beside a call that is made anyway: the draw of an id, or the read of a share if no id is drawn.
         let hints_early = reads.ids.is_known() && registration.import.is_none();
         if reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share) {
             let subject = &state.subject;
-            let hash = candidate.keys.hash;
+            let hash = candidate.keys().hash;
             let share = self.store.fetch([Key::share(subject, hash)]);
             reads.ids.share = try_join(share, self.hint_if(hints_early, registration)).await?.0.share(subject, hash)?;
         }
@@ -55,7 +55,7 @@ impl Registry {
             id,
             body: &body,
             schema_type: candidate.content.schema_type,
-            keys: &candidate.keys,
+            keys: candidate.keys(),
             written: self.written(),
             created_by: self.author(),
             ids: &reads.ids,
@@ -85,7 +85,7 @@ impl Registry {
         }
         let Registration { state, candidate, .. } = registration;
         let hint = registrar_formats::search::hint_of(&candidate.content);
-        Box::pin(self.store.put_search_hint(&state.subject, candidate.keys.equality, hint)).await
+        Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await
     }
 
     /// Writes the pins and the new chunks, if there are any.
@@ -105,7 +105,7 @@ impl Registry {
             id: IntentId::new(self.store.runtime()),
             subject: state.subject.clone(),
             schema,
-            hash: candidate.keys.hash,
+            hash: candidate.keys().hash,
             targets: targets.iter().map(|target| target.target.clone()).collect(),
             chunks,
         };
@@ -137,7 +137,7 @@ impl Registry {
     pub(super) fn check_import(&self, registration: &Registration<'_>, reads: &RegistrationReads) -> Result<(), Abort> {
         let Registration { state, candidate, .. } = registration;
         let Some(id) = registration.import else { return Ok(()) };
-        if reads.taken_by.is_some_and(|hash| hash != candidate.keys.hash) {
+        if reads.taken_by.is_some_and(|hash| hash != candidate.keys().hash) {
             return Err(DeniedOperation::OverwriteId(state.subject.clone(), id).into());
         }
         if reads.overwritten.as_ref().is_some_and(|row| row.id != id) {
@@ -231,8 +231,8 @@ impl Registration<'_> {
         };
         Effect {
             version: Some((self.version, id)),
-            after: Some(self.candidate.keys.hash),
-            schema: Some((self.candidate.keys.guid, self.candidate.content.schema_type)),
+            after: Some(self.candidate.keys().hash),
+            schema: Some((self.candidate.keys().guid, self.candidate.content.schema_type)),
             ..Effect::new(&self.state.subject, outcome)
         }
     }

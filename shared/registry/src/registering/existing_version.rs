@@ -90,7 +90,7 @@ impl Registry {
         reads: &RegistrationReads,
     ) -> Result<Option<FoundVersion>, Abort> {
         let Registration { request, state, candidate, .. } = registration;
-        if request.version != 0 || registration.looked_for == Some(candidate.keys.hash) {
+        if request.version != 0 || registration.looked_for == Some(candidate.keys().hash) {
             return Ok(None);
         }
         let id = registration.import.or(reads.ids.current());
@@ -106,7 +106,7 @@ impl Registry {
     /// A version of −1 asks whether the latest live version has the content, and answers that as it is stored.
     async fn find_latest(&self, read: &ContentRead, request: &SchemaRequest) -> Result<Option<FoundVersion>, Abort> {
         let head = &read.state.head;
-        let keys = &read.candidate.keys;
+        let keys = read.candidate.keys();
         let Some(version) = head.latest.filter(|_| head.live > 0) else { return Ok(None) };
         let row = self.store.version(&read.state.subject, version).await?.ok_or(Abort::Conflict)?;
         confirm(row.created_at_revision <= head.revision)?;
@@ -131,7 +131,7 @@ impl Registry {
         }
         let row = self.store.version(&read.state.subject, version).await?;
         let same = |row: &VersionRow| {
-            row.is_live(&read.state.head) && row.id == found.id && row.hash == read.candidate.keys.hash
+            row.is_live(&read.state.head) && row.id == found.id && row.hash == read.candidate.keys().hash
         };
         Ok(row.filter(same).map(|row| FoundVersion::row(row, true)))
     }

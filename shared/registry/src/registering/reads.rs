@@ -81,10 +81,10 @@ impl Registry {
         let Registration { state, candidate, version, .. } = registration;
         let subject = &state.subject;
         let head = &state.head;
-        let hash = candidate.keys.hash;
+        let hash = candidate.keys().hash;
         let context = subject.context();
         self.store.check_ids(fetched)?;
-        let lookup = fetched.lookup(subject, candidate.keys.equality)?;
+        let lookup = fetched.lookup(subject, candidate.keys().equality)?;
         // Another writer wrote the row if it is newer than the head, or not the one that was read before.
         let is_new =
             |lookup: &Lookup| lookup.created_at_revision > head.revision || registration.is_registered_since(lookup);
@@ -151,10 +151,10 @@ impl Registration<'_> {
     fn keys(&self) -> Vec<Key> {
         let subject = &self.state.subject;
         let context = subject.context();
-        let hash = self.candidate.keys.hash;
+        let hash = self.candidate.keys().hash;
         let version = |version: Version| Key::Version(subject.clone(), version);
         let mut keys = ContentIds::keys(subject, hash, self.import);
-        keys.push(Key::Lookup(subject.clone(), self.candidate.keys.equality));
+        keys.push(Key::Lookup(subject.clone(), self.candidate.keys().equality));
         keys.push(Key::Layout);
         keys.extend(self.latest().map(version));
         keys.extend(self.lookup.row().map(|lookup| version(lookup.version)));
@@ -178,6 +178,6 @@ impl Registration<'_> {
         let is_live = lookup.is_live(head) && self.import.is_none();
         let is_new =
             first.is_none_or(|first| first.created_at_revision != lookup.created_at_revision || !first.is_live(head));
-        (is_other && lookup.hash == self.candidate.keys.hash) || (is_live && is_new)
+        (is_other && lookup.hash == self.candidate.keys().hash) || (is_live && is_new)
     }
 }

@@ -182,7 +182,7 @@ impl Registry {
             self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
         }
         // Known to be missing, so it is not looked up again.
-        let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys.hash);
+        let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys().hash);
         // Step 4: parse strictly and number the version. `register_new` goes on to read the earlier versions.
         let registration =
             Box::pin(self.start_registration(prepared, read, request, options, looked_for, reservations)).await?;
@@ -256,7 +256,7 @@ impl Registry {
 
     /// Reads the lookup row again before a refusal by the mode: a content that exists is answered whatever the mode.
     pub(super) async fn confirm_unknown(&self, read: &ContentRead) -> Result<(), Abort> {
-        let row = self.store.lookup(&read.state.subject, read.candidate.keys.equality).await?;
+        let row = self.store.lookup(&read.state.subject, read.candidate.keys().equality).await?;
         confirm(self.store.confirms(ProtocolStep::RefusalLookup, row == read.lookup))
     }
 }

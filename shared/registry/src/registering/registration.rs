@@ -72,7 +72,7 @@ impl Registration<'_> {
         let numbering = numbering(self.request, self.version);
         let populated = self.candidate.with_inherited_contract(self.state.contract(), latest, numbering)?;
         let Some(populated) = populated else { return Ok(false) };
-        if populated.keys.equality != self.candidate.keys.equality {
+        if populated.keys().equality != self.candidate.keys().equality {
             self.lookup = FirstLookup::Unread;
         }
         self.candidate = populated;
@@ -145,9 +145,9 @@ impl Registry {
         if let Some(subject) = incoming.resolved.strongly_associated() {
             return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
         }
-        if candidate.keys.equality != looked_up.keys.equality {
+        if candidate.keys().equality != looked_up.keys().equality {
             // An import is never normalized, so the first read may have looked for another text.
-            lookup = self.store.lookup(&state.subject, candidate.keys.equality).await?;
+            lookup = self.store.lookup(&state.subject, candidate.keys().equality).await?;
         }
         let (version, wrong_version) = version_for(&state, request, imports);
         Ok(Registration {

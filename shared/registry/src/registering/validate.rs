@@ -102,7 +102,7 @@ impl Registry {
         reads: &RegistrationReads,
     ) -> Result<(), Abort> {
         let Registration { state, candidate, incoming, import, .. } = registration;
-        Body::encode(&candidate.content, candidate.keys.hash, self.store.keys())?;
+        Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
         self.check_import(registration, reads)?;
         let needs_id = import.is_none() && reads.ids.current().is_none();
         if needs_id && !self.store.has_ids_left(state.subject.context()).await? {

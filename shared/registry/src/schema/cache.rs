@@ -8,6 +8,7 @@ use crate::LIGHT_BYTES;
 use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse_once, source_hash};
 use registrar_model::{Level, Policy, SchemaContent, Sha256Hash};
 use registrar_store::{ByteCache, ContentKeys, Doorkeeper};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::{Arc, OnceLock};
 
 /// The results, bounded in bytes.
@@ -64,9 +65,11 @@ impl Source {
     pub(super) fn new(content: SchemaContent, referenced: Vec<NamedText>, cache: Arc<SchemaCache>) -> Arc<Self> {
         let mut source = Self { content, referenced, hash: None, cache };
         if source.bytes() <= LIGHT_BYTES {
-            let hash = source_hash(&source.content, &source.referenced);
-            let is_repeated = hash.0.first_chunk().is_some_and(|start| source.cache.doorkeeper.record(*start));
-            source.hash = is_repeated.then_some(hash);
+            // A fast hash suffices for admission. The key of the cache is the SHA-256 of the whole source.
+            let fast_hash = BuildHasherDefault::<DefaultHasher>::new().hash_one(&source.content.text);
+            if source.cache.doorkeeper.record(fast_hash.to_le_bytes()) {
+                source.hash = Some(source_hash(&source.content, &source.referenced));
+            }
         }
         Arc::new(source)
     }
@@ -116,6 +119,11 @@ impl LazySchema {
     /// How long all texts are together.
     pub(crate) fn bytes(&self) -> usize {
         self.source.bytes()
+    }
+
+    /// Whether the process sees this text for the first time, and any thread may work on it.
+    pub(super) fn is_short_and_new(&self) -> bool {
+        self.source.hash.is_none() && self.bytes() <= LIGHT_BYTES
     }
 
     /// The key of a comparison with an older form; `None` if either is not kept.

@@ -10,6 +10,7 @@ use registrar_model::{
     Version,
 };
 use registrar_store::{ContentKeys, StoreError};
+use std::sync::{Arc, OnceLock};
 
 /// A schema that parses, with all that is registered with it.
 #[derive(Clone, Debug)]
@@ -17,12 +18,25 @@ pub(crate) struct Candidate {
     pub(crate) form: LazySchema,
     is_strict: bool,
     pub(crate) content: SchemaContent,
-    pub(crate) keys: ContentKeys,
+    keys: LazyKeys,
+}
+
+/// A compatibility check needs no hashes, and they would take a tenth of its time.
+#[derive(Clone, Debug)]
+enum LazyKeys {
+    Computed(ContentKeys),
+    OnDemand(Schema, Arc<OnceLock<ContentKeys>>),
 }
 
 impl Candidate {
-    /// Gives `content` the stored text of the form, and hashes it.
+    /// Gives `content` the stored text of the form.
     pub(super) fn new(mut form: LazySchema, mut content: SchemaContent) -> Result<Self, SchemaError> {
+        if form.is_short_and_new() {
+            let schema = form.tree()?.clone();
+            schema.text().clone_into(&mut content.text);
+            let is_strict = schema.as_new().is_some();
+            return Ok(Self { form, is_strict, content, keys: LazyKeys::OnDemand(schema, Arc::default()) });
+        }
         let Canonical { text, keys, is_strict } = form.canonical(|schema| {
             schema.text().clone_into(&mut content.text);
             Canonical {
@@ -31,7 +45,15 @@ impl Candidate {
                 text: std::mem::take(&mut content.text),
             }
         })?;
-        Ok(Self { form, is_strict, content: SchemaContent { text, ..content }, keys })
+        Ok(Self { form, is_strict, content: SchemaContent { text, ..content }, keys: LazyKeys::Computed(keys) })
+    }
+
+    /// The hashes under which the content is stored and looked up.
+    pub(crate) fn keys(&self) -> &ContentKeys {
+        match &self.keys {
+            LazyKeys::Computed(keys) => keys,
+            LazyKeys::OnDemand(schema, keys) => keys.get_or_init(|| content_keys(schema, &self.content)),
+        }
     }
 
     /// The same text by the rules for new schemas, if it is known to pass them.
@@ -50,7 +72,7 @@ impl Candidate {
             SchemaType::Protobuf => keys_of(text, &content),
             SchemaType::Avro | SchemaType::Json => content_keys(self.schema()?, &content),
         };
-        Ok(Self { content, keys, ..self })
+        Ok(Self { content, keys: LazyKeys::Computed(keys), ..self })
     }
 
     /// The parsed schema.
@@ -73,7 +95,7 @@ impl Candidate {
         Ok(Registered {
             id,
             version,
-            guid: self.keys.guid,
+            guid: self.keys().guid,
             content,
             ts: None,
             deleted: None,
@@ -101,7 +123,7 @@ impl Candidate {
         }
         let content = SchemaContent { metadata, rule_set, ..own.clone() };
         Ok(Some(Self {
-            keys: content_keys(self.schema()?, &content),
+            keys: LazyKeys::Computed(content_keys(self.schema()?, &content)),
             form: self.form.clone(),
             is_strict: self.is_strict,
             content,

@@ -72,7 +72,7 @@ impl Registry {
         let expected = if guess { incoming.normalize(&plain).ok() } else { None };
         let first = asked.as_ref().and_then(|normalized| normalized.as_ref().ok()).unwrap_or(&plain);
         let hashes =
-            [Some(first), expected.as_ref()].map(|candidate| candidate.map(|candidate| candidate.keys.equality));
+            [Some(first), expected.as_ref()].map(|candidate| candidate.map(|candidate| candidate.keys().equality));
         let keys = hashes.into_iter().flatten().map(|hash| Key::Lookup(subject.clone(), hash));
         let fetched = self.store.fetch_with_configs(keys.chain(SubjectState::keys(subject))).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
@@ -85,7 +85,7 @@ impl Registry {
             None if normalize.is_on(configured) => incoming.normalize(&plain)?,
             None => plain,
         };
-        let hash = candidate.keys.equality;
+        let hash = candidate.keys().equality;
         let lookup = if hashes.contains(&Some(hash)) {
             fetched.lookup(subject, hash)?
         } else {
@@ -105,7 +105,7 @@ impl Registry {
         let populated =
             read.candidate.with_inherited_contract(state.contract(), latest.content.as_ref(), Numbering::Off)?;
         let Some(candidate) = populated else { return Ok(None) };
-        let lookup = self.store.lookup(&state.subject, candidate.keys.equality).await?;
+        let lookup = self.store.lookup(&state.subject, candidate.keys().equality).await?;
         Ok(Some(ContentRead { state: state.clone(), candidate, lookup }))
     }
 }

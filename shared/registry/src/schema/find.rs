@@ -68,7 +68,7 @@ impl Registry {
     /// The version that the lookup row means, if it is one of `wanted`, or another one filed under its key, or one with
     /// references whose inlined form is the content asked for.
     pub(crate) async fn find(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
-        let keys = &read.candidate.keys;
+        let keys = read.candidate.keys();
         if let Some(lookup) = read.lookup.as_ref().filter(|lookup| wanted.admits_any(lookup, &read.state.head)) {
             let found =
                 |exact| FoundVersion { version: lookup.version, id: lookup.id, state: lookup.state, exact, row: None };
@@ -107,7 +107,7 @@ impl Registry {
     /// of the types they bring, which an import may have written over since.
     async fn find_by_id(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let subject = &read.state.subject;
-        let hash = read.candidate.keys.hash;
+        let hash = read.candidate.keys().hash;
         let Some(known) = self.store.fingerprint(subject.context(), hash).await? else { return Ok(None) };
         let Some(usage) = self.store.usage_in(subject, known.id).await? else { return Ok(None) };
         let row = self.store.version(subject, usage.version).await?;
@@ -123,7 +123,7 @@ impl Registry {
         read: &ContentRead,
         wanted: VersionFilter,
     ) -> Result<Option<FoundVersion>, Abort> {
-        let keys = &read.candidate.keys;
+        let keys = read.candidate.keys();
         let mut rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;
         rows.retain(|row| row.equality == keys.equality && wanted.admits(row, &read.state.head));
         let exact = rows.iter().rposition(|row| row.hash == keys.hash);
@@ -135,7 +135,7 @@ impl Registry {
     /// A schema without references also finds a version with references whose inlined form it is, if no version has exactly
     /// that text. This is rare, so it may read every version.
     async fn find_inlined(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
-        let keys = &read.candidate.keys;
+        let keys = read.candidate.keys();
         let rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;
         let same = |row: &VersionRow| {
             row.inlined == Some(keys.equality)

@@ -30,7 +30,7 @@ impl Registry {
     /// usually keep its ids and references. This is rare, so it may read every version.
     async fn has_precedent(&self, candidate: &Candidate, state: &SubjectState) -> Result<bool, RegistryError> {
         let context = state.subject.context();
-        if self.store.fingerprint(context, candidate.keys.hash).await?.is_some() {
+        if self.store.fingerprint(context, candidate.keys().hash).await?.is_some() {
             return Ok(true);
         }
         let mut references = ReferenceCache::default();
