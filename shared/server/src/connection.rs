@@ -133,13 +133,16 @@ impl Acceptor {
             Ok(received) => received,
             Err(refused) => return Ok(delayed(refused.map(Full::new)).await),
         };
+        if let Some(cached) = self.service.respond_to_post_from_cache(&received) {
+            return Ok(cached.map(Full::new));
+        }
         let work = |received: BufferedRequest| {
             let has_body = received.has_body();
             let restarted =
                 self.service.copy_if_read_only(&received).map(|received| answered(self.service.clone(), received));
             self.long_work.run(answered(self.service.clone(), received), restarted, has_body)
         };
-        match self.service.within_time_limit(received, work).await {
+        match Box::pin(self.service.within_time_limit(received, work)).await {
             Ok(response) => Ok(delayed(response.ok_or_else(|| io::Error::other("the process ends"))?).await),
             Err(overdue) => Ok(overdue.map(Full::new)),
         }

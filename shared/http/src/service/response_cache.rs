@@ -8,7 +8,7 @@ mod entries;
 use super::route::Route;
 use super::rule::AccessRule;
 use super::stale_if_error::LastGood;
-use super::{HttpService, RoutedRequest};
+use super::{BufferedRequest, HttpService, RoutedRequest};
 use crate::auth::Caller;
 use crate::protocol::media_type;
 use crate::protocol::path::subject_of;
@@ -145,9 +145,23 @@ impl HttpService {
     /// The response to a GET without a body, if its response is cached and neither that nor its caller needs a read. Otherwise the request
     /// is untouched, and takes the usual way.
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
+        if parts.method == Method::GET { self.respond_without_read(parts, &[]) } else { None }
+    }
+
+    /// As [`HttpService::respond_from_cache`], for a POST whose body has arrived, such as the registration of an existing schema.
+    pub fn respond_to_post_from_cache(&self, request: &BufferedRequest) -> Option<Response<Bytes>> {
+        let BufferedRequest { parts, body, .. } = request;
+        let is_acceptable = parts.method == Method::POST
+            && body.len() <= LIGHT_BYTES
+            && media_type::is_read(&parts.headers)
+            && self.shared.options.allowed_origins.check(parts).is_ok();
+        if is_acceptable { self.respond_without_read(parts, body) } else { None }
+    }
+
+    fn respond_without_read(&self, parts: &Parts, body: &[u8]) -> Option<Response<Bytes>> {
         let shared = &*self.shared;
-        let cache = shared.response_cache.as_ref().filter(|_| parts.method == Method::GET)?;
-        let cached = cache.entries.get_small(&key(parts, &[])?)?;
+        let cached = shared.response_cache.as_ref()?.entries.get_small(&key(parts, body)?)?;
+        let may_be_stale = !cached.route.writes;
         let dependencies = cached.confirmable()?;
         let store = shared.registry.store();
         let span = self.start_span(&parts.method, &parts.headers);
@@ -156,14 +170,15 @@ impl HttpService {
         let media_type = if is_same_type { None } else { Some(media_type::negotiate(&parts.headers)?) };
         let caller = match &shared.authorizer {
             Some(authorizer) => Some(authorizer.authorize_without_read(parts, now, |caller, unconfirmed| {
-                store.is_valid_without_read(dependencies, unconfirmed, true, now)
+                store.is_valid_without_read(dependencies, unconfirmed, may_be_stale, now)
                     && cached.checks.admits(&caller.permissions)
             })?),
-            None if store.is_valid_without_read(dependencies, None, true, now) => None,
+            None if store.is_valid_without_read(dependencies, None, may_be_stale, now) => None,
             None => return None,
         };
         span.routed_to_subject(cached.route.about.id, cached.route.pattern, cached.subject.as_deref());
         span.called_by(caller.as_ref());
+        cached.checks.count();
         self.note_fetch(&cached.reply, caller.as_ref(), parts);
         let reply = cached.reply.clone();
         let reply = if let Some(media_type) = media_type { reply.media_type(media_type) } else { reply };

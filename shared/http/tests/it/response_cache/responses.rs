@@ -8,7 +8,8 @@ use registrar_store::{KeyItem, RESPONSE_LIFETIME, SETTLING, Store};
 use serde_json::json;
 
 use crate::response_cache::{
-    BY_ID, CLIENT, LATEST, LOOKUP, OWNER, REGISTER, REGISTER_NEXT, Scene, assert_same, options, process, request, send,
+    BY_ID, CHECK, CLIENT, LATEST, LOOKUP, OWNER, REGISTER, REGISTER_NEXT, Scene, assert_same, options, process,
+    request, send,
 };
 
 /// Whether the request makes as many calls as in a process that keeps nothing.
@@ -169,6 +170,30 @@ async fn the_embedded_table_is_not_read_until_it_is_written() {
         scene.change(change).await;
         assert!(at_once(OWNER, line).is_none());
         assert_ne!(send(&local, request(OWNER, line)).await.body(), before.body());
+    }
+}
+
+#[tokio::test]
+async fn a_post_takes_the_short_way_only_if_the_usual_way_gives_the_same() {
+    for line in [REGISTER, LOOKUP, CHECK] {
+        let scene = Scene::new(TestTable::Embedded, options()).await;
+        let local = process(Store::new(scene.at.table(), scene.clock.runtime(2)), options());
+        let short_way = async |key, [name, value]: [&str; 2]| {
+            let (head, body) = request(key, line);
+            let request = head.header(name, value).body(http_body_util::Full::new(body)).unwrap();
+            local
+                .respond_to_post_from_cache(&local.receive(request, std::future::pending(), async || {}).await.unwrap())
+        };
+        let json = ["content-type", "application/json"];
+        send(&local, request(OWNER, line)).await;
+        let usual = send(&local, request(OWNER, line)).await;
+        assert_same(&short_way(OWNER, json).await.unwrap(), &usual, line);
+        assert!(short_way(TestKey::new(1, 9), json).await.is_none());
+        for refused in [["content-type", "text/plain"], ["origin", "https://other.example"], ["accept", "image/png"]] {
+            assert!(short_way(OWNER, refused).await.is_none(), "{refused:?}");
+        }
+        scene.change("DELETE /subjects/s").await;
+        assert!(short_way(OWNER, json).await.is_none());
     }
 }
 
