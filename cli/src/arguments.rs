@@ -16,7 +16,7 @@ pub(crate) enum Arguments {
     /// `registrar serve`
     Serve(Box<ServeOptions>),
     /// `registrar serve --probe`
-    Probe(Box<ServeOptions>),
+    DoctorClient(Box<ServeOptions>),
     /// `registrar upgrade`
     Upgrade(DataLocation, Configuration),
     /// Any other command.
@@ -69,7 +69,7 @@ fn checked(arguments: impl IntoIterator<Item = OsString>, environment: &Environm
     let arguments = match Cli::from_arg_matches(&matches)?.command {
         Command::Serve(command) => serve::options(&command.with_ports(flags), environment)
             .map(Box::new)
-            .map(if command.probe { Arguments::Probe } else { Arguments::Serve }),
+            .map(if command.probe { Arguments::DoctorClient } else { Arguments::Serve }),
         Command::Upgrade(_) => {
             upgrade::options(&flags, environment).map(|(place, configuration)| Arguments::Upgrade(place, configuration))
         }

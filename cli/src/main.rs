@@ -38,7 +38,7 @@ fn main() -> ExitCode {
     registrar_http::set_commit(option_env!("REGISTRAR_COMMIT"));
     let done = match arguments::parse() {
         Arguments::Serve(options) => run(serve::run(*options)),
-        Arguments::Probe(server) => registrar_server::probe(&server).map_err(Failure::from),
+        Arguments::DoctorClient(server) => registrar_server::probe(&server).map_err(Failure::from),
         Arguments::Upgrade(place, configuration) => run(upgrade::run(place, configuration)),
         Arguments::Tool(command) => start_tool().and_then(|()| run(Box::pin(command.run()))),
     };

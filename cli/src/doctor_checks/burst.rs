@@ -1,7 +1,7 @@
 //! Many reads at once, as from a fleet that starts, and the limit that refuses them.
 
 use super::causes::refused;
-use super::probe::{Probe, millis};
+use super::probe::{DoctorClient, millis};
 use super::reading::cheapest;
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use bytes::Bytes;
@@ -43,7 +43,7 @@ impl Burst {
     }
 
     async fn read(&self) -> Result<(), Problem> {
-        let response = Probe::new(&self.client).respond(&cheapest()).await;
+        let response = DoctorClient::new(&self.client).respond(&cheapest()).await;
         let response = response.map_err(|problem| Problem { cause: CONNECTIONS, ..problem })?;
         if response.status().is_success() {
             return Ok(());

@@ -1,7 +1,7 @@
 //! The way of a registration into the feed, and past each webhook.
 
 use super::function::StackFunction;
-use super::probe::Probe;
+use super::probe::DoctorClient;
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use registrar_api::{ErrorCode, Webhook};
 use registrar_client::calls;
@@ -12,7 +12,7 @@ pub(super) const PAUSE: Duration = Duration::from_millis(250);
 const NO_WORKER: &str = "the function for changes: the table's stream does not invoke it, it cannot start, or its role may not write; see its log";
 
 /// Returns the end of the feed; `None` if the registry has no feed, or it is off.
-pub(super) async fn end(probe: &Probe<'_>) -> Result<Option<String>, Problem> {
+pub(super) async fn end(probe: &DoctorClient<'_>) -> Result<Option<String>, Problem> {
     match probe.optional(calls::changes(Some("now"))).await {
         Err(problem) if problem.code() == Some(ErrorCode::FeedOff) => Ok(None),
         page => Ok(page?.map(|page| page.cursor)),
@@ -21,7 +21,7 @@ pub(super) async fn end(probe: &Probe<'_>) -> Result<Option<String>, Problem> {
 
 /// Checks that a change of `subject` follows `cursor`. Each of the two waits takes at most `patience`.
 pub(super) async fn check(
-    probe: &Probe<'_>,
+    probe: &DoctorClient<'_>,
     cursor: String,
     subject: &str,
     patience: Duration,
@@ -35,7 +35,7 @@ pub(super) async fn check(
 }
 
 async fn arrival(
-    probe: &Probe<'_>,
+    probe: &DoctorClient<'_>,
     mut cursor: String,
     subject: &str,
     patience: Duration,
@@ -56,7 +56,7 @@ async fn arrival(
 }
 
 /// Names only the webhooks, because the address of a receiver may be a secret.
-async fn webhooks(probe: &Probe<'_>, patience: Duration) -> Result<Option<CheckOutcome>, Problem> {
+async fn webhooks(probe: &DoctorClient<'_>, patience: Duration) -> Result<Option<CheckOutcome>, Problem> {
     let began = Instant::now();
     loop {
         let all = match probe.call(calls::webhooks()).await {

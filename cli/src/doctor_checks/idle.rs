@@ -1,6 +1,6 @@
 //! A read after a pause, in which Lambda, DynamoDB or a NAT gateway has closed the server's idle connections.
 
-use super::probe::{Probe, millis};
+use super::probe::{DoctorClient, millis};
 use super::reading::cheapest;
 use super::report::{CheckOutcome, Problem};
 use crate::output::note;
@@ -17,14 +17,14 @@ pub(crate) struct Idle {
 }
 
 impl Idle {
-    pub(super) async fn check(&self, probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+    pub(super) async fn check(&self, probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
         // The server reads such a list in parallel, which fills its pool of connections.
         probe.call(calls::schemas().with("subjectPrefix", ":*:").with("limit", 20).read_as::<IgnoredAny>()).await?;
         let seconds = self.pause.as_secs();
         note(&format!("staying idle for {seconds} s"));
         tokio::time::sleep(self.pause).await;
         let began = Instant::now();
-        match Probe::new(&self.client).call(cheapest()).await {
+        match DoctorClient::new(&self.client).call(cheapest()).await {
             Ok(_) => {
                 Ok(CheckOutcome::Passed(format!("the first read after {seconds} s took {}", millis(began.elapsed()))))
             }

@@ -1,6 +1,6 @@
 //! A delete and a revocation must end cached responses. On Lambda, another function has cached them than the one that writes.
 
-use super::probe::{Permissions, Probe};
+use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};
 use super::scratch::{ScratchContext, ScratchKey};
 use super::writing::TWO_REGISTRIES;
@@ -19,7 +19,7 @@ const READS: usize = 3;
 /// Registers a version, and reads it until it is cached. Returns that read.
 async fn cache_version(
     scratch: &ScratchContext<'_>,
-    reader: &Probe<'_>,
+    reader: &DoctorClient<'_>,
     name: &str,
 ) -> Result<Call<IgnoredAny>, Problem> {
     scratch.register(name, name).await?;
@@ -68,7 +68,7 @@ pub(super) async fn check_revocation(
     let client = destination.open_with_key(key).await;
     let client =
         client.map_err(|failure| Problem::new(failure.into(), "the profile: it cannot be used with an API key"))?;
-    let reader = Probe::new(&client);
+    let reader = DoctorClient::new(&client);
     let read = match cache_version(scratch, &reader, "revoked").await {
         Err(problem) if problem.code() == Some(ErrorCode::Forbidden) => {
             return Ok(CheckOutcome::left_out("a custom policy does not let the temporary key read"));

@@ -23,7 +23,7 @@ pub(crate) use idle::Idle;
 pub(crate) use report::{CheckOutcome, DoctorReport};
 
 use crate::client::Destination;
-use probe::Probe;
+use probe::DoctorClient;
 use registrar_client::RegistryClient;
 use std::time::Duration;
 
@@ -42,7 +42,7 @@ pub(crate) struct OptionalChecks {
 ///
 /// If the registry has several addresses, `addresses` has a client for each.
 pub(crate) async fn run(client: &RegistryClient, addresses: &[RegistryClient], extras: OptionalChecks) -> DoctorReport {
-    let probe = Probe::new(client);
+    let probe = DoctorClient::new(client);
     let mut report = DoctorReport::default();
     if !reading::check(&probe, addresses, &mut report).await {
         report.note(

@@ -24,13 +24,13 @@ pub(super) enum Permissions {
     Judged(Explanation<'static>),
 }
 
-pub(super) struct Probe<'a> {
+pub(super) struct DoctorClient<'a> {
     client: &'a RegistryClient,
     /// Each request that may write shares this lock while it is in flight.
     writes: RwLock<()>,
 }
 
-impl<'a> Probe<'a> {
+impl<'a> DoctorClient<'a> {
     pub(super) fn new(client: &'a RegistryClient) -> Self {
         Self { client, writes: RwLock::new(()) }
     }

@@ -1,7 +1,7 @@
 //! The checks that change nothing.
 
 use super::causes::FRONT_DECODES;
-use super::probe::{Permissions, Probe, millis};
+use super::probe::{DoctorClient, Permissions, millis};
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use http::Uri;
 use registrar_access::Action;
@@ -30,7 +30,7 @@ pub(super) fn cheapest() -> Call<Vec<String>> {
 }
 
 /// Returns whether the registry can be used.
-pub(super) async fn check(probe: &Probe<'_>, addresses: &[RegistryClient], report: &mut DoctorReport) -> bool {
+pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient], report: &mut DoctorReport) -> bool {
     let began = Instant::now();
     let response = match probe.respond(&cheapest()).await {
         Ok(response) => response,
@@ -49,7 +49,7 @@ pub(super) async fn check(probe: &Probe<'_>, addresses: &[RegistryClient], repor
     }
     report.note("registry", CheckOutcome::Passed("it reads its storage".to_owned()));
     for address in addresses {
-        report.add("address", alone(&Probe::new(address)).await);
+        report.add("address", alone(&DoctorClient::new(address)).await);
     }
     report.add("credentials", credentials(probe).await);
     report.add("permissions", permissions(probe).await);
@@ -59,7 +59,7 @@ pub(super) async fn check(probe: &Probe<'_>, addresses: &[RegistryClient], repor
 }
 
 /// A client passes over an address that fails, so the other checks cannot see it.
-async fn alone(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+async fn alone(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     match probe.call(cheapest()).await {
         Ok(_) => Ok(CheckOutcome::Passed(format!("{} reads its storage", probe.urls()))),
         Err(problem) => Err(Problem { seen: format!("{}: {}", probe.urls(), problem.seen), ..problem }),
@@ -78,7 +78,7 @@ fn tls(urls: &str) -> CheckOutcome {
     }
 }
 
-async fn credentials(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+async fn credentials(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     Ok(match probe.permissions(Action::ReadServer, "").await? {
         Permissions::Unknown => CheckOutcome::Passed(
             "the registry accepts the request; it is not a registrar, so it names no principal".to_owned(),
@@ -100,7 +100,7 @@ async fn credentials(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
     })
 }
 
-async fn permissions(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+async fn permissions(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     let mut roles = Vec::new();
     let mut allowed = Vec::new();
     for (action, words) in PERMISSIONS {
@@ -126,7 +126,7 @@ async fn permissions(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
 }
 
 /// Asks for a subject that does not exist. A front that decodes its name reaches another route, or another subject.
-async fn paths(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
+async fn paths(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     let name = format!("doctor-{:08x}/a b%2F+\u{e9}.proto", fastrand::u32(..));
     match probe.call(calls::versions(&name)).await {
         Err(problem) if problem.code() == Some(ErrorCode::SubjectNotFound) && problem.quotes(&name) => {
@@ -144,7 +144,7 @@ async fn paths(probe: &Probe<'_>) -> Result<CheckOutcome, Problem> {
     }
 }
 
-async fn latency(probe: &Probe<'_>, first: Duration) -> Result<CheckOutcome, Problem> {
+async fn latency(probe: &DoctorClient<'_>, first: Duration) -> Result<CheckOutcome, Problem> {
     let warm = probe.median(cheapest()).await?;
     Ok(CheckOutcome::Passed(format!(
         "{} for the first request, with connection and any cold start; then {}",

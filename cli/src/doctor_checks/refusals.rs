@@ -4,7 +4,7 @@
 //! instance that has refused also lists the refusal from its memory, so only `stored=true` shows that this way works.
 
 use super::feed::PAUSE;
-use super::probe::{Permissions, Probe};
+use super::probe::{DoctorClient, Permissions};
 use super::reading::ANONYMOUS;
 use super::report::{CheckOutcome, Problem};
 use super::scratch::ScratchContext;
@@ -59,7 +59,7 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
 }
 
 /// An earlier release ignores the parameter, and would seem to pass.
-async fn can_list_stored(probe: &Probe<'_>) -> Result<bool, Problem> {
+async fn can_list_stored(probe: &DoctorClient<'_>) -> Result<bool, Problem> {
     let document = probe.call(calls::openapi()).await?;
     let parameters = document["paths"]["/x/refusals"]["get"]["parameters"].as_array();
     Ok(parameters.into_iter().flatten().any(|parameter| parameter["name"] == "stored"))

@@ -1,6 +1,6 @@
 //! The temporary context and API key of `doctor --write`, and their removal.
 
-use super::probe::{Permissions, Probe};
+use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};
 use super::sample::{SampleFormat, has_doc};
 use registrar_access::Action;
@@ -20,7 +20,7 @@ const ROLE: &str =
     "the role: --write needs the role operator on the whole registry, so that it can remove what it writes";
 
 pub(super) struct ScratchContext<'a> {
-    pub(super) probe: &'a Probe<'a>,
+    pub(super) probe: &'a DoctorClient<'a>,
     /// The language of most checks.
     pub(super) sample: SampleFormat,
     /// All languages that the registry accepts.
@@ -43,7 +43,7 @@ pub(super) enum ScratchKey {
 }
 
 impl<'a> ScratchContext<'a> {
-    pub(super) async fn prepare(probe: &'a Probe<'a>) -> Result<Self, Problem> {
+    pub(super) async fn prepare(probe: &'a DoctorClient<'a>) -> Result<Self, Problem> {
         let samples = SampleFormat::among(&probe.optional(calls::schema_types()).await?.unwrap_or_default());
         let scratch = Self {
             probe,

@@ -4,7 +4,7 @@
 
 use super::causes::refused;
 use super::function::StackFunction;
-use super::probe::Probe;
+use super::probe::DoctorClient;
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use super::scratch::{ScratchContext, ScratchKey};
 use super::writing::TWO_REGISTRIES;
@@ -99,7 +99,7 @@ async fn submit_forms(
 
 /// One session.
 struct Browser<'a> {
-    probe: &'a Probe<'a>,
+    probe: &'a DoctorClient<'a>,
     /// The session cookie, as `NAME=VALUE`.
     cookie: String,
     /// The CSRF token of the last form.

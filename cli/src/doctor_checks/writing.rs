@@ -1,7 +1,7 @@
 //! The checks that register schemas, in a context of their own that is removed afterwards.
 
 use super::causes::{FRONT_DECODES, refused};
-use super::probe::{Probe, millis};
+use super::probe::{DoctorClient, millis};
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use super::sample::has_doc;
 use super::scratch::{ScratchContext, ScratchKey};
@@ -27,7 +27,7 @@ pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a r
      REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
 pub(super) const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
 
-pub(super) async fn check(probe: &Probe<'_>, extras: &OptionalChecks, report: &mut DoctorReport) {
+pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, report: &mut DoctorReport) {
     let scratch = match ScratchContext::prepare(probe).await {
         Ok(scratch) => scratch,
         Err(problem) => {

@@ -181,7 +181,7 @@ impl ItemCache {
     }
 
     /// The number of writes so far, unless one is under way.
-    pub(crate) fn quiet(&self) -> Option<u64> {
+    pub(crate) fn write_generation(&self) -> Option<u64> {
         let ended = self.ended.load(SeqCst);
         (self.begun.load(SeqCst) == ended).then_some(ended)
     }

@@ -77,8 +77,8 @@ impl Table for CachedTable {
         self.table.scan(after, limit)
     }
 
-    fn quiet(&self) -> Option<u64> {
-        self.cache.quiet()
+    fn write_generation(&self) -> Option<u64> {
+        self.cache.write_generation()
     }
 
     fn commit<'a>(&'a self, transaction: &'a Arc<Transaction>) -> TableCall<'a, TransactionOutcome> {

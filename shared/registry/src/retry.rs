@@ -61,7 +61,7 @@ impl From<Exceeded> for Abort {
 }
 
 /// Returns `Conflict` unless the items that were read are unchanged.
-pub(crate) fn confirm(unchanged: bool) -> Result<(), Abort> {
+pub(crate) fn restart_unless(unchanged: bool) -> Result<(), Abort> {
     if unchanged { Ok(()) } else { Err(Abort::Conflict) }
 }
 

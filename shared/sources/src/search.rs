@@ -58,7 +58,7 @@ pub(crate) struct Entry {
     /// Whether its subject has a file with a higher version number.
     pub(crate) has_later_file: bool,
     /// Whether the schema is not among those that the command checks, and was read only as an earlier version of one of them.
-    pub(crate) is_beside: bool,
+    pub(crate) is_history_only: bool,
 }
 
 pub(crate) struct UnreadableFile {
@@ -99,7 +99,7 @@ impl SchemaSet {
     }
 
     pub(crate) fn asked(&self) -> impl Iterator<Item = (&SchemaKey, &Entry)> {
-        self.entries.iter().filter(|(_, entry)| !entry.is_beside)
+        self.entries.iter().filter(|(_, entry)| !entry.is_history_only)
     }
 
     /// Returns the schema of a file, or the one type of it that no other contains.
@@ -133,7 +133,7 @@ impl SchemaSet {
         let root = real_path(path)?;
         for ((_, member), entry) in other.entries {
             let key = (entry.schema.own.path().to_owned(), member);
-            if !entry.is_beside || !self.entries.contains_key(&key) {
+            if !entry.is_history_only || !self.entries.contains_key(&key) {
                 self.entries.insert(key, entry);
             }
         }
@@ -166,7 +166,7 @@ impl Entry {
             version: None,
             earlier_files: None,
             has_later_file: false,
-            is_beside: false,
+            is_history_only: false,
         }
     }
 }
@@ -271,7 +271,7 @@ impl FileSearch {
             };
             for own in schemas {
                 let schema = reader.link(Rc::clone(&own)).unwrap_or(LinkedSchema::new(own, Vec::new()));
-                let entry = Entry { is_beside: true, ..Entry::of(schema) };
+                let entry = Entry { is_history_only: true, ..Entry::of(schema) };
                 set.entries.entry(entry.schema.own.identity()).or_insert(entry);
             }
         }
@@ -456,9 +456,9 @@ impl FileSearch {
         let is_single = !set.is_folder && schemas.len() == 1;
         for own in schemas.into_iter().chain(beside) {
             let (file, member) = own.identity();
-            let is_beside = asked.as_ref().is_some_and(|asked| *asked != file);
+            let is_history_only = asked.as_ref().is_some_and(|asked| *asked != file);
             let below = file.strip_prefix(&root).unwrap_or(&file);
-            let key = if set.is_folder || is_beside { below.to_owned() } else { PathBuf::new() };
+            let key = if set.is_folder || is_history_only { below.to_owned() } else { PathBuf::new() };
             let schema = layout.link(&mut reader, own)?;
             let version = layout.version(&file);
             let start = self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(below);
@@ -477,7 +477,7 @@ impl FileSearch {
             }
             let member = if is_single { None } else { member };
             let has_later_file = !reader.link_later_files(&schema, 1)?.is_empty();
-            let entry = Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_beside };
+            let entry = Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_history_only };
             set.entries.insert((key, member), entry);
         }
         set.imported = reader.imported.take();

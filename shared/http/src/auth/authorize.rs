@@ -197,7 +197,7 @@ impl Authorizer {
     /// During an outage the last known caller goes on unconfirmed, which is enough only for a cached response.
     async fn read_caller(&self, proof: &PresentedCredentials, store: &Store) -> Result<(Caller, Store), RequestError> {
         match self.callers.read(proof, &self.options, store).await {
-            Err(failure) if failure.is_of_outage() => {
+            Err(failure) if failure.is_table_unavailable() => {
                 let caller =
                     self.callers.last_known(proof, &self.options, store.runtime().now_millis()).ok_or(failure)?;
                 Ok((caller.clone(), store.clone().authorized_by(caller.items)))

@@ -37,7 +37,7 @@ use std::sync::LazyLock;
 static ENDPOINTS: LazyLock<Endpoints> = LazyLock::new(|| Endpoints {
     router: Router::new(table::ROUTES),
     refusal: errors::refusal,
-    keep_to: |room, registry| common::pending_response::keep_to(room, registry, None),
+    limit_response_size: |room, registry| common::pending_response::limit_response_size(room, registry, None),
 });
 
 /// A service over `registry`.

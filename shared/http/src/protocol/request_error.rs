@@ -77,7 +77,7 @@ impl From<StoreError> for RequestError {
 }
 
 impl RequestError {
-    pub(crate) fn is_of_outage(&self) -> bool {
+    pub(crate) fn is_table_unavailable(&self) -> bool {
         matches!(self, Self::Registry(RegistryError::Store(StoreError::Unavailable { .. })))
     }
 

@@ -40,7 +40,7 @@ pub(crate) struct Endpoints {
     /// The error answer for a failure, given the route if it was found, and [`HttpOptions::legacy_conflict_code`].
     pub(crate) refusal: fn(RequestError, Option<&Route>, bool) -> ErrorResponse,
     /// Returns a registry whose writes keep to a room.
-    pub(crate) keep_to: fn(ResponseRoom, Registry) -> Registry,
+    pub(crate) limit_response_size: fn(ResponseRoom, Registry) -> Registry,
 }
 
 /// The parts that all requests of a service share.

@@ -350,7 +350,8 @@ impl HttpService {
         let query = query.only(|name| route.takes(name));
         let registry = if route.writes { crate::protocol::conditions::applied(registry, &query)? } else { registry };
         let room = if route.writes { ResponseRoom::of(parts, &self.shared.options)? } else { None };
-        let registry = if let Some(room) = room { (self.shared.endpoints.keep_to)(room, registry) } else { registry };
+        let registry =
+            if let Some(room) = room { (self.shared.endpoints.limit_response_size)(room, registry) } else { registry };
         Ok(Call { shared: Arc::clone(&self.shared), registry, room, caller, params: params.clone(), query, body })
     }
 

@@ -224,7 +224,7 @@ impl HttpService {
             Err(failure) => Err(failure),
         };
         match &outcome {
-            Err(failure) if failure.is_of_outage() => {
+            Err(failure) if failure.is_table_unavailable() => {
                 if let Some(reply) = cache.in_outage(&cached, registry.store()) {
                     self.note_fetch(&reply, caller.as_ref(), parts);
                     return Ok(reply.media_type(media_type));

@@ -5,7 +5,7 @@ use super::request_checks::{ChangeGroup, Origin, RequestedAssociation, Validated
 use super::schemas::RegisteredSchemas;
 use super::{AssociatedSchema, AssociationRequest, ResourceAssociation, ResourceAssociations};
 use crate::protocol::{Referrer, SubjectState};
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{PendingResponse, Registered, Registry, RegistryError, VersionedSchema};
 use registrar_access::Action;
 use registrar_model::{Association, AssociationType, ChangeKind, Guid, Lifecycle, Resource, Subject, TOPIC};
@@ -172,7 +172,7 @@ impl Registry {
             && now.subjects.keys().all(|subject| now.is_referred(subject) == read.is_referred(subject))
             && now.subjects.keys().eq(read.subjects.keys())
             && now.subjects.values().zip(read.subjects.values()).all(|(now, before)| same(before, now));
-        confirm(self.store.confirms(ProtocolStep::RefusalResource, stands))?;
+        restart_unless(self.store.confirms(ProtocolStep::RefusalResource, stands))?;
         Err(refusal.into())
     }
 

@@ -5,7 +5,7 @@
 //! request finds the version and creates the association. An association that existed keeps its old time of update.
 
 use super::projection::{Projection, ResourceState, SchemaTask, SubjectRequirement};
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError};
 use registrar_model::{AssociationType, Subject};
 use std::collections::BTreeMap;
@@ -60,7 +60,7 @@ impl Registry {
             settled &= is_dry_run || !registered.is_new;
             done.insert(task.association_type, registered);
         }
-        confirm(settled)
+        restart_unless(settled)
     }
 
     async fn register_with(&self, task: &SchemaTask, dry_run: bool) -> Result<Registered, RegistryError> {

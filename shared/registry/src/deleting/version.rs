@@ -1,7 +1,7 @@
 //! Deleting one version (rest-api.md §6.7).
 
 use crate::protocol::SubjectState;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{
@@ -70,10 +70,10 @@ impl Registry {
             VersionSpec::Latest => head.latest.filter(|_| head.live > 0).ok_or(RegistryError::VersionNotFound(spec))?,
         };
         let row = self.store.version(subject, version).await?;
-        confirm(row.as_ref().is_none_or(|row| row.created_at_revision <= head.revision))?;
+        restart_unless(row.as_ref().is_none_or(|row| row.created_at_revision <= head.revision))?;
         // If the row is not live any more, another version is the latest.
         let latest = spec != VersionSpec::Latest || row.as_ref().is_some_and(|row| row.is_live(head));
-        confirm(self.store.confirms(ProtocolStep::LatestDelete, latest))?;
+        restart_unless(self.store.confirms(ProtocolStep::LatestDelete, latest))?;
         if row.is_none() {
             // Which 404 it is depends on the head, too, which may have changed before the row was read.
             self.confirm_unchanged(state).await?;

@@ -27,7 +27,7 @@ impl Registry {
         self.check_strict_name(subject)?;
         self.check_drafts_mode(&state).await?;
         let content = self.drafted(&state, request).await?;
-        self.check_offered(content.schema_type)?;
+        self.check_type_enabled(content.schema_type)?;
         let hash = content_hash(&content);
         let author = self.author();
         // Two authors may have drafted one content, and a restore without authors keeps both.

@@ -2,7 +2,7 @@
 
 use super::keks::in_scope;
 use super::{KeyMaterial, KeyRegistryError as Error};
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, Dek, DekName, Kek, VersionSpec};
@@ -77,7 +77,7 @@ impl Registry {
         let before = in_scope(fetched.kek(&name.kek)?, &name.kek, deleted)?;
         let item = self.store.dek(name).await?;
         if self.store.enabled(ProtocolStep::KekAgain) {
-            confirm(self.store.kek(&name.kek).await?.is_some_and(|after| before.is_unchanged(&after)))?;
+            restart_unless(self.store.kek(&name.kek).await?.is_some_and(|after| before.is_unchanged(&after)))?;
         }
         Ok(DekState { kek: before.kek, item })
     }

@@ -1,7 +1,7 @@
 //! The schemas that refer to a version: its pins, each verified against the row that it names, page by page.
 
 use crate::registry::SIDE_BY_SIDE;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{Registry, RegistryError};
 use futures_util::future::try_join_all;
 use registrar_model::{Subject, Version};
@@ -137,7 +137,7 @@ impl Registry {
     /// Stops the registrations that were about to refer to the versions. It is a conflict if one of them has committed. Call it after
     /// all refusals, so that a refused request stops none.
     pub(crate) async fn settle(&self, referred: &ReferrerScan) -> Result<(), Abort> {
-        confirm(referred.unheld.is_empty() || Box::pin(self.store.settle(&referred.unheld)).await?)
+        restart_unless(referred.unheld.is_empty() || Box::pin(self.store.settle(&referred.unheld)).await?)
     }
 }
 

@@ -1,6 +1,6 @@
 //! The state of a subject: its head, and the settings in force for it (rest-api.md §6.10).
 
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::schema::Contract;
 use crate::{Registry, RegistryError, Settings};
 use registrar_model::{Config, Level, Mode, Policy, Subject};
@@ -180,7 +180,7 @@ impl Registry {
         let counts = |row: &VersionRow| self.is_known(row, head) && (deleted || row.is_live(head));
         let rows: Vec<VersionRow> = rows.into_iter().filter(counts).collect();
         let expected = if deleted { head.total } else { head.live };
-        confirm(self.store.confirms(ProtocolStep::RowCount, rows.len() as u64 == expected))?;
+        restart_unless(self.store.confirms(ProtocolStep::RowCount, rows.len() as u64 == expected))?;
         Ok(rows)
     }
 
@@ -193,7 +193,7 @@ impl Registry {
     /// been current at one moment.
     pub(crate) async fn confirm_unchanged(&self, before: &SubjectState) -> Result<(), Abort> {
         let now = self.subject_state(&before.subject).await?;
-        confirm(self.store.confirms(ProtocolStep::RefusalHead, now.head.revision == before.head.revision))?;
-        confirm(self.store.confirms(ProtocolStep::RefusalSettings, now.seen == before.seen))
+        restart_unless(self.store.confirms(ProtocolStep::RefusalHead, now.head.revision == before.head.revision))?;
+        restart_unless(self.store.confirms(ProtocolStep::RefusalSettings, now.seen == before.seen))
     }
 }

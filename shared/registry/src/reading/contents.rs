@@ -1,6 +1,6 @@
 //! Contents that are too large for their version rows.
 
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{LIGHT_BYTES, Registry, RegistryError};
 use registrar_model::{ContextName, SchemaContent, SchemaId};
 use registrar_store::{StoreError, VersionRow};
@@ -100,7 +100,7 @@ impl Registry {
 
     /// The row with its content. If another writer deleted the content permanently, the operation starts again.
     pub(crate) async fn with_content(&self, context: &ContextName, mut row: VersionRow) -> Result<VersionRow, Abort> {
-        confirm(self.fill_content(context, &mut row).await?)?;
+        restart_unless(self.fill_content(context, &mut row).await?)?;
         Ok(row)
     }
 }

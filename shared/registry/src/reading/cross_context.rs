@@ -3,7 +3,7 @@
 //! It begins when the default context has no response, so a response from there costs nothing more.
 
 use super::existence::has_versions;
-use crate::retry::confirm;
+use crate::retry::restart_unless;
 use crate::{Registry, RegistryError};
 use futures_util::future::try_join;
 use registrar_model::{SchemaId, Subject};
@@ -80,7 +80,7 @@ impl Registry {
             let (named, now) = try_join(self.named_so(subject, hidden), self.heads(subjects)).await?;
             let same_contexts = named.starts_with(subjects);
             let same = same_contexts && now.iter().zip(&heads).all(|(now, before)| now.revision == before.revision);
-            confirm(self.store.confirms(ProtocolStep::ContextsAgain, same))?;
+            restart_unless(self.store.confirms(ProtocolStep::ContextsAgain, same))?;
             Ok(found)
         })
         .await

@@ -2,7 +2,7 @@
 
 use super::cross_context::found;
 use super::existence::has_versions;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::schema::{ContentRead, FoundVersion, IncomingSchema, Normalize, VersionFilter, VersionScope};
 use crate::{DisabledUse, LookupOptions, Registry, RegistryError, SchemaRequest, VersionedSchema};
 use registrar_model::{NamePattern, SchemaId, Subject};
@@ -219,7 +219,7 @@ impl Registry {
         // A row that was there before and did not count still does not.
         let still_absent = row == read.lookup || row.is_none_or(|row| !deleted && !row.is_live(&head));
         let stands = head.revision == state.head.revision && still_absent;
-        confirm(self.store.confirms(ProtocolStep::LookupRefusal, stands))
+        restart_unless(self.store.confirms(ProtocolStep::LookupRefusal, stands))
     }
 }
 

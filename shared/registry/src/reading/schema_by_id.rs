@@ -1,7 +1,7 @@
 //! Fetching a schema by its id or guid (rest-api.md §4.3, §6.4).
 
 use super::render::qualify;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{IdQuery, Registry, RegistryError, SchemaById};
 use futures_util::future::try_join;
 use registrar_model::{ContextName, DatedState, Guid, SchemaId, Sha256Hash, Subject};
@@ -186,7 +186,7 @@ impl Registry {
             None => self.schema_and_usage(scope, id).await?,
         };
         let is_settled = schema.is_none() || usage.is_some() || is_last;
-        confirm(self.store.confirms(ProtocolStep::UserAgain, is_settled))?;
+        restart_unless(self.store.confirms(ProtocolStep::UserAgain, is_settled))?;
         Ok((schema, usage))
     }
 

@@ -3,7 +3,7 @@
 use super::cross_context::found;
 use super::existence::has_versions;
 use super::render::qualify;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{DisabledUse, Registry, RegistryError, VersionOptions, VersionedSchema};
 use registrar_model::{Subject, Version, VersionSpec};
 use registrar_store::{Head, Key, ProtocolStep, ResponseKind, VersionRow};
@@ -172,7 +172,7 @@ impl Registry {
         *row = self.store.version(subject, number).await?;
         *head = self.store.head(subject).await?;
         let stands = head.revision == before.revision && !row.as_ref().is_some_and(|row| visible(row, head));
-        confirm(self.store.confirms(ProtocolStep::VersionRefusal, stands))?;
+        restart_unless(self.store.confirms(ProtocolStep::VersionRefusal, stands))?;
         Err(self.no_version(subject, VersionSpec::Number(number), head, deleted).await.into())
     }
 }

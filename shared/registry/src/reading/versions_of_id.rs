@@ -3,7 +3,7 @@
 use super::schema_by_id::IdScope;
 use crate::access::PolicyFilter;
 use crate::registry::SIDE_BY_SIDE;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::window::PageCollector;
 use crate::{IdQuery, PageRequest, Paged, Registry, RegistryError};
 use futures_util::future::try_join;
@@ -79,7 +79,7 @@ impl Registry {
                 .schema_hash(context, id)?
                 .ok_or(RegistryError::SchemaNotFound)?;
             // An id that exists and has no user is just moving from one user to another.
-            confirm(window.after.is_some() || among != [NamePattern::ALL])?;
+            restart_unless(window.after.is_some() || among != [NamePattern::ALL])?;
         }
         while !next.is_empty() {
             if next.len() > BATCH_USERS {
@@ -114,7 +114,9 @@ impl Registry {
         for Usage { subject, version, .. } in usages {
             let head = fetched.head(&subject)?;
             let row = fetched.version(&subject, version)?;
-            confirm(self.store.confirms(ProtocolStep::UsageMoved, row.as_ref().is_some_and(|row| row.id == id)))?;
+            restart_unless(
+                self.store.confirms(ProtocolStep::UsageMoved, row.as_ref().is_some_and(|row| row.id == id)),
+            )?;
             let Some(row) = row else { continue };
             // franz-go's producer reads each version of this list, so a disabled one would stop it in every subject.
             let is_listed = row.is_live(&head) && (query.disabled || query.deleted || !row.state.is_disabled());

@@ -3,7 +3,7 @@
 use super::prepared_schema::stored_references;
 use super::reservations::Reservations;
 use crate::drafts::{DraftsRead, removal};
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{DraftError, PendingResponse, RegisterOptions, Registered, Registry, RegistryError, SchemaRequest};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, SchemaContent, SchemaId, Subject, Version};
@@ -69,7 +69,7 @@ impl Registry {
             Err(Abort::Failed(refusal)) if !matches!(refusal, RegistryError::Store(_)) => {
                 // A number is never given again, so a draft that is still there was there at the moment of the refusal.
                 let is_there = self.store.drafts(subject).await?.entry(number).is_some();
-                confirm(self.store.confirms(ProtocolStep::DraftAgain, is_there))?;
+                restart_unless(self.store.confirms(ProtocolStep::DraftAgain, is_there))?;
                 Err(refusal.into())
             }
             outcome => outcome,

@@ -5,7 +5,7 @@ use super::approve::Approval;
 use super::reads::RegistrationReads;
 use super::registration::Registration;
 use crate::checking::count_verdict;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{DeniedOperation, MAX_REFERENCES, Registry};
 use futures_util::TryFutureExt;
 use futures_util::future::try_join;
@@ -160,8 +160,8 @@ impl Registry {
         keys.push(Key::Lookup(subject.clone(), row.equality));
         let fetched = self.store.fetch(keys).await?;
         let lookup = fetched.lookup(subject, row.equality)?;
-        confirm(row.created_at_revision <= head.revision)?;
-        confirm(lookup.as_ref().is_none_or(|lookup| lookup.created_at_revision <= head.revision))?;
+        restart_unless(row.created_at_revision <= head.revision)?;
+        restart_unless(lookup.as_ref().is_none_or(|lookup| lookup.created_at_revision <= head.revision))?;
         let lookup = self.lookup_without(head, subject, &row, lookup.as_ref()).await?;
         reads.replaced.retain(|gone| gone.version != row.version);
         if row.refs_revision > 0 && self.store.enabled(ProtocolStep::SettleOverwritten) {

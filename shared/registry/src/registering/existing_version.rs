@@ -4,7 +4,7 @@ use super::prepared_schema::PreparedSchema;
 use super::reads::RegistrationReads;
 use super::registration::Registration;
 use crate::protocol::SubjectState;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::schema::{ContentRead, FoundVersion, ResolvedReferences, VersionFilter, VersionScope};
 use crate::{DisabledUse, InvalidSchema, RegisterOptions, Registered, Registry, SchemaRequest};
 use registrar_model::Version;
@@ -109,7 +109,7 @@ impl Registry {
         let keys = read.candidate.keys();
         let Some(version) = head.latest.filter(|_| head.live > 0) else { return Ok(None) };
         let row = self.store.version(&read.state.subject, version).await?.ok_or(Abort::Conflict)?;
-        confirm(row.created_at_revision <= head.revision)?;
+        restart_unless(row.created_at_revision <= head.revision)?;
         let filed = row.equality == keys.equality || row.inlined == Some(keys.equality);
         let same = filed && keys.discriminator.finds(&row.discriminator, row.version);
         if !same || request.id.is_some_and(|id| id != row.id) {

@@ -3,7 +3,7 @@
 
 use super::registration::{FirstLookup, Registration};
 use crate::Registry;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use futures_util::future::try_join;
 use registrar_model::{Level, SchemaId, Sha256Hash, Version};
 use registrar_store::{ContentIds, FetchedItems, Key, Lookup, ProtocolStep, VersionRow};
@@ -37,7 +37,7 @@ impl Registry {
             return self.read_for_registration(registration).await;
         }
         if !registration.needs_latest() {
-            registration.populate(None)?;
+            registration.inherit_contract(None)?;
             return self.read_for_registration(registration).await;
         }
         let mut reads = self.read_for_registration(registration).await?;
@@ -50,7 +50,7 @@ impl Registry {
             }
             (None, None) => None,
         };
-        if registration.populate(latest.as_ref())? {
+        if registration.inherit_contract(latest.as_ref())? {
             reads = self.read_for_registration(registration).await?;
         }
         Ok(reads)
@@ -88,13 +88,13 @@ impl Registry {
         // Another writer wrote the row if it is newer than the head, or not the one that was read before.
         let is_new =
             |lookup: &Lookup| lookup.created_at_revision > head.revision || registration.is_registered_since(lookup);
-        confirm(self.store.confirms(ProtocolStep::LookupAgain, !lookup.as_ref().is_some_and(is_new)))?;
+        restart_unless(self.store.confirms(ProtocolStep::LookupAgain, !lookup.as_ref().is_some_and(is_new)))?;
         let earlier_versions = self.earlier_versions_among(registration, fetched, all.as_deref())?;
         let latest = match registration.latest() {
             Some(latest) => Some(fetched.version(subject, latest)?.ok_or(Abort::Conflict)?),
             None => None,
         };
-        confirm(latest.as_ref().is_none_or(|row| !row.state.is_disabled()))?;
+        restart_unless(latest.as_ref().is_none_or(|row| !row.state.is_disabled()))?;
         let ids = ContentIds::read(fetched, subject, hash, registration.import)?;
         let taken_by = registration.claimed_id().map(|id| fetched.schema_hash(context, id)).transpose()?.flatten();
         let overwritten = if registration.import.is_some() { fetched.version(subject, *version)? } else { None };

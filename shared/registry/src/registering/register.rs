@@ -23,7 +23,7 @@ use super::registration::Registration;
 use super::reservations::Reservations;
 use crate::checking::{ComparedVersion, count_verdict};
 use crate::protocol::SubjectState;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::schema::{ContentRead, Normalize};
 use crate::{PendingResponse, RegisterOptions, RegisterPurpose, Registered, Registry, RegistryError, SchemaRequest};
 use registrar_access::{Action, Resource};
@@ -140,8 +140,8 @@ impl Registry {
         self.check_alias(subject, head)?;
         // Step 1 may have read this subject too, to copy its latest text or to resolve a reference to it. Both reads must agree.
         let same_head = prepared.head_revision.is_none_or(|revision| revision == head.revision);
-        confirm(self.store.confirms(ProtocolStep::CopyHead, same_head))?;
-        confirm(self.store.confirms(ProtocolStep::OwnTarget, resolved.agrees_with(subject, head)))?;
+        restart_unless(self.store.confirms(ProtocolStep::CopyHead, same_head))?;
+        restart_unless(self.store.confirms(ProtocolStep::OwnTarget, resolved.agrees_with(subject, head)))?;
 
         let may_exist = prepared.head_revision.is_none() && is_looked_up(&read.state, request);
         if may_exist {
@@ -162,7 +162,7 @@ impl Registry {
         // Step 3: lock the subject, finish an interrupted delete, and check the mode.
         // The lock is taken only if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
         // writes nothing, so it needs no lock.
-        confirm(!options.purpose.commits() || reservations.lock.try_hold())?;
+        restart_unless(!options.purpose.commits() || reservations.lock.try_hold())?;
         if !options.purpose.validates() {
             Box::pin(self.sweep_first(subject, head)).await?;
         }
@@ -201,12 +201,12 @@ impl Registry {
             return Ok(Registered { state: existing.state, ..registration.respond(existing.id, existing.version)? });
         }
         self.check_strict_name(&registration.state.subject)?;
-        self.check_offered(registration.incoming.schema_type)?;
+        self.check_type_enabled(registration.incoming.schema_type)?;
         if has_unread_version {
             reads = self.read_for_registration(&registration).await?;
         }
         // Step 5: content rules and compatibility can refuse. A loss of data only warns.
-        let warnings = Box::pin(self.check_content(&registration)).await?;
+        let warnings = Box::pin(self.check_content_rules(&registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
         let compared = self.check_compatible(&registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;
@@ -257,7 +257,7 @@ impl Registry {
     /// Reads the lookup row again before a refusal by the mode: a content that exists is answered whatever the mode.
     pub(super) async fn confirm_unknown(&self, read: &ContentRead) -> Result<(), Abort> {
         let row = self.store.lookup(&read.state.subject, read.candidate.keys().equality).await?;
-        confirm(self.store.confirms(ProtocolStep::RefusalLookup, row == read.lookup))
+        restart_unless(self.store.confirms(ProtocolStep::RefusalLookup, row == read.lookup))
     }
 }
 

@@ -68,7 +68,7 @@ impl Registration<'_> {
     }
 
     /// Adds the metadata and rules of the configuration and of the latest version; true if that changes the content.
-    pub(super) fn populate(&mut self, latest: Option<&SchemaContent>) -> Result<bool, RegistryError> {
+    pub(super) fn inherit_contract(&mut self, latest: Option<&SchemaContent>) -> Result<bool, RegistryError> {
         let numbering = numbering(self.request, self.version);
         let populated = self.candidate.with_inherited_contract(self.state.contract(), latest, numbering)?;
         let Some(populated) = populated else { return Ok(false) };

@@ -2,7 +2,7 @@
 
 use super::approve::Approval;
 use crate::protocol::SubjectLock;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{Registry, RegistryError};
 use registrar_model::{SchemaId, Version};
 use registrar_store::{Body, Intent, ProtocolStep, ReferenceTarget, StoreError};
@@ -83,7 +83,7 @@ impl Registry {
         }
         self.give_up_intent(reservations).await?;
         reservations.taken().intent = Some(wanted.clone());
-        confirm(self.store.open_intent(&wanted, version, targets, body).await?)?;
+        restart_unless(self.store.open_intent(&wanted, version, targets, body).await?)?;
         reservations.taken().pinned = Some(targets.to_vec());
         Ok(wanted)
     }

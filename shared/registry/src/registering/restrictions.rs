@@ -14,7 +14,7 @@ impl Registry {
     }
 
     /// Refuses a format that is switched off.
-    pub(crate) fn check_offered(&self, schema_type: SchemaType) -> Result<(), RegistryError> {
+    pub(crate) fn check_type_enabled(&self, schema_type: SchemaType) -> Result<(), RegistryError> {
         if !self.settings.schema_types.contains(&schema_type) {
             return Err(InvalidSchema::TypeSwitchedOff(schema_type).into());
         }

@@ -78,7 +78,7 @@ impl Registry {
     }
 
     /// Refuses a schema that breaks a rule of severity ERROR. Returns the warnings.
-    pub(super) async fn check_content(&self, registration: &Registration<'_>) -> Result<Vec<String>, Abort> {
+    pub(super) async fn check_content_rules(&self, registration: &Registration<'_>) -> Result<Vec<String>, Abort> {
         let Registration { state, candidate, incoming, options, .. } = registration;
         let violations = self.violations(state, candidate).await?;
         let refusal = ContentRuleError::of(&state.subject, &violations);

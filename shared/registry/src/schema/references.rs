@@ -1,7 +1,7 @@
 //! References of a schema: from what a client wrote to texts a parser can use (rest-api.md §6.9).
 
 use super::reference_cache::ReferenceCache;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{Limit, PendingSchema, ReferenceRequest, Registry, RegistryError};
 use registrar_access::Action;
 use registrar_formats::NamedText;
@@ -194,12 +194,12 @@ impl Registry {
             Ok(()) => {
                 // A row that is not live was deleted after the head was read. Then another version is the latest, or the
                 // subject has no live version.
-                confirm(self.store.confirms(ProtocolStep::LatestReference, known.has_live_latest()))?;
+                restart_unless(self.store.confirms(ProtocolStep::LatestReference, known.has_live_latest()))?;
             }
             Err(ReferenceError::Missing(details)) => {
                 // A latest version may be deleted after its number was found. It is not missing then: another version is the
                 // latest.
-                confirm(self.is_latest(&known.latest).await?)?;
+                restart_unless(self.is_latest(&known.latest).await?)?;
                 return Err(refusal(details).into());
             }
             Err(ReferenceError::Failed(error)) => return Err(error.into()),
@@ -250,7 +250,7 @@ impl Registry {
 
     /// The same for a response that ends an operation.
     pub(crate) async fn confirm_latest(&self, resolved: &ResolvedReferences) -> Result<(), Abort> {
-        confirm(self.still_latest(resolved).await?)
+        restart_unless(self.still_latest(resolved).await?)
     }
 
     /// The texts behind the references of a stored schema, and whether the caller may read all of them.

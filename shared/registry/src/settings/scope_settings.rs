@@ -1,7 +1,7 @@
 //! The settings of a scope, read and changed as a whole.
 
 use super::SettingTarget;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::{Registry, RegistryError};
 use registrar_model::{Config, Mode};
 use registrar_store::{
@@ -81,7 +81,7 @@ impl Registry {
     /// Reads the settings again before a refusal, which may rest on two items.
     pub(crate) async fn confirm_scope_unchanged(&self, before: &ScopeSettings) -> Result<(), Abort> {
         let now = self.scope_settings(&before.target).await?;
-        confirm(self.store.confirms(ProtocolStep::RefusalSettings, now.revisions() == before.revisions()))
+        restart_unless(self.store.confirms(ProtocolStep::RefusalSettings, now.revisions() == before.revisions()))
     }
 
     /// Changes the settings that were read, in all copies at once.

@@ -1,7 +1,7 @@
 //! The refusals that follow from disabled versions. An import restores what another registry had, so it gets none of them.
 
 use crate::protocol::SubjectState;
-use crate::retry::{Abort, confirm};
+use crate::retry::{Abort, restart_unless};
 use crate::schema::IncomingSchema;
 use crate::{Registry, RegistryError};
 use registrar_model::{Subject, Version};
@@ -61,6 +61,6 @@ impl Registry {
         let is_same = fetched.version(subject, *version)?.is_some_and(|row| {
             row.created_at_revision == revision && row.is_live(&head) == incoming.resolved.is_live(subject, *version)
         });
-        confirm(self.store.confirms(ProtocolStep::TargetAgain, is_same))
+        restart_unless(self.store.confirms(ProtocolStep::TargetAgain, is_same))
     }
 }

@@ -270,7 +270,7 @@ impl<'a> Submission<'a> {
             Some(verdict) if known.is_none() => check.explain_dry_run(&schema, verdict).await,
             _ => check.check_compatibility(&schema, self.body_for_reading().await?).await?,
         };
-        Ok(report.excuse(&settings, old.as_ref(), &schema, review.reporter))
+        Ok(report.apply_acceptance(&settings, old.as_ref(), &schema, review.reporter))
     }
 
     fn validation(&self, check: &SubjectCheck<'_>) -> Call<Validation> {

@@ -83,7 +83,7 @@ pub fn against_sets(
     for mut old in earlier {
         comparison.new.check_comparable(&old)?;
         for set in [&mut comparison.new, &mut old] {
-            set.entries.retain(|_, entry| !entry.is_beside);
+            set.entries.retain(|_, entry| !entry.is_history_only);
         }
         comparison.add_set(&old);
     }

@@ -18,7 +18,7 @@ pub fn refusals(
     histories: &[History],
     reporter: &'static dyn Reporter,
 ) -> Result<Vec<SchemaReport>, Error> {
-    let mut units = units_at(search, &FileTree::Disk, "", paths)?;
+    let mut units = nodes_at(search, &FileTree::Disk, "", paths)?;
     let histories: HashMap<_, _> = histories.iter().map(|one| (one.new.own.identity(), one)).collect();
     let differs = |unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
         let history = histories.get(&unit.schema.own.identity());
@@ -69,7 +69,7 @@ pub fn refusals(
 }
 
 /// The versions in the layout of `apply` are left out, since they share their subject on purpose.
-pub(super) fn units_at(
+pub(super) fn nodes_at(
     search: &FileSearch,
     tree: &FileTree<'_>,
     origin: &str,

@@ -150,7 +150,7 @@ impl SchemaReport {
     }
 
     /// Lets an incompatible schema pass if the project accepts it, and otherwise says how to accept it.
-    pub(crate) fn excuse(
+    pub(crate) fn apply_acceptance(
         mut self,
         settings: &Settings,
         old: Option<&LinkedSchema>,

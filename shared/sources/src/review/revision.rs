@@ -3,7 +3,7 @@
 use super::history::{Comparison, Histories, Purpose};
 use super::history_reader::HistoryReader;
 use super::pairing::FormerKeys;
-use super::subject_match::{Change, SubjectChanges, SubjectMatch, successions};
+use super::subject_match::{Change, SubjectChanges, SubjectMatch, subject_matches};
 use crate::git::Repository;
 use crate::search::{Entry, FileSearch, SchemaKey, SchemaSet};
 use crate::subjects::record_of;
@@ -37,7 +37,7 @@ impl Revision<'_> {
         let repository = self.repository()?;
         let (mut old, change) = self.read(search, &repository, &new)?;
         search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
-        let changes = successions(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
+        let changes = subject_matches(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
             // This is only a warning, because the user cannot change the base revision, and `push` would have refused it.
             reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
             SubjectChanges::default()
@@ -171,7 +171,7 @@ fn follow(succession: SubjectMatch, [new, old]: [&mut SchemaSet; 2], former: &mu
         }
         new.entries.insert(key.clone(), Entry { settings, ..Entry::of(after) });
     }
-    old.entries.entry(old_key.clone()).or_insert(Entry { is_beside: true, ..Entry::of(before) });
+    old.entries.entry(old_key.clone()).or_insert(Entry { is_history_only: true, ..Entry::of(before) });
     if old_key != key {
         former.entry(key).or_default().insert(old_key);
     }

@@ -3,7 +3,7 @@
 mod series;
 
 use super::SchemaReport;
-use super::refusals::units_at;
+use super::refusals::nodes_at;
 use crate::git::Repository;
 use crate::push::graph::SchemaNode;
 use crate::search::FileSearch;
@@ -43,7 +43,7 @@ pub(super) struct SubjectChanges {
 }
 
 /// Matches the schemas at `paths`, and all that they import, with the schemas that had their subjects in the revision.
-pub(super) fn successions(
+pub(super) fn subject_matches(
     search: &FileSearch,
     repository: &Repository,
     revision: &str,
@@ -58,7 +58,7 @@ pub(super) fn successions(
         return Ok(SubjectChanges::default());
     }
     let mut paths: Vec<_> = paths.iter().filter(|path| path.is_dir() || path.is_file()).cloned().collect();
-    let new = units_at(search, &FileTree::Disk, "", &paths)?;
+    let new = nodes_at(search, &FileTree::Disk, "", &paths)?;
     if may_change_owners && project.exists() {
         if paths == search.project.default_paths() {
             paths.clear();
@@ -69,7 +69,7 @@ pub(super) fn successions(
     let include = search.include.iter().chain(search.project.include()).cloned().collect();
     let earlier = FileSearch { language: search.language, include, project };
     let tree = earlier.tree_at(repository, revision, &paths)?;
-    Ok(by_subject(&new, &units_at(&earlier, &tree, &format!("git:{revision}:"), &paths)?))
+    Ok(by_subject(&new, &nodes_at(&earlier, &tree, &format!("git:{revision}:"), &paths)?))
 }
 
 /// Returns the schemas that have each subject.

@@ -71,7 +71,7 @@ impl Review {
         report.is_unedited = history.earlier.back().is_some_and(|old| {
             old.own.text == history.new.own.text && old.own.path().file_name() == history.new.own.path().file_name()
         });
-        Ok(report.excuse(&history.settings, history.earlier.back(), &history.new, self.reporter))
+        Ok(report.apply_acceptance(&history.settings, history.earlier.back(), &history.new, self.reporter))
     }
 }
 

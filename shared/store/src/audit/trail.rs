@@ -41,10 +41,10 @@ impl Store {
     }
 
     /// Makes the events of a plan's effects, if the audit or the feed wants them, and adds the items of the audit to it.
-    pub(crate) fn add_events(&self, plan: &mut Plan, is_fed: bool) -> Vec<AuditEvent> {
+    pub(crate) fn add_events(&self, plan: &mut Plan, enters_feed: bool) -> Vec<AuditEvent> {
         let author = match &self.author {
-            Some(author) if is_fed || author.is_audited() => author,
-            None if is_fed => &Arc::new(Author::nobody()),
+            Some(author) if enters_feed || author.is_audited() => author,
+            None if enters_feed => &Arc::new(Author::nobody()),
             _ => return Vec::new(),
         };
         let now = self.runtime().now().duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -40,7 +40,7 @@ impl OutboxEntry {
 
 impl Store {
     /// Decides whether the effects of a plan enter the feed. If no guard item was read for it, the plan gets the switch as a condition.
-    pub(crate) fn bind_to_switch(&self, plan: &mut Plan) -> bool {
+    pub(crate) fn bind_to_feed_flag(&self, plan: &mut Plan) -> bool {
         if plan.effects.is_empty() {
             return false;
         }
@@ -68,7 +68,7 @@ impl Store {
     }
 
     /// A commit has filled the outbox.
-    pub(crate) fn note_fed(&self) {
+    pub(crate) fn note_feed_entry(&self) {
         self.note_switch(true);
         self.notifier().notify();
     }

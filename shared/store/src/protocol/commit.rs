@@ -43,9 +43,9 @@ impl Store {
                     item.push((WRITTEN, number(self.runtime().now_millis())));
                 }
             }
-            let is_fed = self.bind_to_switch(&mut plan);
-            let events = self.add_events(&mut plan, is_fed);
-            if is_fed {
+            let enters_feed = self.bind_to_feed_flag(&mut plan);
+            let events = self.add_events(&mut plan, enters_feed);
+            if enters_feed {
                 Box::pin(self.add_to_outbox(&mut plan, &events)).await?;
             }
             plan.count(self.runtime().now_millis());
@@ -53,8 +53,8 @@ impl Store {
             let outcome = self.send_plan(plan).await?;
             if outcome == TransactionOutcome::Committed {
                 self.count_commit(counts);
-                if is_fed {
-                    self.note_fed();
+                if enters_feed {
+                    self.note_feed_entry();
                 }
                 events.iter().for_each(AuditEvent::log);
                 for intent in &released {

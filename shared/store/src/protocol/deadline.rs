@@ -82,7 +82,7 @@ impl Deadline {
     }
 
     /// Counts the lost attempts of one call until the returned value is dropped.
-    pub(crate) fn losses(&self) -> FailedAttempts<'_> {
+    pub(crate) fn lost_attempts(&self) -> FailedAttempts<'_> {
         FailedAttempts { deadline: self, of_call: 0 }
     }
 

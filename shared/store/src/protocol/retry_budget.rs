@@ -177,7 +177,7 @@ impl Store {
         budget
             .check("no time is left", left)
             .map_err(|spent| NoResponse::Failed(self.add_recent_failure(spent.into())))?;
-        let mut lost = self.deadline.losses();
+        let mut lost = self.deadline.lost_attempts();
         let mut last_failure: Option<String> = None;
         loop {
             let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);

@@ -57,7 +57,7 @@ impl Store {
         else {
             return false;
         };
-        let quiet = self.shared.table.quiet();
+        let quiet = self.shared.table.write_generation();
         // A list has no epochs. It also says what does not exist, which the bound does not cover.
         let has_bound =
             may_be_stale && !cache_validator.staleness.is_zero() && dependencies.shards != Shards::default();

@@ -39,7 +39,7 @@ impl Shards {
 pub(crate) struct Moment {
     pub(super) round: u64,
     pub(super) millis: u64,
-    /// [`Table::quiet`](crate::table::Table::quiet).
+    /// [`Table::write_generation`](crate::table::Table::quiet).
     pub(super) quiet: Option<u64>,
 }
 
@@ -146,7 +146,7 @@ impl Store {
     pub(crate) fn moment(&self) -> Moment {
         let Some(cache_validator) = &self.shared.cache_validator else { return Moment::default() };
         let millis = self.runtime().now_millis();
-        let quiet = self.shared.table.quiet();
+        let quiet = self.shared.table.write_generation();
         let ObservedEpochs { epochs, round, .. } = &mut *lock(&cache_validator.epochs);
         for epoch in epochs.iter_mut().flatten().filter(|epoch| epoch.settled.is_none()) {
             if has_settled(epoch.since, millis) || !cache_validator.obeys(CacheRule::EpochSettled) {

@@ -51,7 +51,7 @@ pub trait Table: Send + Sync + fmt::Debug {
 
     /// A number that is the same twice only if nothing was written in between. `None` during a write, and always if other processes
     /// can write. It is no call.
-    fn quiet(&self) -> Option<u64> {
+    fn write_generation(&self) -> Option<u64> {
         None
     }
 

@@ -75,8 +75,8 @@ impl<O: Observer> Table for ObservedTable<O> {
         self.observer.around(Operation::Update, self.table.update(write))
     }
 
-    fn quiet(&self) -> Option<u64> {
-        self.table.quiet()
+    fn write_generation(&self) -> Option<u64> {
+        self.table.write_generation()
     }
 
     fn reconnect(&self) {

@@ -4,7 +4,7 @@
 //! count uncompressed, because only those lengths can be added.
 
 use crate::endpoints::common::answers::show_associated;
-use crate::endpoints::common::pending_response::keep_to;
+use crate::endpoints::common::pending_response::limit_response_size;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::{ResponseRoom, cut, text_length};
 use crate::service::call::json;
@@ -33,7 +33,11 @@ pub(crate) async fn change(
         let bytes = free + MESSAGE_BYTES;
         // Each run of changes commits by itself, and shows only its own schemas.
         let runs = request.ops.chunk_by(|a, b| discriminant(a) == discriminant(b)).count().max(1);
-        let guarded = keep_to(ResponseRoom { bytes: bytes / runs, compresses: false, ..room }, registry.clone(), None);
+        let guarded = limit_response_size(
+            ResponseRoom { bytes: bytes / runs, compresses: false, ..room },
+            registry.clone(),
+            None,
+        );
         let result = guarded.change_in_batch(request, dry_run).await;
         if let Ok(response) = &result {
             free = bytes.saturating_sub(text_length(&json(&show_associated(response))?.body));

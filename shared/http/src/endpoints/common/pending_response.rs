@@ -8,7 +8,7 @@ use registrar_registry::{PendingResponse, Registry, RegistryError, ResponseCheck
 use std::sync::Arc;
 
 /// Returns a registry whose writes keep to a room. `sent` is of an update of a configuration.
-pub(crate) fn keep_to(room: ResponseRoom, registry: Registry, sent: Option<SentTexts>) -> Registry {
+pub(crate) fn limit_response_size(room: ResponseRoom, registry: Registry, sent: Option<SentTexts>) -> Registry {
     registry.with_response_check(Arc::new(RoomCheck { room, sent }))
 }
 

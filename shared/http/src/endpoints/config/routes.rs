@@ -1,7 +1,7 @@
 //! Configuration, at the top level and of a subject or context (rest-api.md §4.5).
 
 use super::bodies::read;
-use crate::endpoints::common::pending_response::{SentTexts, keep_to};
+use crate::endpoints::common::pending_response::{SentTexts, limit_response_size};
 use crate::protocol::conditions::{IF_MODE, IF_TAG};
 use crate::protocol::parameters::{DEFAULT_TO_GLOBAL, STORED};
 use crate::protocol::shape::Shape::Named;
@@ -102,7 +102,7 @@ async fn put(mut call: Call) -> HandlerResult {
     let sent = SentTexts::of(&update);
     let is_logical = matches!(update.policy, Update::Set(Policy::Logical));
     if let Some(room) = call.room {
-        call.registry = keep_to(room, call.registry, Some(sent.clone()));
+        call.registry = limit_response_size(room, call.registry, Some(sent.clone()));
     }
     let (config, lost) = call.registry().update_config(call.scope().as_ref(), update).await?;
     let mut warnings = Vec::new();
