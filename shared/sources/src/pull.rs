@@ -387,7 +387,7 @@ impl<'a> Pull<'a> {
             match destination.read_owners() {
                 Ok(units) => owners = units,
                 Err(why) => {
-                    self.reporter.warn(&format!("the subjects are not matched with the project's files: {why}"))
+                    self.reporter.warn(&format!("the subjects are not matched with the project's files: {why}"));
                 }
             }
             self.is_tree = self.is_tree

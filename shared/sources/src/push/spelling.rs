@@ -47,7 +47,7 @@ impl Push<'_> {
             }
             FileStatus::OnlyEquivalent(found) => step.equivalent = Some(found),
             FileStatus::Older(found) if unit.is_copy && unit.settings.version.is_some() => {
-                self.keep_version(step, found)
+                self.keep_version(step, found);
             }
             FileStatus::Older(found) => self.plan_revert(step, found).await?,
             // A copy lacks the metadata of its owner.
