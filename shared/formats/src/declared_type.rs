@@ -1,10 +1,15 @@
-//! The typed view of [`Declaration::kind`]. That field is released as text and a declaration can gain no other, so this is the one
-//! place that knows how the text is put together.
+//! The typed view of [`Declaration::kind`] and of the attributes that hold lists. They are released as text and a declaration can gain no
+//! other field, so this is the one place that knows how the text is put together.
 
 use crate::outline::{Declaration, TypeOutline};
+use std::collections::BTreeSet;
 
+/// What stands between the options, or the reservations, of a Protobuf declaration.
+pub(crate) const LIST_SEPARATOR: &str = ", ";
 /// What stands between the names in the type of a field.
 const SEPARATORS: [char; 6] = [' ', ',', '<', '>', '(', ')'];
+/// The attribute of a Protobuf field that lists the constants of its enum.
+const CONSTANTS: &str = "constants";
 /// The kinds of a JSON subschema that are no `$ref`, besides a list of types.
 const JSON_KINDS: [&str; 9] = ["any", "array", "boolean", "integer", "nothing", "null", "number", "object", "string"];
 
@@ -87,6 +92,24 @@ impl Declaration {
     #[doc(hidden)]
     pub fn bare_reference(&self) -> Option<&str> {
         if JSON_KINDS.contains(&self.kind.as_str()) || self.kind.starts_with('[') { None } else { Some(&self.kind) }
+    }
+
+    /// Stores the names and numbers of the constants of a Protobuf field's enum.
+    pub(crate) fn set_enum_constants(&mut self, constants: &[(String, i32)]) {
+        let printed: Vec<_> = constants.iter().map(|(name, number)| format!("{name}={number}")).collect();
+        self.attributes.insert(CONSTANTS.to_owned(), printed.join(" "));
+    }
+
+    /// Whether both are fields of an enum type, and this one's enum has every constant of the other's.
+    pub(crate) fn has_enum_constants_of(&self, other: &Self) -> bool {
+        let (Some(own), Some(others)) = (self.attributes.get(CONSTANTS), other.attributes.get(CONSTANTS)) else { return false };
+        let own: BTreeSet<_> = own.split(' ').collect();
+        others.split(' ').all(|constant| own.contains(constant))
+    }
+
+    /// The option `idempotency_level` of a Protobuf call, with its value.
+    pub(crate) fn idempotency_option(&self) -> Option<&str> {
+        self.attributes.get("options")?.split(LIST_SEPARATOR).find(|option| option.starts_with("idempotency_level"))
     }
 
     /// Whether two Protobuf types have the same names, one of which may be written with more of its package, or names that `also` accepts.

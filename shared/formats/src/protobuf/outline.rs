@@ -6,6 +6,7 @@ use super::model::{Constant, Extend, Field, File, Group, Label, Message, Reserve
 use super::option::Opt;
 use super::text::{flow_text, option_text, tags_text};
 use super::{built_in, parse, tags};
+use crate::declared_type::LIST_SEPARATOR;
 use crate::SchemaError;
 use crate::outline::{Declaration, Links, Outline, TypeOutline};
 
@@ -124,5 +125,5 @@ pub(super) fn labelled(label: Option<Label>, kind: &str) -> String {
 }
 
 fn listed(items: impl Iterator<Item = String>) -> Option<String> {
-    items.reduce(|list, item| list + ", " + &item)
+    items.reduce(|list, item| list + LIST_SEPARATOR + &item)
 }

@@ -101,11 +101,11 @@ impl ProtobufSchema {
     }
 
     /// Returns a function that lists the constants of an enum by its full name, as `A=0 B=1`.
-    pub(crate) fn constants(&self) -> impl Fn(&str) -> Option<String> {
+    pub(crate) fn constants(&self) -> impl Fn(&str) -> Option<Vec<(String, i32)>> {
         let linker = self.linker();
         move |name| {
             let constants = &linker.type_of(name)?.definition.as_enum()?.constants;
-            Some(constants.iter().map(|one| format!("{}={}", one.name, one.number)).collect::<Vec<_>>().join(" "))
+            Some(constants.iter().map(|one| (one.name.clone(), one.number)).collect())
         }
     }
 

@@ -1,6 +1,5 @@
 //! A Protobuf file beside its normalized form, which a registry stores.
 
-use super::wire_lint::CONSTANTS;
 use super::{Outline, outline, pairing};
 use crate::declared_type::TypeCategory;
 use crate::outline::Declaration;
@@ -35,7 +34,7 @@ pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
             if let Some(kind) = kinds.get(&(one.head.name.clone(), field.name.clone())) {
                 field.kind.clone_from(kind);
                 let constants = field.type_names().next_back().and_then(|name| constants_of(name.strip_prefix('.')?));
-                field.attributes.extend(constants.map(|all| (CONSTANTS.to_owned(), all)));
+                if let Some(constants) = constants { field.set_enum_constants(&constants); }
             }
         }
     }

@@ -9,8 +9,6 @@ use crate::declared_type::{Cardinality, TypeCategory};
 use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::protobuf::default_value::DefaultValue;
 
-/// The attribute of a field that lists the constants of its enum.
-pub(super) const CONSTANTS: &str = "constants";
 /// The scalars that share an encoding.
 const INTERCHANGEABLE: [&[&str]; 4] = [
     &["int32", "uint32", "int64", "uint64", "bool"],
@@ -54,10 +52,8 @@ fn is_read_as(old: &Declaration, new: &Declaration) -> bool {
 
 /// Records have only the numbers of an enum, so it may move if it keeps its own name and all its constants.
 fn has_moved_enum(old: &Declaration, new: &Declaration) -> bool {
-    let Some((before, after)) = attribute(old, CONSTANTS).zip(attribute(new, CONSTANTS)) else { return false };
-    let kept: BTreeSet<_> = after.split(' ').collect();
     let has_same_names = old.has_type_of(new, |old, new| old.rsplit('.').next() == new.rsplit('.').next());
-    has_same_names && before.split(' ').all(|constant| kept.contains(constant))
+    has_same_names && new.has_enum_constants_of(old)
 }
 
 /// Returns the first constant of each enum of a file, by the enum's resolved name.
@@ -127,15 +123,13 @@ fn first_value(old: &TypeOutline, new: &TypeOutline) -> Option<Lint> {
 }
 
 fn calls(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
-    let idempotency =
-        |call| attribute(call, "options")?.split(", ").find(|option| option.starts_with("idempotency_level"));
     let mut found = Vec::new();
     for (before, after) in pairing::fields(old, new).kept {
         if !is_read_as(before, after) {
             found.push(
                 LintRule::RpcChanged.at(new.path_of(after), format!("it was {}; add a new call instead", before.kind)),
             );
-        } else if idempotency(before) != idempotency(after) {
+        } else if before.idempotency_option() != after.idempotency_option() {
             found.push(
                 LintRule::RpcChanged.at(new.path_of(after), "its idempotency level differs; restore it".to_owned()),
             );
