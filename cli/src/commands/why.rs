@@ -1,4 +1,4 @@
-//! `registrar why`: the recent refusals of a subject, each with its cause and its cure.
+//! `registrar why`: the recent refusals of a subject, each with its cause and its fix.
 
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};

@@ -154,7 +154,7 @@ fn require_complete(losses: Losses) -> Result<Vec<Loss>, Undecided> {
 }
 
 fn describe_losses(losses: &[(Loss, Version)], lints: &[Lint], history: &History) -> Vec<Finding> {
-    // That lint reports the same loss, and names the alias that cures it.
+    // That lint reports the same loss, and names the alias that fixes it.
     let renamed: HashSet<_> =
         lints.iter().filter(|lint| lint.rule == LintRule::RenameWithoutAlias).map(|lint| &lint.path).collect();
     let mut findings = Vec::new();

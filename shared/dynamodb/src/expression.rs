@@ -30,8 +30,8 @@ impl Expressions {
     }
 
     /// All tests joined; `None` without any.
-    pub(crate) fn condition<'a>(&mut self, tests: impl Iterator<Item = &'a Condition>) -> Option<String> {
-        let terms: Vec<String> = tests.map(|test| self.term(test)).collect();
+    pub(crate) fn condition<'a>(&mut self, conditions: impl Iterator<Item = &'a Condition>) -> Option<String> {
+        let terms: Vec<String> = conditions.map(|test| self.term(test)).collect();
         (!terms.is_empty()).then(|| terms.join(" AND "))
     }
 
@@ -123,10 +123,10 @@ mod tests {
     #[test]
     fn conditions_join_with_and() {
         let mut expressions = Expressions::default();
-        let tests =
+        let conditions =
             [Condition::Absent, Condition::Counts("tag", 0), Condition::Counts("tag", 7), Condition::Below("fl", 3)];
         assert_eq!(
-            expressions.condition(tests.iter()).unwrap(),
+            expressions.condition(conditions.iter()).unwrap(),
             "attribute_not_exists(#pk) AND (attribute_not_exists(#tag) OR #tag = :v0) AND #tag = :v1 \
              AND attribute_exists(#pk) AND (attribute_not_exists(#fl) OR #fl < :v2)"
         );

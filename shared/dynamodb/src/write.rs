@@ -81,7 +81,8 @@ impl DynamoDb {
         let mut expressions = Expressions::default();
         // A check must have a condition, also if a test has left out its only guard.
         let is_check = matches!(write.change, Change::Check);
-        let condition = expressions.condition(write.tests.iter()).or_else(|| is_check.then(|| expressions.always()));
+        let condition =
+            expressions.condition(write.conditions.iter()).or_else(|| is_check.then(|| expressions.always()));
         let update = if let Change::Update(edits) = &write.change { Some(expressions.update(edits)) } else { None };
         let (names, values) = expressions.finish();
         let key = key(&write.address.pk, &write.address.sk);

@@ -106,9 +106,9 @@ fn decide_under_savepoints(db: &Connection, plans: &[&[Write]]) -> Result<Vec<Wr
 fn decide(items: &mut sql::ItemStatements<'_>, writes: &[Write]) -> WriteResult {
     let mut before = Vec::with_capacity(writes.len());
     for write in writes {
-        let is_blind = write.tests.is_empty() && !matches!(write.change, Change::Update(_));
+        let is_blind = write.conditions.is_empty() && !matches!(write.change, Change::Update(_));
         let item = if is_blind { None } else { items.get(&write.address).map_err(failure)? };
-        if !write.tests.iter().all(|test| test.holds(item.as_ref())) {
+        if !write.conditions.iter().all(|test| test.holds(item.as_ref())) {
             return Ok(WriteOutcome::Refused);
         }
         before.push(item);
@@ -128,7 +128,7 @@ mod tests {
 
     fn put(sk: &str, bytes: usize) -> Write {
         let change = Change::Put(vec![("bd", Value::Binary(vec![0; bytes].into()))]);
-        Write { address: PrimaryKey { pk: "p".into(), sk: sk.into() }, change, tests: vec![Condition::Absent] }
+        Write { address: PrimaryKey { pk: "p".into(), sk: sk.into() }, change, conditions: vec![Condition::Absent] }
     }
 
     /// Four plans. The second is refused because of the first, and `trouble` is for the second write of the third.

@@ -131,7 +131,7 @@ mod tests {
         for (bytes, expected) in [(1, GROUP_PLANS), (400_000, 11)] {
             let change = Change::Put(vec![("bd", Value::Binary(vec![0; bytes].into()))]);
             let write =
-                Arc::new(Write { address: PrimaryKey { pk: "p".into(), sk: "s".into() }, change, tests: vec![] });
+                Arc::new(Write { address: PrimaryKey { pk: "p".into(), sk: "s".into() }, change, conditions: vec![] });
             let mut waiting = (0..500).map(|_| (WriteSet::Single(Arc::clone(&write)), oneshot::channel().0));
             assert_eq!((one_group(&mut waiting).len(), waiting.count()), (expected, 500 - expected));
         }

@@ -46,7 +46,7 @@ impl CandidateFix {
         self.causes.iter().filter(|(age, cause)| *age == 0 || cause.difference.is_some())
     }
 
-    /// Returns one cure for each declaration, unless that was tried.
+    /// Returns one fix for each declaration, unless that was tried.
     fn plan_next_edits(&self, allowed_edits: AllowedEdits) -> Vec<PlannedEdit> {
         let tried: HashSet<_> =
             self.planned_edits.iter().map(|planned_edit| (&planned_edit.site, &planned_edit.edit_kind)).collect();
@@ -167,7 +167,7 @@ impl<'a> FixSearch<'a> {
         })
     }
 
-    /// Returns `None` if the result is no valid schema. Cures that cannot be applied are left out.
+    /// Returns `None` if the result is no valid schema. Fixes that cannot be applied are left out.
     fn apply_edits(&mut self, draft: &CandidateFix, planned_edits: Vec<PlannedEdit>) -> Option<CandidateFix> {
         let AdviceRequest { new, earlier, .. } = *self.question;
         let result = edits::applied(new.schema.schema_type(), &draft.text, planned_edits, earlier, &mut self.budget);

@@ -1,6 +1,6 @@
-//! Why a registry refuses or does not find a schema, and what cures that. The commands and the web UI show these values.
+//! Why a registry refuses or does not find a schema, and what fixes that. The commands and the web UI show these values.
 //!
-//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. A [`AdviceRequest`] tries edits and other settings, and
+//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. An [`AdviceRequest`] tries edits and other settings, and
 //! returns those that pass as [`Advice`]. [`missing`] and [`affected`] search a [`Registry`] with the caller's own permissions.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.

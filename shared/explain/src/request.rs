@@ -77,7 +77,7 @@ impl AdviceRequest<'_> {
         Suggestions { edits: search.edits(), is_cut_short: search.is_cut_short, ..advice }
     }
 
-    /// The same for a schema that is refused for a change in an import, which no edit of its own text cures.
+    /// The same for a schema that is refused for a change in an import, which no edit of its own text fixes.
     pub fn advice_without_edits(&self) -> Suggestions {
         self.ways_out(&mut FixSearch::new(self))
     }

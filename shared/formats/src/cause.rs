@@ -44,7 +44,7 @@ pub struct Cause {
     pub site: Site,
     /// What a message needs to show it.
     pub probe: Probe,
-    /// An edit at the site that may cure it.
+    /// An edit at the site that may fix it.
     pub edit: Option<Edit>,
     /// Which old values the edit loses if the author has meant something else.
     pub doubt: Option<String>,

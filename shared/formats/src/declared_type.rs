@@ -102,7 +102,9 @@ impl Declaration {
 
     /// Whether both are fields of an enum type, and this one's enum has every constant of the other's.
     pub(crate) fn has_enum_constants_of(&self, other: &Self) -> bool {
-        let (Some(own), Some(others)) = (self.attributes.get(CONSTANTS), other.attributes.get(CONSTANTS)) else { return false };
+        let (Some(own), Some(others)) = (self.attributes.get(CONSTANTS), other.attributes.get(CONSTANTS)) else {
+            return false;
+        };
         let own: BTreeSet<_> = own.split(' ').collect();
         others.split(' ').all(|constant| own.contains(constant))
     }

@@ -64,7 +64,7 @@ pub(crate) struct StoreState {
     pub(crate) saw_fetch_record: Arc<AtomicBool>,
     pub(crate) exact_hash: Option<fn(&SchemaContent) -> Sha256Hash>,
     pins_per_commit: usize,
-    pub(crate) dropped: BTreeSet<ProtocolGuard>,
+    pub(crate) disabled_guards: BTreeSet<ProtocolGuard>,
 }
 
 impl Store {
@@ -73,7 +73,7 @@ impl Store {
     pub fn new(table: Arc<dyn Table>, runtime: Runtime) -> Self {
         let deadline = Deadline::new(TIME_WITHOUT_REQUEST);
         deadline.resume(runtime.now());
-        let (keys, bodies, configs, exact_hash, dropped) = Default::default();
+        let (keys, bodies, configs, exact_hash, disabled_guards) = Default::default();
         let ids = IdRange::ALL;
         let pins_per_commit = MAX_PINS_PER_COMMIT;
         Self {
@@ -94,7 +94,7 @@ impl Store {
                 saw_fetch_record: Arc::default(),
                 exact_hash,
                 pins_per_commit,
-                dropped,
+                disabled_guards,
             }),
             deadline,
             pending_authorization: None,

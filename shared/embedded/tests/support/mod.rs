@@ -30,8 +30,11 @@ fn pair(pk: &str) -> [PrimaryKey; 2] {
 /// A plan that moves both items of a partition from `count` to the next number.
 pub(crate) fn count_up(pk: &str, count: u64) -> Arc<Transaction> {
     let change = Change::Put(vec![("n", Value::Number((count + 1).into()))]);
-    let writes =
-        pair(pk).map(|address| Write { address, change: change.clone(), tests: vec![Condition::Counts("n", count)] });
+    let writes = pair(pk).map(|address| Write {
+        address,
+        change: change.clone(),
+        conditions: vec![Condition::Counts("n", count)],
+    });
     Arc::new(Transaction { writes: writes.into(), token: 0 })
 }
 

@@ -14,7 +14,7 @@ use file::{File, Splice};
 use registrar_formats::{Budget, Exceeded, SchemaType};
 use std::collections::{HashMap, HashSet};
 
-/// Returns the edited text, and the cures that it has. The others are of a declaration that is not found or cannot be edited.
+/// Returns the edited text, and the fixes that it has. The others are of a declaration that is not found or cannot be edited.
 pub(crate) fn applied(
     schema_type: SchemaType,
     text: &str,

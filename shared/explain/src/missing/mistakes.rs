@@ -29,7 +29,7 @@ fn is_json_schema(json: &Value) -> bool {
 }
 
 impl FailedLookup {
-    /// Names the mistake and its cure, if the request has one of them.
+    /// Names the mistake and its fix, if the request has one of them.
     pub async fn usual_mistake<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         let Some(schema_type) = SchemaType::parse(&self.schema.schema_type) else { return Ok(None) };
         if schema_type == SchemaType::Avro

@@ -82,7 +82,7 @@ impl FailedLookup {
         json!({"schema": self.schema.schema, "schemaType": self.schema.schema_type, "references": self.schema.references})
     }
 
-    /// Names the nearest version, how it differs, and the cure.
+    /// Names the nearest version, how it differs, and the fix.
     pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
         if let Some(known) = self.known(registry).await? {
             return Ok(vec![known]);

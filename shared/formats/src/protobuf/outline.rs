@@ -6,8 +6,8 @@ use super::model::{Constant, Extend, Field, File, Group, Label, Message, Reserve
 use super::option::Opt;
 use super::text::{flow_text, option_text, tags_text};
 use super::{built_in, parse, tags};
-use crate::declared_type::LIST_SEPARATOR;
 use crate::SchemaError;
+use crate::declared_type::LIST_SEPARATOR;
 use crate::outline::{Declaration, Links, Outline, TypeOutline};
 
 pub(super) fn of(file: &File) -> Outline {

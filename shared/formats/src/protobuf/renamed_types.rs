@@ -1,7 +1,7 @@
 //! Messages and enums that have only got another name.
 //!
 //! Renaming `KeyValue` to `Attribute` gives one difference for the message, and one for each field of that type. All of them
-//! get the rename as their cause. A new number would not cure such a field; it would only lose its values.
+//! get the rename as their cause. A new number would not fix such a field; it would only lose its values.
 
 use crate::cause::{Cause, Site};
 use crate::declared_type::TypeCategory;

@@ -1,4 +1,4 @@
-//! Why a lookup does not find a version, and what cures that.
+//! Why a lookup does not find a version, and what fixes that.
 
 use super::spelling::{JAVA_STRING, remove_java_strings};
 use super::{Change, first_changes, outline};
@@ -16,7 +16,7 @@ const REGISTER: &str = "register the producer's schema";
 pub struct Mismatch {
     /// The lower, the nearer the version is.
     pub distance: usize,
-    /// The difference and its cure, as they follow the name of the version in a sentence.
+    /// The difference and its fix, as they follow the name of the version in a sentence.
     pub text: String,
 }
 

@@ -1,4 +1,4 @@
-//! What a schema would break in a subject, what cures that, and who is affected: for a check, a draft and a refused request.
+//! What a schema would break in a subject, what fixes that, and who is affected: for a check, a draft and a refused request.
 
 use super::difference;
 use super::posted::SchemaForm;

@@ -72,13 +72,13 @@ impl ComparisonRules {
         let forward_messages = forward.iter().map(|difference| difference.message("old", "new"));
         let backward_messages = backward.iter().map(|difference| difference.message("new", "old"));
         let messages = forward_messages.chain(backward_messages).chain(trailers).collect();
-        // What cures one difference may fail in the other direction or with another version, and the server tries no edits.
-        let knows_cure = matches!(self.level, Level::Backward | Level::Forward);
-        let advice = if self.advice && knows_cure { self.advice(new, old, &forward, &backward) } else { None };
+        // What fixes one difference may fail in the other direction or with another version, and the server tries no edits.
+        let knows_fix = matches!(self.level, Level::Backward | Level::Forward);
+        let advice = if self.advice && knows_fix { self.advice(new, old, &forward, &backward) } else { None };
         let (direction, first) =
             if backward.is_empty() { (Direction::Forward, &forward) } else { (Direction::Backward, &backward) };
         let cause =
-            (self.advice && !first.is_empty()).then(|| first_cause(new, old, direction, first, knows_cure)).flatten();
+            (self.advice && !first.is_empty()).then(|| first_cause(new, old, direction, first, knows_fix)).flatten();
         Ok(Conflict { messages, advice, cause, compared: None })
     }
 
@@ -97,16 +97,16 @@ fn first_cause(
     old: &Schema,
     direction: Direction,
     differences: &[Difference],
-    knows_cure: bool,
+    knows_fix: bool,
 ) -> Option<String> {
     let mut budget = Budget::new(ADVICE_STEPS);
     budget.spend_reading(new.text().len() + old.text().len()).ok()?;
     let cause = causes((new, &[]), (old, &[]), direction, differences, &mut budget).breaks.into_iter().next()?;
     // An optional property is still refused in an open JSON Schema.
-    let is_cured =
-        knows_cure && differences.len() == 1 && cause.edit == Some(Edit::Optional) && !matches!(new, Schema::Json(_));
-    let cure = if is_cured { "make it optional" } else { "`registrar why` shows an example and the ways on" };
-    Some(format!("{}; {cure}.", cause.sentence.trim_end_matches('.')))
+    let is_fixed =
+        knows_fix && differences.len() == 1 && cause.edit == Some(Edit::Optional) && !matches!(new, Schema::Json(_));
+    let fix = if is_fixed { "make it optional" } else { "`registrar why` shows an example and the ways on" };
+    Some(format!("{}; {fix}.", cause.sentence.trim_end_matches('.')))
 }
 
 fn trailers(version: Version, text: &str) -> Vec<String> {

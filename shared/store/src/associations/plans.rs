@@ -40,7 +40,7 @@ pub struct AssociatedSubject<'a> {
 pub fn change_associations(change: &AssociationChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Associate);
     if change.subjects.iter().any(|subject| subject.goes) {
-        plan.raise = EpochUpdate::Subjects;
+        plan.epoch_update = EpochUpdate::Subjects;
     }
     write_resource(&mut plan, change);
     write_associations(&mut plan, change);

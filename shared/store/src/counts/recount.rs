@@ -58,7 +58,7 @@ impl Store {
             .write_each(vec![Write {
                 address: address.clone(),
                 change,
-                tests: vec![Condition::Is(ID, number(id.get()))],
+                conditions: vec![Condition::Is(ID, number(id.get()))],
             }])
             .await?;
         Ok(Some(Gauge::of(schema_type)))
@@ -70,8 +70,8 @@ impl Store {
         for (partition, shard) in partitions.iter().zip(0..) {
             for item in partition.iter().filter(|item| item.sort_key() != Key::CountsBase.sk()) {
                 if is_old_shard(item) {
-                    let tests = vec![Condition::Counts(WRITTEN, Attributes::of(item).count(WRITTEN)?)];
-                    writes.push(Write { address: Key::OldCounts(shard).address(), change: Change::Delete, tests });
+                    let conditions = vec![Condition::Counts(WRITTEN, Attributes::of(item).count(WRITTEN)?)];
+                    writes.push(Write { address: Key::OldCounts(shard).address(), change: Change::Delete, conditions });
                 } else {
                     counted -= counts_in(item)?;
                 }
@@ -80,7 +80,7 @@ impl Store {
         let numbers = Gauge::ALL.iter().map(|&gauge| (gauge.name(), number(counted[gauge])));
         let base =
             numbers.chain([(EXACT, Value::Flag(true)), (WRITTEN, number(self.runtime().now_millis()))]).collect();
-        writes.push(Write { address: Key::CountsBase.address(), change: Change::Put(base), tests: Vec::new() });
+        writes.push(Write { address: Key::CountsBase.address(), change: Change::Put(base), conditions: Vec::new() });
         Ok(writes)
     }
 }

@@ -92,11 +92,11 @@ impl Store {
             let list = self.drafts(subject).await?;
             let unchanged = vec![Condition::Counts(DRAFTS_REVISION, list.revision)];
             let writes = vec![
-                Write { address: Key::Drafts(subject.clone()).address(), change: Change::Check, tests: unchanged },
+                Write { address: Key::Drafts(subject.clone()).address(), change: Change::Check, conditions: unchanged },
                 Write {
                     address: Key::drafted(subject).address(),
                     change: entry_for(subject, &list),
-                    tests: Vec::new(),
+                    conditions: Vec::new(),
                 },
             ];
             if self.send_writes(writes).await? == TransactionOutcome::Committed {

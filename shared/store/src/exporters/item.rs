@@ -151,9 +151,9 @@ pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
 /// An exporter is guarded as a key is. Its name can be used again, so the revision counts only together with the instance.
 fn change(exporter: &ExporterItem, revision: u64, change: Change) -> Plan {
     let instance = if revision == 0 { 0 } else { exporter.instance };
-    let tests = [Condition::Counts(REVISION, revision), Condition::Counts(INSTANCE, instance)];
+    let conditions = [Condition::Counts(REVISION, revision), Condition::Counts(INSTANCE, instance)];
     let mut plan = Plan::new(PlanName::SetKey);
-    let guards = tests.map(|test| Guard::new(GuardName::KeyRevision, test));
+    let guards = conditions.map(|test| Guard::new(GuardName::KeyRevision, test));
     plan.push(Key::Exporter(exporter.name.clone()), change, guards.into());
     plan
 }

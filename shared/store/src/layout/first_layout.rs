@@ -111,13 +111,13 @@ impl<'a> LegacyItem<'a> {
     }
 
     fn write(&mut self, key: &Key, change: Change) {
-        self.others.push(Write { address: key.address(), change, tests: Vec::new() });
+        self.others.push(Write { address: key.address(), change, conditions: Vec::new() });
     }
 
     fn writes(mut self) -> Vec<Write> {
         if self.goes || !self.edits.is_empty() {
             let change = if self.goes { Change::Delete } else { Change::Update(self.edits) };
-            self.others.push(Write { address: self.address.clone(), change, tests: Vec::new() });
+            self.others.push(Write { address: self.address.clone(), change, conditions: Vec::new() });
         }
         self.others
     }

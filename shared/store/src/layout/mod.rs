@@ -221,7 +221,7 @@ fn is_of_schema(key: &Key) -> bool {
 }
 
 fn first_items(layout: Layout, identity: Option<u64>) -> Vec<Write> {
-    let absent = |key: Key, change| Write { address: key.address(), change, tests: vec![Condition::Absent] };
+    let absent = |key: Key, change| Write { address: key.address(), change, conditions: vec![Condition::Absent] };
     let mut attributes = vec![layout.attribute(), coverage::complete(), drafts::index::BUILT];
     attributes.extend(identity.map(|identity| (ids::IDENTITY, number(identity))));
     let item = absent(Key::Layout, Change::Put(attributes));

@@ -24,8 +24,11 @@ impl Store {
             return Ok(false);
         }
         let change = Change::Update(vec![Edit::Set(NUMBER, number(LAYOUT)), Edit::Remove(HELD_UNTIL)]);
-        let switch =
-            |key: Key| Write { address: key.address(), change: change.clone(), tests: vec![Layout::Previous.test()] };
+        let switch = |key: Key| Write {
+            address: key.address(),
+            change: change.clone(),
+            conditions: vec![Layout::Previous.test()],
+        };
         let writes = layout::guard_items().chain([Key::Layout]).map(switch).chain(self.new_epochs(0..COPIES));
         self.send_to_all_guards(writes.collect()).await?;
         // Another upgrade may have been first, and its transaction may be visible in part.
@@ -95,13 +98,13 @@ fn position(state: &Item) -> Result<(u64, Option<PrimaryKey>), StoreError> {
 }
 
 fn layout_item(change: Change, test: Condition) -> Write {
-    Write { address: Key::Layout.address(), change, tests: vec![test] }
+    Write { address: Key::Layout.address(), change, conditions: vec![test] }
 }
 
 fn number_guards(layout: u64) -> Vec<Write> {
     let change = Change::Update(vec![Edit::Set(NUMBER, number(layout))]);
     layout::guard_items()
-        .map(|key| Write { address: key.address(), change: change.clone(), tests: Vec::new() })
+        .map(|key| Write { address: key.address(), change: change.clone(), conditions: Vec::new() })
         .collect()
 }
 

@@ -265,7 +265,7 @@ impl RecordedCommit<'_> {
     pub(crate) fn committed(mut self) -> Result<(), StoreError> {
         self.count_changes();
         for (subject, write) in &self.heads_and_versions {
-            for test in &write.tests {
+            for test in &write.conditions {
                 if let Condition::Counts(REVISION, before) = test {
                     self.counters
                         .change(&Dependency::Subject(subject.clone()), |counter| counter.note_own_revision(before + 1));

@@ -74,21 +74,21 @@ impl Store {
             // This fails until a restore has replaced the item.
             Box::pin(self.check_layout(true)).await?;
         }
-        let Plan { name, mut actions, layout: read, raise, held_until, expects_feed, .. } = plan;
+        let Plan { name, mut actions, layout: read, epoch_update, held_until, expects_feed, .. } = plan;
         let layout = read.unwrap_or_else(|| self.last_layout());
         let guard = self.guard_in(&mut actions);
         actions[guard].guards.extend(expects_feed.map(crate::feed::switch::guard));
         let decisive = actions.iter().map(is_decisive).collect();
         let scope = actions.iter().find_map(changed_scope);
-        let raises = if layout == Layout::Current { self.raises(raise, &actions) } else { Vec::new() };
-        let everywhere_from = (raise == EpochUpdate::All).then_some(actions.len());
+        let raises = if layout == Layout::Current { self.raises(epoch_update, &actions) } else { Vec::new() };
+        let everywhere_from = (epoch_update == EpochUpdate::All).then_some(actions.len());
         for action in &mut actions {
             if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
                 item.push(layout.attribute());
             }
         }
         let mut writes: Vec<Write> = actions.into_iter().map(|action| self.write(name, action)).chain(raises).collect();
-        writes[guard].tests.push(layout.test());
+        writes[guard].conditions.push(layout.test());
         self.yield_until(held_until).await;
         let recorded = self.record_commit(&writes).map(Box::new);
         let outcome = self.send(CommitAttempts { decisive, scope, everywhere_from, ..self.sending(writes)? }).await?;
@@ -172,9 +172,9 @@ impl Store {
     }
 
     pub(crate) fn write(&self, plan: PlanName, action: Action) -> Write {
-        let is_kept = |guard: &Guard| !self.shared.dropped.contains(&ProtocolGuard::Guard(plan, guard.name));
-        let tests = action.guards.into_iter().filter(is_kept).map(|guard| guard.test).collect();
-        Write { address: action.key.address(), change: action.change, tests }
+        let is_kept = |guard: &Guard| !self.shared.disabled_guards.contains(&ProtocolGuard::Guard(plan, guard.name));
+        let conditions = action.guards.into_iter().filter(is_kept).map(|guard| guard.test).collect();
+        Write { address: action.key.address(), change: action.change, conditions }
     }
 }
 

@@ -240,23 +240,23 @@ impl fmt::Display for ProtocolGuard {
 impl Store {
     /// The same table without some guards. Only for tests that show the purpose of each.
     #[must_use]
-    pub fn without(mut self, dropped: impl IntoIterator<Item = ProtocolGuard>) -> Self {
-        Arc::make_mut(&mut self.shared).dropped = dropped.into_iter().collect();
+    pub fn without(mut self, disabled: impl IntoIterator<Item = ProtocolGuard>) -> Self {
+        Arc::make_mut(&mut self.shared).disabled_guards = disabled.into_iter().collect();
         self
     }
 
     /// The same table with some conditions left out of every transaction.
     #[must_use]
-    pub fn without_guards(self, dropped: impl IntoIterator<Item = GuardName>) -> Self {
-        let dropped: Vec<GuardName> = dropped.into_iter().collect();
+    pub fn without_guards(self, disabled: impl IntoIterator<Item = GuardName>) -> Self {
+        let disabled: Vec<GuardName> = disabled.into_iter().collect();
         let of = |plan: PlanName| plan.guards().iter().map(move |&guard| (plan, guard));
-        let all = PlanName::ALL.iter().copied().flat_map(of).filter(|(_, guard)| dropped.contains(guard));
+        let all = PlanName::ALL.iter().copied().flat_map(of).filter(|(_, guard)| disabled.contains(guard));
         self.without(all.map(|(plan, guard)| ProtocolGuard::Guard(plan, guard)).collect::<Vec<_>>())
     }
 
     /// Whether a step is taken: always, except in tests that leave it out.
     pub fn enabled(&self, step: ProtocolStep) -> bool {
-        !self.shared.dropped.contains(&ProtocolGuard::Step(step))
+        !self.shared.disabled_guards.contains(&ProtocolGuard::Step(step))
     }
 
     /// Whether a step finds its condition true, or is left out.

@@ -22,7 +22,7 @@ pub struct Plan {
     /// The layout in a guard item that was read for it.
     pub(crate) layout: Option<Layout>,
     /// The epochs that it raises.
-    pub(crate) raise: EpochUpdate,
+    pub(crate) epoch_update: EpochUpdate,
     /// Until when the settings that it checks are held, in milliseconds since the epoch.
     pub(crate) held_until: u64,
     /// The switch of the feed, if a guard item was read for it.
@@ -150,7 +150,7 @@ impl Plan {
             effects: Vec::new(),
             released: Vec::new(),
             layout: None,
-            raise: name.raises(),
+            epoch_update: name.raises(),
             held_until: 0,
             has_feed: None,
             expects_feed: None,

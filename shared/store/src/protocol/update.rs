@@ -20,7 +20,7 @@ impl Store {
         change: Change,
         test: Option<Condition>,
     ) -> Result<Option<Item>, NoResponse> {
-        self.write_alone(Write { address: key.address(), change, tests: test.into_iter().collect() }).await
+        self.write_alone(Write { address: key.address(), change, conditions: test.into_iter().collect() }).await
     }
 
     /// Makes each write by itself, several side by side. Stops with `false` if a test does not hold.

@@ -168,5 +168,5 @@ fn pins_and_chunks(intent: &Intent, version: Version, body: Option<&Body>) -> Ve
     let chunks = keys
         .zip(body.into_iter().flat_map(Body::chunks))
         .map(|(key, chunk)| (key, Change::Put(vec![(BODY, binary(chunk))])));
-    pins.chain(chunks).map(|(key, change)| Write { address: key.address(), change, tests: Vec::new() }).collect()
+    pins.chain(chunks).map(|(key, change)| Write { address: key.address(), change, conditions: Vec::new() }).collect()
 }

@@ -35,8 +35,8 @@ pub(crate) fn notices(targets: &[ReferenceTarget]) -> Plan {
     for required in targets {
         let Target { subject, version } = &required.target;
         let same = Condition::Is(CREATED_AT_REVISION, number(required.created_at_revision));
-        let tests = [Some(same), required.must_be_live.then_some(Condition::Unset(DELETED))];
-        let guards = tests.into_iter().flatten().map(|test| Guard::new(GuardName::TargetLive, test)).collect();
+        let conditions = [Some(same), required.must_be_live.then_some(Condition::Unset(DELETED))];
+        let guards = conditions.into_iter().flatten().map(|test| Guard::new(GuardName::TargetLive, test)).collect();
         plan.push(Key::Version(subject.clone(), *version), Change::Update(vec![Edit::Add(REFS_REVISION, 1)]), guards);
         heads.insert(subject, required.deleted_through);
     }

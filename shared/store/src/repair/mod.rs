@@ -120,7 +120,7 @@ fn difference(before: &Items, after: &Items) -> Vec<Write> {
     let write = |(pk, sk): &(String, String), change| Write {
         address: PrimaryKey { pk: pk.clone(), sk: sk.clone() },
         change,
-        tests: Vec::new(),
+        conditions: Vec::new(),
     };
     let mut changed: Vec<_> = after.iter().filter(|(at, item)| before.get(at) != Some(item)).collect();
     // A later write may remove the last trace of a lost version.

@@ -80,7 +80,7 @@ impl TableRepair {
     }
 
     pub(super) fn apply(&mut self, key: &Key, change: Change) -> Result<(), StoreError> {
-        match (Write { address: key.address(), change, tests: Vec::new() }).applied_to(self.get(key).as_ref())? {
+        match (Write { address: key.address(), change, conditions: Vec::new() }).applied_to(self.get(key).as_ref())? {
             Some(item) => *self.need(key) = item,
             None => self.remove(key),
         }

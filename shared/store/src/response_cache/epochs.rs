@@ -72,8 +72,11 @@ impl Store {
 
     pub(crate) fn new_epochs(&self, shards: impl IntoIterator<Item = u8>) -> Vec<Write> {
         let change = Change::Put(vec![(VALUE, binary(self.runtime().token().to_be_bytes()))]);
-        let write =
-            |shard| Write { address: Key::ResponseEpoch(shard).address(), change: change.clone(), tests: Vec::new() };
+        let write = |shard| Write {
+            address: Key::ResponseEpoch(shard).address(),
+            change: change.clone(),
+            conditions: Vec::new(),
+        };
         shards.into_iter().map(write).collect()
     }
 }

@@ -47,7 +47,7 @@ pub enum CacheRule {
 pub(crate) struct CacheValidator {
     /// How old the last confirmation of a response may be; zero if each request needs its own.
     staleness: Duration,
-    dropped: Option<CacheRule>,
+    disabled_rule: Option<CacheRule>,
     epochs: Mutex<ObservedEpochs>,
     /// The revision of each head, and since when it is known, in milliseconds.
     heads: ByteCache<Subject, (u64, u64)>,
@@ -56,16 +56,17 @@ pub(crate) struct CacheValidator {
 
 impl CacheValidator {
     fn obeys(&self, rule: CacheRule) -> bool {
-        self.dropped != Some(rule)
+        self.disabled_rule != Some(rule)
     }
 }
 
 impl Store {
     /// The same table for a process that caches responses. `dropped` is only for tests that show the purpose of a rule.
     #[must_use]
-    pub fn with_response_cache(mut self, staleness: Duration, dropped: Option<CacheRule>) -> Self {
+    pub fn with_response_cache(mut self, staleness: Duration, disabled_rule: Option<CacheRule>) -> Self {
         let (epochs, queue) = Default::default();
-        let cache_validator = CacheValidator { staleness, dropped, epochs, heads: ByteCache::new(HEADS_BYTES), queue };
+        let cache_validator =
+            CacheValidator { staleness, disabled_rule, epochs, heads: ByteCache::new(HEADS_BYTES), queue };
         Arc::make_mut(&mut self.shared).cache_validator = Some(Arc::new(cache_validator));
         self
     }

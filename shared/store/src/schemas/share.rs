@@ -52,27 +52,27 @@ impl ShareChange {
     /// With `closes`, the share is closed if it stays.
     pub(crate) fn write(&self, plan: &mut Plan, key: Key, closes: bool) {
         let mut edits = Vec::from_iter(closes.then_some(Edit::Set(CLOSED, Value::Flag(true))));
-        let mut tests = Vec::new();
+        let mut conditions = Vec::new();
         let change = match (self.before, self.after) {
             (Some(before), after) if self.is_used => {
-                tests.push(Condition::Is(ID, number(before.id.get())));
-                tests.extend((!before.closed).then_some(Condition::Unset(CLOSED)));
+                conditions.push(Condition::Is(ID, number(before.id.get())));
+                conditions.extend((!before.closed).then_some(Condition::Unset(CLOSED)));
                 if let Some(after) = after {
-                    tests.push(Condition::Above(USES, before.uses.saturating_sub(after.uses)));
+                    conditions.push(Condition::Above(USES, before.uses.saturating_sub(after.uses)));
                     edits.push(Edit::Add(USES, after.uses.wrapping_sub(before.uses).cast_signed()));
                     Change::Update(edits)
                 } else {
-                    tests.push(Condition::Counts(USES, before.uses));
+                    conditions.push(Condition::Counts(USES, before.uses));
                     Change::Delete
                 }
             }
             (None, Some(new)) => {
-                tests.push(Condition::Absent);
+                conditions.push(Condition::Absent);
                 Change::Put(vec![(ID, number(new.id.get())), (USES, number(new.uses))])
             }
             _ if closes => Change::Update(edits),
             _ => return,
         };
-        plan.push(key, change, tests.into_iter().map(|test| Guard::new(GuardName::ShareSeen, test)).collect());
+        plan.push(key, change, conditions.into_iter().map(|test| Guard::new(GuardName::ShareSeen, test)).collect());
     }
 }

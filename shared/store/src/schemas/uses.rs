@@ -244,8 +244,8 @@ impl IdUses {
     /// The item is as it was read. An id that was deleted and imported again has other chunks.
     fn exactly(&self) -> Vec<Guard> {
         let chunks = self.chunks.map(|chunks| Condition::Is(INTENT, chunks.intent.value()));
-        let tests = chunks.into_iter().chain([Condition::Counts(USES, self.before)]);
-        tests.map(|test| Guard::new(GuardName::FingerprintUses, test)).collect()
+        let conditions = chunks.into_iter().chain([Condition::Counts(USES, self.before)]);
+        conditions.map(|test| Guard::new(GuardName::FingerprintUses, test)).collect()
     }
 }
 

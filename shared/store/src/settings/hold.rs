@@ -22,8 +22,11 @@ impl Store {
         let until = self.runtime().now_millis().saturating_add(HOLD_MILLIS);
         let ask = |copy| async move {
             let change = Change::Update(vec![Edit::Set(HELD_UNTIL, number(until))]);
-            let write =
-                Arc::new(Write { address: Key::Settings(scope.clone(), copy).address(), change, tests: Vec::new() });
+            let write = Arc::new(Write {
+                address: Key::Settings(scope.clone(), copy).address(),
+                change,
+                conditions: Vec::new(),
+            });
             self.shared.table.update(&write).await
         };
         // A copy that is busy now is asked after the next conflict. Any other fault also meets the next send, which reports it.

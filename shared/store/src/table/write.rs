@@ -21,7 +21,7 @@ pub enum TransactionOutcome {
     Conflict,
 }
 
-/// A change of one item, under tests that must all hold.
+/// A change of one item, under conditions that must all hold.
 #[derive(Clone, Debug)]
 pub struct Write {
     /// Which item.
@@ -29,7 +29,7 @@ pub struct Write {
     /// How it changes.
     pub change: Change,
     /// What must hold of it before.
-    pub tests: Vec<Condition>,
+    pub conditions: Vec<Condition>,
 }
 
 /// How an item changes.
@@ -56,7 +56,7 @@ pub enum Edit {
     Remove(&'static str),
 }
 
-/// The test of a condition.
+/// What must hold of an item for a write to happen.
 #[derive(Clone, Debug)]
 pub enum Condition {
     /// The item does not exist.

@@ -89,7 +89,7 @@ pub struct Overwritten {
 pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::Register);
     if new.overwritten.is_some() {
-        plan.raise = EpochUpdate::Subjects;
+        plan.epoch_update = EpochUpdate::Subjects;
     }
     write_head(&mut plan, new);
     let in_share = count_uses(&mut plan, new)?;

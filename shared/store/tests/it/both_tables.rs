@@ -116,8 +116,8 @@ fn write(random: &mut Rng, address: PrimaryKey, kinds: u8) -> Write {
         3 => Change::Check,
         _ => Change::Delete,
     };
-    let tests = (0..random.choice([0, 0, 0, 1, 1, 2]).unwrap()).map(|_| test(random)).collect();
-    Write { address, change, tests }
+    let conditions = (0..random.choice([0, 0, 0, 1, 1, 2]).unwrap()).map(|_| test(random)).collect();
+    Write { address, change, conditions }
 }
 
 fn value(random: &mut Rng) -> Value<'static> {
@@ -179,7 +179,7 @@ async fn a_page_ends_near_a_megabyte() {
     for table in tables("pages").await {
         for number in 10..35 {
             let address = PrimaryKey { pk: "p".into(), sk: number.to_string() };
-            let write = Write { address, change: Change::Put(vec![("bd", bytes(100_000))]), tests: vec![] };
+            let write = Write { address, change: Change::Put(vec![("bd", bytes(100_000))]), conditions: vec![] };
             table.update(&Arc::new(write)).await.unwrap();
         }
         for backward in [false, true] {

@@ -140,7 +140,7 @@ impl Partitions {
             self.counts.conflict(&write.address);
             return Some(Refusal::Conflict);
         }
-        write.tests.iter().any(|test| !test.holds(before)).then_some(Refusal::Condition)
+        write.conditions.iter().any(|test| !test.holds(before)).then_some(Refusal::Condition)
     }
 }
 

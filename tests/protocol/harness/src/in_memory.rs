@@ -80,7 +80,7 @@ impl InMemory {
     pub async fn put_item(&self, pk: &str, item: &Item) -> bool {
         let attributes = item.attributes().map(|(name, value)| (lasting(name), owned(value)));
         let address = PrimaryKey { pk: pk.to_owned(), sk: item.sort_key().to_owned() };
-        let write = Write { address, change: Change::Put(attributes.collect()), tests: Vec::new() };
+        let write = Write { address, change: Change::Put(attributes.collect()), conditions: Vec::new() };
         self.table().update(&Arc::new(write)).await.is_ok()
     }
 }

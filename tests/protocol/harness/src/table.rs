@@ -47,20 +47,20 @@ impl TestTable {
 /// [`TestTable`].
 #[macro_export]
 macro_rules! over_every_table {
-    ($($tests:tt)*) => {
-        $crate::over_table!(embedded, Embedded: $($tests)*);
-        $crate::over_table!(dynamodb, DynamoDb: $($tests)*);
+    ($($conditions:tt)*) => {
+        $crate::over_table!(embedded, Embedded: $($conditions)*);
+        $crate::over_table!(dynamodb, DynamoDb: $($conditions)*);
     };
 }
 
 /// The same for one kind of table, in a module of the given name.
 #[macro_export]
 macro_rules! over_table {
-    ($module:ident, DynamoDb: $($tests:tt)*) => {
-        $crate::dynamodb_tests!($module: $($tests)*);
+    ($module:ident, DynamoDb: $($conditions:tt)*) => {
+        $crate::dynamodb_tests!($module: $($conditions)*);
     };
-    ($($tests:tt)*) => {
-        $crate::table_tests!($($tests)*);
+    ($($conditions:tt)*) => {
+        $crate::table_tests!($($conditions)*);
     };
 }
 
@@ -68,8 +68,8 @@ macro_rules! over_table {
 #[doc(hidden)]
 #[macro_export]
 macro_rules! dynamodb_tests {
-    ($module:ident: $($tests:tt)*) => {
-        $crate::table_tests!($module, DynamoDb: $($tests)*);
+    ($module:ident: $($conditions:tt)*) => {
+        $crate::table_tests!($module, DynamoDb: $($conditions)*);
     };
 }
 

@@ -43,7 +43,8 @@ registrar_harness::over_every_table!(a_sound_table_has_no_violation_and_only_a_r
 async fn the_loss_of_an_item_is_a_violation() {
     let (at, mut unnoticed) = (upgraded(TestTable::Embedded).await, Vec::new());
     for ((pk, sk), item) in at.audit.items().await {
-        let write = Write { address: PrimaryKey { pk: pk.clone(), sk }, change: Change::Delete, tests: Vec::new() };
+        let write =
+            Write { address: PrimaryKey { pk: pk.clone(), sk }, change: Change::Delete, conditions: Vec::new() };
         at.table().commit(&Arc::new(Transaction { writes: vec![write], token: 0 })).await.unwrap();
         if verify(&at).await.violations.is_empty() {
             unnoticed.push(format!("{pk} {:.2}", item.sort_key()));

@@ -39,7 +39,7 @@ async fn the_verification_finds_a_lost_item_and_a_swapped_content(table: TestTab
     assert_eq!(items.len(), 3);
     for (token, ((pk, sk), item)) in (1..).zip(&items) {
         let address = PrimaryKey { pk: pk.clone(), sk: sk.clone() };
-        let writes = vec![Write { address, change: Change::Delete, tests: Vec::new() }];
+        let writes = vec![Write { address, change: Change::Delete, conditions: Vec::new() }];
         at.table().commit(&Arc::new(Transaction { writes, token })).await.unwrap();
         assert_ne!(violations().await, [""; 0], "without {sk}");
         assert!(at.put_item(pk, item).await);
@@ -98,7 +98,8 @@ async fn the_list_of_all_drafts_is_the_union_of_the_subjects_lists(table: TestTa
 async fn a_wrong_index_invents_no_draft_and_is_found_and_mended(table: TestTable) {
     let at = table.registry(instant_runtime(1)).await;
     let draft = at.registry.create_draft(&subject("missing"), request(record(0))).await.unwrap();
-    let write = |name, change| Write { address: Key::drafted(&subject(name)).address(), change, tests: Vec::new() };
+    let write =
+        |name, change| Write { address: Key::drafted(&subject(name)).address(), change, conditions: Vec::new() };
     let writes =
         vec![write("missing", Change::Delete), write("stale", Change::Put(vec![("sj", Value::Text("stale".into()))]))];
     at.table().commit(&Arc::new(Transaction { writes, token: 1 })).await.unwrap();

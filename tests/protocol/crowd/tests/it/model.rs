@@ -31,7 +31,7 @@ fn address(pk: &str) -> PrimaryKey {
 }
 
 fn check(pk: &str) -> Write {
-    Write { address: address(pk), change: Change::Check, tests: Vec::new() }
+    Write { address: address(pk), change: Change::Check, conditions: Vec::new() }
 }
 
 fn add(pk: &str) -> Write {
@@ -63,7 +63,7 @@ async fn a_call_takes_5_to_20_ms() {
         match number % 3 {
             0 => drop(get(table.clone(), "A").await),
             1 => drop(commit(&table, [add("A")]).await),
-            _ => drop(commit(&table, [Write { tests: vec![Condition::Absent], ..check("A") }]).await),
+            _ => drop(commit(&table, [Write { conditions: vec![Condition::Absent], ..check("A") }]).await),
         }
         times.insert(began.elapsed().as_millis());
     }
@@ -85,7 +85,7 @@ async fn a_check_cancels_transactions_on_its_item_and_they_are_charged() {
 
 #[tokio::test(start_paused = true)]
 async fn a_failed_condition_counts_before_a_conflict() {
-    let (table, failing) = (table(), Write { tests: vec![Condition::Counts("n", 7)], ..add("B") });
+    let (table, failing) = (table(), Write { conditions: vec![Condition::Counts("n", 7)], ..add("B") });
     let outcomes = join!(commit(&table, [add("A")]), commit(&table, [add("A"), failing]));
     assert_eq!(outcomes, (Ok(Committed), Ok(Conflict)));
 }

@@ -13,7 +13,7 @@ use registrar_store::{Key, StoreError};
 
 fn one_more() -> Write {
     let address = Key::Counter(ContextName::default_context(), SchemaId::FIRST).address();
-    Write { address, change: Change::Update(vec![Edit::Add("n", 1)]), tests: Vec::new() }
+    Write { address, change: Change::Update(vec![Edit::Add("n", 1)]), conditions: Vec::new() }
 }
 
 /// One attempt, without the retries of the store.
