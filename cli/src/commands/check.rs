@@ -147,7 +147,7 @@ impl Check {
         let search = sources.search(source.path(), &[])?;
         let subject = &search.project.in_context(subject);
         let (new, mut report) = if let SchemaSource::Path(path) = source {
-            let submission = Submission::new(&client, &search, (subject, path), references, review.reporter).await?;
+            let submission = Submission::new(&client, &search, subject, path, references, review.reporter).await?;
             (submission.linked().await?, submission.check(review).await?)
         } else {
             let new = GivenReference::link(&client, subject, references, sources.load_one(source).await?).await?;

@@ -100,7 +100,7 @@ impl Diff {
         if version.unwrap_or_default() != VersionName::Latest {
             return Ok(None);
         }
-        let submission = Submission::new(&client, search, (&subject.to_string(), path), &[], &Silent).await?;
+        let submission = Submission::new(&client, search, &subject.to_string(), path, &[], &Silent).await?;
         Ok(Some(submission.status().await?))
     }
 

@@ -37,7 +37,7 @@ impl SchemaFile {
         let subject = project.in_context(&subject.to_string());
         let search = FileSearch { language: self.language, include: self.include, project };
         let mut schema =
-            Submission::new(client, &search, (&subject, &self.file), &self.references, &Terminal::Normal).await?;
+            Submission::new(client, &search, &subject, &self.file, &self.references, &Terminal::Normal).await?;
         Ok((subject, schema.request().await?, schema))
     }
 }

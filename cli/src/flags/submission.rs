@@ -47,7 +47,7 @@ impl Submission {
         let client = self.sources.server.open().await?;
         let subject = search.project.in_context(&subject.to_string());
         let mut schema =
-            push::Submission::new(&client, &search, (&subject, &file), &self.references, &Terminal::Normal).await?;
+            push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
         let answer = match send(&mut schema, self.normalize).await {
             Ok(answer) => answer,
             Err(error) if hints::is_incompatible(&error) => {

@@ -194,7 +194,7 @@ impl ExampleSearch {
         SEARCH_STEPS.saturating_sub(self.spent.load(Ordering::Relaxed))
     }
 
-    fn find(&self, (reader, writer): (&Version, &Version), cause: &Cause) -> Option<Example> {
+    fn find(&self, reader: &Version, writer: &Version, cause: &Cause) -> Option<Example> {
         let mut budget = Budget::new(self.left().min(MAX_STEPS_OF_ONE));
         budget.spend(MIN_STEPS_OF_ONE).ok()?;
         let codecs = writer.codec(&mut budget).zip(reader.codec(&mut budget));
@@ -206,14 +206,15 @@ impl ExampleSearch {
     fn example_of(
         &self,
         Explanation { cause, direction, .. }: &Explanation,
-        sides: (&Version, &Version),
+        reader: &Version,
+        writer: &Version,
     ) -> Option<Example> {
         if cause.site.reference.is_none() {
-            return self.find(sides, cause);
+            return self.find(reader, writer, cause);
         }
         // A cause is printed with the file that has it, so the files that import it must leave steps for that.
-        let find = || if self.left() > SEARCH_STEPS / 2 { self.find(sides, cause) } else { None };
-        if sides.0.schema.schema_type() != SchemaType::Protobuf {
+        let find = || if self.left() > SEARCH_STEPS / 2 { self.find(reader, writer, cause) } else { None };
+        if reader.schema.schema_type() != SchemaType::Protobuf {
             return find();
         }
         let mut known = self.of_imports.lock().unwrap_or_else(PoisonError::into_inner);
@@ -223,14 +224,16 @@ impl ExampleSearch {
     /// Looks for an example of each of the explanations of one comparison.
     pub fn illustrate(&self, new: &Version, old: &Version, explanations: &mut [Explanation]) {
         for one in &mut *explanations {
-            one.example = self.example_of(one, one.direction.arrange(new, old));
+            let (reader, writer) = one.direction.arrange(new, old);
+            one.example = self.example_of(one, reader, writer);
         }
         // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim that message.
         if let [only] = explanations
             && only.example.is_none()
             && new.schema.schema_type() == SchemaType::Json
         {
-            only.example = self.find(only.direction.arrange(new, old), &Cause::default());
+            let (reader, writer) = only.direction.arrange(new, old);
+            only.example = self.find(reader, writer, &Cause::default());
         }
     }
 }

@@ -89,7 +89,10 @@ impl<'a> Checker<'a, '_> {
                     Value::Object(members) => self.holds_for_object(keyword, argument, keywords, value, members)?,
                     Value::Array(items) => self.holds_for_array(keyword, argument, keywords, items)?,
                     Value::String(text) => self.holds_for_text(keyword, argument, text)?,
-                    _ => value.as_f64().zip(argument.as_f64()).is_none_or(|pair| holds_for_number(keyword, pair)),
+                    _ => value
+                        .as_f64()
+                        .zip(argument.as_f64())
+                        .is_none_or(|(number, limit)| holds_for_number(keyword, number, limit)),
                 };
             if holds { Ok(()) } else { Err(ValidationStop::Misfit(keyword, argument, Vec::new())) }
         });
@@ -334,7 +337,7 @@ fn has_type(value: &Value, name: &Value) -> bool {
     }
 }
 
-fn holds_for_number(keyword: &str, (number, argument): (f64, f64)) -> bool {
+fn holds_for_number(keyword: &str, number: f64, argument: f64) -> bool {
     match keyword {
         "minimum" => number >= argument,
         "maximum" => number <= argument,

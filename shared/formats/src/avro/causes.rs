@@ -44,7 +44,8 @@ struct CauseFinder<'a> {
 }
 
 pub(super) fn of(
-    (reader, writer): (Side<'_>, Side<'_>),
+    reader: Side<'_>,
+    writer: Side<'_>,
     direction: Direction,
     old_names: &OldNames,
     budget: &mut Budget,

@@ -161,7 +161,8 @@ impl AvroSchema {
         old_names: &super::causes::OldNames,
         budget: &mut Budget,
     ) -> Result<Vec<Cause>, Exceeded> {
-        super::causes::of(direction.arrange(self.side(), old.side()), direction, old_names, budget)
+        let (reader, writer) = direction.arrange(self.side(), old.side());
+        super::causes::of(reader, writer, direction, old_names, budget)
     }
 
     /// The length of all full names.

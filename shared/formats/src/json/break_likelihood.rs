@@ -17,7 +17,7 @@ impl BreakLikelihood {
     }
 
     /// Judges the reader's and the writer's value of a keyword, which differ.
-    pub(super) fn of_keyword(keyword: &str, (reader, writer): (Option<Value<'_>>, Option<Value<'_>>)) -> Self {
+    pub(super) fn of_keyword(keyword: &str, reader: Option<Value<'_>>, writer: Option<Value<'_>>) -> Self {
         let Some(reader) = reader else { return Self::Harmless };
         let number = |value: Value<'_>| value.as_number()?.parse::<f64>().ok();
         let bounds = number(reader).zip(writer.and_then(number));

@@ -183,7 +183,8 @@ impl<'a> Place<'a> {
             (Some(old), None) => format!("loses \"{keyword}\": {}", brief(&old)),
             (None, new) => format!("gains \"{keyword}\": {}", brief(&new?)),
         };
-        let suspicion = BreakLikelihood::of_keyword(keyword, self.direction.arrange(self.new.value, self.old.value));
+        let (reader, writer) = self.direction.arrange(self.new.value, self.old.value);
+        let suspicion = BreakLikelihood::of_keyword(keyword, reader, writer);
         Some(Change { place: self, keyword, clause, edit: None, removed: None, suspicion })
     }
 
@@ -343,8 +344,10 @@ fn steps<'p>(path: &'p str, slashed: &HashSet<&str>) -> Vec<&'p str> {
 }
 
 pub(crate) fn of(
-    new: (&str, &[NamedText]),
-    old: (&str, &[NamedText]),
+    new_text: &str,
+    new_references: &[NamedText],
+    old_text: &str,
+    old_references: &[NamedText],
     direction: Direction,
     differences: &[Difference],
     budget: &mut Budget,
@@ -352,8 +355,8 @@ pub(crate) fn of(
     if differences.is_empty() {
         return Vec::new();
     }
-    let new = documents(new);
-    let old = documents(old);
+    let new = documents(new_text, new_references);
+    let old = documents(old_text, old_references);
     let slashed = slashed_names(new.iter().chain(&old).map(|document| document.json.root()).collect());
     let top = Place { new: Node::root(&new, 0), old: Node::root(&old, 0), route: Vec::new(), direction };
     let explained = |difference: &Difference| {

@@ -39,7 +39,7 @@ struct GraphBuilder<'a> {
 }
 
 pub(crate) fn build(text: &str, references: &[NamedText]) -> Result<FieldGraph, SchemaError> {
-    let documents = documents((text, references));
+    let documents = documents(text, references);
     let top = Property { node: Node::root(&documents, 0), parent: None, name: "$", ancestors: Vec::new() };
     let mut builder = GraphBuilder { unread: vec![top], ..GraphBuilder::default() };
     while let Some(property) = builder.unread.pop() {

@@ -24,7 +24,7 @@ struct Labels {
 }
 
 /// Returns the schema itself first.
-pub(super) fn documents<'a>((own, references): (&str, &'a [NamedText])) -> Vec<Document<'a>> {
+pub(super) fn documents<'a>(own: &str, references: &'a [NamedText]) -> Vec<Document<'a>> {
     let texts = std::iter::once((None, own)).chain(references.iter().map(|one| (Some(&*one.name), &*one.text)));
     texts
         .map_while(|(name, source)| Some(Document { name, json: text::read(source).ok()?, labels: OnceCell::new() }))

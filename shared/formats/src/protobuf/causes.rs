@@ -92,7 +92,8 @@ fn dotted_path(difference: &Difference) -> String {
 }
 
 pub(super) fn of(
-    (new, old): (&Files<'_>, &Files<'_>),
+    new: &Files<'_>,
+    old: &Files<'_>,
     direction: Direction,
     differences: &[Difference],
     memo: &mut OutlineCache,

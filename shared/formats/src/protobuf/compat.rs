@@ -73,7 +73,7 @@ pub(super) fn compare<'a>(
     report: Report,
     budget: &mut Budget,
 ) -> Result<Vec<Difference>, Exceeded> {
-    let mut comparison = Comparison::new((old, new), rules, report, MessageVisits::EachField, *budget);
+    let mut comparison = Comparison::new(old, new, rules, report, MessageVisits::EachField, *budget);
     comparison.files();
     *budget = comparison.budget;
     match comparison.gave_up {
@@ -81,7 +81,7 @@ pub(super) fn compare<'a>(
         Some(GaveUp::Exceeded(what)) => return Err(what),
         Some(GaveUp::TooFar) => {}
     }
-    let mut comparison = Comparison::new((old, new), rules, report, MessageVisits::EachPair, *budget);
+    let mut comparison = Comparison::new(old, new, rules, report, MessageVisits::EachPair, *budget);
     comparison.files();
     comparison.queued();
     *budget = comparison.budget;
@@ -93,12 +93,13 @@ pub(super) fn compare<'a>(
 
 /// Compares a pair of messages, or else the files. Returns their own incompatibilities, and the pairs that their fields refer to.
 pub(super) fn compare_one<'a>(
-    sides: (&Side<'a>, &Side<'a>),
+    old: &Side<'a>,
+    new: &Side<'a>,
     pair: Option<&MessagePair<'a>>,
     rules: Rules,
     budget: &mut Budget,
 ) -> Result<(Vec<Difference>, VecDeque<MessagePair<'a>>), Exceeded> {
-    let mut comparison = Comparison::new(sides, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
+    let mut comparison = Comparison::new(old, new, rules, Report::Incompatible, MessageVisits::EachPair, *budget);
     match pair {
         Some(pair) => comparison.pair(pair),
         None => comparison.files(),
@@ -160,7 +161,8 @@ struct Comparison<'c, 'a> {
 
 impl<'c, 'a> Comparison<'c, 'a> {
     fn new(
-        (old, new): (&'c Side<'a>, &'c Side<'a>),
+        old: &'c Side<'a>,
+        new: &'c Side<'a>,
         rules: Rules,
         report: Report,
         visits: MessageVisits,

@@ -8,7 +8,8 @@ use crate::{Budget, Difference, Exceeded};
 
 pub(super) struct MemoizedComparison<'c, 'a> {
     /// The old and the new schema.
-    pub(super) sides: (&'c Side<'a>, &'c Side<'a>),
+    pub(super) old: &'c Side<'a>,
+    pub(super) new: &'c Side<'a>,
     /// The numbers that the pool has for the imports of each, and last for its own file.
     pub(super) identities: [&'c [usize]; 2],
     pub(super) rules: Rules,
@@ -21,7 +22,7 @@ impl MemoizedComparison<'_, '_> {
         let mut top = PairResult::default();
         let mut waiting = vec![None::<(usize, MessagePair<'_>)>];
         while let Some(next) = waiting.pop() {
-            let found = compare_one(self.sides, next.as_ref().map(|(_, pair)| pair), self.rules, budget);
+            let found = compare_one(self.old, self.new, next.as_ref().map(|(_, pair)| pair), self.rules, budget);
             // The pairs that are still waiting would count as compatible.
             let (differences, inner) = found.inspect_err(|_| *memo = PairMemo::default())?;
             let mut uses = Vec::new();

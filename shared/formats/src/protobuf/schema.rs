@@ -100,7 +100,7 @@ impl ProtobufSchema {
         Self { inner: Arc::new(Inner::new(file, String::new(), [].into())), targets: Arc::default() }
     }
 
-    /// Returns a function that lists the constants of an enum by its full name, as `A=0 B=1`.
+    /// Returns a function that lists the names and numbers of an enum's constants, given its full name.
     pub(crate) fn constants(&self) -> impl Fn(&str) -> Option<Vec<(String, i32)>> {
         let linker = self.linker();
         move |name| {
@@ -111,15 +111,15 @@ impl ProtobufSchema {
 
     /// Compares a client's schema with a file, and each import with that of the file. Built-in files differ by the client's release.
     pub(crate) fn likeness(&self, file: &Self) -> Likeness {
-        let linkers = (&self.linker(), &file.linker());
-        let mut least = spelling::likeness(&self.inner.file, &file.inner.file, linkers);
+        let (sent_linker, linker) = (self.linker(), file.linker());
+        let mut least = spelling::likeness(&self.inner.file, &file.inner.file, &sent_linker, &linker);
         for import in file.inner.references.iter().filter(|import| built_in::index_of(&import.name).is_none()) {
             if least == Likeness::Different {
                 break;
             }
             least = least.min(
                 self.import(&import.name)
-                    .map_or(Likeness::Different, |sent| spelling::likeness(sent, &import.file, linkers)),
+                    .map_or(Likeness::Different, |sent| spelling::likeness(sent, &import.file, &sent_linker, &linker)),
             );
         }
         least
@@ -135,7 +135,7 @@ impl ProtobufSchema {
     }
 
     /// Returns the file and those imports that `other` lacks. Without a common pool, only the texts of the references tell which.
-    fn changed_files(&self, other: &Self, (texts, others): (&[NamedText], &[NamedText])) -> causes::Files<'_> {
+    fn changed_files(&self, other: &Self, texts: &[NamedText], others: &[NamedText]) -> causes::Files<'_> {
         let theirs: HashSet<_> = other.inner.references.iter().map(|import| import.file.address()).collect();
         let is_changed = |import: &&Import| match self.pool_with(other) {
             Some(_) => !theirs.contains(&import.file.address()),
@@ -149,17 +149,19 @@ impl ProtobufSchema {
     pub(crate) fn causes(
         &self,
         old: &Self,
-        texts: (&[NamedText], &[NamedText]),
+        texts: &[NamedText],
+        old_texts: &[NamedText],
         direction: Direction,
         differences: &[Difference],
     ) -> Vec<Cause> {
         if differences.is_empty() {
             return Vec::new();
         }
-        let files = (&self.changed_files(old, texts), &old.changed_files(self, (texts.1, texts.0)));
+        let files = self.changed_files(old, texts, old_texts);
+        let old_files = old.changed_files(self, old_texts, texts);
         match self.pool_with(old) {
-            Some(pool) => causes::of(files, direction, differences, &mut pool.lock().outlines),
-            None => causes::of(files, direction, differences, &mut causes::OutlineCache::default()),
+            Some(pool) => causes::of(&files, &old_files, direction, differences, &mut pool.lock().outlines),
+            None => causes::of(&files, &old_files, direction, differences, &mut causes::OutlineCache::default()),
         }
     }
 
@@ -420,15 +422,21 @@ impl ProtobufSchema {
             let applied = schema.with_features_applied(Purpose::Comparison);
             if has_edition { applied.with_groups_expanded() } else { applied }
         });
-        let sides = (&old.side(), &new.side());
+        let (old_side, new_side) = (old.side(), new.side());
         if report == Report::Incompatible
             && let Some(pool) = self.pool_with(writer)
             && let Some(identities) = writer.identities().zip(self.identities())
         {
-            return MemoizedComparison { sides, identities: identities.into(), rules, has_edition }
-                .compare(&mut pool.lock().pairs, budget);
+            return MemoizedComparison {
+                old: &old_side,
+                new: &new_side,
+                identities: identities.into(),
+                rules,
+                has_edition,
+            }
+            .compare(&mut pool.lock().pairs, budget);
         }
-        compat::compare(sides.0, sides.1, rules, report, budget)
+        compat::compare(&old_side, &new_side, rules, report, budget)
     }
 
     fn side(&self) -> compat::Side<'_> {

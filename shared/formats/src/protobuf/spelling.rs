@@ -6,7 +6,7 @@ use super::{from_descriptor, normalize, text, to_descriptor};
 use crate::likeness::Likeness;
 use base64::Engine as _;
 
-pub(super) fn likeness(sent: &File, file: &File, (sent_linker, linker): (&Linker<'_>, &Linker<'_>)) -> Likeness {
+pub(super) fn likeness(sent: &File, file: &File, sent_linker: &Linker<'_>, linker: &Linker<'_>) -> Likeness {
     if std::ptr::eq(sent, file) {
         return Likeness::Same;
     }

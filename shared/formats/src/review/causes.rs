@@ -56,10 +56,10 @@ impl PairAnalysis<'_> {
         let Self { new, old, direction, .. } = self;
         let mut all = match (new.0, old.0) {
             (Schema::Json(after), Schema::Json(before)) => {
-                json::causes::of((after.text(), new.1), (before.text(), old.1), direction, differences, budget)
+                json::causes::of(after.text(), new.1, before.text(), old.1, direction, differences, budget)
             }
             (Schema::Protobuf(after), Schema::Protobuf(before)) => {
-                after.causes(before, (new.1, old.1), direction, differences)
+                after.causes(before, new.1, old.1, direction, differences)
             }
             _ => Vec::new(),
         };

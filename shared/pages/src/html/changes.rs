@@ -52,7 +52,7 @@ pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstC
                 page,
                 "Changes by field",
                 ["Field", "Change", "Before", "After"],
-                (*count, changes.iter().map(row)),
+                *count, changes.iter().map(row),
                 "The command registrar diff lists all changes.",
             )
         }) }

@@ -107,7 +107,8 @@ pub(crate) fn long_table<const N: usize>(
     page: &Page<'_>,
     label: &str,
     headings: [&str; N],
-    (count, rows): (usize, impl IntoIterator<Item = [Markup; N]>),
+    count: usize,
+    rows: impl IntoIterator<Item = [Markup; N]>,
     instead: &str,
 ) -> Markup {
     let rows = TruncatedList::of(page, count, rows.into_iter().map(|cells| row(&headings, cells)));

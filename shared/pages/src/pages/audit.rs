@@ -59,7 +59,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                         page,
                         "Events",
                         ["Time", "Who", "What", "Where", "Detail"],
-                        (groups.len(), groups.iter().map(|events| row(page, events))),
+                        groups.len(), groups.iter().map(|events| row(page, events)),
                         "Follow the time in the last row to see the other events.",
                     )
                 })

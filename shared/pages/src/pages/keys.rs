@@ -30,7 +30,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         page,
         "Keys",
         headings,
-        (items.len(), items.iter().map(row)),
+        items.len(),
+        items.iter().map(row),
         "The command registrar keys list shows all.",
     );
     let content = html! {

@@ -108,7 +108,7 @@ async fn by_guid(page: &Page<'_>, guid: Guid) -> Result<Markup, PageError> {
     };
     Ok(html! {
         h2 { "Ids of this guid" }
-        (long_table(page, "Ids of this guid", ["Context", "Schema"], (ids.len(), ids.iter().filter_map(row)), "Use the API for the full list."))
+        (long_table(page, "Ids of this guid", ["Context", "Schema"], ids.len(), ids.iter().filter_map(row), "Use the API for the full list."))
         (text(page, &content).await)
     })
 }

@@ -53,7 +53,7 @@ pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup
                     page,
                     "References",
                     ["Name", "Target", "Used by"],
-                    (targets.len(), targets.iter().map(|one| target_row(page, one, &targets))),
+                    targets.len(), targets.iter().map(|one| target_row(page, one, &targets)),
                     "The API has the references of each version.",
                 )
             })

@@ -199,7 +199,8 @@ async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
         page,
         "Content rules",
         ["Name", "Level", "Rule"],
-        (rules.len(), rules.iter().map(row)),
+        rules.len(),
+        rules.iter().map(row),
         "Use the API for the full list.",
     ))
 }

@@ -22,7 +22,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     }
     let webhooks: Vec<Webhook> = page.api.fetch(calls::webhooks()).await?;
     let headings = ["Webhook", "State", "Lag", "Last success", "Last failure", "Dead letters"];
-    let rows = (webhooks.len(), webhooks.iter().map(|webhook| row(page, webhook)));
+    let rows = webhooks.iter().map(|webhook| row(page, webhook));
     let next = html! {
         "The operator names their receivers in REGISTRAR_WEBHOOKS, or on AWS in the parameter WebhooksSecret. This lists them:"
     };
@@ -30,7 +30,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         @if webhooks.is_empty() {
             (command::empty("There are no webhooks.", &next, &command::curl(page, &calls::webhooks())))
         } @else {
-            (long_table(page, "Webhooks", headings, rows, "Use the API for the full list."))
+            (long_table(page, "Webhooks", headings, webhooks.len(), rows, "Use the API for the full list."))
         }
     };
     Ok(page.show("Webhooks", &content))
@@ -79,13 +79,13 @@ fn resend_button(page: &Page<'_>, name: &str) -> Markup {
 async fn dead_letters(page: &Page<'_>, name: &str) -> PageResult {
     let list = calls::dead_letters(name).with("limit", ROWS).with_each("cursor", page.fields.given("cursor"));
     let ListPage { items, next } = page.api.list::<DeadLetter>(list).await?;
-    let rows = (items.len(), items.iter().map(|letter| letter_row(page, letter)));
+    let rows = items.iter().map(|letter| letter_row(page, letter));
     let content = html! {
         @if items.is_empty() {
             p.notice { "This webhook has no dead letters." }
         } @else {
             div.actions { (resend_button(page, name)) }
-            (long_table(page, "Dead letters", ["Failed", "What", "Where", "Reason"], rows, "Use the API for the full list."))
+            (long_table(page, "Dead letters", ["Failed", "What", "Where", "Reason"], items.len(), rows, "Use the API for the full list."))
         }
         (cursor_pager(page, page.to_here(PageName::Webhooks).with("name", name), next))
     };

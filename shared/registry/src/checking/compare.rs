@@ -61,7 +61,9 @@ impl ComparisonRules {
         self,
         budget: &mut Budget,
         new: &Schema,
-        (old, version, old_text): (&Schema, Version, &str),
+        old: &Schema,
+        version: Version,
+        old_text: &str,
     ) -> Result<Conflict, Exceeded> {
         let checks_forward = self.level.checks_forward();
         let checks_backward = self.level.checks_backward();

@@ -127,10 +127,9 @@ impl Registry {
             protobuf: self.settings.protobuf_rules,
             advice: self.settings.values.get(&REGISTRAR_COMPATIBILITY_ADVICE),
         };
-        let old = (&old, row.version, content.text.as_str());
         let new = candidate.schema_to_compare()?;
         let mut first = budget.at_most(self.light_steps());
-        if let Ok(conflict) = rules.compare(&mut first, &new, old) {
+        if let Ok(conflict) = rules.compare(&mut first, &new, &old, row.version, &content.text) {
             *budget = budget.after(first);
             if let Some(key) = comparison.filter(|_| conflict.messages.is_empty()) {
                 self.schemas.compatible.insert(key, first.spent(), 0);
@@ -139,6 +138,6 @@ impl Registry {
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(finish(rules.compare(budget, &new, old)?))
+        Ok(finish(rules.compare(budget, &new, &old, row.version, &content.text)?))
     }
 }

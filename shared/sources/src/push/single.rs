@@ -53,7 +53,8 @@ impl<'a> Submission<'a> {
     pub async fn new(
         client: &'a RegistryClient,
         search: &FileSearch,
-        (subject, path): (&str, &Path),
+        subject: &str,
+        path: &Path,
         given: &[GivenReference],
         reporter: &'static dyn Reporter,
     ) -> Result<Self, Error> {
