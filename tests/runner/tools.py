@@ -151,7 +151,9 @@ def rust_client() -> None:
 def semver_checks() -> None:
     """It is not optimized, because that would take longer than the few checks that it makes."""
     folder = TARGET / "semver-checks"
-    once(folder, SEMVER_CHECKS, partial(run, "cargo", "install", "--locked", "--quiet", "--debug", "--config", "profile.dev.debug=false",
+    # Its own debug profile optimizes all dependencies.
+    profile = ["--debug", "--config", "profile.dev.debug=false", "--config", 'profile.dev.package."*".opt-level=0']
+    once(folder, SEMVER_CHECKS, partial(run, "cargo", "install", "--locked", "--quiet", *profile,
                                         "--root", folder, "--target-dir", TARGET / "semver-checks-build", SEMVER_CHECKS))
 
 
