@@ -22,6 +22,7 @@ FOLDER = Path(__file__).parent
 LONGEST_TEXT = 2_000
 # These releases are named by their commits, and later ones by their versions.
 BEFORE_0_3 = ("7d27e7c", "f71c3dc", "5cf9062")
+BEFORE_0_6 = (*BEFORE_0_3, "0.3.0", "0.4.0", "65607f7b", "0.5.0")
 
 
 def unpack(release: str, to: Path) -> Path:

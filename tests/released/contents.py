@@ -123,6 +123,7 @@ SINCE_THE_SECOND_RELEASE: list[Call] = [
 
 EDITION = 'edition = "2023"; package shop; message Edited { repeated int32 sizes = 1 [features.repeated_field_encoding = EXPANDED]; }'
 SINCE_0_3 = [register("edition", {"schemaType": "PROTOBUF", "schema": EDITION})]
+SINCE_0_6: list[Call] = [("POST", "/config/validation/rules", {"preset": "evolution-lint", "subjects": ["payments-*"]})]
 
 ACCESS: list[Call] = [
     ("POST", "/x/keys", {"principal": "ci", "roles": ["developer=orders-*"], "groups": ["shop"], "attributes": {"team": "shop"}}),
