@@ -451,6 +451,7 @@ impl<'a> Pull<'a> {
             fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| at(&target, &error))?;
             fs::write(&target, &pulled.text).map_err(|error| at(&target, &error))?;
         }
+        names::warn_of_case_collisions(&files, self.reporter);
         destination.warn_of_lost_subjects(&files, self.reporter);
         if let Some((path, text)) = rules {
             let partial = path.with_added_extension("part");

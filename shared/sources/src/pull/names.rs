@@ -1,7 +1,8 @@
 //! File names for subjects, which may have any characters.
 
-use super::RequestedSchema;
+use super::{PulledFile, RequestedSchema};
 use crate::tree::is_skipped;
+use registrar_client::Reporter;
 use std::collections::HashMap;
 
 /// Returns a relative path that stays inside its folder, and that `push` does not skip as hidden.
@@ -35,5 +36,17 @@ pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
             other.is_some_and(|other| other.subject != own.subject && (other.file != name || other.text != own.text))
         });
         taken.insert(own.file.to_lowercase(), own.clone());
+    }
+}
+
+/// Imports, and subjects that are named one by one, keep their file names, because other files and scripts rely on them.
+pub(super) fn warn_of_case_collisions(files: &[&PulledFile], reporter: &dyn Reporter) {
+    let mut seen = HashMap::new();
+    for PulledFile { file, .. } in files {
+        if let Some(other) = seen.insert(file.to_lowercase(), file) {
+            reporter.warn(&format!(
+                "{other} and {file} differ only in case, so macOS and Windows usually keep only one; pull them into separate folders"
+            ));
+        }
     }
 }
