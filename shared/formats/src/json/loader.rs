@@ -12,7 +12,7 @@ use super::read::{Fields, Reader};
 use super::references::{self, ReferenceTarget};
 use super::tolerance::Tolerance;
 use crate::SchemaError;
-use crate::json_text::{Json, JsonKind, Value};
+use crate::json_text::{Json, JsonKind, KeyOrder, Value};
 
 /// Makes the nodes of a schema, and of the places that their keywords lead to.
 pub(super) struct Loader<'a> {
@@ -26,10 +26,13 @@ pub(super) struct Loader<'a> {
     /// The meta-schemas referred to, by URI.
     meta_schemas: HashMap<String, NodeId>,
     queue: VecDeque<(NodeId, SchemaLocation, Owner)>,
+    copied_bytes: usize,
 }
 
 /// The most nodes of a schema in which each reference gets a copy of its target. Later references share one node for each target.
 const MAX_COPIED: usize = 20_000;
+/// The most text of targets that is copied. One node may hold a long `enum` or description, and targets may contain each other.
+const MAX_COPIED_BYTES: usize = 1_000_000;
 
 /// The owner of a node.
 ///
@@ -126,6 +129,7 @@ impl<'a> Loader<'a> {
             targets: HashMap::new(),
             meta_schemas: HashMap::new(),
             queue: VecDeque::new(),
+            copied_bytes: 0,
         }
     }
 
@@ -233,14 +237,22 @@ impl<'a> Loader<'a> {
 
     /// The node of a place that is the target of references: one for all references.
     fn target_at(&mut self, found: SchemaLocation) -> Result<NodeId, SchemaError> {
-        let owner = Owner::ReferenceTarget(self.graph.nodes.len());
         let key = (found.document, found.value, Arc::clone(&found.base));
         if let Some(id) = self.targets.get(&key) {
             return Ok(*id);
         }
+        let owner = self.owner_of_target(&found);
         let id = self.at(found, owner)?;
         self.targets.insert(key, id);
         Ok(id)
+    }
+
+    fn owner_of_target(&mut self, target: &SchemaLocation) -> Owner {
+        if self.copied_bytes > MAX_COPIED_BYTES {
+            return Owner::Shared;
+        }
+        self.copied_bytes += self.documents.json(target.document).value(target.value).to_text(KeyOrder::Kept).len();
+        Owner::ReferenceTarget(self.graph.nodes.len())
     }
 
     /// Adds a node for a part of an object.

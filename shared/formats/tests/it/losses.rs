@@ -288,6 +288,27 @@ fn a_pattern_that_spells_out_its_matches_is_decided() {
 }
 
 #[test]
+fn a_schema_whose_formulas_would_fill_the_memory_is_undecided() {
+    let properties: Map<_, _> = (0..2000).map(|index| (format!("p{index}"), json!({"type": "string"}))).collect();
+    let names: Vec<_> = (0..20_000).map(|index| format!("n{index}")).collect();
+    for core in [json!({"properties": properties}), json!({"enum": names})] {
+        let tower = (0..40).fold(core, |inner, _| json!({"items": inner}));
+        let reference = |level| json!({"$ref": format!("#/definitions/t{}", "/items".repeat(level))});
+        for (levels, part) in [(2, "maxItems"), (40, "more than 64 MB")] {
+            let references: Vec<_> = (0..levels).map(reference).collect();
+            let versions = [9, 8].map(|most| {
+                let text =
+                    json!({"definitions": {"t": tower}, "anyOf": references, "if": true, "then": {"maxItems": most}});
+                parse(SchemaType::Json, &text.to_string(), &[], Strictness::New).unwrap()
+            });
+            let found = analyse(&versions, Policy::Strict, 30_000_000).found;
+            assert!(found[0].cause.sentence.contains(part), "{}", found[0].cause.sentence);
+            assert_eq!(found[0].is_undecided(), levels == 40);
+        }
+    }
+}
+
+#[test]
 fn the_budget_pays_for_the_names_in_losses() {
     let long = "k".repeat(20_000);
     let objects = ["string", "null"].map(|kind| {

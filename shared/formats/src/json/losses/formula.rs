@@ -7,6 +7,13 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 pub(super) type TermId = usize;
 
+/// The memory that formulas may take. The budget does not bound it, since a term costs only one step, and neither does the size of
+/// a schema, since a subschema is translated again for each reference to a schema around it.
+pub(super) const MAX_MEGABYTES: usize = 64;
+/// Fixed estimates, which include the tables of `classify`, so that a result does not depend on the platform.
+const TERM_BYTES: usize = 256;
+const SCALAR_BYTES: usize = 48;
+
 /// A set of JSON types, one bit for each.
 pub(super) type Types = u8;
 pub(super) const NULL: Types = 1;
@@ -42,6 +49,10 @@ impl<'a> Scalar<'a> {
 
     pub(super) fn number(text: &str) -> Self {
         Self::Number(number::decimal(text).map_or_else(|| text.to_owned(), |decimal| decimal.trimmed().to_java()))
+    }
+
+    fn estimated_bytes(&self) -> usize {
+        if let Self::Number(text) = self { SCALAR_BYTES + text.len() } else { SCALAR_BYTES }
     }
 
     pub(super) fn json_type(&self) -> Types {
@@ -152,9 +163,23 @@ pub(super) struct Formulas<'a> {
     /// Terms of one class are equal, with everything that they refer to.
     pub(super) classes: Vec<usize>,
     classes_of_both: HashSet<usize>,
+    estimated_bytes: usize,
 }
 
 impl<'a> Formulas<'a> {
+    pub(super) fn push(&mut self, term: Term<'a>) -> TermId {
+        self.estimated_bytes += TERM_BYTES;
+        if let Constraint::Among(scalars) = &term.constraint {
+            self.estimated_bytes += scalars.iter().map(Scalar::estimated_bytes).sum::<usize>();
+        }
+        self.terms.push(term);
+        self.terms.len() - 1
+    }
+
+    pub(super) fn is_too_large(&self) -> bool {
+        self.estimated_bytes > MAX_MEGABYTES * 1_000_000
+    }
+
     pub(super) fn constraint(&self, literal: Literal) -> &Constraint<'a> {
         &self.terms[literal.term].constraint
     }

@@ -21,7 +21,7 @@ use crate::cause::{Cause, Direction, Probe, Site, brief};
 use crate::json_text::KeyOrder;
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
-use formula::{Constraint, Formulas, Keyword, Literal};
+use formula::{Constraint, Formulas, Keyword, Literal, MAX_MEGABYTES};
 use registrar_model::Policy;
 use solver::{Solver, Violation};
 use std::cell::LazyCell;
@@ -42,6 +42,10 @@ pub(super) fn find(
     let mut formulas = Formulas::default();
     let writer_root = translate::translate(writer, &mut formulas, budget)?;
     formulas.reader_root = translate::translate(reader, &mut formulas, budget)?;
+    if formulas.is_too_large() {
+        losses.push(Cause::undecided(&format!("it needs more than {MAX_MEGABYTES} MB of memory")));
+        return Ok(());
+    }
     formulas.classify(budget)?;
     let describer = Describer { formulas: &formulas, reader, writer, direction };
     let mut solver = Solver::new(&formulas, policy, budget);

@@ -55,7 +55,7 @@ pub(super) struct Translator<'t, 'a> {
     finished: Vec<TermId>,
 }
 
-/// Adds the terms of a schema, and returns the first, which is its root.
+/// Adds the terms of a schema, and returns the first, which is its root. It leaves the formulas unfinished once they are too large.
 pub(super) fn translate<'a>(
     graph: &'a Graph,
     formulas: &mut Formulas<'a>,
@@ -73,7 +73,9 @@ pub(super) fn translate<'a>(
     };
     let root = translator.subschema(keyword.value);
     translator.targets.insert(SchemaSource { document: 0, value: keyword.value.id() }, root);
-    while let Some((id, input)) = translator.queue.pop_front() {
+    while !translator.formulas.is_too_large()
+        && let Some((id, input)) = translator.queue.pop_front()
+    {
         translator.keyword = translator.formulas.terms[id].keyword;
         translator.formulas.terms[id].operands = match input {
             Input::Schema(schema) => translator.schema(schema)?,
@@ -139,8 +141,7 @@ fn assertion<'a>(schema: Value<'a>, keyword: Keyword<'a>) -> Option<Constraint<'
 
 impl<'a> Translator<'_, 'a> {
     pub(super) fn add(&mut self, constraint: Constraint<'a>, operands: Vec<TermId>) -> TermId {
-        let id = self.formulas.terms.len();
-        self.formulas.terms.push(Term { constraint, operands, keyword: self.keyword });
+        let id = self.formulas.push(Term { constraint, operands, keyword: self.keyword });
         self.finished.push(id);
         id
     }
@@ -150,8 +151,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     fn enqueue(&mut self, input: Input<'a>, keyword: Keyword<'a>) -> TermId {
-        let id = self.formulas.terms.len();
-        self.formulas.terms.push(Term { constraint: Constraint::All, operands: Vec::new(), keyword });
+        let id = self.formulas.push(Term { constraint: Constraint::All, operands: Vec::new(), keyword });
         self.queue.push_back((id, input));
         id
     }

@@ -23,7 +23,7 @@ impl<'a> Translator<'_, 'a> {
         let mut evaluators = Vec::new();
         let mut seen = HashSet::new();
         while let Some(outer) = waiting.pop() {
-            if outer.guards.len() > MAX_GUARDS {
+            if outer.guards.len() > MAX_GUARDS || self.formulas.is_too_large() {
                 return Ok(None);
             }
             if !seen.insert((outer.document, outer.schema.id(), outer.guards.clone())) {

@@ -6,6 +6,7 @@ use registrar_formats::{
     Strictness, TagEdit, compatibility, compatibility_within, parse,
 };
 use registrar_model::{Policy, SchemaType};
+use serde_json::json;
 
 use crate::support::small_stack::on_small_stack;
 
@@ -356,4 +357,19 @@ fn tags_deep_down() {
         let error = read(&format!(r#"{{"not":{text}}}"#)).with_tags(&[add(format!("not.{path}"))]).unwrap_err();
         assert!(error.message().starts_with("nested more than 1000 levels deep"), "{error}");
     });
+}
+
+#[test]
+fn targets_that_contain_each_other_do_not_multiply_the_memory() {
+    let numbers: Vec<_> = (0..50_000).collect();
+    for core in [json!({"enum": numbers}), json!({"description": "d".repeat(300_000)})] {
+        let tower = (0..50).fold(core, |inner, _| json!({"items": inner}));
+        let reference = |level| json!({"$ref": format!("#/definitions/t{}", "/items".repeat(level))});
+        let [few, many] = [5, 50].map(|levels| {
+            let references: Vec<_> = (0..levels).map(reference).collect();
+            let text = json!({"definitions": {"t": tower}, "anyOf": references}).to_string();
+            parse(SchemaType::Json, &text, &[], Strictness::New).unwrap().memory(text.len())
+        });
+        assert!(many < 2 * few, "{many} bytes against {few}");
+    }
 }
