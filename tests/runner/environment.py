@@ -30,6 +30,8 @@ def of_run(given: Mapping[str, str], is_long: bool) -> dict[str, str]:
         "PIP_DISABLE_PIP_VERSION_CHECK": "1",
         "PYTHONFAULTHANDLER": "1",
     }
+    # Python packages are installed without bytecode. With this setting, which many images have, each process would compile them again.
+    env.pop("PYTHONDONTWRITEBYTECODE", None)
     # Cargo looks on the PATH for the subcommand that CARGO_LAMBDA_GLOBAL names.
     env["PATH"] = f"{given.get('PATH', os.defpath)}{os.pathsep}{ROOT / 'tests/lambda'}"
     # CI builds from nothing, which these settings shorten. Elsewhere they would compile again what `cargo run` and `cargo test` have built.

@@ -2,6 +2,7 @@
 import os
 import re
 import subprocess
+import sys
 import time
 import tomllib
 
@@ -108,6 +109,13 @@ def test_no_setting_of_aws_reaches_a_stage():
     env = environment.of_run({"AWS_PROFILE": "production", "PIP_CERT": "ca.pem", "no_proxy": "corp"}, is_long=False)
     assert "AWS_PROFILE" not in env and "REGISTRAR_LONG" not in env
     assert (env["AWS_EC2_METADATA_DISABLED"], env["PIP_CERT"], env["NO_PROXY"]) == ("true", "ca.pem", "corp,127.0.0.1,localhost,::1")
+
+
+def test_a_stage_keeps_the_bytecode_of_what_it_imports(tmp_path):
+    (tmp_path / "module.py").write_text("")
+    env = environment.of_run({"PYTHONDONTWRITEBYTECODE": "1"}, is_long=False)
+    subprocess.run([sys.executable, "-c", "import module"], cwd=tmp_path, env=env, check=True)
+    assert list(tmp_path.glob("__pycache__/module.*.pyc"))
 
 
 def test_a_run_outside_ci_builds_with_the_settings_of_plain_cargo():
