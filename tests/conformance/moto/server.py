@@ -14,6 +14,7 @@ import threading
 os.environ["MOTO_ALLOW_NONEXISTENT_REGION"] = "true"
 
 import moto.dynamodb.models
+import shortcuts
 from moto.dynamodb.models.table import Table
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication, MotoRequestHandler, create_backend_app
 from werkzeug.serving import make_server
@@ -70,6 +71,7 @@ class Quiet(MotoRequestHandler):
 
 def main():
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
+    shortcuts.install()
     app = OneAtATime(DomainDispatcherApplication(create_backend_app))
     server = make_server("127.0.0.1", 0, app, threaded=True, request_handler=Quiet)
     print(server.server_port, flush=True)
