@@ -1,12 +1,10 @@
 """The table of stages. Of those that are ready, the first one starts: stages that mostly wait stand before those that compute."""
 from shlex import quote
 
-from environment import commit
 from places import SHARED, TARGET, VENV
 from stage import LEFT_OUT, Stage
 
 RUST = "python3 tests/runner/rust.py"
-COMMIT = f"REGISTRAR_COMMIT={commit()}"
 LINT = "python3 tests/runner/lint.py"
 PYTEST = "python -m pytest -q -rfEs -p no:cacheprovider"
 TEMPLATES = ["template.yaml", "infra/load-balancer.yaml", "infra/function-url.yaml"]
@@ -77,9 +75,9 @@ def compilations() -> list[Stage]:
     return [
         # As in the README, without the flags that select a package or a program.
         Stage("cargo-run", long=["cargo run -- serve --help | grep 'registrar serve'"], compiles=True),
-        Stage("programs", [f"{COMMIT} {RUST} build"], compiles=True),
+        Stage("programs", [f"{RUST} build"], compiles=True),
         Stage("sam-build", needs=PROGRAM, compiles=True, core=True, steps=[
-            f"{COMMIT} SAM_BUILD_MODE=debug sam build --template template.yaml --build-dir {target('sam')} "
+            f"SAM_BUILD_MODE=debug sam build --template template.yaml --build-dir {target('sam')} "
             "--parameter-overrides Architecture=x86_64"]),
         # Lints are warnings in the workspace, so that a build never stops on one.
         Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], compiles=True, quick=True),
@@ -174,7 +172,7 @@ def test_programs() -> list[Stage]:
     ministack = venv("ministack")
     return [
         Stage("rust-serializers", [f"{PYTEST} tests/clients/serializers"], tools=["java-avro-7.9.5"], needs=PROGRAM),
-        Stage("unit", [f"{RUST} unit", f"{COMMIT} {RUST} cargo test --doc --no-fail-fast"], needs=PROOFS, quick=True, core=True),
+        Stage("unit", [f"{RUST} unit", f"{RUST} cargo test --doc --no-fail-fast"], needs=PROOFS, quick=True, core=True),
         Stage("dynamodb-emulator", [*scripts("conformance/ministack", "races large start kills", ministack),
                             f"{ministack} tests/lambda/functions.py"],
               sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["python-ministack"], needs=PROGRAM,
