@@ -8,6 +8,8 @@
 * In the output, `…` stands for any text, also for several lines.
 * A command that ends with ` &` runs until the page ends. Its first line on stdout is awaited and shown: `registrar serve &`.
 * Each port of 127.0.0.1 is replaced by a free one.
+* A line `<!-- test: COMMAND -->` runs a command that readers do not see: a server, a wait, or a check of what the text claims. It must
+  succeed, and its output is not compared. A code block on the next line is its input, as after `<!-- test: cat > order.avsc -->`.
 """
 import contextlib
 import os
@@ -26,6 +28,7 @@ from serve.terminal import terminal
 
 BLOCK = re.compile(r"^```console\n(.*?)^```", re.S | re.M)
 STEP = re.compile(r"^\$ (.*\n(?:>(?: .*)?\n)*)((?:(?!\$ ).*\n)*)", re.M)
+HIDDEN = re.compile(r"^<!-- test: (.*) -->\n(?:```(?!console)\w*\n((?s:.*?))^```)?", re.M)
 ADDRESS = re.compile(r"127\.0\.0\.1:[1-9]\d*")
 DEFAULT_ADDRESS = "127.0.0.1:8081"
 SECONDS = 300
@@ -53,7 +56,7 @@ def play(commands, files=None):
         Path(outer, "registrar").symlink_to(os.path.abspath(binary()))
         env = {"PATH": outer + os.pathsep + os.environ["PATH"], "HOME": str(work), "USER": "ann", "LC_ALL": "C.UTF-8",
                "PYTHONPATH": os.environ.get("PYTHONPATH", ""), "READY": outer + "/ready", "REGISTRAR_LISTEN": addresses[DEFAULT_ADDRESS]}
-        env |= {"NO_COLOR": "1", "TERM": "dumb", "GIT_PAGER": "cat"}
+        env |= {"NO_COLOR": "1", "TERM": "dumb", "GIT_PAGER": "cat", "AWS_EC2_METADATA_DISABLED": "true"}
         with terminal(log.buffer) as screen:
             shell = subprocess.Popen(["bash", "-c", readdressed(script, addresses)], cwd=work, env=env, stdin=subprocess.DEVNULL,
                                      stdout=screen, stderr=screen, start_new_session=True)
@@ -76,26 +79,47 @@ def fits(shown, real):
     return ("[exit " in shown) == ("[exit " in real) and re.fullmatch(pattern, real, re.S)
 
 
+def command_of(step):
+    if step.re is STEP:
+        return re.sub(r"\n> ?", "\n", step[1]).rstrip()
+    return step[1] if step[2] is None else "%s <<'END_OF_BLOCK'\n%sEND_OF_BLOCK" % (step[1], step[2])
+
+
+def expected(step):
+    """A hidden server that does not start has no exit status, so its first line tells."""
+    if step.re is STEP:
+        return step[2]
+    return "…listening…" if step[1].endswith(" &") else "…"
+
+
 def check(page, update, before=()):
     """Returns the number of commands, and of those with another output. The commands `before` run first, and are not compared."""
     text = page.read_text()
-    steps = [step for block in BLOCK.finditer(text) for step in STEP.finditer(text, *block.span(1))]
-    commands = [re.sub(r"\n> ?", "\n", step[1]).rstrip() for step in steps]
-    outputs = play([*before, *commands], Path(__file__).parent / "files" / page.stem)[len(before):]
-    wrong = [(step, real) for step, real in zip(steps, outputs) if not fits(step[2], real)]
+    shown = [step for block in BLOCK.finditer(text) for step in STEP.finditer(text, *block.span(1))]
+    hidden = list(HIDDEN.finditer(text))
+    assert len(hidden) == text.count("<!-- test"), "%s: a hidden command must have a line of its own" % page
+    steps = sorted(shown + hidden, key=re.Match.start)
+    outputs = play([*before, *map(command_of, steps)], Path(__file__).parent / "files" / page.stem)[len(before):]
+    wrong = [(step, real) for step, real in zip(steps, outputs) if not fits(expected(step), real)]
     for step, real in wrong:
-        print("%s: $ %s--- shown\n%s--- as it runs\n%s" % (page.name, step[1], step[2], real))
+        print("%s: $ %s\n--- expected\n%s\n--- as it runs\n%s" % (os.path.relpath(page), step[1].rstrip(), expected(step).rstrip(), real))
     if update:
+        assert all(step.re is STEP for step, _ in wrong), "%s is not updated, because a hidden command fails" % page
         for step, real in reversed(wrong):
             text = text[:step.start(2)] + real + text[step.end(2):]
         page.write_text(text)
     return len(steps), len(wrong)
 
 
+def has_commands(page):
+    text = page.read_text()
+    return BLOCK.search(text) or HIDDEN.search(text)
+
+
 def main():
     update = "--update" in sys.argv
     pages = [Path(name) for name in sys.argv[1:] if name != "--update"]
-    pages = pages or [page for page in sorted((ROOT / "docs").rglob("*.md")) if BLOCK.search(page.read_text())]
+    pages = pages or [page for page in sorted((ROOT / "docs").rglob("*.md")) if has_commands(page)]
     counts = [check(page, update) for page in pages]
     total, wrong = sum(count for count, _ in counts), sum(count for _, count in counts)
     print("sessions: %d commands on %d pages, %d with another output" % (total, len(pages), wrong))
