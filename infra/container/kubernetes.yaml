@@ -1,4 +1,4 @@
-# One server that requires authentication, with its data in a volume. docs/start/install.md has the secret that it needs.
+# One server that requires authentication, with its data in a volume. docs/operate/kubernetes.md has the secret that it needs.
 apiVersion: v1
 kind: Service
 metadata: { name: registrar }
