@@ -3,6 +3,7 @@ import base64
 import contextlib
 import json
 import os
+import re
 import shutil
 import ssl
 import subprocess
@@ -115,6 +116,16 @@ def test_the_operator_accepts_the_service_monitor_and_no_misspelled_one(tmp_path
     assert json.loads(printed) == [[], ["spec.endpoints.0.intervall"], ["spec.selector.match_labels"], ["spec.endpoints.0.interval"]]
 
 
+def test_the_scraped_job_is_the_one_that_the_down_alarm_expects(tmp_path):
+    documents = rendered(tmp_path, SINGLE)
+    monitor = one(documents, "ServiceMonitor")["spec"]
+    services = [each["metadata"] for each in documents if each["kind"] == "Service"]
+    (scraped,) = [each for each in services if monitor["selector"]["matchLabels"].items() <= each["labels"].items()]
+    # The operator falls back on the name of the service.
+    job = scraped["labels"].get(monitor.get("jobLabel"), scraped["name"])
+    assert f'absent(up{{job="{job}"}} == 1)' in (ROOT / "infra/prometheus/alerts.yml").read_text()
+
+
 def test_one_server_runs_with_the_rendered_settings(tmp_path, registrar, certificates):
     secrets = {"users": {"htpasswd": HTPASSWD}, "certificate": certificates["server"], "tokens": {"key": TOKEN_SECRET},
                "operator": {"basic-auth": "admin:secret"}}
@@ -220,6 +231,11 @@ def test_the_ingress_leads_to_pods_with_the_given_labels(tmp_path):
     assert pods["metadata"] == {"labels": service["spec"]["selector"] | {"team": "data"}, "annotations": {"c": "d"}}
 
 
+def run_script(tmp_path, script, env):
+    env = clean_env(env) | {"HOME": str(tmp_path), "PATH": f"{Path(binary()).resolve().parent}:{os.environ['PATH']}"}
+    subprocess.run(["sh", "-ec", script], cwd=tmp_path, env=env, check=True, timeout=300)
+
+
 def follow_the_notes(tmp_path, values, address, env=None):
     """Runs their commands, and returns the header for the key that they make. `helm template` prints notes only inside a resource."""
     chart = shutil.copytree(CHART, tmp_path / "chart")
@@ -227,8 +243,7 @@ def follow_the_notes(tmp_path, values, address, env=None):
     lines = one(rendered(tmp_path, values, chart=chart), "Notes")["text"].splitlines()
     script = "\n".join(line for line in lines if line.startswith("  ") and "kubectl" not in line)
     script = script.replace("127.0.0.1:8081", address).replace("USER:PASSWORD", "admin:secret")
-    env = clean_env(env) | {"HOME": str(tmp_path), "PATH": f"{Path(binary()).resolve().parent}:{os.environ['PATH']}"}
-    subprocess.run(["sh", "-ec", script], cwd=tmp_path, env=env, check=True, timeout=300)
+    run_script(tmp_path, script, env)
     return {"Authorization": "Bearer " + (tmp_path / "admin.key").read_text().strip()}
 
 
@@ -244,6 +259,41 @@ def test_the_notes_make_the_first_key_of_a_table(tmp_path, dynamodb, registrar):
     values = {"table": {"name": "notes", "region": "eu-west-1"}, "settings": aws}
     with Pod(one(rendered(tmp_path, values), "Deployment"), tmp_path, {}) as pod:
         assert Http(pod.url).get("/x/keys", headers=follow_the_notes(tmp_path, values, pod.address, aws)).status == 200
+
+
+def test_the_guide_moves_ids_and_keys_from_a_volume_to_a_table_and_back(tmp_path, dynamodb):
+    section = (ROOT / "docs/operate/kubernetes.md").read_text().split("## Move from a volume to a table")[1]
+    prepare, copy, _upgrade, _rollback, copy_back = re.findall(r"```sh\n(.*?)```", section, re.S)
+    create, arguments = re.fullmatch(r"(.*)registrar serve (.*) &\n", prepare, re.S).groups()
+    aws = {"AWS_ENDPOINT_URL": dynamodb, "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_EC2_METADATA_DISABLED": "true"}
+    volume = one(rendered(tmp_path, PLAIN), "Deployment")
+    table = one(rendered(tmp_path, PLAIN | {"table": {"name": "registrar", "region": "eu-west-1"}, "settings": aws}), "Deployment")
+
+    def run_beside_the_table(pod, script):
+        with Serve(*arguments.replace(":8082", ":0").split(), env=aws) as local:
+            env = {"SCHEMA_REGISTRY_URL": pod.url, "REGISTRAR_API_KEY_FILE": "admin.key"}
+            run_script(tmp_path, script.replace("127.0.0.1:8082", local.address), env)
+
+    def register(pod, schema):
+        """Returns the id or the error code, in two contexts."""
+        bodies = [Http(pod.url).post(f"/subjects/{name}/versions", {"schema": schema}, headers=key).json for name in ("s", ":.team:s")]
+        return [body.get("id") or body["error_code"] for body in bodies]
+
+    with Pod(volume, tmp_path, USERS) as pod:
+        key = follow_the_notes(tmp_path, PLAIN, pod.address)
+        assert register(pod, '"int"') == [1, 1]
+        run_script(tmp_path, create, aws)
+        run_beside_the_table(pod, copy)
+
+    with Pod(table, tmp_path, USERS) as pod:
+        assert register(pod, '"int"') == [1, 1]
+        assert register(pod, '"long"') == [100000, 100000]
+
+    with Pod(volume, tmp_path, USERS) as pod:
+        assert register(pod, '"double"') == [42205, 42205]
+        run_beside_the_table(pod, copy_back)
+        assert register(pod, '"long"') == [100000, 100000]
+        assert register(pod, '"double"') == [100001, 100001]
 
 
 @pytest.mark.parametrize(("values", "reason"), [

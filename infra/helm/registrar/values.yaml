@@ -1,5 +1,5 @@
 image:
-  # Required. No image is published; docs/start/install.md says how to build one.
+  # Required. No image is published; docs/operate/container.md says how to build one.
   repository: ""
   # The default is the chart's appVersion.
   tag: ""
@@ -20,6 +20,10 @@ table:
   region: ""
   # The IAM role of the service account (IRSA). EKS Pod Identity needs none here.
   roleArn: ""
+
+# Confirms that you have copied the data to another table or volume: table/REGION/NAME or volume/CLAIM. Without it, the chart refuses to
+# switch, because an empty registry assigns ids again. docs/operate/kubernetes.md has the steps.
+dataMovedTo: ""
 
 auth:
   # keys requires credentials of any kind. The others are report-only and anonymous.

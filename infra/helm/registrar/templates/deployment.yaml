@@ -4,6 +4,7 @@
 {{- if and (eq .Values.auth.access "keys") (not (or .Values.auth.usersSecret .Values.auth.issuers .Values.settings.REGISTRAR_TLS_CLIENT_CA .Values.table.name .Values.volume.existingClaim)) }}
 {{- fail "Nobody could sign in to a new volume. Set auth.usersSecret or auth.issuers, or auth.access=anonymous to run without authentication." }}
 {{- end }}
+{{- include "registrar.checkStorage" . }}
 {{- /* Each secret, by the folder below /etc/registrar in which it appears. */}}
 {{- $secrets := dict }}
 {{- with .Values.auth.usersSecret }}{{ $_ := set $secrets "users" . }}{{ end }}
@@ -16,8 +17,13 @@ metadata:
   labels: {{- include "registrar.server" . | nindent 4 }}
 spec:
   replicas: {{ int .Values.replicas }}
+  {{- if .Values.table.name }}
+  # These are Kubernetes' defaults. A rollback to Recreate must remove them, and Helm removes only the fields that it has set.
+  strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 25%, maxUnavailable: 25% } }
+  {{- else }}
   # One process at a time may use a data folder.
-  strategy: { type: {{ empty .Values.table.name | ternary "Recreate" "RollingUpdate" }} }
+  strategy: { type: Recreate }
+  {{- end }}
   selector:
     matchLabels: {{- include "registrar.server" . | nindent 6 }}
   template:
@@ -61,7 +67,7 @@ spec:
         {{- if .Values.table.name }}
         - { name: data, emptyDir: {} }
         {{- else }}
-        - { name: data, persistentVolumeClaim: { claimName: {{ .Values.volume.existingClaim | default (include "registrar.name" .) | quote }} } }
+        - { name: data, persistentVolumeClaim: { claimName: {{ include "registrar.claim" . | quote }} } }
         {{- end }}
         # 288 is the mode 0440. `serve` refuses a secret that other users may read.
         {{- range $index, $folder := keys $secrets | sortAlpha }}

@@ -7,6 +7,7 @@ metadata:
   name: {{ include "registrar.name" $ }}
   labels: {{ merge (dict) .labels (include "registrar.labels" $ | fromYaml) | toJson }}
 spec:
+  jobLabel: prometheus-job
   selector:
     matchLabels:
       {{- include "registrar.labels" $ | nindent 6 }}

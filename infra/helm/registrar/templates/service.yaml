@@ -19,6 +19,8 @@ metadata:
   labels:
     {{- include "registrar.labels" . | nindent 4 }}
     app.kubernetes.io/component: metrics
+    # The job that DownAlarm expects, whatever the release or an alias of the chart is called.
+    prometheus-job: registrar
 spec:
   clusterIP: None
   selector: {{- include "registrar.server" . | nindent 4 }}
