@@ -56,6 +56,7 @@ def without_program() -> list[Stage]:
               tools=["python-checkov"], needs=["python"]),
         Stage("terraform", long=[f"PATH={target('terraform/bin')}:$PATH CHECKPOINT_DISABLE=1 python tests/install/terraform_applied.py "
                                  f"-plugin-dir={target('terraform/plugins')}"], tools=["terraform"], needs=["python"]),
+        Stage("kubernetes", long=[f"{PYTEST} tests/kubernetes"], tools=["helm", "kubernetes"], needs=["python"]),
         Stage("workflows", ["CGO_ENABLED=0 go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 .github/workflows/*.yml "
                             "infra/release/*.yml"], tools=["go"]),
         # The libraries for others, without the features that the rest of the workspace gives their dependencies.

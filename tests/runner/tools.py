@@ -193,6 +193,7 @@ TOOLS: dict[str, Callable[[], None]] = {
     # The runner of Protobuf's conformance suite needs glibc 2.38.
     "glibc": partial(conda, "glibc", ["sysroot_linux-64=2.39", "libstdcxx=16.2.0"]),
     "helm": partial(conda, "helm", ["kubernetes-helm=4.2.0"]),
+    "kubernetes": partial(conda, "kubernetes", ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd=3.4.16"]),
     "postgresql": postgresql,
     "prometheus": partial(debian, "prometheus"),
     "shellcheck": partial(debian, "shellcheck"),
