@@ -6,7 +6,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::Output;
 use clap::Args;
 use registrar_client::RegistryClient;
-use registrar_server::DataLocation;
+use registrar_server::{DataLocation, data_folder};
 use registrar_settings::declared;
 use std::path::PathBuf;
 
@@ -95,7 +95,9 @@ impl ClientFlags {
             (_, _, None) if self.endpoint.is_some() || self.region.is_some() => {
                 Err(Exit::Usage.because("--endpoint and --region need --table"))
             }
-            (None, Some(folder), None) => Ok(Destination::Data(DataLocation::Folder(folder.clone()))),
+            (None, Some(folder), None) => {
+                Ok(Destination::Data(DataLocation::Folder(data_folder(Some(folder)).map_err(String::from)?)))
+            }
             (_, None, None) => self.server.destination(),
             _ => Err(Exit::Usage.because("--url or --profile, --data and --table exclude each other")),
         }

@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::help::offline;
 use crate::output::note;
 use clap::Args;
+use registrar_server::data_folder;
 use registrar_settings::declared::{self, REGISTRAR_DATA};
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -32,9 +33,11 @@ impl Backup {
         }
         let data = match self.data.as_deref() {
             None | Some("") => default_folder()?,
-            Some(named) => Path::new(named),
+            Some(named) => data_folder(Some(Path::new(named))).map_err(String::from)?,
         };
-        let items = registrar_embedded::backup(data, &self.to).map_err(|error| error.to_string())?;
+        let target = data_folder(Some(&self.to)).map_err(String::from)?;
+
+        let items = registrar_embedded::backup(&data, &target).map_err(|error| error.to_string())?;
         // The copy is complete, also if stdout is closed.
         let _ = writeln!(std::io::stdout(), "{items} items copied to {}", self.to.display());
         Ok(())
@@ -42,8 +45,9 @@ impl Backup {
 }
 
 /// A folder in the working directory may be left from a trial, while the registry that the user means is elsewhere.
-fn default_folder() -> Result<&'static Path, Failure> {
-    let folder = REGISTRAR_DATA.kind.default;
+fn default_folder() -> Result<PathBuf, Failure> {
+    let path = data_folder(None).map_err(String::from)?;
+    let folder = path.display();
     let others = [
         declared::SCHEMA_REGISTRY_URL.name(),
         declared::REGISTRAR_PROFILE.name(),
@@ -57,5 +61,5 @@ fn default_folder() -> Result<&'static Path, Failure> {
         )));
     }
     note(&format!("copying the folder {folder}"));
-    Ok(Path::new(folder))
+    Ok(path)
 }

@@ -9,7 +9,6 @@ use clap::{Args, Subcommand};
 use registrar_access::Grant;
 use registrar_api::Key;
 use registrar_client::{RegistryClient, Transport, Whole, calls};
-use registrar_server::DataLocation;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -112,16 +111,8 @@ impl NewKey {
     }
 }
 
-/// Says that a folder is new, because a key in a mistyped folder leaves the real registry without authentication.
 async fn open_for_new_key(destination: &Destination) -> Result<RegistryClient, Failure> {
-    let missing = match destination {
-        Destination::Data(DataLocation::Folder(folder)) if !folder.exists() => Some(folder),
-        _ => None,
-    };
     let client = destination.open_or_create().await?;
-    if let Some(folder) = missing {
-        note(&format!("{} is a new, empty data folder; the key works only for a server over it", folder.display()));
-    }
     if let Destination::Data(place) = destination {
         Box::pin(warn_if_table_is_empty(place, &client)).await;
     }

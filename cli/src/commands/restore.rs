@@ -6,10 +6,10 @@ use crate::output::{Output, note};
 use crate::repair_report;
 use clap::{ArgGroup, Args};
 use registrar_model::SchemaId;
-use registrar_server::{DataLocation, NextIds, RestoreError, RestoreReport, read_keys};
+use registrar_server::{DataLocation, NextIds, RestoreError, RestoreReport, data_folder, read_keys};
 use registrar_text::shell_word;
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("place").required(true), group = ArgGroup::new("ids").required(true))]
@@ -60,15 +60,22 @@ impl Restore {
             region: self.region.clone(),
             create: false,
         };
-        let old = self.old.as_deref().unwrap_or_default();
-        let (place, old) = match &self.data {
-            Some(folder) => (DataLocation::Folder(folder.clone()), DataLocation::Folder(old.into())),
-            None => (table(self.table.as_deref().unwrap_or_default()), table(old)),
+        let folder = |path: &Path| data_folder(Some(path)).map_err(String::from);
+        let place = match &self.data {
+            Some(path) => DataLocation::Folder(folder(path)?),
+            None => table(self.table.as_deref().unwrap_or_default()),
         };
+        let old = self.old.as_deref().unwrap_or_default();
+        let next_ids = match self.first_id {
+            Some(id) => NextIds::From(id),
+            None if self.data.is_some() => NextIds::After(DataLocation::Folder(folder(old.as_ref())?)),
+            None => NextIds::After(table(old)),
+        };
+        let backup = self.backup.as_deref().map(folder).transpose()?;
+
         let name = place.to_string();
-        let next_ids = self.first_id.map_or(NextIds::After(old), NextIds::From);
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
-        let restore = registrar_server::Restore { backup: self.backup.clone(), place, next_ids, keys };
+        let restore = registrar_server::Restore { backup, place, next_ids, keys };
         let RestoreReport { first_id, repair, paused, needs_key, warnings } =
             Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
                 Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),

@@ -21,6 +21,7 @@ pub(crate) const LOCK: &str = "lock";
 pub(crate) const FORMAT: &str = "format";
 const NEW_FORMAT: &str = "format.new";
 const DATABASE: &str = "items.db";
+const LOG: &str = "items.db-wal";
 const FIRST_DATABASE: &str = "registrar.db";
 
 /// The first word of the format file.
@@ -48,6 +49,21 @@ pub(crate) enum Format {
 /// Whether any release has used a folder for its data.
 pub fn is_data_folder(folder: &Path) -> bool {
     folder.join(FORMAT).is_file()
+}
+
+/// Whether opening the folder would start a new registry. A folder that this process cannot look into counts as used.
+pub fn is_unused(folder: &Path) -> bool {
+    let lacks = |name| fs::metadata(folder.join(name)).is_err_and(|e| e.kind() != io::ErrorKind::PermissionDenied);
+    [FORMAT, DATABASE, LOG, FIRST_DATABASE].into_iter().all(lacks) && !Marker::Restoring.is_in(folder)
+}
+
+/// Whether a folder that nobody has named holds a registry. A file `format` or `items.db` alone may be anybody's.
+pub fn holds_registry(folder: &Path) -> bool {
+    if !is_data_folder(folder) {
+        return folder.join(LOCK).is_file() && !is_unused(folder);
+    }
+    let names_format = fs::read_to_string(folder.join(FORMAT)).is_ok_and(|text| text.starts_with(FORMAT_NAME));
+    names_format || folder.join(DATABASE).is_file()
 }
 
 impl DataDir {
@@ -147,7 +163,7 @@ impl DataDir {
 
     /// The write-ahead log of the database.
     pub(crate) fn log(&self) -> PathBuf {
-        self.database().with_extension("db-wal")
+        self.dir.join(LOG)
     }
 
     /// The file of the database of format 1.
@@ -194,7 +210,10 @@ impl DataDir {
             Err(_) => {
                 self.forget_last_commit()?;
                 Marker::New.put(&self.dir)?;
-                return self.write_format().map(|()| Format::Current);
+                self.write_format()?;
+                let folder = self.dir.components().as_path().display();
+                tracing::warn!("{folder} is a new, empty data folder, because it held no registry");
+                return Ok(Format::Current);
             }
         };
         // An empty table in its place would give out every id again.

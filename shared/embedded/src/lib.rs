@@ -33,7 +33,7 @@ mod writer;
 pub use backup::{RestoreCopy, backup};
 pub use cache::{CacheRule, ItemCache};
 pub use cached::CachedTable;
-pub use data_dir::{FORMAT_NUMBER, is_data_folder};
+pub use data_dir::{FORMAT_NUMBER, holds_registry, is_data_folder, is_unused};
 pub use error::OpenError;
 pub use folder::FolderTable;
 pub use marker::Marker;

@@ -39,7 +39,10 @@ impl LocalRegistry {
         if !settings.http.base_path.is_empty() {
             return Err(Exit::Usage.because("REGISTRAR_BASE_PATH cannot be set for a registry inside a program"));
         }
-        let place = folder.map_or(DataLocation::Memory, |folder| DataLocation::Folder(folder.to_owned()));
+        let place = match folder {
+            Some(_) => DataLocation::Folder(registrar_server::data_folder(folder).map_err(String::from)?),
+            None => DataLocation::Memory,
+        };
         let threads = Threads::start().map_err(|error| format!("cannot start threads: {error}"))?;
         let hosted = threads.wait_for(async || Box::pin(HostedRegistry::open(&place, settings)).await)?;
         let owner = DirectTransport { service: hosted.service.clone(), threads: threads.handle.clone() };

@@ -12,6 +12,7 @@ mod config_file;
 mod configuration;
 mod confluent;
 mod connection;
+mod data_folder;
 mod dynamodb;
 mod handshakes;
 mod hosted;
@@ -35,6 +36,7 @@ mod usage;
 
 pub use changes::test_webhook;
 pub use configuration::{Configuration, Environment, Flags};
+pub use data_folder::data_folder;
 pub use hosted::HostedRegistry;
 pub use key_file::parse_key_file;
 pub use options::ServeOptions;

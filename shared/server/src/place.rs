@@ -1,5 +1,6 @@
 //! Opening the data: an embedded table or one in DynamoDB.
 
+use crate::data_folder::{data_folder, warn_of_adjacent_registry};
 use crate::trace::traced;
 use crate::{PlaceError, dynamodb, upgrade};
 use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
@@ -71,7 +72,11 @@ impl DataLocation {
         }
         let Some(name) = values.get(table) else {
             refuse_flags_of_table(values)?;
-            return Ok(if in_memory.is_some() { Self::Memory } else { Self::Folder(values.get(data).into()) });
+            if in_memory.is_some() {
+                return Ok(Self::Memory);
+            }
+            let named = values.origin(data).map(|_| PathBuf::from(values.get(data)));
+            return data_folder(named.as_deref()).map(Self::Folder);
         };
         Ok(Self::Table {
             name,
@@ -104,6 +109,10 @@ impl DataLocation {
         settings: &ServerSettings,
         keys: Keyring,
     ) -> Result<OpenStore, PlaceError> {
+        if let Self::Folder(folder) = self {
+            warn_of_adjacent_registry(folder);
+        }
+
         let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
         let range = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).map(|_| settings.registry.id_range);
         if range.is_none() && matches!(self, Self::Folder(folder) if Marker::Backup.is_in(folder)) {

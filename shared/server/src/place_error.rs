@@ -4,6 +4,7 @@ use crate::RestoreError;
 use registrar_embedded::OpenError;
 use registrar_lambda::InitError;
 use registrar_store::StoreError;
+use std::path::PathBuf;
 
 /// Why the data cannot be chosen or opened. Each is one line.
 #[derive(Debug, thiserror::Error)]
@@ -19,6 +20,12 @@ pub enum PlaceError {
     FlagsNeedTable(Vec<String>),
     #[error("--create-table and REGISTRAR_REPLICA exclude each other")]
     CreateReplica,
+    #[error(
+        "{} holds no registry, but {} does; name that folder, or one elsewhere for a new registry",
+        folder.display(),
+        other.display()
+    )]
+    BesideRegistry { folder: PathBuf, other: PathBuf },
     #[error(transparent)]
     Folder(#[from] OpenError),
     #[error("{0}")]

@@ -1,0 +1,53 @@
+//! Which folder a command means, so that nobody gets an empty registry beside their data.
+//!
+//! The image keeps its data in `registrar-data` inside its volume, and people name either of the two. A second registry
+//! there would assign the ids of the first again.
+
+use crate::PlaceError;
+use registrar_embedded::{holds_registry, is_unused};
+use registrar_settings::declared::REGISTRAR_DATA;
+use std::path::{Path, PathBuf};
+
+const DEFAULT: &str = REGISTRAR_DATA.kind.default;
+
+/// Returns the folder that a command works on, given the one that the user has named.
+///
+/// # Errors
+/// If the named folder would get a new registry directly above or below an existing one.
+pub fn data_folder(named: Option<&Path>) -> Result<PathBuf, PlaceError> {
+    let Some(folder) = named else {
+        let is_here = is_unused(DEFAULT.as_ref()) && holds_registry(".".as_ref());
+        return Ok(if is_here { "." } else { DEFAULT }.into());
+    };
+
+    if is_unused(folder)
+        && let Some(other) = adjacent_registry(folder)
+    {
+        return Err(PlaceError::BesideRegistry { folder: folder.to_owned(), other });
+    }
+    Ok(folder.to_owned())
+}
+
+pub(crate) fn warn_of_adjacent_registry(folder: &Path) {
+    if let Some(other) = adjacent_registry(folder) {
+        tracing::warn!(
+            "{} holds a second registry, which is not served and may use the same ids for other schemas; \
+             if that one is meant, name it with --data",
+            other.display()
+        );
+    }
+}
+
+/// Returns the absolute path of the registry in the folder's child `registrar-data`, or of the one whose child it is.
+fn adjacent_registry(folder: &Path) -> Option<PathBuf> {
+    let folder = std::path::absolute(folder).ok()?;
+    let child = folder.join(DEFAULT);
+    if child.is_dir() && !is_unused(&child) {
+        return Some(child);
+    }
+
+    // Either a link or its target may have the name.
+    let paths = [folder.canonicalize().ok(), Some(folder)];
+    let children = paths.iter().flatten().filter(|path| path.ends_with(DEFAULT));
+    children.filter_map(|path| path.parent()).find(|parent| holds_registry(parent)).map(Path::to_owned)
+}
