@@ -32,7 +32,7 @@ MAY_USE = {
     "registrar-cedar": {"registrar-access", "registrar-model"},
     "registrar-store": {"registrar-model"},
     "registrar-dynamodb": {"registrar-store"},
-    "registrar-embedded": {"registrar-store"},
+    "registrar-embedded": {"registrar-store", "registrar-text"},
     "registrar-registry": {"registrar-access", "registrar-content-rules", "registrar-formats", "registrar-store", "registrar-model"},
     "registrar-http": {"registrar-access", "registrar-api", "registrar-cedar", "registrar-delivery", "registrar-identity",
                        "registrar-registry", "registrar-formats", "registrar-store", "registrar-model"},

@@ -7,6 +7,7 @@ mod iam;
 mod network;
 mod profile;
 mod retained_table;
+mod unnamed;
 
 pub(crate) use aws::aws_reader;
 pub(crate) use flags::{ClientFlags, ServerFlags};

@@ -112,8 +112,7 @@ impl Profile {
         if profile.get(Setting::Url).is_some() || !prefix.is_empty() {
             return Ok(profile);
         }
-        Self::read("default")?
-            .ok_or_else(|| Exit::Usage.because("name a registry with --url, --profile or SCHEMA_REGISTRY_URL"))
+        Self::read("default")?.ok_or_else(super::unnamed::no_registry)
     }
 
     fn read(name: &str) -> Result<Option<Self>, Failure> {

@@ -52,7 +52,9 @@ impl RestoreCopy {
         let db = reader(&source, &uri)?;
         if !Marker::Restoring.is_in(to) {
             refuse_files(to, "a restore")?;
-            create_durably(&std::path::absolute(to).map_err(|error| OpenError::io(to, "find the folder", error))?)?;
+            create_durably(
+                &std::path::absolute(to).map_err(|error| OpenError::folder_io(to, "find the folder", error))?,
+            )?;
             private::close_if_empty(to);
             Marker::Restoring.put(to)?;
         }
@@ -66,7 +68,7 @@ impl RestoreCopy {
     pub fn discard(folder: &Path) -> Result<(), OpenError> {
         let dir = DataDir::claim(folder)?;
         clear(&dir)?;
-        fs::remove_file(folder.join(LOCK)).map_err(|error| OpenError::io(folder, "empty the folder", error))?;
+        fs::remove_file(folder.join(LOCK)).map_err(|error| OpenError::folder_io(folder, "empty the folder", error))?;
         Marker::Restoring.remove(folder)
     }
 }

@@ -1,5 +1,6 @@
 //! Why a database could not be opened.
 
+use registrar_text::explain_denial;
 use std::fmt;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -49,8 +50,15 @@ impl OpenError {
         Self::at(dir, OpenErrorKind::NoFormat)
     }
 
-    pub(crate) fn io(path: &Path, doing: &'static str, cause: io::Error) -> Self {
-        Self::at(path, OpenErrorKind::Io { doing, cause })
+    /// A failure with a file of a data folder.
+    pub(crate) fn io(file: &Path, doing: &'static str, cause: io::Error) -> Self {
+        let cause = explain_denial(cause, file, file.parent().unwrap_or(file));
+        Self::at(file, OpenErrorKind::Io { doing, cause })
+    }
+
+    /// A failure with the data folder itself.
+    pub(crate) fn folder_io(dir: &Path, doing: &'static str, cause: io::Error) -> Self {
+        Self::at(dir, OpenErrorKind::Io { doing, cause: explain_denial(cause, dir, dir) })
     }
 
     /// `why` follows the name of the place.

@@ -1,7 +1,7 @@
 //! Files with secrets and certificates.
 
-use registrar_text::{Comments, MAX_BYTES};
-use std::fs::File;
+use registrar_text::{Comments, MAX_BYTES, explain_denial, how_to_protect};
+use std::fs::{File, Metadata};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
@@ -27,26 +27,34 @@ fn text_of(path: &Path, bytes: &[u8]) -> Result<String, String> {
 /// Reads keys that encrypt data and let nobody in, unless the group or others may write the file. If others may read it, as
 /// Kubernetes mounts a secret by default, the log gets a warning.
 pub fn read_key_file(path: &Path) -> Result<String, String> {
-    let (bytes, mode) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
+    let (bytes, metadata) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
+    let mode = mode_of(&metadata);
     if mode & READABLE_BY_OTHERS != 0 {
         let name = path.display();
-        tracing::warn!("other users may read the key file {name} (mode {mode:o}); run: chmod 600 {name}");
+        tracing::warn!("other users may read the key file {name} (mode {mode:o}); {}", how_to_protect(path, &metadata));
     }
     text_of(path, &bytes)
 }
 
-/// Returns the content and the permissions of a file that has none of the `forbidden` permissions.
-fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, u32), String> {
+/// Returns the content and the metadata of a file that has none of the `forbidden` permissions.
+fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, Metadata), String> {
     let name = path.display();
-    let unreadable = |error| format!("cannot read {name}: {error}");
+    let unreadable = |error| format!("cannot read {name}: {}", explain_denial(error, path, path));
     let file = File::open(path).map_err(unreadable)?;
     let metadata = file.metadata().map_err(unreadable)?;
-    // The mode of a pipe, as in `<(command)`, says nothing about who can open it.
-    let mode = if metadata.is_file() { metadata.mode() & 0o777 } else { 0 };
+    let mode = mode_of(&metadata);
     if mode & forbidden != 0 {
-        return Err(format!("other users may read or change {name} (mode {mode:o}); run: chmod 600 {name}"));
+        return Err(format!(
+            "other users may read or change {name} (mode {mode:o}); {}",
+            how_to_protect(path, &metadata)
+        ));
     }
-    Ok((registrar_text::read_bytes(file, MAX_BYTES).map_err(unreadable)?, mode))
+    Ok((registrar_text::read_bytes(file, MAX_BYTES).map_err(unreadable)?, metadata))
+}
+
+/// The mode of a pipe, as in `<(command)`, says nothing about who can open it.
+fn mode_of(metadata: &Metadata) -> u32 {
+    if metadata.is_file() { metadata.mode() & 0o777 } else { 0 }
 }
 
 pub(crate) fn read_file(path: &Path) -> Result<Vec<u8>, String> {

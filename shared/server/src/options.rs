@@ -42,6 +42,22 @@ impl ServeOptions {
         }
     }
 
+    /// The URL at which a command on this machine reaches the server; `None` if no setting says where that listens.
+    pub fn local_url(&self) -> Option<String> {
+        if !self.replaces_confluent && self.settings.http.values.origin(&declared::REGISTRAR_LISTEN).is_none() {
+            return None;
+        }
+
+        let scheme = if self.tls.is_some() { "https" } else { "http" };
+        let (host, port) = self.listen.rsplit_once(':')?;
+        let host = match host {
+            "0.0.0.0" => "127.0.0.1",
+            "[::]" => "[::1]",
+            named => named,
+        };
+        Some(format!("{scheme}://{host}:{port}{}", self.settings.http.base_path))
+    }
+
     fn check(mut values: Values) -> Result<Self, String> {
         let confluent = ConfluentSettings::read(values.get(&declared::REGISTRAR_PROPERTIES).as_deref())?;
         values.fill_from(confluent.values.clone());

@@ -10,6 +10,8 @@ mod comments;
 mod date;
 mod encoding;
 mod file;
+#[cfg(unix)]
+mod permissions;
 mod rewrite;
 mod shell;
 mod stream;
@@ -19,6 +21,8 @@ pub use comments::Comments;
 pub use date::date_time;
 pub use encoding::{check_start, decode, line, secret, secret_bytes};
 pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1};
+#[cfg(unix)]
+pub use permissions::{explain_denial, how_to_protect};
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;
