@@ -14,6 +14,8 @@ import uuid
 from typing import Any
 
 VERSIONS = {"ministack": "1.5.33", "aws-sam-translator": "1.115.0"}
+# With a container engine in reach, ministack would run the functions there, where loopback is another one.
+NO_OTHER_PORTS_OR_CONTAINERS = {"SFTP_ENABLED": "0", "IOT_MTLS_ENABLED": "0", "DOCKER_HOST": "unix://" + os.devnull}
 # The host of a private API also names a VPC endpoint.
 API_HOST = re.compile(r"https://\$\{Api\}(-\$\{Endpoint\})?" + re.escape(".execute-api.${AWS::Region}.${AWS::URLSuffix}"))
 
@@ -181,9 +183,8 @@ def main() -> None:
     os.environ.update(
         AWS_ENDPOINT_URL=url, AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test", AWS_EC2_METADATA_DISABLED="true",
         AWS_REGION=given.region, AWS_DEFAULT_REGION=given.region, AWS_CONFIG_FILE=os.devnull, AWS_SHARED_CREDENTIALS_FILE=os.devnull,
-        AUTH="true", BIND_HOST="127.0.0.1", GATEWAY_PORT=str(given.port), MINISTACK_REGION=given.region, SFTP_ENABLED="0",
-        # With a container engine in reach, ministack would run the functions there, where loopback is another one.
-        IOT_MTLS_ENABLED="0", DOCKER_HOST="unix://" + os.devnull)
+        AUTH="true", BIND_HOST="127.0.0.1", GATEWAY_PORT=str(given.port), MINISTACK_REGION=given.region)
+    os.environ.update(NO_OTHER_PORTS_OR_CONTAINERS)
     # ministack reads the environment when it is imported, and the arguments when it starts.
     del sys.argv[1:]
     from ministack import app

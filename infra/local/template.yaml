@@ -21,6 +21,7 @@ Globals:
     Environment:
       Variables:
         REGISTRAR_TABLE: local
+        REGISTRAR_STORE_REFUSALS: "true"
         REGISTRAR_ENDPOINT: !Ref Endpoint
         REGISTRAR_SECRETS_ENDPOINT: !Ref Endpoint
 

@@ -42,6 +42,18 @@ def check_formats(url, key):
         assert (latest.schema_id, latest.schema.schema_type) == (int.from_bytes(message[1:5]), topic.upper())
 
 
+def check_import(url, key):
+    """The serializer registers an imported file under its path, which has a slash."""
+    money = FileDescriptorProto(name="common/money.proto", syntax="proto3", message_type=[DescriptorProto(name="Money", field=[ID])])
+    total = FieldDescriptorProto(name="total", number=1, type="TYPE_MESSAGE", type_name=".Money", label="LABEL_OPTIONAL")
+    file = FileDescriptorProto(name="bill.proto", syntax="proto3", dependency=[money.name],
+                               message_type=[DescriptorProto(name="Bill", field=[total])])
+    bill, context = GetMessages([money, file])["Bill"], SerializationContext("bills", MessageField.VALUE)
+    message = ProtobufSerializer(bill, client(url, key))(bill(total={"id": 7}), context)
+    assert ProtobufDeserializer(bill, schema_registry_client=client(url, key))(message, context).total.id == 7
+    assert [reference.subject for reference in client(url, key).get_latest_version("bills-value").schema.references] == [money.name]
+
+
 def check_names(url, key, names=NAMES):
     registry = client(url, key)
     registry.register_schema("a", Schema('"int"', "AVRO"))

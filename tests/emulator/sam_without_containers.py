@@ -1,5 +1,6 @@
 """The SAM CLI, in which a process replaces each container. Its options, templates, gateway and environment are SAM's own."""
 import json
+import os
 import sys
 import threading
 from pathlib import Path
@@ -13,7 +14,7 @@ from stand_in import Function  # noqa: E402
 
 
 class Processes:
-    """Has the methods of SAM's `LambdaRuntime` that `start-api` calls. The processes end with their process group."""
+    """Has the methods of SAM's `LambdaRuntime` that `start-api` and `invoke` call. The processes end with their process group."""
 
     def __init__(self):
         self.functions, self.lock = {}, threading.Lock()
@@ -22,7 +23,9 @@ class Processes:
         with self.lock:
             if config.name not in self.functions:
                 env = config.env_vars.resolve()
-                assert env["REGISTRAR_ENDPOINT"].startswith("http://127.0.0.1:"), env["REGISTRAR_ENDPOINT"]
+                assert env["REGISTRAR_ENDPOINT"].startswith("http://127."), env["REGISTRAR_ENDPOINT"]
+                # A closed port, with which a test stands in for a firewall.
+                env["REGISTRAR_ENDPOINT"] = os.environ.get("BLOCKED_ENDPOINT", env["REGISTRAR_ENDPOINT"])
                 table = SimpleNamespace(url=env["REGISTRAR_ENDPOINT"])
                 self.functions[config.name] = Function(config.code_abs_path + "/bootstrap", table, env["REGISTRAR_TABLE"], env, sys.stderr)
             stdout.write_str(json.dumps(self.functions[config.name].send(json.loads(event))))

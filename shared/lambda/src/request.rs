@@ -42,6 +42,10 @@ const PATH: &AsciiSet = &QUERY.add(b'?');
 /// The characters to escape in a path that `sam local` has decoded. No member of its event shows which slashes were encoded.
 const DECODED_PATH: &AsciiSet = &PATH.add(b'%');
 
+/// The proxy of `infra/local/start.py` encodes each path once more, so that `sam local` restores the original. It says so
+/// with this header.
+const ENCODED_TWICE: &str = "x-registrar-encoded-twice";
+
 /// Why an event cannot become a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum EventError {
@@ -99,7 +103,9 @@ pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Even
 fn raw_path(event: &Event, config: &EventConfig) -> Result<String, Error> {
     let path = event.path.as_deref().ok_or_else(|| Error::not_http("it has no path"))?;
     let path = without_stage(path, event.stage.as_deref());
-    let escaped = if config.is_sam_local && event.source == EventSource::Rest { DECODED_PATH } else { PATH };
+    let is_decoded =
+        config.is_sam_local && event.source == EventSource::Rest && !event.headers.contains_key(ENCODED_TWICE);
+    let escaped = if is_decoded { DECODED_PATH } else { PATH };
     let path = escape(strip_base(path, &config.base_path).unwrap_or(path), escaped);
     Ok(if path.starts_with('/') { path } else { format!("/{path}") })
 }
@@ -183,6 +189,17 @@ mod tests {
         ] {
             let event = Event::read(json!({"httpMethod": "GET", "path": path, "requestContext": context})).unwrap();
             assert_eq!(mount(&event, &target(&event, &config).unwrap()).prefix, expected, "{context}");
+        }
+    }
+
+    #[test]
+    fn only_a_plain_sam_local_has_its_path_encoded_again() {
+        for (is_sam_local, header, expected) in
+            [(true, "other", "/a%252F"), (true, ENCODED_TWICE, "/a%2F"), (false, ENCODED_TWICE, "/a%2F")]
+        {
+            let event = json!({"httpMethod": "GET", "path": "/a%2F", "headers": {header: "1"}, "requestContext": {"stage": "Prod"}});
+            let config = EventConfig { is_sam_local, ..EventConfig::default() };
+            assert_eq!(target(&Event::read(event).unwrap(), &config).unwrap(), expected);
         }
     }
 
