@@ -49,7 +49,16 @@ jobs:
           docker build -f infra/container/Containerfile -t localhost/registrar target/image
           docker compose -f infra/container/compose.yaml up --wait
           docker save -o "dist/registrar-image-${TARGET%%-*}.tar" localhost/registrar
-      - uses: actions/upload-artifact@v5
+      - name: The Debian image has its tools, and any user of group 0 can run both images
+        if: endsWith(matrix.target, '-musl')
+        run: |
+          docker build -f infra/container/Containerfile --target debian -t localhost/registrar:debian target/image
+          docker run --rm localhost/registrar:debian sh -ec 'curl --version; git --version; command -v nc'
+          for tag in latest debian; do
+            docker run --rm --user 12345:0 "localhost/registrar:$tag" keys create --principal test --data registrar-data >/dev/null
+          done
+          docker save -o "dist/registrar-image-debian-${TARGET%%-*}.tar" localhost/registrar:debian
+      - uses: actions/upload-artifact@v6
         with: { name: "${{ matrix.target }}", path: dist, if-no-files-found: error }
 
   functions:
@@ -59,7 +68,7 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-python@v6
         with: { python-version: "3.11" }
-      - uses: hashicorp/setup-terraform@v3
+      - uses: hashicorp/setup-terraform@v4
         with: { terraform_version: 1.15.5, terraform_wrapper: false }
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target aarch64-unknown-linux-gnu
       - run: pip install --no-deps --require-hashes -r tests/requirements/main.txt
@@ -72,7 +81,7 @@ jobs:
           cargo install --locked cargo-cyclonedx@0.5.10
           infra/release/sbom.sh
           python tests/install/sbom.py dist
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v6
         with: { name: functions, path: dist, if-no-files-found: error }
 
   draft:
@@ -84,7 +93,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v7
         with: { path: dist, merge-multiple: true }
       - run: python3 infra/release/pack.py sums dist
       - uses: actions/attest-build-provenance@v3

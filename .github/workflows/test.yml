@@ -33,7 +33,7 @@ jobs:
         with: { node-version: "20", package-manager-cache: false }
       - uses: actions/setup-go@v6
         with: { go-version: "1.26", cache: false }
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
       - name: The fonts of the web UI, and user namespaces for the stages disk and image
         run: |
@@ -42,5 +42,5 @@ jobs:
           sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: ${{ (github.event_name == 'schedule' || inputs.long) && 'tests/run --long' || '.ci/run' }}
       - if: failure()
-        uses: actions/upload-artifact@v5
+        uses: actions/upload-artifact@v6
         with: { name: test-logs, path: target/test-logs }

@@ -20,7 +20,8 @@ from serve.http_client import Http
 from serve.process import ROOT, Serve, binary
 
 FOLDER = ROOT / "infra/container"
-LINES = re.findall(r"^([A-Z]+) (.*)", (FOLDER / "Containerfile").read_text(), re.M)
+LINES, DEBIAN, DEFAULT = (re.findall(r"^([A-Z]+) (.*)", stage, re.M)
+                          for stage in re.split(r"^(?=FROM )", (FOLDER / "Containerfile").read_text(), flags=re.M)[1:])
 IMAGE = dict(LINES)
 ENTRYPOINT, HEALTHCHECK = json.loads(IMAGE["ENTRYPOINT"]), json.loads(IMAGE["HEALTHCHECK"].partition("CMD")[2])
 USER, GROUP = IMAGE["USER"].split(":")
@@ -101,12 +102,24 @@ def check_manifest(root):
         checks.equal(http.post("/x/keys", {"principal": "orders"}, headers=ADMIN).status // 100, 2, "manifest: admin creates a key")
 
 
+def check_targets(root):
+    checks.equal((IMAGE["FROM"], DEFAULT), ("scratch AS small", [("FROM", "small")]), "the small image is the default")
+    own = ("FROM", "RUN", "COPY", "ENTRYPOINT")
+    checks.equal(*([line for line in lines if line[0] not in own] for lines in (DEBIAN, LINES)), "both images run in the same way")
+    checks.true(("COPY", f"--chown={USER}:0 var /var") in LINES and Path(f"{root}{IMAGE['VOLUME']}").stat().st_mode & 0o777 == 0o775,
+                "group 0 may write to the volume")
+    entrypoint = f"{root}{json.loads(dict(DEBIAN)['ENTRYPOINT'])[0]}"
+    for words, expected in ((["diff", "--help"], "registrar diff"), (["registrar", "-V"], "registrar "), (["sh", "-c", "echo job"], "job")):
+        done = subprocess.run([entrypoint, *words], env={"PATH": f"{root}/usr/bin:/usr/bin:/bin"}, capture_output=True, text=True)
+        checks.true(expected in done.stdout, f"the Debian image runs {words}", done.stderr)
+
+
 def main():
     if not shutil.which("unshare") or subprocess.call([*NAMESPACE, "true"]):
         print("left out: there are no user namespaces")
         sys.exit(77)
     with tempfile.TemporaryDirectory() as folder:
-        for step in (assemble, check_compose, check_manifest):
+        for step in (assemble, check_targets, check_compose, check_manifest):
             step(Path(folder, "image"))
     checks.finish("image")
 

@@ -1,0 +1,83 @@
+"""The advice for a container's user, who owns nothing that is mounted. Each test follows it."""
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from serve.process import binary
+
+USER = 65532
+KEY = ["keys", "create", "--principal", "ann"]
+
+
+@pytest.fixture(scope="module")
+def program():
+    """A copy that every user can run."""
+    if os.geteuid() != 0:
+        pytest.skip("left out: only root can run the program as another user")
+    with tempfile.TemporaryDirectory() as folder:
+        os.chmod(folder, 0o755)
+        yield Path(shutil.copy(binary(), folder))
+
+
+@pytest.fixture
+def mount(program):
+    folder = Path(tempfile.mkdtemp(dir=program.parent))
+    folder.chmod(0o755)
+    return folder
+
+
+@pytest.fixture
+def run(program, mount):
+    def as_user(*words, user=USER, group=USER, env=None):
+        return subprocess.run([program, *words], cwd=mount, user=user, group=group, extra_groups=[], env=env or {},
+                              capture_output=True, text=True, timeout=60)
+
+    return as_user
+
+
+@pytest.fixture
+def follow(run, mount):
+    def check(*words, owner=0, env=None):
+        refused = run(*words, env=env)
+        assert refused.returncode and f"runs as user {USER}" in refused.stderr and f"belongs to user {owner}" in refused.stderr, refused
+        cure = re.search("run `(.*?)`", refused.stderr)[1]
+        assert (mount / shlex.split(cure)[-1]).parent == mount, cure
+        subprocess.run(cure, shell=True, cwd=mount, check=True)
+        done = run(*words, env=env)
+        assert done.returncode == 0, done
+
+    return check
+
+
+def test_a_new_mount_for_data_backups_and_restores(follow, mount):
+    follow(*KEY, "--data", "my data")
+    follow("backup", "--data", "my data", "monday")
+    (mount / "restored").mkdir()
+    follow("restore", "monday", "--data", "restored", "--first-id", "50")
+
+
+def test_any_user_of_group_0_can_use_the_volume_and_hand_it_on(run, follow, mount):
+    mount.chmod(0o775)
+    assert run(*KEY, "--data", "registrar-data", user=12345, group=0).returncode == 0
+    follow("keys", "list", "--data", "registrar-data", owner=12345)
+
+
+@pytest.mark.parametrize("mode", [0o644, 0o600])
+def test_a_mounted_secret(follow, serve, mount, mode):
+    (mount / "secret").write_text("ann:secret")
+    (mount / "secret").chmod(mode)
+    follow("subjects", "--url", serve().url, env={"REGISTRAR_BASIC_AUTH_FILE": "secret"})
+
+
+def test_a_command_beside_its_server_says_how_to_name_it_and_its_folder(registrar, serve):
+    env = {"SCHEMA_REGISTRY_LISTENERS": serve().url.replace("127.0.0.1", "0.0.0.0")}
+    refused = registrar("subjects", env=env)
+    server, folder = map(shlex.split, re.findall("`(.*?)`", refused.stderr))
+    assert [done.returncode for done in (refused, registrar("subjects", *server, env=env), registrar(*KEY, *folder, env=env))] == [2, 0, 0]
+    assert folder == ["--data", "registrar-data"]
