@@ -1,15 +1,17 @@
 """REGISTRAR_SETTINGS, by which a stack passes the settings that have no parameter. tests/emulator shows that they take effect."""
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from serve.process import binary
+from tables import Tables
+from test_dead_connections import function
 
 
 @pytest.mark.parametrize(("settings", "error"), [
     ("REGISTRAR_GZIP=false;hunter2", "entry 2 is not NAME=VALUE"),
-    ("REGISTRAR_OUTAGE_SECOND=hunter2", "the nearest one is REGISTRAR_OUTAGE_SECONDS"),
     ("REGISTRAR_LISTEN=hunter2", "REGISTRAR_LISTEN is not a setting of a function"),
     ("REGISTRAR_TABLE=hunter2", "REGISTRAR_TABLE is also set as a variable"),
     ("REGISTRAR_GZIP=false;REGISTRAR_GZIP=true", "REGISTRAR_GZIP is set twice"),
@@ -19,3 +21,11 @@ def test_an_entry_that_cannot_take_effect_stops_the_function(settings, error):
     env = {"REGISTRAR_TABLE": "schemas", "REGISTRAR_SETTINGS": settings}
     done = subprocess.run([Path(binary()).with_name("registrar-read")], env=env, capture_output=True, text=True, timeout=60)
     assert done.returncode != 0 and error in done.stderr and "hunter2" not in done.stdout + done.stderr, done
+
+
+def test_a_misspelled_name_is_a_warning(dynamodb, tmp_path):
+    env = {"REGISTRAR_SETTINGS": "REGISTRAR_OUTAGE_SECOND=hunter2"}
+    with (tmp_path / "log").open("w") as log, function("write", SimpleNamespace(url=dynamodb), Tables(dynamodb).new(), env, log=log) as write:
+        assert write.invoke("GET", "/subjects") == (200, [])
+    logged = (tmp_path / "log").read_text()
+    assert "the nearest one is REGISTRAR_OUTAGE_SECONDS" in logged and "hunter2" not in logged

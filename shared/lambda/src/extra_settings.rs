@@ -18,7 +18,8 @@ pub(crate) fn get(name: &str, environment: impl Fn(&str) -> Option<String>) -> O
     (!value.is_empty()).then(|| value.to_owned())
 }
 
-/// Refuses an entry that would have no effect. The error has no value, since that may be a secret.
+/// Refuses an entry that cannot take effect, but only warns of an unknown name, as for a variable. No message has a
+/// value, since that may be a secret.
 pub(crate) fn validate(environment: impl Fn(&str) -> Option<String>) -> Result<(), String> {
     let text = environment(VARIABLE).unwrap_or_default();
     let mut names = BTreeSet::new();
@@ -26,10 +27,14 @@ pub(crate) fn validate(environment: impl Fn(&str) -> Option<String>) -> Result<(
         let Some((name, _)) = entry.split_once('=') else {
             return Err(format!("{VARIABLE}: entry {} is not NAME=VALUE", index + 1));
         };
-        if !declared::by_name(name).is_some_and(|setting| setting.about().is_for_functions()) {
+        let Some(setting) = declared::by_name(name) else {
             let hint = nearest(name, SettingInfo::is_for_functions)
                 .map(|about| format!("; the nearest one is {}", about.name));
-            return Err(format!("{VARIABLE}: {name} is not a setting of a function{}", hint.unwrap_or_default()));
+            tracing::warn!("{VARIABLE}: {name} is not a setting and is ignored{}", hint.unwrap_or_default());
+            continue;
+        };
+        if !setting.about().is_for_functions() {
+            return Err(format!("{VARIABLE}: {name} is not a setting of a function"));
         }
         if environment(name).is_some() {
             return Err(format!("{VARIABLE}: {name} is also set as a variable; use the stack's parameter for it"));
