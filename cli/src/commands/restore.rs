@@ -14,8 +14,9 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("place").required(true), group = ArgGroup::new("ids").required(true))]
 #[command(after_help = offline(&["registrar restore monday --data restored --old registrar-data", "registrar restore --table restored --first-id 100000"]))]
+#[expect(clippy::doc_markdown, reason = "the comments are help texts")]
 pub(crate) struct Restore {
-    /// A folder that `registrar backup` has made; without it, the data is restored in place
+    /// A folder that `registrar backup` has made, or a database from SQLite's .backup or Litestream; without it, the data is restored in place
     #[arg(conflicts_with = "table")]
     backup: Option<PathBuf>,
     /// The new folder

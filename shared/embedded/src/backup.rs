@@ -2,7 +2,7 @@
 
 use crate::damage::LostWrites;
 use crate::data_dir::{DataDir, FORMAT, Format, LOCK, create_durably};
-use crate::{FolderTable, Marker, OpenError, disk, private, readers, sql};
+use crate::{FolderTable, Marker, OpenError, disk, lone_database, private, readers, sql};
 use rusqlite::Connection;
 use rusqlite::backup::{Backup, StepResult};
 use std::error::Error;
@@ -40,6 +40,10 @@ impl RestoreCopy {
     /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A source that has lost
     /// writes is refused unless the caller `accepts_damage`.
     pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
+        if let Some(file) = lone_database::find(from) {
+            return Self::of_database(&lone_database::open(&file)?, to, false);
+        }
+
         let source = open_for_reading(from)?;
         let loss = source.find_lost_writes()?;
         let uri = match loss {
@@ -49,7 +53,10 @@ impl RestoreCopy {
             _ => source.uri(&source.database())?,
         };
         source.check_database(&uri)?;
-        let db = reader(&source, &uri)?;
+        Self::of_database(&reader(&source, &uri)?, to, loss.is_some())
+    }
+
+    fn of_database(db: &Connection, to: &Path, is_cut_short: bool) -> Result<Self, OpenError> {
         if !Marker::Restoring.is_in(to) {
             refuse_files(to, "a restore")?;
             create_durably(
@@ -60,8 +67,8 @@ impl RestoreCopy {
         }
         let target = DataDir::claim(to)?;
         clear(&target)?;
-        fill(&target, &db)?;
-        Ok(Self { folder: FolderTable::over(target)?, is_cut_short: loss.is_some() })
+        fill(&target, db)?;
+        Ok(Self { folder: FolderTable::over(target)?, is_cut_short })
     }
 
     /// Removes a copy that was refused. It must be closed.

@@ -55,7 +55,12 @@ impl DataDir {
             return Ok(Some(LostWrites::ForeignLog));
         }
         let newest = logged.last().unwrap_or(&stamp);
-        let is_behind = self.last_commit()?.is_some_and(|commit| newest.is_before(commit));
+        let last_commit = self.last_commit()?;
+        let is_behind = last_commit.is_some_and(|commit| newest.is_before(commit));
+        // An index can outlive a log that was moved into the database. The lock file knows better.
+        if last_commit.is_some() && !is_behind && !self.log().exists() {
+            return Ok(None);
+        }
         Ok(damage.or(is_behind.then_some(LostWrites::MissingCommits)))
     }
 
@@ -80,13 +85,7 @@ impl DataDir {
             return Ok(false);
         }
         let file = self.database();
-        let finding = readers::open(&self.uri(&file)?)
-            .and_then(|db| db.query_row("PRAGMA integrity_check(1)", (), |row| row.get::<_, String>(0)));
-        match finding {
-            Ok(finding) => Ok(finding != "ok"),
-            Err(error) if disk::is_damage(&error) => Ok(true),
-            Err(error) => Err(OpenError::sqlite(Some(&file), &error)),
-        }
+        is_corrupt(&self.uri(&file)?).map_err(|error| OpenError::sqlite(Some(&file), &error))
     }
 
     pub(crate) fn check_database(&self, uri: &str) -> Result<(), OpenError> {
@@ -107,10 +106,22 @@ impl DataDir {
             }
             _ => return Ok(false),
         }
-        let has_items = readers::open(uri).and_then(|db| {
-            let finds = |query| db.prepare(query)?.exists(());
-            Ok(finds("SELECT 1 FROM sqlite_schema WHERE name = 'items'")? && finds("SELECT 1 FROM items")?)
-        });
-        has_items.map_err(|error| OpenError::sqlite(Some(&file), &error))
+        contains_items(uri).map_err(|error| OpenError::sqlite(Some(&file), &error))
     }
+}
+
+/// Checks all pages of a database.
+pub(crate) fn is_corrupt(uri: &str) -> rusqlite::Result<bool> {
+    let finding =
+        readers::open(uri).and_then(|db| db.query_row("PRAGMA integrity_check(1)", (), |row| row.get::<_, String>(0)));
+    match finding {
+        Err(error) if disk::is_damage(&error) => Ok(true),
+        finding => Ok(finding? != "ok"),
+    }
+}
+
+pub(crate) fn contains_items(uri: &str) -> rusqlite::Result<bool> {
+    let db = readers::open(uri)?;
+    let finds = |query| db.prepare(query)?.exists(());
+    Ok(finds("SELECT 1 FROM sqlite_schema WHERE name = 'items'")? && finds("SELECT 1 FROM items")?)
 }

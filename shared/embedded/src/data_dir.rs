@@ -20,7 +20,7 @@ use crate::{Marker, private};
 pub(crate) const LOCK: &str = "lock";
 pub(crate) const FORMAT: &str = "format";
 const NEW_FORMAT: &str = "format.new";
-const DATABASE: &str = "items.db";
+pub(crate) const DATABASE: &str = "items.db";
 const LOG: &str = "items.db-wal";
 const FIRST_DATABASE: &str = "registrar.db";
 
@@ -175,18 +175,12 @@ impl DataDir {
     /// write-ahead log, and without a log it needs none (`immutable`).
     pub(crate) fn uri(&self, file: &Path) -> Result<String, OpenError> {
         let has_log = fs::metadata(file.with_extension("db-wal")).is_ok_and(|log| log.len() > 0);
-        self.uri_with(file, self.read_only && !has_log)
+        uri_of(file, self.read_only && !has_log)
     }
 
     /// The URI by which `SQLite` reads the database file alone, even if a log lies beside it.
     pub(crate) fn uri_without_log(&self) -> Result<String, OpenError> {
-        self.uri_with(&self.database(), true)
-    }
-
-    fn uri_with(&self, file: &Path, is_fixed: bool) -> Result<String, OpenError> {
-        let name = file.to_str().ok_or_else(|| OpenError::unusable(&self.dir, "has a name that is not UTF-8"))?;
-        let escaped = name.replace('%', "%25").replace('?', "%3f").replace('#', "%23");
-        Ok(format!("file://{escaped}?{}", if is_fixed { "immutable=1" } else { "mode=ro" }))
+        uri_of(&self.database(), true)
     }
 
     /// Makes the names of new files in the folder outlive a power failure.
@@ -237,6 +231,13 @@ impl DataDir {
         tracing::trace!(step = "format renamed");
         self.sync()
     }
+}
+
+/// The URI by which `SQLite` reads the database at an absolute path. With `is_fixed`, it neither reads nor makes a log.
+pub(crate) fn uri_of(file: &Path, is_fixed: bool) -> Result<String, OpenError> {
+    let name = file.to_str().ok_or_else(|| OpenError::unusable(file, "has a name that is not UTF-8"))?;
+    let escaped = name.replace('%', "%25").replace('?', "%3f").replace('#', "%23");
+    Ok(format!("file://{escaped}?{}", if is_fixed { "immutable=1" } else { "mode=ro" }))
 }
 
 fn has_database(dir: &Path) -> Result<bool, OpenError> {

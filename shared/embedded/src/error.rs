@@ -97,7 +97,8 @@ impl fmt::Display for OpenError {
             OpenErrorKind::UnknownFormat => {
                 f.write_str("does not say which format the data has; is this a registrar folder?")
             }
-            OpenErrorKind::NoFormat => f.write_str("holds a database but no format file; is this a registrar folder?"),
+            OpenErrorKind::NoFormat => f.write_str("holds a database but no format file; is this a registrar folder? If it is a copy that SQLite or Litestream \
+                 has made, run `registrar restore FOLDER --data NEW` with --old or --first-id"),
             OpenErrorKind::Io { doing, cause } => write!(f, "cannot {doing}: {cause}"),
             OpenErrorKind::Database(cause) => write!(f, "cannot open the database: {cause}"),
         }

@@ -20,6 +20,7 @@ mod folder;
 mod group;
 mod last_commit;
 mod log;
+mod lone_database;
 mod marker;
 mod memory;
 mod other_writers;

@@ -11,6 +11,8 @@ use std::path::Path;
 
 const HEADER_BYTES: usize = 32;
 const FRAME_HEADER_BYTES: usize = 24;
+/// A disk writes at least this much as a whole.
+const SECTOR_BYTES: usize = 512;
 /// Its lowest bit says whether checksums read the words as big-endian.
 const MAGIC: u32 = 0x377f_0682;
 
@@ -126,11 +128,21 @@ fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<
             return Ok(damaged);
         }
         if !is_valid {
+            // After a power cut, the flag may be that of an older frame in this place. It is this frame's own if it shares a
+            // sector with current salts, or if only the salts are damaged.
+            let is_own_flag = if is_current {
+                !(offset + 8).is_multiple_of(SECTOR_BYTES)
+            } else {
+                damaged.is_none() && sum(before[0]) == stored
+            };
+            // Behind a further gap lies what an earlier power cut has left, which proves nothing.
+            has_ended = commits && is_own_flag;
             damaged = damaged.or(Some(offset));
         } else if damaged.is_none() {
             visit(&frame);
+        } else {
+            has_ended |= commits;
         }
-        has_ended |= damaged.is_some() && commits && (is_current || damaged == Some(offset));
         before = [stored, computed];
         offset += frame.len();
     }
@@ -199,5 +211,35 @@ mod tests {
         }
         log[last..last + 512].fill(0);
         assert_eq!(first_damage(&log[..], |_| {}).unwrap(), None);
+    }
+
+    #[test]
+    fn no_sector_that_a_power_cut_keeps_from_a_reused_log_is_damage() {
+        let file = std::env::temp_dir().join(format!("registrar-log-reused-{}.db", std::process::id()));
+        let read = || std::fs::read(file.with_extension("db-wal")).unwrap();
+        let db = crate::writer::open(&file).unwrap();
+        db.execute_batch("PRAGMA synchronous = OFF; PRAGMA wal_checkpoint(RESTART)").unwrap();
+        // Each old frame has the commit flag, and the new ones pass each position in a sector.
+        for number in 0..120 {
+            db.pragma_update(None, "user_version", number).unwrap();
+        }
+        db.execute_batch("PRAGMA wal_checkpoint(RESTART); PRAGMA user_version = 0").unwrap();
+
+        for number in 0..12 {
+            let old = read();
+            db.execute("INSERT INTO items VALUES (?1, '', zeroblob(16000))", [number.to_string()]).unwrap();
+            let new = read();
+            for header in (HEADER_BYTES..old.len()).step_by(FRAME_HEADER_BYTES + PAGE_BYTES) {
+                let start = header - header % SECTOR_BYTES;
+                for lost in [start..start + SECTOR_BYTES, start + SECTOR_BYTES..start + 2 * SECTOR_BYTES] {
+                    if new[lost.clone()] != old[lost.clone()] {
+                        let torn = [&new[..lost.start], &old[lost.clone()], &new[lost.end..]].concat();
+                        assert_eq!(first_damage(&torn[..], |_| {}).unwrap(), None, "commit {number} without {lost:?}");
+                    }
+                }
+            }
+        }
+        drop(db);
+        std::fs::remove_file(&file).unwrap();
     }
 }

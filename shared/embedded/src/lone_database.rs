@@ -1,0 +1,56 @@
+//! A database without the other files of its folder, as `.backup`, `VACUUM INTO` and Litestream give it.
+
+use crate::damage::{contains_items, is_corrupt};
+use crate::data_dir::{DATABASE, is_data_folder, uri_of};
+use crate::stamp::Stamp;
+use crate::{Marker, OpenError, readers};
+use rusqlite::Connection;
+use std::path::{Path, PathBuf};
+
+const HAS_LOG: &str = "has a log or journal beside it, so it is in use or incomplete; restore a copy that SQLite's `.backup` has made of it";
+
+/// Returns the lone database that `path` is, or that it contains.
+pub(crate) fn find(path: &Path) -> Option<PathBuf> {
+    if path.is_file() {
+        return Some(path.to_owned());
+    }
+    Some(path.join(DATABASE)).filter(|file| file.is_file() && !is_own_folder(path))
+}
+
+/// An unfinished backup or restore has no format file either, and must not pass for a whole one.
+fn is_own_folder(folder: &Path) -> bool {
+    is_data_folder(folder) || Marker::Backup.is_in(folder) || Marker::Restoring.is_in(folder)
+}
+
+/// Opens it after a check of all pages, since nothing else shows whether the copy has ended.
+pub(crate) fn open(file: &Path) -> Result<Connection, OpenError> {
+    let file = &file.canonicalize().map_err(|error| OpenError::io(file, "find the file", error))?;
+    let refuse = |why| Err(OpenError::unusable(file, why));
+    let failed = |error| OpenError::sqlite(Some(file), &error);
+
+    if file.ends_with(DATABASE) && file.parent().is_some_and(is_own_folder) {
+        return refuse("is a part of a data folder; name that folder");
+    }
+    if Stamp::of_file(file).map_err(|error| OpenError::io(file, "read the file", error))?.is_none() {
+        return refuse("is neither a folder nor a SQLite database");
+    }
+    let has = |ending| std::fs::metadata(format!("{}{ending}", file.display())).is_ok_and(|found| found.len() > 0);
+    if has("-wal") || has("-journal") {
+        return refuse(HAS_LOG);
+    }
+
+    let uri = uri_of(file, true)?;
+    // `SQLite` reads the missing end of a page as zeros, which its check may not notice.
+    let bytes = file.metadata().map_err(|error| OpenError::io(file, "read the file", error))?.len();
+    if is_corrupt(&uri).map_err(failed)? || !bytes.is_multiple_of(page_bytes(&uri).map_err(failed)?) {
+        return refuse("is damaged or cut short; copy it again, or restore another backup");
+    }
+    if !contains_items(&uri).map_err(failed)? {
+        return refuse("holds no data of registrar");
+    }
+    readers::open(&uri).map_err(failed)
+}
+
+fn page_bytes(uri: &str) -> rusqlite::Result<u64> {
+    readers::open(uri)?.query_row("PRAGMA page_size", (), |row| row.get(0))
+}
