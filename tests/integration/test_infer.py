@@ -1,4 +1,4 @@
-"""`registrar infer`. The files in `data/tables` are what `psql` and `pg_dump` of PostgreSQL 15 printed."""
+"""`registrar infer`. The files in `data/tables` are what `psql` and `pg_dump` of PostgreSQL 15, and SQLite 3.40, printed."""
 import json
 import os
 import subprocess
@@ -287,3 +287,15 @@ def test_a_number_that_a_double_prints_again_gets_no_note(registrar, tmp_path):
     (tmp_path / "a.json").write_text('{"a": "0.10000000000000000001", "b": [0.1, 0.30000000000000004, -1.500000000000000000, 25E-300]}')
     done = registrar("infer", "a.json")
     assert (fields(done), done.stderr) == ("a:string b:[double]", "")
+
+
+@pytest.mark.parametrize("file", sorted(path.name for path in TABLES.glob("sqlite-*")))
+def test_an_integer_of_sqlite_has_64_bits(file, registrar):
+    assert " created_ms:long " in fields(registrar("infer", "--columns", TABLES / file))
+
+
+@pytest.mark.parametrize(("ending", "flags", "expected"), [
+    ("", [], "int"), ("", ["--dialect", "sqlite"], "long"), ("STRICT", [], "long"), ("WITHOUT ROWID", [], "long")])
+def test_a_statement_without_a_sign_of_sqlite_needs_the_dialect(ending, flags, expected, registrar, tmp_path):
+    (tmp_path / "t.sql").write_text(f"CREATE TABLE t (id INTEGER PRIMARY KEY) {ending};")
+    assert fields(registrar("infer", "--columns", "t.sql", *flags)) == f"id:{expected}"

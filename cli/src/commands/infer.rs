@@ -78,6 +78,7 @@ enum Database {
     Mysql,
     Snowflake,
     Bigquery,
+    Sqlite,
 }
 
 fn mapping(text: &str) -> Result<(String, String), &'static str> {
@@ -182,6 +183,7 @@ impl Infer {
             Database::Mysql => Dialect::MySql,
             Database::Snowflake => Dialect::Snowflake,
             Database::Bigquery => Dialect::BigQuery,
+            Database::Sqlite => Dialect::Sqlite,
         });
         infer::from_table_with(record, &text, &options).map_err(|error| unfit(format_args!("{name}: {error}")))
     }

@@ -14,6 +14,8 @@ pub enum Dialect {
     Snowflake,
     /// Every integer has 64 bits, and `numeric` has 38 digits.
     BigQuery,
+    /// Every integer has 64 bits.
+    Sqlite,
 }
 
 /// A type as it is written, in lower case.
@@ -58,6 +60,7 @@ impl Scalar<'_> {
         let primitive = match (self.name, dialect) {
             (_, Some(Dialect::Snowflake)) if is_among(INTEGERS) => return decimal("38"),
             (_, Some(Dialect::BigQuery)) if is_among(INTEGERS) => "long",
+            (name, Some(Dialect::Sqlite)) if is_among(INTEGERS) || matches!(name, "int2" | "int4" | "int8") => "long",
             ("serial", Some(Dialect::MySql)) => return decimal("20"),
             (_, Some(Dialect::MySql)) if is_among(GEOMETRIES) => "bytes",
             ("boolean" | "bool", _) => "boolean",

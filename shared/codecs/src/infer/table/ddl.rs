@@ -1,6 +1,6 @@
 //! The columns in `CREATE TABLE`, which may stand among other statements, as in a dump.
 
-use super::built_in::Scalar;
+use super::built_in::{Dialect, Scalar};
 use super::column::{Column, Description, begins_constraint};
 use super::tokens::{Token, enclosed, items, text, top_level, with_lines};
 use std::collections::HashSet;
@@ -11,6 +11,14 @@ const NO_COLUMNS: &str =
     "constraint primary foreign unique check exclude key index fulltext spatial partition generated";
 /// Words of one definition that may stand before the name of a type, as in `with time zone` and `character set`.
 const BEFORE_TYPES: &str = "with without local character national delete update at";
+/// Pairs of words that mark a statement or a dump as one of `SQLite`.
+const OF_SQLITE: [(&str, &str); 5] = [
+    ("key", "autoincrement"),
+    ("without", "rowid"),
+    ("collate", "nocase"),
+    ("pragma", "foreign_keys"),
+    ("table", "sqlite_sequence"),
+];
 
 /// Returns `None` if the text has no such statement.
 pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
@@ -44,6 +52,9 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
             _ => {}
         }
     }
+    if !description.may_be_snowflake && is_of_sqlite(&tokens) {
+        description.dialect = Some(Dialect::Sqlite);
+    }
     match problem {
         Some(problem) if description.columns.is_empty() => Some(Err(problem)),
         _ if statements == 0 => None,
@@ -52,6 +63,15 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
             Some(Ok(description))
         }
     }
+}
+
+fn is_of_sqlite(tokens: &[Token]) -> bool {
+    // PostgreSQL's functions can be strict too.
+    let has_functions = tokens.iter().any(|token| token.is("returns"));
+    tokens.windows(2).any(|pair| {
+        let is_strict_table = pair[0] == Token::Mark(')') && pair[1].is("strict") && !has_functions;
+        is_strict_table || OF_SQLITE.iter().any(|(first, second)| pair[0].is(first) && pair[1].is(second))
+    })
 }
 
 fn changes_columns(rest: &[Token]) -> bool {

@@ -77,7 +77,8 @@ pub(super) fn read(Grid { headings, mut rows, has_commas }: Grid) -> Result<Desc
         inner_type: find("udtname"),
         table: [find("tableschema"), find("tablename")],
     };
-    let mut description = Description { dialect: find("mode").map(|_| Dialect::BigQuery), ..Description::default() };
+    let dialect = find("mode").map(|_| Dialect::BigQuery).or(find("dfltvalue").map(|_| Dialect::Sqlite));
+    let mut description = Description { dialect, ..Description::default() };
     // A cell with several lines goes on in rows that have neither a name nor a type.
     rows.retain(|row| row.cells != headings && [name, sql_type].iter().any(|&at| !cell(row, Some(at)).is_empty()));
     for row in &rows {
