@@ -1,6 +1,7 @@
 //! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
 
 mod conditions;
+mod descriptors;
 mod entry_plan;
 mod evidence;
 mod floor;

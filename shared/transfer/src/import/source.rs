@@ -186,6 +186,7 @@ impl Source {
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
         if sorts_keys {
+            super::descriptors::note_failing_producers(&mut inventory);
             texts::note_respelled_numbers(&mut inventory);
             texts::normalize_json_subjects(&mut inventory, &top, mapping, is_karapace)?;
         } else if is_doubtful {
