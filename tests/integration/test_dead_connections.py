@@ -1,8 +1,12 @@
 """However many idle connections have died, and in whichever way, the next request gets a fresh response."""
 import base64
+import itertools
 import json
 import signal
 import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -13,7 +17,7 @@ from exporting import Registry
 from serve.process import binary
 from serve.purging_proxy import PurgingProxy
 from serve.receiver import Receiver, eventually
-from serve.stub import Response
+from serve.stub import Response, forward
 from tables import Tables
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lambda"))
@@ -60,6 +64,27 @@ def test_the_functions_and_a_server_reach_a_healthy_table(serve, dynamodb, tmp_p
                 assert status == 200, written
                 assert call("GET", "/subjects/s0/versions/latest")[1].get("id") == written["id"], death
     assert "outage" not in (tmp_path / "log").read_text()
+
+
+def test_one_silent_call_is_repeated_and_costs_no_other_connection(serve, stub, dynamodb):
+    threads, has_ended = [], threading.Event()
+
+    def respond(request):
+        # Each connection has a thread of its own.
+        threads.append(threading.current_thread())
+        if b"silent" in request.body and next(silent_calls) == 0:
+            has_ended.wait(60)
+        return replace(forward(dynamodb, request), headers={})
+
+    silent_calls, table = itertools.count(), stub(respond)
+    table.RequestHandlerClass = type("KeepAlive", (table.RequestHandlerClass,), {"protocol_version": "HTTP/1.1"})
+    registry = Registry(serve("--table", Tables(dynamodb).new(), "--endpoint", table.url).url)
+    with ThreadPoolExecutor() as pool:
+        silent = pool.submit(registry.ask, "GET", "/subjects/silent/versions")
+        while not silent.done():
+            registry.get("/subjects")
+    assert silent.result()[0] == 404 and all(thread.is_alive() for thread in threads)
+    has_ended.set()
 
 
 def test_a_function_reaches_kms(dynamodb, stub):

@@ -1,6 +1,9 @@
 """What an operator sees of an outage of the table. tests/protocol/crowd has the promises to clients, in simulated time."""
+import json
 import random
 import string
+import sys
+import threading
 import time
 
 import pytest
@@ -43,3 +46,30 @@ def test_failures_with_ever_new_texts_do_not_flood_the_log(serve, stub, dynamodb
     assert {registry.ask("GET", "/subjects/a/versions")[0] for _ in range(80)} == {500}
     lines = [line for line in (tmp_path / "log").read_text().splitlines() if "/subjects/a/versions" in line]
     assert 25 <= len(lines) <= 26 + 5 * (time.monotonic() - began)
+
+
+def test_credentials_are_renewed_however_long_that_takes_and_the_table_is_not_blamed(serve, stub, dynamodb, tmp_path):
+    is_quick = threading.Event()
+    is_quick.set()
+
+    def credentials(_):
+        is_quick.wait(120)
+        expiry = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 6))
+        return Response({"Version": 1, "AccessKeyId": "test", "SecretAccessKey": "test", "SessionToken": "test", "Expiration": expiry})
+
+    source = stub(credentials)
+    (tmp_path / "source.py").write_text(f"from urllib.request import urlopen\nprint(urlopen({json.dumps(source.url)}).read().decode())\n")
+    (tmp_path / "config").write_text(f"[default]\ncredential_process = {sys.executable} -S {tmp_path}/source.py\n")
+    env = {"AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": "", "AWS_CONFIG_FILE": str(tmp_path / "config"), "no_proxy": "127.0.0.1"}
+    with (tmp_path / "log").open("w") as log:
+        registry = Registry(serve("--table", "renewing", "--endpoint", dynamodb, "--create-table", env=env, log=log).url)
+
+    is_quick.clear()
+    before = len(source.requests)
+    until(lambda: registry.ask("GET", "/subjects")[0] == 503)
+    time.sleep(3)
+    assert len(source.requests) <= before + 1
+    is_quick.set()
+    until(lambda: registry.ask("GET", "/subjects")[0] == 200)
+    logged = (tmp_path / "log").read_text()
+    assert "an outage of the AWS credentials has begun" in logged and "outage of the table" not in logged, logged

@@ -5,7 +5,7 @@ use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_sdk_dynamodb::Client;
 use aws_sdk_dynamodb::config::retry::RetryConfig;
 use aws_sdk_dynamodb::config::timeout::TimeoutConfig;
-use aws_sdk_dynamodb::config::{BehaviorVersion, Config, Region, StalledStreamProtectionConfig};
+use aws_sdk_dynamodb::config::{BehaviorVersion, Config, IdentityCache, Region, StalledStreamProtectionConfig};
 use aws_smithy_runtime_api::client::http::SharedHttpClient;
 use registrar_net::AwsEndpoint;
 use registrar_store::Runtime;
@@ -24,7 +24,7 @@ pub struct Connection {
     pub endpoint: AwsEndpoint,
     /// The region. If it is absent, a warning says which one is used.
     pub region: Option<String>,
-    /// The credentials. Without them, calls are refused before they are sent.
+    /// The credentials. They are asked for each call. Without them, calls are refused before they are sent.
     pub credentials: Option<SharedCredentialsProvider>,
     /// The connections over the network.
     pub pool: ConnectionPool,
@@ -46,6 +46,8 @@ impl DynamoDb {
             .http_client(http_client)
             // The store makes all retries: the SDK knows neither the deadline nor cancelled transactions.
             .retry_config(RetryConfig::disabled())
+            // The SDK's cache renews credentials inside a call, so a cancelled call would cancel the renewal.
+            .identity_cache(IdentityCache::no_cache())
             .timeout_config(timeouts)
             .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
             .sleep_impl(runtime.sleep.clone())

@@ -1,5 +1,6 @@
 //! The meaning of a failed call.
 
+use aws_credential_types::provider::error::CredentialsError;
 use aws_sdk_dynamodb::error::{BuildError, DisplayErrorContext, ProvideErrorMetadata, SdkError};
 use registrar_net::{bad_aws_certificate, certificate_error};
 use registrar_store::table::AttemptError;
@@ -75,6 +76,9 @@ where
     if let Some(why) = certificate_error(error).map(bad_aws_certificate) {
         return AttemptError::Permanent(StoreError::Refused(RefusalCause::Certificate, why));
     }
+    if let Some(why) = credentials_error(error) {
+        return AttemptError::Permanent(StoreError::Refused(RefusalCause::RenewingCredentials, why));
+    }
     match error {
         SdkError::TimeoutError(_) | SdkError::DispatchFailure(_) | SdkError::ResponseError(_) => {
             AttemptError::Lost(DisplayErrorContext(error).to_string())
@@ -104,6 +108,11 @@ where
         // Construction: no credentials or region, or a request that the SDK cannot build.
         _ => AttemptError::Permanent(StoreError::refused(DisplayErrorContext(error).to_string())),
     }
+}
+
+fn credentials_error(error: &(dyn Error + 'static)) -> Option<String> {
+    let mut causes = std::iter::successors(Some(error), |&error| error.source());
+    Some(causes.find(|cause| cause.is::<CredentialsError>())?.source()?.to_string())
 }
 
 /// A request that DynamoDB finds invalid. Only DynamoDB knows how large an item is after an update.

@@ -1,12 +1,4 @@
-//! The connections to DynamoDB, and what happens when idle ones have died.
-//!
-//! | A call on a dead connection | Then |
-//! |---|---|
-//! | is reset or closed | the pool is discarded, and the store's retry opens a new connection |
-//! | stays silent, and is a read | the pool is discarded; once a new connection has had a response, the read is sent a second time |
-//! | stays silent, and is a write | the pool is discarded; the store retries when the attempt has timed out |
-//!
-//! A silent read waits for that response because the table may only be slow, and must not get twice the load then.
+//! The connections to DynamoDB, and what happens when idle ones have died (`docs/internals/table-calls.md`).
 
 use crate::CaCertificates;
 use aws_sdk_dynamodb::config::AsyncSleep;
@@ -23,9 +15,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-/// Less than the 750 ms after which the store probes a silent table, so that its first probe gets a new connection.
-const SILENCE: Duration = Duration::from_millis(600);
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+const TICK: Duration = Duration::from_millis(100);
+/// By then the circuit breaker has sent two probes over this pool. Ticks do not count a pause of the process.
+const SILENT_TICKS: u32 = 12;
 const READ_OPERATIONS: [&str; 4] = [".GetItem", ".BatchGetItem", ".Query", ".Scan"];
 
 type CallResult = Result<HttpResponse, ConnectorError>;
@@ -37,9 +29,18 @@ pub struct ConnectionPool(Arc<SharedPool>);
 #[derive(Debug)]
 struct SharedPool {
     connectors: RenewablePool<SharedHttpConnector>,
-    /// The newest generation of the pool that has had a response.
-    working_generation: AtomicU64,
+    calls: AtomicU64,
+    responses: AtomicU64,
+    /// The highest number of a call that has had a response.
+    newest_answered: AtomicU64,
     runtime: Runtime,
+}
+
+/// A call, and the state of the pool when it was sent.
+struct SentCall {
+    pooled: PooledClient<SharedHttpConnector>,
+    number: u64,
+    earlier_responses: u64,
 }
 
 impl Default for ConnectionPool {
@@ -51,7 +52,13 @@ impl Default for ConnectionPool {
 impl ConnectionPool {
     pub(crate) fn new(build: impl Fn() -> SharedHttpConnector + Send + Sync + 'static) -> Self {
         let connectors = RenewablePool::new(build);
-        Self(Arc::new(SharedPool { connectors, working_generation: AtomicU64::new(0), runtime: Runtime::system() }))
+        Self(Arc::new(SharedPool {
+            connectors,
+            calls: AtomicU64::new(0),
+            responses: AtomicU64::new(0),
+            newest_answered: AtomicU64::new(0),
+            runtime: Runtime::system(),
+        }))
     }
 
     pub(crate) fn http_client(&self) -> SharedHttpClient {
@@ -68,43 +75,54 @@ impl HttpConnector for ConnectionPool {
     fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
         let pool = Arc::clone(&self.0);
         HttpConnectorFuture::new(async move {
-            let pooled = pool.checkout();
+            let call = pool.begin_call();
             let repeatable = if is_read(&request) { request.try_clone() } else { None };
-            let first = pin!(pool.send(&pooled, request));
-            let second = pin!(pool.recover_from_silence(&pooled, repeatable));
+            let first = pin!(pool.send(&call, request));
+            let second = pin!(pool.recover_from_silence(&call, repeatable));
             select(first, second).await.factor_first().0
         })
     }
 }
 
 impl SharedPool {
-    fn checkout(&self) -> PooledClient<SharedHttpConnector> {
-        self.connectors.checkout(self.runtime.clock.now())
+    fn begin_call(&self) -> SentCall {
+        SentCall {
+            pooled: self.connectors.checkout(self.runtime.clock.now()),
+            number: self.calls.fetch_add(1, Ordering::Relaxed),
+            earlier_responses: self.responses.load(Ordering::Relaxed),
+        }
     }
 
-    async fn send(&self, pooled: &PooledClient<SharedHttpConnector>, request: HttpRequest) -> CallResult {
-        let result = pooled.client.call(request).await;
+    async fn send(&self, call: &SentCall, request: HttpRequest) -> CallResult {
+        let result = call.pooled.client.call(request).await;
         if result.is_ok() {
-            self.working_generation.fetch_max(pooled.generation, Ordering::Relaxed);
+            self.responses.fetch_add(1, Ordering::Relaxed);
+            self.newest_answered.fetch_max(call.number, Ordering::Relaxed);
         } else {
-            self.connectors.discard(pooled);
+            self.discard_unless_answering(call);
         }
         result
     }
 
-    /// Runs beside a call, and is dropped when that ends or times out.
-    async fn recover_from_silence(
-        &self,
-        silent: &PooledClient<SharedHttpConnector>,
-        repeatable: Option<HttpRequest>,
-    ) -> CallResult {
-        self.runtime.sleep.sleep(SILENCE).await;
-        self.connectors.discard(silent);
-        let Some(request) = repeatable else { return std::future::pending().await };
-        while self.working_generation.load(Ordering::Relaxed) <= silent.generation {
-            self.runtime.sleep.sleep(POLL_INTERVAL).await;
+    fn discard_unless_answering(&self, call: &SentCall) {
+        if self.responses.load(Ordering::Relaxed) == call.earlier_responses {
+            self.connectors.discard(&call.pooled);
         }
-        self.send(&self.checkout(), request).await
+    }
+
+    /// Runs beside a call, and is dropped when that ends or times out.
+    async fn recover_from_silence(&self, silent: &SentCall, repeatable: Option<HttpRequest>) -> CallResult {
+        for _ in 0..SILENT_TICKS {
+            self.runtime.sleep.sleep(TICK).await;
+        }
+        self.discard_unless_answering(silent);
+
+        // Until a later call has overtaken this one, the table may only be slow, and must not get twice the load.
+        let Some(request) = repeatable else { return std::future::pending().await };
+        while self.newest_answered.load(Ordering::Relaxed) <= silent.number {
+            self.runtime.sleep.sleep(TICK).await;
+        }
+        self.send(&self.begin_call(), request).await
     }
 }
 

@@ -1,9 +1,10 @@
 //! The start over DynamoDB: credentials, certificates, and the creation of the table.
 
 use crate::PlaceError;
+use crate::credentials::{RenewedCredentials, root_cause};
 use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
-use aws_credential_types::provider::ProvideCredentials;
+use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, default_region, is_missing_table};
 use registrar_settings::declared;
 use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
@@ -35,10 +36,11 @@ pub(crate) async fn connect(
         // The sources of credentials need the region too, to assume a role.
         config = load(Some(default_region())).await;
     }
-    let credentials = config.credentials_provider();
+    let mut credentials = None;
     // A call without credentials is repeated until its deadline, because their source may recover. A start does not wait.
-    if let Some(source) = &credentials {
-        source.provide_credentials().await.map_err(|error| no_credentials(&error))?;
+    if let Some(source) = config.credentials_provider() {
+        let renewed = RenewedCredentials::start(source).await.map_err(|error| no_credentials(&error))?;
+        credentials = Some(SharedCredentialsProvider::new(renewed));
     }
     let region = config.region().map(ToString::to_string);
     let endpoint = AwsEndpoint::from_sdk("dynamodb", &config).unless(endpoint);
@@ -81,8 +83,7 @@ pub(crate) async fn keep_probing(store: Store) {
 }
 
 fn no_credentials(error: &dyn Error) -> PlaceError {
-    let why = std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error);
-    PlaceError::NoCredentials { cause: why.to_string() }
+    PlaceError::NoCredentials { cause: root_cause(error) }
 }
 
 /// Creates the table unless it can be read. So a process needs the right to create it only if it is missing.

@@ -12,6 +12,7 @@ mod config_file;
 mod configuration;
 mod confluent;
 mod connection;
+mod credentials;
 mod data_folder;
 mod dynamodb;
 mod handshakes;

@@ -72,7 +72,7 @@ pub use keyring::{DataKey, KeyError, Keyring};
 pub use layout::ids::StoredIds;
 pub use layout::{LAYOUT, Layout};
 pub use lineage::{Lineage, LineageError};
-pub use outage::{Concurrency, ReadSet};
+pub use outage::{Concurrency, MAX_CALLS_IN_FLIGHT, Overloaded, ReadSet};
 pub use protocol::deadline::{Deadline, TimeLimit};
 pub use protocol::guards::{PlanName, ProtocolGuard, ProtocolStep};
 pub use protocol::key::{COPIES, Key, Scope};

@@ -60,6 +60,8 @@ pub(crate) enum RequestError {
     BodyTimeout(u64),
     /// The request was given up after this many seconds.
     Overdue(u64),
+    /// The request was not begun, because too many others wait for the table.
+    Overloaded,
     /// A bug; the message for the log.
     Internal(String),
 }

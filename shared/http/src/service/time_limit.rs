@@ -1,29 +1,46 @@
 //! The limit by the wall clock, which ends every request of a server with a response, whatever the request waits for.
 
+use super::rule::AccessRule;
 use super::{BufferedRequest, HttpService};
 use crate::protocol::request_error::RequestError;
 use bytes::Bytes;
 use futures_util::future::{Either, select};
 use http::Response;
-use registrar_store::Deadline;
+use http::request::Parts;
+use registrar_store::{Deadline, Overloaded};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 impl HttpService {
     /// Returns the result of `work`, which answers `received`. If the time limit ends first, the work is dropped, and the error
-    /// is the response to send.
+    /// is the response to send. Under overload the request queues first, or is refused.
     pub async fn within_time_limit<W: Future>(
         &self,
         received: BufferedRequest,
         work: impl FnOnce(BufferedRequest) -> W,
     ) -> Result<W::Output, Response<Bytes>> {
         let parts = Arc::clone(&received.parts);
+        if self.wait_for_admission(&parts).await.is_err() {
+            let span = self.start_span(&parts.method, &parts.headers);
+            return Err(span.end(self.reject(&parts, RequestError::Overloaded)));
+        }
+
         let deadline = received.deadline.clone();
         self.unless_overdue(&deadline, work(received)).await.map_err(|failure| {
             tracing::warn!(method = %parts.method, path = parts.uri.path(), "a request was given up at its time limit");
             self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))
         })
+    }
+
+    /// Health checks pass the queue. A server that is restarted for being busy would leave its load to the others.
+    async fn wait_for_admission(&self, parts: &Parts) -> Result<(), Overloaded> {
+        let store = self.shared.registry.store();
+        let is_public = || self.find_route(parts).is_ok_and(|routed| routed.route.about.rule == AccessRule::Public);
+        if !store.is_saturated() || is_public() {
+            return Ok(());
+        }
+        Box::pin(store.admit_request(Duration::from_secs(self.shared.options.request_seconds))).await
     }
 
     pub(super) async fn unless_overdue<T>(

@@ -83,12 +83,20 @@ struct BreakerState {
     last_failure: Option<(u64, String)>,
     /// How many of the failures since the last response were `AttemptError::Busy`, which is taken for throttling.
     throttled: u32,
+    /// Whether the last of those failures was one of the credentials.
+    lacks_credentials: bool,
     /// When a response last followed throttling that was no outage, in milliseconds.
     overloaded: Option<u64>,
     probing: Option<Shared<BoxFuture<'static, ()>>>,
     /// The last probe that a request has begun during the outage.
     probe: Option<Shared<BoxFuture<'static, ()>>>,
     outage: Option<Outage>,
+}
+
+impl BreakerState {
+    fn failing_part(&self) -> &'static str {
+        if self.lacks_credentials { "the AWS credentials" } else { "the table" }
+    }
 }
 
 /// Times are in milliseconds.
@@ -138,11 +146,15 @@ impl CircuitBreaker {
         if let Some(
             AttemptError::Busy(why)
             | AttemptError::Lost(why)
-            | AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)),
+            | AttemptError::Permanent(StoreError::Refused(
+                RefusalCause::ExpiredCredentials | RefusalCause::RenewingCredentials,
+                why,
+            )),
         ) = fault
         {
             state.failures = state.failures.saturating_add(1);
             state.throttled = state.throttled.saturating_add(matches!(fault, Some(AttemptError::Busy(_))).into());
+            state.lacks_credentials = matches!(fault, Some(AttemptError::Permanent(_)));
             state.last_failure = Some((self.runtime.now_millis(), why.clone()));
             return false;
         }
@@ -159,7 +171,8 @@ impl CircuitBreaker {
             tracing::warn!(
                 table = self.name,
                 seconds = self.age_of(outage.since).as_secs(),
-                "the outage of the table has ended"
+                "the outage of {} has ended",
+                before.failing_part()
             );
         }
         true
@@ -203,7 +216,9 @@ impl CircuitBreaker {
             tracing::error!(
                 table = self.name,
                 cause,
-                "an outage of the table has begun; requests that need it get 503"
+                "an outage of {} has begun; requests that need {} get 503",
+                state.failing_part(),
+                if state.lacks_credentials { "them" } else { "it" }
             );
         }
     }

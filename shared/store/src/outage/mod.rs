@@ -1,22 +1,26 @@
-//! Keeps a process useful while its table is down (`docs/operate/outages.md`).
+//! Keeps a process useful while its table is down or slow (`docs/internals/table-calls.md`).
 //!
 //! A circuit breaker makes calls fail fast, and `http` then sends cached responses (stale-if-error) unless they were invalidated.
 //!
 //! | Module | Job |
 //! |---|---|
+//! | `call_queue` | bounds the calls in flight, and refuses requests that would wait too long |
 //! | `circuit_breaker` | decides whether the table is down, and probes it until it is back |
-//! | `watched_call` | passes each attempt at a call through the breaker |
+//! | `watched_call` | passes each attempt at a call through the queue and the breaker |
 //! | `change_counters` | remembers what a cached response or caller was read from, and counts changes of that |
 //! | `invalidation` | turns each read and commit of the process into such changes |
 
+mod call_queue;
 mod change_counters;
 mod circuit_breaker;
 mod invalidation;
 mod watched_call;
 
+pub use call_queue::{MAX_CALLS_IN_FLIGHT, Overloaded};
 pub use change_counters::ReadSet;
 
 use crate::{Store, StoreError};
+use call_queue::CallQueue;
 use change_counters::ChangeCounters;
 use circuit_breaker::CircuitBreaker;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -35,6 +39,7 @@ pub enum Concurrency {
 #[derive(Debug)]
 pub(crate) struct OutageWatch {
     breaker: Arc<CircuitBreaker>,
+    queue: CallQueue,
     counters: ChangeCounters,
 }
 
@@ -45,14 +50,28 @@ impl Store {
     pub fn with_outage_watch(mut self, name: &str, concurrency: Concurrency) -> Self {
         let breaker =
             Arc::new(CircuitBreaker::new(name, concurrency, Arc::clone(&self.shared.table), self.runtime().clone()));
+        let queue = CallQueue::new(self.runtime().clone());
         Arc::make_mut(&mut self.shared).outage_watch =
-            Some(Arc::new(OutageWatch { breaker, counters: ChangeCounters::default() }));
+            Some(Arc::new(OutageWatch { breaker, queue, counters: ChangeCounters::default() }));
         self
     }
 
     /// Whether the table can be found to be down.
     pub fn has_outage_watch(&self) -> bool {
         self.shared.outage_watch.is_some()
+    }
+
+    /// Whether a further call of the table would have to wait.
+    pub fn is_saturated(&self) -> bool {
+        self.shared.outage_watch.as_ref().is_some_and(|watch| watch.queue.is_full())
+    }
+
+    /// Waits, for at most `limit`, until there is room for the calls of another request.
+    pub async fn admit_request(&self, limit: Duration) -> Result<(), Overloaded> {
+        match &self.shared.outage_watch {
+            Some(watch) => watch.queue.admit_request(limit).await,
+            None => Ok(()),
+        }
     }
 
     /// For how long the table has been known to be down; `None` if it is not.

@@ -36,6 +36,13 @@ impl OutageWatch {
         if lost >= MAX_FAILURES / 2 {
             runtime.sleep.sleep(TICK).await;
         }
+
+        // The timers of the call, of its connection and of the breaker all start after the queue.
+        let _slot = self.queue.slot_for_call().await;
+        if self.breaker.down_for().is_some() {
+            return Err(AbandonedCall { was_sent: false });
+        }
+
         match select(call, pin!(self.wait_until_down(runtime))).await {
             Either::Left(((result, state), _)) => {
                 self.breaker.record_result(result.as_ref().err());

@@ -2,7 +2,7 @@
 
 use super::deadline::Deadline;
 use crate::table::AttemptError;
-use crate::{Runtime, Store, StoreError};
+use crate::{RefusalCause, Runtime, Store, StoreError};
 use aws_smithy_async::rt::sleep::AsyncSleep;
 use futures_util::FutureExt;
 use futures_util::future::{Either, select};
@@ -204,8 +204,11 @@ impl Store {
             };
             let why = match outcome {
                 Ok(response) => return Ok(response),
+                Err(
+                    AttemptError::Busy(why)
+                    | AttemptError::Permanent(StoreError::Refused(RefusalCause::RenewingCredentials, why)),
+                ) => why,
                 Err(AttemptError::Permanent(error)) => return Err(NoResponse::Failed(error)),
-                Err(AttemptError::Busy(why)) => why,
                 Err(AttemptError::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
                 Err(AttemptError::Lost(why)) => {
                     lost.add();

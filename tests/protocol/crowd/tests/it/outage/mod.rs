@@ -3,13 +3,14 @@
 #![cfg(test)]
 
 mod log;
+mod overload;
 mod pool;
 mod promises;
 mod seeded;
 
 use bytes::Bytes;
 use http::{Request, Response};
-use pool::PooledTable;
+use pool::{PooledTable, Slowness};
 use registrar_crowd::paused_runtime;
 use registrar_embedded::MemoryTable;
 use registrar_harness::TestKey;
@@ -26,7 +27,8 @@ const OWNER: TestKey = TestKey::new(1, 1);
 const CLIENT: TestKey = TestKey::new(2, 2);
 const ROUND_TRIP: Duration = Duration::from_millis(5);
 const SECOND: Duration = Duration::from_secs(1);
-const OUTAGES: [Failing; 4] = [Failing::Errors, Failing::Hangs, Failing::Throttles, Failing::ExpiredCredentials];
+const OUTAGES: [Failing; 5] =
+    [Failing::Errors, Failing::Hangs, Failing::Throttles, Failing::ExpiredCredentials, Failing::RenewingCredentials];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Failing {
@@ -37,10 +39,13 @@ enum Failing {
     Hangs,
     Throttles,
     ExpiredCredentials,
+    /// The credentials have expired, and their source is slow.
+    RenewingCredentials,
     Denied,
     ThrottlesOnly(Operation),
     ThrottlesFirst(usize),
     LosesOnly(Operation),
+    HangsOnly(Operation),
 }
 
 /// The way of one process to the table: how it fails, and how many calls have taken it since that was set.
@@ -64,12 +69,15 @@ impl Observer for Network {
             let number = self.calls();
             sleep(ROUND_TRIP).await;
             let failing = self.0.lock().unwrap().0;
-            if failing == Failing::Hangs {
+            if [Failing::Hangs, Failing::HangsOnly(operation)].contains(&failing) {
                 // The time limit of the SDK.
                 sleep(5 * SECOND).await;
                 Err(AttemptError::Lost("timed out".to_owned()))
             } else if failing == Failing::ExpiredCredentials {
                 Err(StoreError::Refused(RefusalCause::ExpiredCredentials, "expired".to_owned()).into())
+            } else if failing == Failing::RenewingCredentials {
+                sleep(SECOND).await;
+                Err(StoreError::Refused(RefusalCause::RenewingCredentials, "not renewed yet".to_owned()).into())
             } else if failing == Failing::Denied {
                 Err(StoreError::Refused(RefusalCause::Denied, "denied".to_owned()).into())
             } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing)
@@ -113,12 +121,7 @@ impl Scene {
         other.prepare().await;
         let network = Network::default();
         let table = Arc::new(ObservedTable { table, observer: network.clone() });
-        Self {
-            table: Arc::new(PooledTable { table, dead: Mutex::default() }),
-            is_paused: Arc::default(),
-            network,
-            other,
-        }
+        Self { table: Arc::new(PooledTable::new(table)), is_paused: Arc::default(), network, other }
     }
 
     /// A process that does nothing between requests.
@@ -162,10 +165,22 @@ fn posting(path: &str, mark: impl std::fmt::Display) -> String {
 
 /// Sends `METHOD PATH BODY`.
 async fn ask(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes> {
+    process.respond(request(key, line).map(Bytes::from)).await
+}
+
+/// As [`ask`], through the entry of `serve`, which has the queue of new requests.
+async fn ask_server(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes> {
+    let received = process.receive(request(key, line), std::future::pending(), async || {}).await.unwrap();
+    let (Ok(response) | Err(response)) =
+        Box::pin(process.within_time_limit(received, |received| process.respond_to_received(received))).await;
+    response
+}
+
+fn request(key: TestKey, line: &str) -> Request<String> {
     let mut words = line.splitn(3, ' ');
     let request =
         Request::builder().method(words.next().unwrap()).uri(words.next().unwrap()).header("x-api-key", key.header());
-    process.respond(request.body(words.next().unwrap_or_default().to_owned().into()).unwrap()).await
+    request.body(words.next().unwrap_or_default().to_owned()).unwrap()
 }
 
 async fn must(process: &HttpService, key: TestKey, line: &str) -> Response<Bytes> {

@@ -1,4 +1,4 @@
-//! A pool with dead connections. Each call uses one up, and only `Table::reconnect` drops the others.
+//! A pool with dead or slow connections. Each call uses a dead one up, and only `Table::reconnect` drops the others.
 
 use super::*;
 use registrar_store::table::{
@@ -10,15 +10,61 @@ pub(super) struct PooledTable {
     pub(super) table: Arc<dyn Table>,
     /// For each dead connection, how long a call on it takes to fail.
     pub(super) dead: Mutex<Vec<Duration>>,
+    pub(super) slowness: Mutex<Slowness>,
+    pub(super) usage: Mutex<Usage>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Slowness {
+    pub(super) call: Duration,
+    pub(super) new_connection: Duration,
+    /// The processor time of a call. The process works on one call at a time.
+    pub(super) process: Duration,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Usage {
+    pub(super) opened_connections: usize,
+    idle_connections: usize,
+    busy_until: Option<Instant>,
 }
 
 impl PooledTable {
+    pub(super) fn new(table: Arc<dyn Table>) -> Self {
+        Self { table, dead: Mutex::default(), slowness: Mutex::default(), usage: Mutex::default() }
+    }
+
+    /// Takes or opens a connection, and returns how long the call is delayed.
+    fn connect(&self) -> Duration {
+        let slowness = *self.slowness.lock().unwrap();
+        let mut usage = self.usage.lock().unwrap();
+        let done = usage.busy_until.max(Some(Instant::now())).unwrap() + slowness.process;
+        usage.busy_until = Some(done);
+
+        let delay = done - Instant::now() + slowness.call;
+        if usage.idle_connections > 0 {
+            usage.idle_connections -= 1;
+            return delay;
+        }
+        usage.opened_connections += 1;
+        delay + slowness.new_connection
+    }
+
     fn send<'a, T: Send + 'a>(&'a self, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
             let dead = self.dead.lock().unwrap().pop();
-            let Some(time) = dead else { return call.await };
-            sleep(time).await;
-            Err(AttemptError::Lost("dead connection".to_owned()))
+            if let Some(time) = dead {
+                sleep(time).await;
+                return Err(AttemptError::Lost("dead connection".to_owned()));
+            }
+
+            let delay = self.connect();
+            if !delay.is_zero() {
+                sleep(delay).await;
+            }
+            let result = call.await;
+            self.usage.lock().unwrap().idle_connections += 1;
+            result
         })
     }
 }
@@ -42,5 +88,6 @@ impl Table for PooledTable {
 
     fn reconnect(&self) {
         self.dead.lock().unwrap().clear();
+        self.usage.lock().unwrap().idle_connections = 0;
     }
 }

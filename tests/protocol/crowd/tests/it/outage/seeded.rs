@@ -3,7 +3,9 @@
 //! With a healthy table, each response is that of a process without a cache. During an outage, each success is the last response that
 //! this process gave to that request, for a key that it has accepted and not seen revoked. No acknowledged write is lost.
 //!
-//! Dead connections are no outage. A key that calls only during outages stays covered, whatever happens to the grants of others. A
+//! Dead connections are no outage, nor are slow calls, slow new connections or a slow process. Slow credentials are one.
+//!
+//! A key that calls only during outages stays covered, whatever happens to the grants of others. A
 //! process that wakes after an outage sends nothing old. Each failure has its cause in the log.
 
 use super::*;
@@ -79,6 +81,20 @@ impl Run {
     async fn read_over_dead_connections(&mut self) {
         self.kill_connections();
         must(&self.process, OWNER, UNCHANGING).await;
+    }
+
+    async fn burst_while_slow(&mut self) {
+        let mut up_to = |millis| Duration::from_millis(if self.random.bool() { self.random.u64(..millis) } else { 0 });
+        let slowness = Slowness { call: up_to(900), new_connection: up_to(1_200), process: up_to(15) };
+        *self.scene.table.slowness.lock().unwrap() = slowness;
+        log::take();
+
+        let line = "GET /subjects/unchanging/versions";
+        for response in join_all((0..self.random.usize(1..150)).map(|_| ask_server(&self.process, OWNER, line))).await {
+            assert_eq!(text(&response), "[1]", "{slowness:?}");
+        }
+        assert_eq!(log::take(), "", "{slowness:?}");
+        *self.scene.table.slowness.lock().unwrap() = Slowness::default();
     }
 
     /// During the pause, the table returns, a key is revoked, and the connections die.
@@ -193,6 +209,7 @@ impl Run {
             13..15 if self.is_healthy() => self.toggle_grant().await,
             15 if self.is_healthy() => self.read_over_dead_connections().await,
             16 if self.is_healthy() => self.fail_one_operation(mark).await,
+            17 if self.is_healthy() => self.burst_while_slow().await,
             13..16 if self.healthy_since.is_none() => self.read_with_quiet_keys().await,
             16 if self.healthy_since.is_none() => self.pause_until_recovery().await,
             _ => self.read_side_by_side().await,
