@@ -79,3 +79,16 @@ def test_a_command_says_once_that_it_was_slowed(serve, stub, registrar, tmp_path
     front = stub(lambda request: Response("", status) if next(numbers) in (2, 3, 15) else forward(url, request))
     done = registrar("push", ".", "--url", front.url)
     assert (done.returncode, done.stderr.count("more slowly"), len(Http(url).get("/subjects").json)) == (0, 1, 6), done.stderr
+
+
+def test_only_the_sender_of_a_correctly_signed_token_learns_why_it_is_refused(serve, registrar):
+    key, other = ECKey.generate_key("P-256"), ECKey.generate_key("P-256")
+    issuer = {"name": "corp", "issuer": "corp", "audience": "hidden", "pem": key.as_pem(private=False).decode()}
+    url = serve(env={"REGISTRAR_ISSUERS": json.dumps([issuer])}).url
+    for signer, change, cause in [(key, {"aud": "account"}, "another audience"), (key, {"exp": 1}, "has expired"),
+                                  (key, {"sub": ""}, "no valid subject"), (key, {"iss": "other"}, None), (other, {"exp": 1}, None)]:
+        token = jwt.encode({"alg": "ES256"}, {"iss": "corp", "aud": "hidden", "sub": "ann", "exp": int(time.time()) + 600} | change, signer)
+        challenge = Http(url).get("/subjects", headers=bearer(token)).headers["www-authenticate"]
+        assert ("error_description" in challenge) == bool(cause) and "hidden" not in challenge
+        done = registrar("doctor", url, env={"SCHEMA_REGISTRY_BEARER_AUTH_TOKEN": token})
+        assert done.returncode == 5 and (cause or "the server's log") in done.stdout, done

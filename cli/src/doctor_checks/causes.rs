@@ -11,11 +11,13 @@ use serde_json::Value;
 const CERTIFICATE: &str =
     "TLS: the certificate is for another name, has expired, or is from a private CA, which --ca-file must name";
 pub(super) const FRONT_DECODES: &str = "the gateway: it decodes %2F or rewrites paths; let a proxy pass them unchanged (nginx: proxy_pass without a path), \
-     and on AWS use a REST API, a function URL or a load balancer, not an HTTP API or `sam local`";
+     and on AWS use a REST API, a function URL or a load balancer, not an HTTP API or a plain `sam local`";
 pub(super) const NO_REGISTRY: &str =
     "the URL: it leads to something that is not a schema registry; check its stage or base path";
 const TABLE: &str = "the role or the region: the server cannot use its table; its log says whether the table is missing in that \
      region or its role lacks a permission";
+const TOKEN: &str = "the token: its signature is right, but a claim is not; compare aud and sub with audience, audienceClaim \
+     and subjectClaim in REGISTRAR_ISSUERS (Keycloak needs an audience mapper), and its times with the server's clock";
 /// The most characters of a body that a report quotes.
 const QUOTED: usize = 300;
 
@@ -80,7 +82,19 @@ pub(super) fn refused(response: &Response<Bytes>) -> Problem {
     // The query of a sign-in page may hold a secret.
     let said = location.and_then(|location| location.to_str().ok()?.split(['?', '#']).next()).unwrap_or(message);
     let seen = format!("{status}: {}", said.chars().take(QUOTED).collect::<String>());
-    Problem { kind: ErrorKind::Refused { status, code }, seen, cause, body: error, function: None }
+    let problem = Problem { kind: ErrorKind::Refused { status, code }, seen, cause, body: error, function: None };
+    match token_error(response) {
+        Some(why) => Problem { seen: format!("{status}: {why}"), cause: TOKEN, ..problem },
+        None => problem,
+    }
+}
+
+/// Returns why a registrar refuses a correctly signed token. API Gateway renames the header.
+fn token_error(response: &Response<Bytes>) -> Option<&str> {
+    let names = ["www-authenticate", "x-amzn-remapped-www-authenticate"];
+    let challenge = names.into_iter().find_map(|name| response.headers().get(name))?.to_str().ok()?;
+    let (_, description) = challenge.split_once(r#"error_description=""#)?;
+    description.split('"').next().filter(|cause| registrar_identity::is_about_claims(cause))
 }
 
 /// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses the codes 502
@@ -98,7 +112,7 @@ fn find(causes: &[(&str, &'static str)], message: &str) -> Option<&'static str> 
 fn of_registry(status: u16, code: Option<ErrorCode>) -> &'static str {
     match (status, code) {
         (401, _) => {
-            "the credentials: there are none, or the key is revoked or from another registry; `registrar keys create` with --data or --table makes one; a stack that was deleted and deployed again needs ExistingTable"
+            "the credentials: there are none, or the key is revoked or from another registry; `registrar keys create` with --data or --table makes one; a stack that was deleted and deployed again needs ExistingTable; a token may be from an unknown issuer or key, and the server's log says which"
         }
         (403, _) => "the role: the principal lacks a permission; `registrar auth explain` says which",
         (_, Some(ErrorCode::Denied)) | (405, _) => {

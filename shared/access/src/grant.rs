@@ -100,6 +100,14 @@ impl Grants {
         pairs.into_iter().map(read).collect::<Result<_, _>>().map(Self)
     }
 
+    /// The groups that have a role.
+    pub fn groups(&self) -> impl Iterator<Item = &NamePattern> {
+        self.0.iter().filter_map(|(grantee, _)| match grantee {
+            Grantee::Groups(names) => Some(names),
+            Grantee::Principals(_) => None,
+        })
+    }
+
     /// The roles of a principal.
     pub fn of(&self, principal: &Principal) -> impl Iterator<Item = &Grant> {
         self.0.iter().filter(|(grantee, _)| grantee.includes(principal)).flat_map(|(_, grants)| grants)

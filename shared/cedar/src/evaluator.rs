@@ -17,7 +17,7 @@ type Fallible<T> = Result<T, Box<dyn Error>>;
 pub(crate) struct EntityTypes {
     action: EntityTypeName,
     principal: EntityTypeName,
-    group: EntityTypeName,
+    pub(crate) group: EntityTypeName,
     registry: EntityTypeName,
     context: EntityTypeName,
     subject: EntityTypeName,
@@ -83,7 +83,7 @@ impl PolicyEvaluator {
     }
 
     fn ask(&self, action: Action, resource: Resource<'_>) -> Fallible<Response> {
-        let Policies { set, types } = &*self.policies;
+        let Policies { set, types, .. } = &*self.policies;
         let resource = types.entity(resource)?;
         let request = Request::new(
             self.principal.uid(),

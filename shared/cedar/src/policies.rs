@@ -2,7 +2,7 @@
 
 use crate::depth;
 use crate::evaluator::{EntityTypes, PolicyEvaluator};
-use cedar_policy::{ParseErrors, PolicyId, PolicySet, Schema, ValidationMode, Validator};
+use cedar_policy::{ParseErrors, Policy, PolicyId, PolicySet, Schema, ValidationMode, Validator};
 use miette::Diagnostic;
 use registrar_access::{CustomPolicies, Principal};
 use std::error::Error;
@@ -15,6 +15,7 @@ const SCHEMA: &str = include_str!("../../../infra/policies/registrar.cedarschema
 pub struct Policies {
     pub(crate) set: PolicySet,
     pub(crate) types: EntityTypes,
+    groups: Vec<String>,
 }
 
 impl Policies {
@@ -48,7 +49,16 @@ impl Policies {
         if let Some(first) = result.validation_errors().map(ToString::to_string).min() {
             return Err(first.into());
         }
-        Ok(Self { set, types: EntityTypes::new()? })
+
+        let types = EntityTypes::new()?;
+        let groups = set.policies().flat_map(Policy::entity_literals).filter(|uid| *uid.type_name() == types.group);
+        let groups = groups.map(|uid| uid.id().unescaped().to_owned()).collect();
+        Ok(Self { set, types, groups })
+    }
+
+    /// The groups that the policies name. A group has no attributes, so no other one can change a verdict.
+    pub fn groups(&self) -> &[String] {
+        &self.groups
     }
 
     /// The policies for the requests of one principal.

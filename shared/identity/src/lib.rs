@@ -12,7 +12,10 @@ mod token;
 pub use certificate::{CertificateRules, certificate_from_pem};
 pub use files::{FileStamp, read_key_file, read_secret_file, read_secret_text};
 pub use htpasswd::Htpasswd;
-pub use token::{IssuerResponse, Issuers, JwksFetcher, JwksFuture, SignInAttempt, TokenExchange, TokenFuture};
+pub use token::{
+    IssuerResponse, Issuers, JwksFetcher, JwksFuture, SignInAttempt, TokenExchange, TokenFuture, is_about_claims,
+    is_about_client,
+};
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime};

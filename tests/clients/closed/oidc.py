@@ -1,6 +1,6 @@
 """Tokens and key sets of `oidc-provider` through `serve`.
 
-A process fetches a key set at most once a minute, so a new process stands for the next fetch here.
+A process fetches a key set at most every five seconds, so a new process stands for the next fetch here.
 `shared/identity/tests` moves the clock instead.
 """
 import json

@@ -4,7 +4,7 @@ use super::api_key::ApiKey;
 use super::callers::CallerCache;
 use super::credentials::PresentedCredentials;
 use super::limits::RateLimiter;
-use super::{AuthOptions, Caller, ShownKey};
+use super::{AuthOptions, Caller, NamedPerson, ShownKey};
 use crate::protocol::reply::{Delay, Reply};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::{path, request_id};
@@ -150,6 +150,17 @@ impl Authorizer {
         let checked = check.await;
         self.keep_policy_current(store).await;
         checked.map_err(|refusal| self.reject(refusal, parts, store))
+    }
+
+    /// Returns the person for a new session, with only the groups that the current policy uses.
+    pub(crate) async fn with_used_groups(
+        &self,
+        person: NamedPerson,
+        store: &Store,
+    ) -> Result<NamedPerson, RequestError> {
+        let proof = person.credentials(self.options.issuers.as_deref())?;
+        let caller = self.callers.read(&proof, &self.options, store).await?;
+        Ok(person.with_only(&caller.policy.used_groups))
     }
 
     async fn authorize_attempt<F>(

@@ -32,8 +32,9 @@ impl Caller {
             PresentedCredentials::Key(_) | PresentedCredentials::ShownKey(_) => {
                 proof.check_key(self.items.key.as_ref(), now).ok().map(|()| self)
             }
-            PresentedCredentials::Principal(principal) => {
-                Some(Self { permissions: Arc::new(self.policy.permissions(principal.clone(), options)), ..self })
+            PresentedCredentials::Principal(principal) | PresentedCredentials::Member(principal, _) => {
+                let principal = proof.add_groups(principal.clone(), &self.policy).ok()?;
+                Some(Self { permissions: Arc::new(self.policy.permissions(principal, options)), ..self })
             }
         }
     }
@@ -59,7 +60,7 @@ impl PresentedCredentials {
         match self {
             Self::Key(key) => Some(key.id),
             Self::ShownKey(key) => Some(key.id()),
-            Self::Principal(_) => None,
+            Self::Principal(_) | Self::Member(..) => None,
         }
     }
 
@@ -67,7 +68,15 @@ impl PresentedCredentials {
         match self {
             Self::Key(key) => key.check(stored, now).map(drop),
             Self::ShownKey(key) => key.check(stored, now),
-            Self::Principal(_) => Ok(()),
+            Self::Principal(_) | Self::Member(..) => Ok(()),
+        }
+    }
+
+    fn add_groups(&self, principal: Principal, policy: &CompiledPolicy) -> Result<Principal, RequestError> {
+        let Self::Member(_, memberships) = self else { return Ok(principal) };
+        match policy.used_groups.groups(memberships) {
+            Some(groups) => Ok(principal.in_groups(groups)),
+            None => Err(RequestError::Unauthenticated("the groups of the policy have changed since the sign-in")),
         }
     }
 }
@@ -164,9 +173,12 @@ impl CallerCache {
                     .as_ref()
                     .map_or(Err(RequestError::NoCredentials), |key| principal_of(key).map_err(RequestError::Internal))?
             }
-            PresentedCredentials::Principal(principal) => principal.clone(),
+            PresentedCredentials::Principal(principal) | PresentedCredentials::Member(principal, _) => {
+                principal.clone()
+            }
         };
         let policy = self.policy(&items.epoch, options, store).await?;
+        let principal = proof.add_groups(principal, &policy)?;
         let caller = Caller { permissions: Arc::new(policy.permissions(principal, options)), policy, items, read_at };
         self.keep(caller.clone());
         Ok(caller)

@@ -1,6 +1,7 @@
 //! From the headers and the connection of a request to the one proof of who sends it.
 
 use super::api_key::{ApiKey, PREFIX};
+use super::used_groups::Memberships;
 use super::{AccessMode, AuthOptions, ShownKey, UiUser};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::request_error::RequestError::Unauthenticated;
@@ -35,6 +36,8 @@ pub(super) enum PresentedCredentials {
     Key(ApiKey),
     /// A key that a session names, likewise.
     ShownKey(ShownKey),
+    /// A person whose session names groups by their place in the policy.
+    Member(Principal, Memberships),
     /// Anything else, which is checked already.
     Principal(Principal),
 }
@@ -110,7 +113,7 @@ impl AuthOptions {
         let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));
         match ui_user {
             UiUser::Key(key) => Ok(PresentedCredentials::ShownKey(*key)),
-            UiUser::Person(person) => person.principal(self.issuers.as_deref()).map(PresentedCredentials::Principal),
+            UiUser::Person(person) => person.credentials(self.issuers.as_deref()),
             UiUser::Anonymous if self.anonymous_read && !has_gateway => {
                 Ok(PresentedCredentials::Principal(Principal::anonymous()))
             }

@@ -11,6 +11,7 @@ mod limits;
 mod options;
 pub(crate) mod policy;
 mod ui_user;
+mod used_groups;
 
 pub(crate) use authorize::Authorizer;
 pub use authorize::{DAY_MILLIS, KEY_USE};

@@ -1,10 +1,12 @@
 //! The grants and custom policies of the table and of the settings, compiled once for each epoch.
 
 use super::AuthOptions;
+use super::used_groups::UsedGroups;
 use crate::protocol::cursor::CursorCipher;
 use crate::protocol::request_error::RequestError;
 use registrar_access::{AuthMethod, CustomPolicies, EffectivePermissions, Grant, Grants, Principal, Role};
 use registrar_cedar::{InvalidPolicies, Policies};
+use registrar_model::NamePattern;
 use registrar_store::{Epoch, PolicyItem};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,6 +28,7 @@ pub(crate) struct CompiledPolicy {
     pub(super) epoch: Epoch,
     grants: Vec<Grants>,
     own: Option<Result<Arc<Policies>, String>>,
+    pub(super) used_groups: UsedGroups,
     pub(super) seal: CursorCipher,
 }
 
@@ -33,10 +36,16 @@ impl CompiledPolicy {
     /// A text that this version cannot read permits nothing, and an administrator's key can replace it.
     pub(super) fn new(stored: &PolicyItem, options: &AuthOptions) -> Result<Self, RequestError> {
         let log = |why: &String| tracing::error!(why, "the policy is invalid");
-        let grants = options.grants.iter().cloned().chain(parse_grants(&stored.grants).inspect_err(log)).collect();
+        let grants: Vec<_> =
+            options.grants.iter().cloned().chain(parse_grants(&stored.grants).inspect_err(log)).collect();
         let sources = [("file", options.policy_text.trim()), ("table", stored.cedar.trim())];
         let own = sources.iter().any(|(_, text)| !text.is_empty()).then(|| Policies::parse(&sources).inspect_err(log));
-        Ok(Self { epoch: stored.epoch, grants, own, seal: CursorCipher::new(&stored.epoch)? })
+
+        let of_grants = grants.iter().flat_map(Grants::groups).cloned();
+        let of_policies =
+            own.iter().flatten().flat_map(|policies| policies.groups()).cloned().map(NamePattern::Exactly);
+        let used_groups = UsedGroups::new(of_grants.chain(of_policies));
+        Ok(Self { epoch: stored.epoch, grants, own, used_groups, seal: CursorCipher::new(&stored.epoch)? })
     }
 
     pub(super) fn has_custom_policies(&self) -> bool {

@@ -1,6 +1,8 @@
 //! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the authorizer judges it anew for each
 //! call.
 
+use super::credentials::PresentedCredentials;
+use super::used_groups::{Memberships, UsedGroups};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::request_error::RequestError::Unauthenticated;
 use registrar_access::{AuthMethod, Principal};
@@ -45,27 +47,45 @@ impl ShownKey {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
 pub struct NamedPerson {
     name: String,
-    groups: Vec<String>,
+    groups: SessionGroups,
     attributes: BTreeMap<String, String>,
+}
+
+/// An earlier release cannot read the second form, and so does not take it for a person without groups.
+#[derive(Clone, Debug, Deserialize, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+enum SessionGroups {
+    All(Vec<String>),
+    Used(Memberships),
 }
 
 impl From<Principal> for NamedPerson {
     fn from(principal: Principal) -> Self {
         let bare = |name: &str| name.split_once(':').map_or(name, |(_, rest)| rest).to_owned();
-        let groups = principal.groups().iter().map(|group| bare(group)).collect();
+        let groups = SessionGroups::All(principal.groups().iter().map(|group| bare(group)).collect());
         Self { name: bare(principal.name()), groups, attributes: principal.attributes }
     }
 }
 
 impl NamedPerson {
+    pub(super) fn with_only(mut self, used: &UsedGroups) -> Self {
+        if let SessionGroups::All(groups) = &self.groups {
+            self.groups = SessionGroups::Used(used.memberships(groups));
+        }
+        self
+    }
+
     /// Fails once the issuer no longer signs people in.
-    pub(super) fn principal(&self, issuers: Option<&Issuers>) -> Result<Principal, RequestError> {
+    pub(super) fn credentials(&self, issuers: Option<&Issuers>) -> Result<PresentedCredentials, RequestError> {
         let issuer = self.name.split(':').next().unwrap_or_default();
         let principal = Principal::new(AuthMethod::Jwt, &self.name)
             .filter(|_| issuers.is_some_and(|issuers| issuers.sign_in_names().contains(&issuer)));
-        let mut principal =
-            principal.ok_or(Unauthenticated("the issuer of the session is gone"))?.in_groups(&self.groups);
+        let mut principal = principal.ok_or(Unauthenticated("the issuer of the session is gone"))?;
         principal.attributes.clone_from(&self.attributes);
-        Ok(principal)
+
+        Ok(match &self.groups {
+            SessionGroups::All(groups) => PresentedCredentials::Principal(principal.in_groups(groups)),
+            SessionGroups::Used(memberships) => PresentedCredentials::Member(principal, memberships.clone()),
+        })
     }
 }

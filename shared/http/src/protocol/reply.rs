@@ -71,6 +71,16 @@ struct RareParts {
     /// The seconds since it was last known to be true, if it is sent during an outage.
     age: Option<u64>,
     delay: Option<Delay>,
+    /// Why a correctly signed token is refused.
+    token_error: Option<&'static str>,
+}
+
+/// The value of `WWW-Authenticate` (RFC 6750 §3).
+fn challenge(token_error: Option<&str>) -> HeaderValue {
+    const SCHEMES: &str = r#"Basic realm="registrar", Bearer realm="registrar""#;
+    let described =
+        token_error.map(|cause| format!(r#"{SCHEMES}, error="invalid_token", error_description="{cause}""#));
+    described.and_then(|text| text.try_into().ok()).unwrap_or(HeaderValue::from_static(SCHEMES))
 }
 
 impl Reply {
@@ -208,6 +218,10 @@ impl Reply {
         self.with_rare(delay, |rare| &mut rare.delay)
     }
 
+    pub(crate) fn token_error(self, cause: Option<&'static str>) -> Self {
+        self.with_rare(cause, |rare| &mut rare.token_error)
+    }
+
     pub(crate) fn media_type(self, media_type: &'static str) -> Self {
         Self { media_type, ..self }
     }
@@ -251,10 +265,7 @@ impl Reply {
             headers.insert(http::header::RETRY_AFTER, HeaderValue::from_static("1"));
         }
         if self.status == StatusCode::UNAUTHORIZED {
-            headers.insert(
-                WWW_AUTHENTICATE,
-                HeaderValue::from_static(r#"Basic realm="registrar", Bearer realm="registrar""#),
-            );
+            headers.insert(WWW_AUTHENTICATE, challenge(rare.token_error));
         }
         // A cache may keep a 404 unasked, and in a closed registry that depends on the caller.
         if self.is_no_store || (self.status == StatusCode::NOT_FOUND && !options.is_open()) {

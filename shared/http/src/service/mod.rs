@@ -383,7 +383,11 @@ impl HttpService {
             if matches!(failure, RequestError::Unauthenticated(_)) { self.shared.authorizer.as_ref() } else { None };
         let delay = authorizer
             .and_then(|authorizer| authorizer.delay(parts, self.shared.registry.store().runtime().now_millis()));
-        let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay);
+        let token_error = match failure {
+            RequestError::Unauthenticated(cause) if registrar_identity::is_about_claims(cause) => Some(cause),
+            _ => None,
+        };
+        let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay).token_error(token_error);
         if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }
     }
 }

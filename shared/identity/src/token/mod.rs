@@ -13,8 +13,9 @@ mod key;
 mod remote_keys;
 mod sign_in;
 
+pub use claims::is_about_claims;
 pub use fetch::{JwksFetcher, JwksFuture};
-pub use sign_in::{IssuerResponse, SignInAttempt, TokenExchange, TokenFuture};
+pub use sign_in::{IssuerResponse, SignInAttempt, TokenExchange, TokenFuture, is_about_client};
 
 use crate::{AuthenticationError, lock};
 use cache::{RememberedTokens, VerifiedToken};

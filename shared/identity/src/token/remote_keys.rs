@@ -11,10 +11,12 @@ use std::time::{Duration, SystemTime};
 
 /// Age at which keys are fetched again. A key that the issuer has removed counts this long.
 const REFRESH_AGE: Duration = Duration::from_mins(5);
-/// Least time between two fetches, so that invented `kid`s cannot flood the issuer.
-const PAUSE: Duration = Duration::from_mins(1);
-/// Least time between two fetches while every token gets 503.
-const PAUSE_WITHOUT_KEYS: Duration = Duration::from_secs(10);
+/// Least time between two fetches, so that invented `kid`s cannot flood the issuer. A new key is refused for this long at most.
+const PAUSE: Duration = Duration::from_secs(5);
+/// Least time after a failed fetch while some tokens are refused for it.
+const PAUSE_WITHOUT_KEY: Duration = Duration::from_secs(10);
+/// Least time after a failed fetch for a token whose key is known. Its request would wait for an issuer that is down.
+const PAUSE_WITH_KEY: Duration = Duration::from_mins(1);
 const TIMEOUT: Duration = Duration::from_secs(5);
 
 pub(super) struct RemoteKeys {
@@ -49,13 +51,10 @@ impl RemoteKeys {
             return Ok(keys);
         }
         let flight = Arc::clone(&self.flight);
-        let flight = if fitting(self.max_age).is_some() {
-            flight.try_lock_owned().ok()
-        } else {
-            Some(flight.lock_owned().await)
-        };
-        if let Some(flight) = flight.filter(|_| self.is_pause_over(now)) {
-            // A task of its own: a sender that hangs up must not use up the fetch of this minute.
+        let has_key = fitting(self.max_age).is_some();
+        let flight = if has_key { flight.try_lock_owned().ok() } else { Some(flight.lock_owned().await) };
+        if let Some(flight) = flight.filter(|_| self.is_pause_over(has_key, now)) {
+            // A task of its own: a sender that hangs up must not cancel the fetch and start the pause.
             let this = Arc::clone(self);
             let task = tokio::spawn(async move {
                 this.refresh(now).await;
@@ -70,9 +69,17 @@ impl RemoteKeys {
         lock(&self.history).good.clone().filter(|(_, fetched)| age(*fetched, now) < max_age).map(|(keys, _)| keys)
     }
 
-    fn is_pause_over(&self, now: SystemTime) -> bool {
-        let pause = if self.younger_than(self.max_age, now).is_some() { PAUSE } else { PAUSE_WITHOUT_KEYS };
-        lock(&self.history).attempted.is_none_or(|attempted| age(attempted, now) >= pause)
+    fn is_pause_over(&self, has_key: bool, now: SystemTime) -> bool {
+        let history = lock(&self.history);
+        let Some(attempted) = history.attempted else { return true };
+
+        let has_succeeded = history.good.as_ref().is_some_and(|(_, fetched)| *fetched == attempted);
+        let pause = match (has_succeeded, has_key) {
+            (true, _) => PAUSE,
+            (false, false) => PAUSE_WITHOUT_KEY,
+            (false, true) => PAUSE_WITH_KEY,
+        };
+        age(attempted, now) >= pause
     }
 
     async fn refresh(&self, now: SystemTime) {

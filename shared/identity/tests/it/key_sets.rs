@@ -75,18 +75,14 @@ async fn a_token_cannot_name_the_address_of_its_keys() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn unknown_kids_cause_one_fetch_a_minute() {
+async fn unknown_kids_cause_one_fetch_in_five_seconds() {
     let (old, new, forger) = (Signer::new("a"), Signer::new("b"), Signer::new("c"));
     let scene = Scene::new(&old);
     assert_eq!(scene.send(&old.token(), 0).await, (200, 1));
     scene.publish(&[&new]);
-    for (signer, now, expected) in [
-        (&new, 59, (401, 1)),
-        (&new, 60, (200, 2)),
-        (&old, 61, (401, 2)),
-        (&forger, 119, (401, 2)),
-        (&forger, 120, (401, 3)),
-    ] {
+    for (signer, now, expected) in
+        [(&new, 4, (401, 1)), (&new, 5, (200, 2)), (&old, 6, (401, 2)), (&forger, 9, (401, 2)), (&forger, 10, (401, 3))]
+    {
         assert_eq!(scene.send(&signer.token(), now).await, expected, "{now}");
     }
 }

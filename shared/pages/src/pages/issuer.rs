@@ -7,11 +7,13 @@ use crate::page::{Page, PageResult};
 use crate::response::redirect;
 use crate::session::Cookie;
 use http::header::SET_COOKIE;
-use registrar_http::UiUser;
-use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt};
+use registrar_http::{NamedPerson, UiUser};
+use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt, is_about_client};
 
 /// The page to go on with shares a cookie with the attempt.
 const MAX_NEXT_BYTES: usize = 2_000;
+/// By default, nginx allows 4 KB for all headers of a response. A person of this size takes about half of that.
+const MAX_PERSON_BYTES: usize = 1_200;
 
 /// The issuers, and the one address to which they send the browser back. It never follows from a request.
 fn client<'a>(page: &Page<'a>) -> Result<(&'a Issuers, String), PageError> {
@@ -42,14 +44,41 @@ pub(crate) async fn callback(page: &Page<'_>) -> PageResult {
     if let Some(error) = fields.given("error") {
         // Anybody can make this address, so its text is not shown.
         tracing::info!(issuer = attempt.issuer, error = &error[..error.floor_char_boundary(64)], "a sign-in failed");
-        return Err(PageError::forbidden("The issuer has not signed you in."));
+        return Err(PageError::forbidden(format!("The issuer has not signed you in. {}", explanation(error))));
     }
     let answer = IssuerResponse { code: fields.text("code"), state: fields.text("state"), iss: fields.given("iss") };
     let principal =
         issuers.finish_sign_in(&attempt, answer, &callback, page.ui_request.now()).await.map_err(refusal)?;
-    let mut response = begin_session(page, UiUser::Person(principal.into()), redirect(&destination(page, &next)))?;
+
+    let mut person = NamedPerson::from(principal);
+    if serde_json::to_vec(&person).map_err(PageError::unfit)?.len() > MAX_PERSON_BYTES {
+        person = page.ui_request.with_used_groups(person).await.map_err(|refused| PageError::of(&refused))?;
+    }
+
+    let mut response = begin_session(page, UiUser::Person(person), redirect(&destination(page, &next)))?;
     response.headers_mut().append(SET_COOKIE, page.signer.remove(Cookie::Attempt)?);
     Ok(response)
+}
+
+/// Explains an error code of RFC 6749 §4.1.2.1 or of OIDC, without the value of any setting.
+fn explanation(error: &str) -> &'static str {
+    match error {
+        "access_denied" => "You have declined, or are not assigned to this application (access_denied).",
+        "invalid_scope" => {
+            "It does not know a scope (invalid_scope). An administrator must correct the scope in signIn."
+        }
+        "unauthorized_client" | "unsupported_response_type" => {
+            "It does not allow this client the authorization code flow. An administrator must turn that on at the issuer."
+        }
+        "invalid_request" => {
+            "It refuses the request (invalid_request). An administrator must compare signIn with the client at the issuer."
+        }
+        "login_required" | "consent_required" | "interaction_required" => {
+            "It needs you to sign in or to consent there first."
+        }
+        "server_error" | "temporarily_unavailable" => "It has a failure of its own. Try again later.",
+        _ => "The server's log has its error.",
+    }
 }
 
 fn refusal(refused: AuthenticationError) -> PageError {
@@ -59,6 +88,10 @@ fn refusal(refused: AuthenticationError) -> PageError {
             tracing::info!(why, "a sign-in failed");
             PageError::forbidden(format!("The sign-in failed: {why}."))
         }
+        AuthenticationError::Unavailable(why) if is_about_client(&why) => PageError::unavailable(
+            "The issuer refuses this registry as its client. An administrator must check the id and the secret in signIn.",
+            &why,
+        ),
         AuthenticationError::Unavailable(why) => PageError::unavailable(OUTAGE, &why),
         AuthenticationError::Busy => PageError::unavailable(OUTAGE, "too many checks wait"),
     }

@@ -10,7 +10,11 @@ use ring::hmac;
 use serde_json::{Value, json};
 use std::sync::Arc;
 
-over_every_table!(a_person_has_the_rights_of_the_grants_now, a_sign_in_belongs_to_one_browser_for_ten_minutes);
+over_every_table!(
+    a_person_has_the_rights_of_the_grants_now,
+    a_sign_in_belongs_to_one_browser_for_ten_minutes,
+    a_person_with_many_groups_keeps_those_that_are_used
+);
 
 const SECRET: &[u8] = &[7; 32];
 const URL: (&str, &str) = ("UI_URL", "https://registry.example/ui");
@@ -60,11 +64,40 @@ async fn a_person_has_the_rights_of_the_grants_now(table: TestTable) {
     assert_eq!(browser.get(&callback).await.status(), 403, "the attempt has ended");
     browser.service = plain.beside(&[URL]).service;
     assert!(!browser.is_signed_in().await, "the issuer is gone");
+}
 
-    let mut browser = with_issuer(&plain, (0..500).map(|number| format!("group-{number}")).collect()).stranger();
-    let callback = authorized(&mut browser).await;
-    assert!(browser.get(&callback).await.body().contains("name only the groups"));
-    assert!(!browser.is_signed_in().await);
+async fn a_person_with_many_groups_keeps_those_that_are_used(table: TestTable) {
+    let group = |number: u32| format!("{number:036}");
+    let site = with_issuer(&Site::new(table).await, (0..200).map(group).collect());
+    site.register("a", "int").await;
+
+    let viewers = |pattern: &str| json!({ format!("group:jwt:corp:{pattern}"): ["viewer"] });
+    let each: Value = (0..300).map(|number| (format!("group:jwt:corp:{}", group(number)), json!(["viewer"]))).collect();
+    let permit = format!(r#"permit(principal in Group::"jwt:corp:{}", action, resource);"#, group(7));
+    let forbid = format!(
+        r#"forbid(principal, action, resource is Subject) when {{ principal in [Group::"jwt:corp:{}"] }};"#,
+        group(8)
+    );
+
+    let mut browser = site.stranger();
+    for (grants, cedar, status) in [
+        (viewers(&group(199)), "", 200),
+        (viewers(&group(200)), "", 403),
+        (viewers("*"), "", 200),
+        (viewers("*"), &forbid, 403),
+        (viewers("1*"), "", 403),
+        (json!({}), &permit, 200),
+        (each, "", 200),
+    ] {
+        site.done("PUT /x/policy", json!({"grants": grants, "cedar": cedar})).await;
+        assert!(!browser.is_signed_in().await, "the session may lack a group that is used now");
+
+        let callback = authorized(&mut browser).await;
+        let response = browser.get(&callback).await;
+        let bytes: usize = response.headers().iter().map(|(name, value)| name.as_str().len() + value.len() + 4).sum();
+        assert!(bytes < 3_000, "the headers have {bytes} bytes");
+        assert_eq!(browser.get("subject?subject=a").await.status(), status, "{grants} {cedar}");
+    }
 }
 
 async fn a_sign_in_belongs_to_one_browser_for_ten_minutes(table: TestTable) {
@@ -75,6 +108,8 @@ async fn a_sign_in_belongs_to_one_browser_for_ten_minutes(table: TestTable) {
     authorized(&mut other).await;
     assert_eq!(other.get(&callback).await.status(), 403);
     assert_eq!(own.get("callback?error=access_denied").await.status(), 403);
+    assert!(own.get("callback?error=invalid_scope").await.body().contains("correct the scope"));
+    assert!(!words(own.get("callback?error=phone-us").await.body()).contains("phone-us"));
     site.clock.turn(599);
     assert_eq!(own.clone().get(&callback).await.status(), 303);
     site.clock.turn(1);

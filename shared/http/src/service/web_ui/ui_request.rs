@@ -4,7 +4,7 @@ use super::{Mount, ServedPages};
 use crate::protocol::reply::Reply;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::{media_type, request_id};
-use crate::{HttpOptions, HttpService, Peer, UiUser};
+use crate::{HttpOptions, HttpService, NamedPerson, Peer, UiUser};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::{CONTENT_TYPE, HeaderName, HeaderValue, IF_MATCH, IF_NONE_MATCH};
@@ -168,6 +168,15 @@ impl<'a> UiRequest<'a> {
                 None => Err(RequestError::Open),
             };
             shown.map(UiUser::Key).map_err(|failure| self.refusal(&parts, failure))
+        })
+    }
+
+    /// Leaves out the groups that no grant or policy uses. The error is the response that a call would get.
+    pub fn with_used_groups(&self, person: NamedPerson) -> BoxFuture<'_, Result<NamedPerson, Response<Bytes>>> {
+        Box::pin(async move {
+            let Some(authorizer) = &self.service.shared.authorizer else { return Ok(person) };
+            let shortened = authorizer.with_used_groups(person, self.registry.store()).await;
+            shortened.map_err(|failure| self.refusal(&self.parts(&UiUser::Anonymous), failure))
         })
     }
 

@@ -22,6 +22,11 @@ const KNOWN_ERRORS: [&str; 6] = [
     "invalid_scope",
 ];
 
+/// Whether the cause of a failed sign-in is that the issuer refuses the id or the secret of the client.
+pub fn is_about_client(cause: &str) -> bool {
+    cause.ends_with("with invalid_client") || cause.ends_with("with unauthorized_client")
+}
+
 /// A function that sends a request to a `tokenUrl`.
 pub type TokenExchange = Arc<dyn Fn(Request<String>) -> TokenFuture + Send + Sync>;
 

@@ -5,7 +5,7 @@ mod exchange;
 mod id_token;
 mod setting;
 
-pub use exchange::{TokenExchange, TokenFuture};
+pub use exchange::{TokenExchange, TokenFuture, is_about_client};
 
 pub(super) use client::SignInClient;
 pub(super) use setting::SignInSetting;
