@@ -76,7 +76,7 @@ def test_a_missing_log_subscription_is_named_although_the_read_function_remember
     named = {key: subscription[key] for key in ("logGroupName", "filterName")}
     logs.delete_subscription_filter(**named)
     try:
-        failed = {name: check["likelyCause"] for name, check in stack.doctor().items() if check["status"] == "failed"}
+        found = {name: check["detail"] for name, check in stack.doctor().items() if check["status"] in ("warning", "failed")}
     finally:
         logs.put_subscription_filter(**named, filterPattern=subscription["filterPattern"], destinationArn=subscription["destinationArn"])
-    assert list(failed) == ["refusals"] and "KeyUse" in failed["refusals"], failed
+    assert list(found) == ["refusals"] and "KeyUse" in found["refusals"], found

@@ -3,6 +3,7 @@ import contextlib
 import itertools
 import json
 import os
+import re
 import signal
 import socket
 import subprocess
@@ -12,8 +13,10 @@ from urllib.parse import unquote
 
 import pytest
 
+from exporting import Registry
 from serve.access.workplace import Certificate
 from serve.http_client import Http
+from serve.ports import reserved_address
 from serve.process import binary, clean_env
 from serve.receiver import Receiver
 from serve.stub import Response, forward
@@ -280,3 +283,32 @@ def test_the_report_has_no_secret_that_a_gateway_repeats(doctor, stub, env):
     report = str(doctor(front.url, env=env))
     assert "(secret)" in report and "hidden" not in report
     assert "hidden" not in str(doctor(stub(lambda _: Response("", 302, {"Location": "/login?token=hidden"})).url))
+
+
+@pytest.mark.parametrize("language", ["AVRO", *(pytest.param(name, marks=pytest.mark.long) for name in ("JSON", "PROTOBUF"))])
+def test_its_schemas_lose_no_data(serve, doctor, registrar, language):
+    url = serve(env={"REGISTRAR_SCHEMA_TYPES": language}).url
+    assert registrar("rules", "add", "--preset", "evolution-lint", "--url", url).returncode == 0
+    status, checks = doctor(url, "--write")
+    assert (status, [name for name in statuses(checks, "ok") if name in WRITES]) == (0, WRITES), checks
+
+
+def test_it_counts_no_loss_makes_few_events_and_is_not_exported(serve, doctor):
+    destination, metrics = Registry(serve().url), reserved_address()
+    source = Registry(serve("--metrics-listen", metrics, env={"REGISTRAR_EXPORTER_DESTINATIONS": destination.url}).url)
+    source.export(destination.url)
+    source.register(":.doctor-visits:a", "int")
+    cursor = source.get("/x/changes?after=now")["cursor"]
+    assert doctor(source.url, "--write")[0] == 0
+    source.settle()
+    assert destination.get("/contexts") == [".", ".doctor-visits"]
+    assert not re.search(rb'^registrar_data_loss_warnings_total{outcome="loss"} [1-9]', Http(f"http://{metrics}").get("/metrics").body, re.M)
+    # The manual gives this number.
+    assert len(source.get(f"/x/changes?after={cursor}&limit=1000")["changes"]) <= 60
+
+
+def test_a_staleness_that_the_operator_has_chosen_is_a_warning(serve, doctor, stub, dynamodb):
+    env = {"REGISTRAR_MAX_STALENESS_SECONDS": "300", "REGISTRAR_UI": "false"}
+    reader, writer = (serve("--table", "doctor-stale", "--create-table", "--endpoint", dynamodb, env=env) for _ in range(2))
+    status, checks = doctor(stub(lambda request: forward((reader if request.method == "GET" else writer).url, request)).url, "--write")
+    assert (status, checks["deletion"]["status"]) == (0, "warning") and "for 300 s" in checks["deletion"]["detail"], checks

@@ -57,11 +57,17 @@ def test_every_step_passes_for_an_administrator_even_at_the_level_none(doctor):
     long(r"POST /compatibility/.*", Response({"is_compatible": True}), {"compatibility": "compatibility is not checked"}),
     long(r"GET /ui.*|POST /x/keys", FAILED, {"web UI": "UiFunction", "API key": "WriteFunction"}),
     long(r"GET /ui/assets/.*", NO_ROUTE, {"web UI": "a route is missing"}),
-    long(r"GET /x/refusals", Response({"stored": True, "refusals": []}), {"refusals": "the log subscription"}),
 ])
 def test_a_broken_route_fails_only_its_own_steps(doctor, route, response, causes):
     failed = doctor(replacing(route, response), "--timeout", 20)["failed"]
     assert failed.keys() == causes.keys() and all(cause in failed[name]["likelyCause"] for name, cause in causes.items()), failed
+
+
+@pytest.mark.long
+def test_a_refusal_that_is_late_is_a_warning(doctor):
+    checks = doctor(replacing(r"GET /x/refusals", Response({"stored": True, "refusals": []})), "--timeout", 20)
+    detail = checks["warning"]["refusals"]["detail"]
+    assert not checks["failed"] and "10 minutes" in detail and "the log subscription" in detail, checks
 
 
 def test_a_gateway_that_caches_versions_and_drops_cookies(doctor):

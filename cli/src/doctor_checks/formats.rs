@@ -2,7 +2,7 @@
 
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use super::sample::SampleFormat;
-use super::scratch::{REFERRER, ScratchContext};
+use super::scratch::{COMMON, REFERRER, ScratchContext};
 use super::writing::FRONT_RECODES;
 use http::Method;
 use registrar_api::{ErrorBody, ErrorCode, ErrorDetail};
@@ -42,8 +42,8 @@ async fn register_with_reference(scratch: &ScratchContext<'_>, sample: SampleFor
 }
 
 pub(super) async fn check_codecs(scratch: &ScratchContext<'_>) -> Result<CheckOutcome, Problem> {
-    scratch.register("codecs", "codecs").await?;
-    let post = |path, body| Call::<Value>::new(Method::POST, path, Some(body)).with("subject", scratch.named("codecs"));
+    scratch.register(COMMON, COMMON).await?;
+    let post = |path, body| Call::<Value>::new(Method::POST, path, Some(body)).with("subject", scratch.named(COMMON));
     let encode = post("/x/encode", json!({"value": {"id": 7, "timestamp": 1}}));
     let encoded = match scratch.probe.call(encode).await {
         Err(problem) if problem.body.as_ref().and_then(ErrorBody::detail) == Some(ErrorDetail::CodecsOff) => {

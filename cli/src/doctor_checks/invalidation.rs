@@ -2,7 +2,7 @@
 
 use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};
-use super::scratch::{ScratchContext, ScratchKey};
+use super::scratch::{COMMON, ScratchContext, ScratchKey};
 use super::writing::TWO_REGISTRIES;
 use crate::client::Destination;
 use registrar_access::Action;
@@ -42,7 +42,11 @@ pub(super) async fn check_deletion(scratch: &ScratchContext<'_>) -> Result<Check
     scratch.probe.call(calls::delete_version(&subject, 1)).await?;
     for _ in 0..READS {
         match scratch.probe.call(read.clone()).await {
-            Ok(_) => return Err(Problem::wrong("a deleted version is still served", TWO_REGISTRIES)),
+            Ok(_) => {
+                return scratch
+                    .judge_outdated(Problem::wrong("a deleted version is still served", TWO_REGISTRIES))
+                    .await;
+            }
             Err(problem) if problem.error().is_not_found() => {}
             Err(problem) => return Err(problem),
         }
@@ -69,7 +73,7 @@ pub(super) async fn check_revocation(
     let client =
         client.map_err(|failure| Problem::new(failure.into(), "the profile: it cannot be used with an API key"))?;
     let reader = DoctorClient::new(&client);
-    let read = match cache_version(scratch, &reader, "revoked").await {
+    let read = match cache_version(scratch, &reader, COMMON).await {
         Err(problem) if problem.code() == Some(ErrorCode::Forbidden) => {
             return Ok(CheckOutcome::left_out("a custom policy does not let the temporary key read"));
         }

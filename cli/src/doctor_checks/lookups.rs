@@ -1,7 +1,7 @@
 //! The reads that are sent with POST. A gateway has routes of its own for them, so a GET says nothing about them.
 
 use super::report::{CheckOutcome, Problem};
-use super::scratch::ScratchContext;
+use super::scratch::{ScratchContext, TWO_DOCS, TWO_VERSIONS};
 use super::writing::TWO_REGISTRIES;
 use registrar_access::Action;
 use registrar_api::{CompatibilityCheckResponse, ErrorCode};
@@ -24,9 +24,11 @@ fn with_context_route<T>(scratch: &ScratchContext<'_>, call: Call<T>) -> Vec<Cal
 
 pub(super) async fn check_lookup(scratch: &ScratchContext<'_>) -> Result<CheckOutcome, Problem> {
     // Two schemas under one path, which a cache that ignores the body would confuse.
-    for doc in ["first lookup", "second lookup"] {
-        let id = scratch.register("lookup", doc).await?;
-        for call in with_context_route(scratch, calls::look_up(scratch.named("lookup"), scratch.sample.request(doc))) {
+    for doc in TWO_DOCS {
+        let id = scratch.register(TWO_VERSIONS, doc).await?;
+        for call in
+            with_context_route(scratch, calls::look_up(scratch.named(TWO_VERSIONS), scratch.sample.request(doc)))
+        {
             let found_id = scratch.probe.call(call.whole()).await?.typed.id;
             if found_id != id {
                 return Err(Problem::wrong(

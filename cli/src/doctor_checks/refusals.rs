@@ -13,8 +13,9 @@ use registrar_api::{ErrorCode, RefusedRequest};
 use registrar_client::calls;
 use std::time::{Duration, Instant};
 
-const NOT_DELIVERED: &str = "the log subscription: on AWS, KeyUse does not pass the read function's log to the write function, or \
-     the read function's role may not write its log; a process also stores only 500 KB of refusals an hour";
+const NOT_DELIVERED: &str = "on AWS, a log line can take 10 minutes to arrive; if it never does, the log subscription \
+     KeyUse does not pass the read function's log to the write function, or the read function's role may not write its \
+     log; a process also stores only 500 KB of refusals an hour";
 
 pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Result<CheckOutcome, Problem> {
     let probe = scratch.probe;
@@ -51,7 +52,9 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
             return Err(Problem::wrong("a refused lookup is not listed", TWO_REGISTRIES));
         }
         if began.elapsed() >= timeout {
-            return Err(Problem::wrong(format!("a refused lookup is not stored after {timeout:?}"), NOT_DELIVERED));
+            return Ok(CheckOutcome::Warning(format!(
+                "a refused lookup is not stored after {timeout:?}, so run `registrar why {subject}` later: {NOT_DELIVERED}"
+            )));
         }
         tokio::time::sleep(PAUSE).await;
     }

@@ -75,9 +75,10 @@ impl SampleFormat {
                 let mut fields = ["id", "timestamp"]
                     .map(|name| json!({"name": name, "type": field_type, "doc": FIELD_DOC}))
                     .to_vec();
-                // A registry may ignore `doc` when it compares schemas, but not the name of a field.
-                let mark = doc.bytes().fold(0_u64, |hash, byte| hash.wrapping_mul(257).wrapping_add(byte.into()));
-                fields.push(json!({"name": format!("mark{mark:x}"), "type": "long", "default": 0, "doc": FIELD_DOC}));
+                // A registry may ignore `doc` when it compares schemas, but not a default. Each sample has the field,
+                // so no default is ever read, and no change loses data.
+                let mark = doc.bytes().fold(0_u32, |hash, byte| hash.wrapping_mul(257).wrapping_add(byte.into()));
+                fields.push(json!({"name": "mark", "type": "long", "default": mark, "doc": FIELD_DOC}));
                 json!({"type": "record", "name": "Doctor", "namespace": "registrar", "doc": doc, "fields": fields})
                     .to_string()
             }

@@ -4,8 +4,9 @@ use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};
 use super::sample::{SampleFormat, has_doc};
 use registrar_access::Action;
-use registrar_api::{ErrorCode, RegisterSchemaResponse};
+use registrar_api::{DeploymentDetails, ErrorCode, RegisterSchemaResponse};
 use registrar_client::{ErrorKind, calls};
+use registrar_model::ContextName;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -13,6 +14,11 @@ use std::sync::{Mutex, PoisonError};
 
 /// Subjects whose names begin with this are deleted first, because a schema cannot be deleted while another refers to it.
 pub(super) const REFERRER: &str = "referrer";
+/// The subject, and the `doc` of its only version, for all checks that need any schema. Each new version is an event.
+pub(super) const COMMON: &str = "common";
+/// The same for checks that need two versions.
+pub(super) const TWO_VERSIONS: &str = "reads";
+pub(super) const TWO_DOCS: [&str; 2] = ["first", "second"];
 /// The key expires by itself if this process is killed.
 const KEY_SECONDS: u32 = 900;
 const FRONT_KEEPS: &str = "the gateway: it caches lists, or does not pass a DELETE or its query on";
@@ -50,7 +56,7 @@ impl<'a> ScratchContext<'a> {
             // If the registry names no language, its refusal of Avro says why.
             sample: samples.first().copied().unwrap_or(SampleFormat::Avro),
             samples,
-            context: format!(".doctor-{:012x}", fastrand::u64(..1 << 48)),
+            context: ContextName::of_doctor(fastrand::u64(..)).as_str().to_owned(),
             caller: probe.permissions(Action::ManageKeys, "").await?,
             subjects: Mutex::default(),
             may_have_key: AtomicBool::new(false),
@@ -156,6 +162,20 @@ impl<'a> ScratchContext<'a> {
             ));
         }
         Ok(())
+    }
+
+    /// An outdated response is a failure, unless the operator has allowed it.
+    pub(super) async fn judge_outdated(&self, problem: Problem) -> Result<CheckOutcome, Problem> {
+        if problem.kind != ErrorKind::Conflict || !self.is_registrar() {
+            return Err(problem);
+        }
+
+        let deployment = self.probe.call(calls::deployment().read_as::<DeploymentDetails<'_>>()).await?;
+        let Some(seconds) = deployment.max_staleness_seconds else { return Err(problem) };
+        Ok(CheckOutcome::Warning(format!(
+            "{}; REGISTRAR_MAX_STALENESS_SECONDS (on AWS, MaxStalenessSeconds) allows that for {seconds} s",
+            problem.seen
+        )))
     }
 
     /// A registry that ignores the prefix lists other subjects too.

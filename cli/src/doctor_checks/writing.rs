@@ -4,7 +4,7 @@ use super::causes::{FRONT_DECODES, refused};
 use super::probe::{DoctorClient, millis};
 use super::report::{CheckOutcome, DoctorReport, Problem};
 use super::sample::has_doc;
-use super::scratch::{ScratchContext, ScratchKey};
+use super::scratch::{COMMON, ScratchContext, ScratchKey, TWO_DOCS, TWO_VERSIONS};
 use super::{OptionalChecks, feed, formats, invalidation, lists, lookups, refusals, web_ui};
 use bytes::Bytes;
 use flate2::read::GzDecoder;
@@ -22,7 +22,9 @@ use std::time::Instant;
 const LARGE_BYTES: usize = 650_000;
 const OVER_LIMIT: &str = "a content rule or a size limit of the registry refuses it";
 const WRITERS: usize = 8;
-const ROUNDS: usize = 5;
+/// Each new version is an event for webhooks, so there are few.
+const CONCURRENT_VERSIONS: usize = 4;
+const ROUNDS: usize = 3;
 pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a replica or a second registry serves some of the requests, or \
      REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
 pub(super) const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
@@ -89,7 +91,9 @@ impl ScratchContext<'_> {
             );
         }
         match cursor {
-            Ok(Some(cursor)) => feed::check(self.probe, cursor, &self.named("reads"), extras.patience, report).await,
+            Ok(Some(cursor)) => {
+                feed::check(self.probe, cursor, &self.named(TWO_VERSIONS), extras.patience, report).await
+            }
             Ok(None) => report.note("feed", CheckOutcome::left_out("it is off (REGISTRAR_CHANGES; on AWS, Changes)")),
             Err(problem) if problem.error().is_denied() => {
                 report.note("feed", CheckOutcome::left_out("the principal may not read it"));
@@ -134,15 +138,17 @@ impl ScratchContext<'_> {
     }
 
     async fn read_your_writes(&self) -> Result<CheckOutcome, Problem> {
-        for round in 0..ROUNDS {
-            let doc = format!("read {round}");
-            self.read_back("reads", self.register("reads", &doc).await?, &doc, TWO_REGISTRIES).await?;
+        for doc in TWO_DOCS {
+            let id = self.register(TWO_VERSIONS, doc).await?;
+            if let Err(problem) = self.read_back(TWO_VERSIONS, id, doc, TWO_REGISTRIES).await {
+                return self.judge_outdated(problem).await;
+            }
         }
-        Ok(CheckOutcome::Passed(format!("each of {ROUNDS} new versions was read at once")))
+        Ok(CheckOutcome::Passed("each new version was read at once".to_owned()))
     }
 
     async fn encoded_subjects(&self) -> Result<CheckOutcome, Problem> {
-        for name in ["acme/orders/v1/order.proto", "a b+c&d=e?f#g", "100%2F", "gr\u{f6}\u{df}e"] {
+        for name in ["acme/orders/v1/order.proto", "a b+c&d=e?f#g 100%2F gr\u{f6}\u{df}e"] {
             let id = match self.register(name, name).await {
                 Err(problem) if problem.code() == Some(ErrorCode::InvalidSubject) => {
                     return Ok(CheckOutcome::LeftOut("the registry accepts only strict subject names".to_owned()));
@@ -197,20 +203,20 @@ impl ScratchContext<'_> {
 
     /// Writers of one schema must all get one id, and writers of different schemas a version and an id each.
     async fn concurrency(&self) -> Result<CheckOutcome, Problem> {
-        let docs: Vec<_> = (0..WRITERS).map(|writer| format!("writer {writer}")).collect();
+        let docs: Vec<_> = (0..CONCURRENT_VERSIONS).map(|writer| format!("writer {writer}")).collect();
         // Every request ends before the next step, so that none of them can follow the clean-up.
         let ids = |results: Vec<Result<u32, Problem>>| results.into_iter().collect::<Result<BTreeSet<_>, _>>();
-        let same = ids(join_all(docs.iter().map(|_| self.register("same", "same"))).await)?.len();
+        let same = ids(join_all((0..WRITERS).map(|_| self.register(COMMON, COMMON))).await)?.len();
         let different = ids(join_all(docs.iter().map(|doc| self.register("different", doc))).await)?.len();
         let versions = self.probe.call(calls::versions(self.named("different"))).await?.len();
-        if (same, different, versions) != (1, WRITERS, WRITERS) {
+        if (same, different, versions) != (1, CONCURRENT_VERSIONS, CONCURRENT_VERSIONS) {
             let seen = format!(
-                "{WRITERS} writers of one schema got {same} ids; of {WRITERS} schemas, {different} ids and {versions} versions"
+                "{WRITERS} writers of one schema got {same} ids; of {CONCURRENT_VERSIONS} schemas, {different} ids and {versions} versions"
             );
             return Err(Problem::wrong(seen, TWO_REGISTRIES));
         }
         Ok(CheckOutcome::Passed(format!(
-            "{WRITERS} writers got one id for one schema, and {WRITERS} versions for {WRITERS} schemas"
+            "{WRITERS} writers got one id for one schema, and {CONCURRENT_VERSIONS} writers of different schemas a version each"
         )))
     }
 }

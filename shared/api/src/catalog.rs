@@ -10,8 +10,14 @@ macro_rules! catalog {
         #[cfg(feature = "schemars")]
         pub(crate) fn add_to(generator: &mut schemars::SchemaGenerator) {
             $(generator.subschema_for::<crate::$name $(<$lifetime>)?>();)*
+            generator.subschema_for::<crate::DeploymentDetails<'_>>();
         }
     };
+}
+
+impl crate::SchemaRegistryDeployment<'_> {
+    /// The name of its schema in the OpenAPI document.
+    pub const NAME: &'static str = "SchemaRegistryDeployment";
 }
 
 catalog! {
@@ -53,7 +59,6 @@ catalog! {
     RuleSet<'_>,
     Schema<'_>,
     SchemaReference<'_>,
-    SchemaRegistryDeployment<'_>,
     SchemaRegistryServerVersion<'_>,
     SchemaString<'_>,
     SchemaTags<'_>,

@@ -60,8 +60,8 @@ pub use schema::{
 };
 pub use search::{FoundVersion, SearchMatch};
 pub use server::{
-    Clusters, Context, Empty, Health, SchemaRegistryDeployment, SchemaRegistryServerVersion, Scope, ServerClusterId,
-    Stats,
+    Clusters, Context, DeploymentDetails, Empty, Health, SchemaRegistryDeployment, SchemaRegistryServerVersion, Scope,
+    ServerClusterId, Stats,
 };
 pub use states::{SubjectSummary, VersionState};
 pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};

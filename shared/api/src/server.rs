@@ -79,6 +79,20 @@ pub struct SchemaRegistryDeployment<'a> {
     pub inherits_config: Option<bool>,
 }
 
+// The released type can take no further field.
+/// The attributes of the deployment.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SchemaRegistryDeployment"))]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct DeploymentDetails<'a> {
+    #[serde(flatten)]
+    pub deployment: SchemaRegistryDeployment<'a>,
+    /// For how many seconds a read may lag behind a write; absent if it may not.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_staleness_seconds: Option<u64>,
+}
+
 /// A context.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]

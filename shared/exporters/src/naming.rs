@@ -30,7 +30,7 @@ impl SubjectMapping {
         let fits = |(context, names): &(Option<ContextName>, NamePattern)| {
             context.as_ref().is_none_or(|context| context == subject.context()) && names.matches(subject.name())
         };
-        self.patterns.iter().any(fits)
+        !subject.context().is_of_doctor() && self.patterns.iter().any(fits)
     }
 
     pub(crate) fn renamed(&self, subject: &Subject) -> Subject {

@@ -11,12 +11,26 @@ pub const MAX_NAME_BYTES: usize = 960;
 pub const MAX_STRICT_NAME: usize = 249;
 
 const GLOBAL: &str = ".__GLOBAL";
+const DOCTOR_PREFIX: &str = ".doctor-";
 
 /// A namespace of ids and subjects: a dot, then anything but a colon. `.` alone is the default context.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct ContextName(Cow<'static, str>);
 
 impl ContextName {
+    /// The scratch context of one run of `registrar doctor --write`.
+    #[doc(hidden)]
+    pub fn of_doctor(random: u64) -> Self {
+        Self(format!("{DOCTOR_PREFIX}{:012x}", random >> 16).into())
+    }
+
+    /// Whether [`ContextName::of_doctor`] gives this name. A user's `.doctor-visits` does not count.
+    #[doc(hidden)]
+    pub fn is_of_doctor(&self) -> bool {
+        let is_random = |digits: &str| digits.len() == 12 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+        self.0.strip_prefix(DOCTOR_PREFIX).is_some_and(is_random)
+    }
+
     /// Returns whether the URL of a registry ends in a context. Behind it, that context answers for the default one and for the top
     /// level.
     pub fn ends_url(url: &str) -> bool {

@@ -20,10 +20,14 @@ pub(crate) fn show_build(options: &HttpOptions) -> api::SchemaRegistryServerVers
     }
 }
 
-pub(crate) fn show_deployment(options: &HttpOptions, ids: IdRange) -> api::SchemaRegistryDeployment<'_> {
+pub(crate) fn show_deployment(options: &HttpOptions, ids: IdRange) -> api::DeploymentDetails<'_> {
     let id_range = (ids != IdRange::ALL).then(|| ids.to_string().into());
     let inherits_config = options.values.get(&registrar_settings::declared::REGISTRAR_INHERIT_CONFIG).then_some(true);
-    api::SchemaRegistryDeployment { attributes: Cow::Borrowed(&options.deployment), id_range, inherits_config }
+    let attributes = Cow::Borrowed(&*options.deployment);
+    api::DeploymentDetails {
+        deployment: api::SchemaRegistryDeployment { attributes, id_range, inherits_config },
+        max_staleness_seconds: Some(options.response_cache.staleness.as_secs()).filter(|&seconds| seconds > 0),
+    }
 }
 
 #[cfg(test)]
