@@ -92,7 +92,7 @@ impl ScratchContext<'_> {
         }
         match cursor {
             Ok(Some(cursor)) => {
-                feed::check(self.probe, cursor, &self.named(TWO_VERSIONS), extras.patience, report).await
+                feed::check(self.probe, cursor, &self.named(TWO_VERSIONS), extras.patience, report).await;
             }
             Ok(None) => report.note("feed", CheckOutcome::left_out("it is off (REGISTRAR_CHANGES; on AWS, Changes)")),
             Err(problem) if problem.error().is_denied() => {

@@ -15,9 +15,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-const TICK: Duration = Duration::from_millis(100);
+/// Each tick polls the whole request, which an overloaded process cannot afford often.
+const TICK: Duration = Duration::from_millis(400);
 /// By then the circuit breaker has sent two probes over this pool. Ticks do not count a pause of the process.
-const SILENT_TICKS: u32 = 12;
+const SILENT_TICKS: u32 = 3;
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const READ_OPERATIONS: [&str; 4] = [".GetItem", ".BatchGetItem", ".Query", ".Scan"];
 
 type CallResult = Result<HttpResponse, ConnectorError>;
@@ -120,7 +122,7 @@ impl SharedPool {
         // Until a later call has overtaken this one, the table may only be slow, and must not get twice the load.
         let Some(request) = repeatable else { return std::future::pending().await };
         while self.newest_answered.load(Ordering::Relaxed) <= silent.number {
-            self.runtime.sleep.sleep(TICK).await;
+            self.runtime.sleep.sleep(POLL_INTERVAL).await;
         }
         self.send(&self.begin_call(), request).await
     }

@@ -103,7 +103,9 @@ impl CallQueue {
 
     async fn keep_expiring_slots(&self) {
         loop {
-            self.runtime.sleep.sleep(EXPIRY_CHECK).await;
+            // One check serves all waiters. If each kept its pace, a long queue would take the time that should shorten it.
+            let rounds = u32::try_from(1 + lock(&self.state).waiting.len() / MAX_CALLS_IN_FLIGHT).unwrap_or(u32::MAX);
+            self.runtime.sleep.sleep(EXPIRY_CHECK * rounds).await;
             self.free_slots(|state, now| state.holders.retain(|_, since| now.abs_diff(*since) < SLOT_MILLIS));
         }
     }
