@@ -93,10 +93,10 @@ pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_confl
             );
             ErrorResponse::new(Code::BodyTimeout, message)
         }
-        RequestError::Overloaded => ErrorResponse::logged(
+        RequestError::Overloaded(advice) => ErrorResponse::logged(
             Code::Unavailable,
             "The server is overloaded, and has not begun the request; try again",
-            "requests would queue for longer than REGISTRAR_REQUEST_SECONDS; add processor time or servers",
+            advice,
         ),
         RequestError::Overdue(seconds) => ErrorResponse::new(
             Code::Unavailable,

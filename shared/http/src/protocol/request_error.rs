@@ -60,8 +60,8 @@ pub(crate) enum RequestError {
     BodyTimeout(u64),
     /// The request was given up after this many seconds.
     Overdue(u64),
-    /// The request was not begun, because too many others wait for the table.
-    Overloaded,
+    /// The request was not begun, because too many others wait for the table; the advice for the log.
+    Overloaded(&'static str),
     /// A bug; the message for the log.
     Internal(String),
 }

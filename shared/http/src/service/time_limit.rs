@@ -12,6 +12,8 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+const OVERLOAD_ADVICE: &str = "requests would queue for longer than REGISTRAR_REQUEST_SECONDS; add CPU time or servers";
+
 impl HttpService {
     /// Returns the result of `work`, which answers `received`. If the time limit ends first, the work is dropped, and the error
     /// is the response to send. Under overload the request queues first, or is refused.
@@ -23,7 +25,7 @@ impl HttpService {
         let parts = Arc::clone(&received.parts);
         if self.wait_for_admission(&parts).await.is_err() {
             let span = self.start_span(&parts.method, &parts.headers);
-            return Err(span.end(self.reject(&parts, RequestError::Overloaded)));
+            return Err(span.end(self.reject(&parts, RequestError::Overloaded(OVERLOAD_ADVICE))));
         }
 
         let deadline = received.deadline.clone();

@@ -65,6 +65,12 @@ impl Network {
 impl Observer for Network {
     fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
+            // Without credentials, nothing is sent.
+            if self.0.lock().unwrap().0 == Failing::RenewingCredentials {
+                sleep(SECOND).await;
+                return Err(StoreError::Refused(RefusalCause::RenewingCredentials, "not renewed yet".to_owned()).into());
+            }
+
             self.0.lock().unwrap().1 += 1;
             let number = self.calls();
             sleep(ROUND_TRIP).await;
@@ -75,9 +81,6 @@ impl Observer for Network {
                 Err(AttemptError::Lost("timed out".to_owned()))
             } else if failing == Failing::ExpiredCredentials {
                 Err(StoreError::Refused(RefusalCause::ExpiredCredentials, "expired".to_owned()).into())
-            } else if failing == Failing::RenewingCredentials {
-                sleep(SECOND).await;
-                Err(StoreError::Refused(RefusalCause::RenewingCredentials, "not renewed yet".to_owned()).into())
             } else if failing == Failing::Denied {
                 Err(StoreError::Refused(RefusalCause::Denied, "denied".to_owned()).into())
             } else if [Failing::Throttles, Failing::ThrottlesOnly(operation)].contains(&failing)
