@@ -150,6 +150,8 @@ def with_program() -> list[Stage]:
         Stage("client-authentication", ["python tests/clients/closed/oidc.py",
                          "python tests/clients/closed/run.py confluent-kafka confluentinc kafkajs curl"],
               tools=["node-clients", "curl"], needs=PROGRAM),
+        Stage("token-shapes", [f"{PYTEST} tests/sso/test_token_shapes.py"], needs=PROGRAM),
+        Stage("keycloak", long=[f"{PYTEST} tests/sso/test_keycloak.py"], tools=["java-keycloak", "nginx"], needs=PROGRAM),
         Stage("crash-recovery", sample=["python tests/serve/durability/kill9.py 10"], long=["python tests/serve/durability/kill9.py"],
               needs=PROGRAM, core=True),
         Stage("data-folders", ["python tests/serve/durability/folders.py"], needs=PROGRAM, core=True),

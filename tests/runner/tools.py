@@ -21,6 +21,8 @@ BUNDLES = {
     "avro-7.9.5": "org.apache.pinot:pinot-confluent-avro:1.5.0:jar:shaded",
     "rules-7.7.0": "com.snowflake:snowflake-kafka-connector:2.5.0",
     "protobuf-5.5.3": "org.apache.pinot:pinot-protobuf:0.12.0:jar:shaded",
+    # No serializer, but also a single file.
+    "keycloak": "org.keycloak:keycloak-quarkus-dist:26.7.3:zip",
 }
 
 
@@ -194,6 +196,7 @@ TOOLS: dict[str, Callable[[], None]] = {
     "glibc": partial(conda, "glibc", ["sysroot_linux-64=2.39", "libstdcxx=16.2.0"]),
     "helm": partial(conda, "helm", ["kubernetes-helm=4.2.0"]),
     "kubernetes": partial(conda, "kubernetes", ["kubernetes-server=1.34.3", "kubernetes-client=1.34.3", "etcd=3.4.16"]),
+    "nginx": partial(conda, "nginx", ["nginx=1.31.1"]),
     "postgresql": postgresql,
     "prometheus": partial(debian, "prometheus"),
     "shellcheck": partial(debian, "shellcheck"),
