@@ -9,7 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from serve.process import binary
+from exporting import Registry
+from serve.paths import ROOT
+from serve.process import Serve, binary
 
 USER = 65532
 KEY = ["keys", "create", "--principal", "ann"]
@@ -81,3 +83,27 @@ def test_a_command_beside_its_server_says_how_to_name_it_and_its_folder(registra
     server, folder = map(shlex.split, re.findall("`(.*?)`", refused.stderr))
     assert [done.returncode for done in (refused, registrar("subjects", *server, env=env), registrar(*KEY, *folder, env=env))] == [2, 0, 0]
     assert folder == ["--data", "registrar-data"]
+
+
+def test_the_commands_of_the_guide_keep_the_key_and_the_ids(tmp_path):
+    """Folders stand in for the mounts of `docker run`, and the command runs in the one at the image's working directory."""
+    page = (ROOT / "docs/operate/container.md").read_text().replace("\\\n", "")
+    create_key, _, backup, restore = re.findall(r"^docker run (.*) localhost/registrar\b(.*)", page, re.M)
+    command = [os.path.abspath(binary())]
+
+    def docker_run(options, arguments):
+        mounts = {inner: tmp_path / Path(outer).name for outer, inner in re.findall(r'-v "?([^:]+):([^" ]+)', options)}
+        for inner, outer in mounts.items():
+            outer.mkdir(exist_ok=True)
+            arguments = arguments.replace(f" {inner}/", f" {outer}/")
+        return subprocess.check_output([*command, *shlex.split(arguments)], cwd=mounts["/var/lib/registrar"], env={}, text=True).strip()
+
+    key = {"X-API-Key": docker_run(*create_key)}
+    with Serve("--listen", "127.0.0.1:0", command=command, cwd=tmp_path / "schemas") as server:
+        Registry(server.url, key).register("kept", "int")
+        docker_run(*backup)
+        Registry(server.url, key).register("lost", "long")
+    docker_run(*restore)
+    with Serve("--listen", "127.0.0.1:0", command=command, cwd=tmp_path / "restored") as server:
+        assert Registry(server.url).ask("GET", "/subjects")[0] == 401
+        assert (Registry(server.url, key).get("/subjects"), Registry(server.url, key).register("later", "string")["id"]) == (["kept"], 3)

@@ -1,9 +1,13 @@
 """An import from Karapace names the subjects whose Protobuf producers will fail, and its cure works."""
 import json
+import os
 import re
 import shlex
+import subprocess
 
-from exporting import Registry
+from exporting import Registry, until
+from serve.process import binary, clean_env
+from serve.stub import Response, forward
 
 # Each has the subject, the descriptor that the producer sends, and the text that Karapace 6.2.0 stored for it.
 PLAIN = ("visits-value",
@@ -52,3 +56,19 @@ def test_the_producer_of_a_map_is_named_and_cured(online, tmp_path):
     status, cured = produce(*MAPPED)
     assert online("config", MAPPED[0], "--level", "BACKWARD").returncode == 0
     assert (status, produce(*MAPPED)[1]["id"]) == (200, cured["id"])
+
+
+def test_the_switch_of_the_guide_needs_no_mode_of_the_source(serve, stub, tmp_path):
+    old, new, log = Registry(serve().url), Registry(serve(env={"REGISTRAR_ID_RANGE": "1000000-2147483647"}).url), tmp_path / "log"
+    no_route = Response({"error_code": 404, "message": "Not Found"}, 404)
+    source = stub(lambda request: no_route if request.path.startswith(("/mode", "/x/")) else forward(old.url, request))
+    old.register("early", "int")
+    command = [os.path.abspath(binary()), "import", "--from", source.url, "--url", new.url, "--watch", "--keep-mode", ":.:"]
+    with log.open("w") as file, subprocess.Popen(command, cwd=tmp_path, env=clean_env({"HOME": str(tmp_path)}), stdout=file, stderr=file) as watch:
+        try:
+            until(lambda: "following" in log.read_text() or watch.poll() is not None, log.read_text)
+            old.register("late", "long")
+        finally:
+            watch.terminate()
+    assert watch.returncode == 0 and new.versions() == old.versions(), log.read_text()
+    assert new.register("afterwards", "string")["id"] > 2
