@@ -156,7 +156,10 @@ impl Check {
             (new, report)
         };
         let hazards = find_subject_hazards(&client, subject, &new, &search.project.settings_of(&new.own)).await;
-        report.warnings.extend(or_noted("the effects on tags and rules", hazards));
+        report.warnings.extend(match hazards {
+            Err(error) if error.is_forbidden() => or_noted("the effects on tags and rules", Err(error)),
+            hazards => hazards?,
+        });
         report.affected = affected_by(&client, subject, &new).await;
         Ok(report)
     }

@@ -11,6 +11,9 @@ use clap::Args;
 pub(crate) struct Register {
     #[command(flatten)]
     submission: Submission,
+    /// Skip the compatibility check, and the lint rules that allow it; needs the permission registerUnchecked
+    #[arg(long)]
+    force: bool,
 }
 
 impl Register {
@@ -18,7 +21,7 @@ impl Register {
         let sent = self.submission.send(async |schema, normalize| {
             // After the write, the schema would be compared with itself.
             let warnings = schema.warnings().await;
-            let registered = schema.register(normalize).await?;
+            let registered = schema.register(normalize, self.force).await?;
             hints::note_warnings(&hints::accepted_warnings(warnings));
             Ok(registered)
         });

@@ -4,6 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
+use crate::output::note;
 use clap::{ArgGroup, Args, Subcommand};
 use registrar_client::calls::rules;
 use serde_json::{Value, json};
@@ -35,15 +36,15 @@ enum RulesCommand {
     },
     /// Add a rule; fail if the name is in use
     #[command(after_help = online(&["registrar rules add --preset documented --level warn --subject '*-value'", "registrar rules add no-secrets --file rule.json"]))]
-    #[command(visible_alias = "create")]
+    #[command(visible_alias = "create", mut_group("source", |group| group.required(true)))]
     Add {
         /// Name of the rule [default: the name of the preset, or the name in the file]
         name: Option<String>,
         #[command(flatten)]
         rule: RuleFlags,
     },
-    /// Add a rule, or replace the whole rule of this name
-    #[command(after_help = online(&["registrar rules set documented --preset documented --inactive"]))]
+    /// Change the given fields of a rule; with --preset, --type or --file, add or replace the whole rule
+    #[command(after_help = online(&["registrar rules set documented --level warn", "registrar rules set documented --preset documented --inactive"]))]
     Set {
         /// Name of the rule
         #[arg(value_parser = name)]
@@ -61,7 +62,7 @@ enum RulesCommand {
 }
 
 #[derive(Debug, Args)]
-#[command(group = ArgGroup::new("source").required(true).args(["preset", "rule_type", "file"]))]
+#[command(group = ArgGroup::new("source").args(["preset", "rule_type", "file"]))]
 struct RuleFlags {
     /// Start from this preset
     #[arg(long, value_name = "NAME")]
@@ -90,6 +91,9 @@ struct RuleFlags {
     /// Keep the rule without applying it
     #[arg(long)]
     inactive: bool,
+    /// Apply a rule again that was inactive
+    #[arg(long, conflicts_with = "inactive")]
+    active: bool,
 }
 
 impl Rules {
@@ -109,10 +113,16 @@ impl Rules {
             }
             RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
             RulesCommand::Add { name, rule } => {
-                output.members(&client.extension(rules::add(rule.body(name.as_deref())?)).await?)
+                output.members(&client.extension(rules::add(rule.body(name.as_deref(), json!({}))?)).await?)
             }
             RulesCommand::Set { name, rule } => {
-                output.members(&client.extension(rules::set(&name, rule.body(Some(&name))?)).await?)
+                let is_whole = rule.preset.is_some() || rule.rule_type.is_some() || rule.file.is_some();
+                let stored = if is_whole { json!({}) } else { json!(client.extension(rules::get(&name)).await?) };
+                let body = rule.body(Some(&name), stored.clone())?;
+                if body == stored {
+                    note(&format!("nothing changes, because the rule {name} has these values already"));
+                }
+                output.members(&client.extension(rules::set(&name, body)).await?)
             }
             RulesCommand::Delete { name } => {
                 client.extension(rules::delete(&name)).await?;
@@ -123,8 +133,8 @@ impl Rules {
 }
 
 impl RuleFlags {
-    /// Returns the members of the file, overridden by the flags.
-    fn body(self, name: Option<&str>) -> Result<Value, Failure> {
+    /// Returns the members of the file or else of the stored rule, overridden by the flags.
+    fn body(self, name: Option<&str>, stored: Value) -> Result<Value, Failure> {
         let schema_types: Vec<_> = self.schema_types.iter().map(|name| name.to_uppercase()).collect();
         let flags = without_nulls(json!({
             "name": name,
@@ -135,10 +145,10 @@ impl RuleFlags {
             "subjects": (!self.subjects.is_empty()).then_some(self.subjects),
             "schema_types": (!schema_types.is_empty()).then_some(schema_types),
             "description": self.description,
-            "active": self.inactive.then_some(false),
+            "active": (self.active || self.inactive).then_some(self.active),
         }));
-        let Some(file) = self.file else { return Ok(flags) };
-        let mut body = json_object_file(&file)?;
+
+        let mut body = self.file.map_or(Ok(stored), |file| json_object_file(&file))?;
         for (member, value) in flags.as_object().into_iter().flatten() {
             body[member] = value.clone();
         }

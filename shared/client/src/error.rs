@@ -76,6 +76,11 @@ impl Error {
         matches!(self.kind, ErrorKind::Denied | ErrorKind::NoAwsCredentials) || matches!(self.status(), Some(401 | 403))
     }
 
+    /// Returns whether the caller lacks a permission.
+    pub fn is_forbidden(&self) -> bool {
+        matches!(self.status(), Some(401 | 403))
+    }
+
     /// Returns whether a subject, version or schema does not exist. A missing route does not count.
     pub fn is_not_found(&self) -> bool {
         self.kind == ErrorKind::NotFound || self.status() == Some(404)

@@ -3,11 +3,11 @@
 use crate::cel_rule::CelRule;
 use crate::config::{RuleConfig, text, texts};
 use crate::json_schema::JsonSchema;
+use crate::lint::LintSelection;
 use crate::pattern::Pattern;
 use crate::view::{Entry, SchemaView};
 use crate::violation::{Finding, Undecided, shortened};
 use registrar_formats::Budget;
-use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{ContentRule, ContentRuleType};
 use strum::VariantNames;
 
@@ -15,26 +15,12 @@ use strum::VariantNames;
 pub(crate) enum CompiledRule {
     MaxSize(u64),
     Naming(NamingTarget, Pattern),
-    FieldRequired {
-        fields: Vec<String>,
-        top_level: bool,
-    },
-    FieldType {
-        field: String,
-        types: Vec<String>,
-        is_required: bool,
-    },
-    Regex {
-        pattern: Pattern,
-        must_match: bool,
-    },
-    JsonSchema {
-        schema: JsonSchema,
-        of_outline: bool,
-    },
+    FieldRequired { fields: Vec<String>, top_level: bool },
+    FieldType { field: String, types: Vec<String>, is_required: bool },
+    Regex { pattern: Pattern, must_match: bool },
+    JsonSchema { schema: JsonSchema, of_outline: bool },
     Cel(CelRule),
-    /// The names of the lints that count.
-    Lint(Vec<String>),
+    Lint(LintSelection),
 }
 
 /// What a naming convention is about.
@@ -87,15 +73,7 @@ impl CompiledRule {
                 let expression = config.text("expression")?;
                 Self::Cel(CelRule::new(&expression, config.optional("message", "a text", text)?, budget)?)
             }
-            ContentRuleType::Lint => {
-                let checks = [LintRule::VARIANTS, &[DATA_LOSS_RULE]].concat();
-                let known = |names: &Vec<String>| names.iter().all(|name| checks.contains(&&**name));
-                let kind = format!("a list in which each is {}", one_of(&checks));
-                let chosen = config.optional("checks", &kind, |value| texts(value).filter(known))?;
-                Self::Lint(
-                    chosen.unwrap_or_else(|| LintRule::DEFAULTS.map(|rule| <&str>::from(rule).to_owned()).into()),
-                )
-            }
+            ContentRuleType::Lint => Self::Lint(LintSelection::read(&mut config)?),
         };
         config.finish()?;
         Ok(check)

@@ -2,12 +2,12 @@
 
 use crate::cel_rule::CelScope;
 use crate::check::{self, CompiledRule};
-use crate::lint::{self, History};
+use crate::lint::{LintSelection, ReviewedChange};
 use crate::view::SchemaView;
 use crate::view_json;
 use crate::violation::{Finding, Undecided, Violation};
 use registrar_formats::{Budget, Schema, SchemaType};
-use registrar_model::{ContentRule, SchemaContent, Subject};
+use registrar_model::{ContentRule, SchemaContent, Severity, Subject};
 use serde_json::Value;
 
 /// Only the pages that are used take memory.
@@ -26,11 +26,13 @@ pub struct RuleInput<'a> {
     pub content: &'a SchemaContent,
     /// The same, parsed.
     pub schema: &'a Schema,
-    /// The earlier versions. Only rules of the type `Lint` look at them.
-    pub history: &'a History,
+    /// What it does wrong after the earlier versions. Only rules of the type `Lint` look at that.
+    pub change: &'a ReviewedChange,
+    /// Whether it is registered with `force`.
+    pub is_forced: bool,
 }
 
-/// The result of [`judge`].
+/// The result of [`evaluate`].
 #[derive(Debug)]
 pub struct RuleResults {
     /// Those of severity ERROR first.
@@ -58,7 +60,8 @@ pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> Rule
         let mut parts = SchemaViews { trial, view: None, outline: None, cel: None };
         let mut judged = RuleResults { violations: Vec::new(), is_out_of_steps: false };
         for rule in rules {
-            let found = CompiledRule::of(rule, &mut budget).and_then(|check| parts.apply(&check, &mut budget));
+            let compiled = CompiledRule::of(rule, &mut budget);
+            let found = compiled.as_ref().map_err(Undecided::clone).and_then(|check| parts.apply(check, &mut budget));
             let mut found = found.unwrap_or_else(|undecided| {
                 judged.is_out_of_steps |= matches!(undecided, Undecided::OutOfSteps);
                 vec![Finding::whole(match undecided {
@@ -72,16 +75,38 @@ pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> Rule
                 let others = found.drain(MAX_PLACES..).count();
                 found.push(Finding::whole(format!("and {others} more")));
             }
-            let violation = |Finding { path, message }| Violation {
-                rule: rule.name.clone(),
-                severity: rule.severity,
-                path,
-                message,
-            };
-            judged.violations.extend(found.into_iter().map(violation));
+
+            let mut violations = found.into_iter().map(|finding| violation(rule, finding)).collect();
+            if let Ok(CompiledRule::Lint(selection)) = &compiled {
+                conclude_lint(rule, selection, trial, &mut violations);
+            }
+            judged.violations.append(&mut violations);
         }
+        judged.violations.sort_by_key(|violation| violation.severity);
         judged
     })
+}
+
+fn violation(rule: &ContentRule, Finding { path, message }: Finding) -> Violation {
+    Violation { rule: rule.name.clone(), severity: rule.severity, path, message, is_overridden: false }
+}
+
+/// Lets a forced version pass if the rule allows that, and otherwise says how an intended change can pass.
+fn conclude_lint(rule: &ContentRule, selection: &LintSelection, input: RuleInput<'_>, violations: &mut Vec<Violation>) {
+    if rule.severity == Severity::Error {
+        if input.is_forced && selection.allows_force {
+            for violation in &mut *violations {
+                violation.severity = Severity::Warn;
+                violation.is_overridden = true;
+            }
+        } else if let Some(last) = violations.last_mut() {
+            last.message = format!("{}; {}", last.message, selection.way_forward());
+        }
+    }
+
+    if let Some(finding) = input.change.left_over() {
+        violations.push(Violation { severity: Severity::Warn, ..violation(rule, finding) });
+    }
 }
 
 /// The forms of the schema. Each is made when the first rule needs it.
@@ -94,7 +119,7 @@ struct SchemaViews<'a> {
 
 impl SchemaViews<'_> {
     fn apply(&mut self, check: &CompiledRule, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
-        let RuleInput { subject, content, schema, history } = self.trial;
+        let RuleInput { subject, content, change, .. } = self.trial;
         let whole = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));
         Ok(match check {
             CompiledRule::MaxSize(most) => {
@@ -135,7 +160,7 @@ impl SchemaViews<'_> {
                 };
                 Vec::from_iter(rule.apply(self.cel.insert(scope), budget)?)
             }
-            CompiledRule::Lint(chosen) => lint::apply(chosen, history, schema, &self.view(budget)?.outline, budget)?,
+            CompiledRule::Lint(selection) => selection.apply(change)?,
         })
     }
 

@@ -7,7 +7,7 @@
 //! |---|---|
 //! | a type of rule: its `config`, its demand | `check.rs`; `cel_rule.rs`, `lint.rs`, `json_schema/` |
 //! | what rules see of a schema | `view.rs`, and `view_json.rs` for CEL and JSON Schema |
-//! | the order of rules, and what follows if one has no verdict | `judge.rs` |
+//! | the order of rules, and what follows if one has no verdict | `evaluation.rs` |
 //! | a preset | `presets.rs` |
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
@@ -26,6 +26,6 @@ mod view_json;
 mod violation;
 
 pub use evaluation::{RuleInput, RuleResults, evaluate, verify};
-pub use lint::{EarlierVersion, History};
+pub use lint::{ReviewedChange, checks_for};
 pub use presets::{PRESETS, Preset};
 pub use violation::Violation;

@@ -43,7 +43,7 @@ pub static PRESETS: &[Preset] = &[
     Preset {
         name: "evolution-lint",
         rule_type: ContentRuleType::Lint,
-        config: r#"{"checks":["data-loss","number-not-reserved","name-reused","rename-without-alias"]}"#,
+        config: r#"{"checks":["data-loss","number-not-reserved","name-reused","rename-without-alias"],"allow_force":true}"#,
         description: "No change that is compatible and still loses or misreads data",
     },
     Preset {

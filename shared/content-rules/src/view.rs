@@ -4,6 +4,7 @@ use crate::violation::Undecided;
 use registrar_formats::review::{self, Declaration, Outline, SubschemaRole, TypeCategory, TypeOutline};
 use registrar_formats::{Budget, Schema, SchemaType};
 use registrar_model::SchemaContent;
+use registrar_text::unescape_pointer_step;
 use std::collections::HashSet;
 
 /// The steps for making the outline of a byte of text.
@@ -101,7 +102,7 @@ impl Entries<'_> {
     fn add_subschema(&mut self, one: &Declaration) -> Result<(), Undecided> {
         let named = one.name.rsplit_once('/').filter(|_| one.facts.role != SubschemaRole::Part);
         let Some((around, name)) = named else { return Ok(()) };
-        let entry = self.entry(&name.replace("~1", "/").replace("~0", "~"), format!("#{}", one.name), one)?;
+        let entry = self.entry(&unescape_pointer_step(name), format!("#{}", one.name), one)?;
         if one.facts.role == SubschemaRole::Property {
             self.fields.push(Entry { is_top_level: around == "/properties", ..entry });
         } else {

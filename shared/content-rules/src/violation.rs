@@ -12,12 +12,14 @@ const SHOWN_CHARACTERS: usize = 200;
 pub struct Violation {
     /// The rule.
     pub rule: ContentRuleName,
-    /// The severity of the rule.
+    /// The severity of the rule, or WARN for a violation that refuses nothing.
     pub severity: Severity,
     /// The field or type; `None` for the schema as a whole.
     pub path: Option<String>,
     /// What is wrong.
     pub message: String,
+    /// Whether it would have refused the schema, had that not been forced.
+    pub is_overridden: bool,
 }
 
 impl Violation {
@@ -37,6 +39,7 @@ impl fmt::Display for Violation {
 }
 
 /// A violation without its rule.
+#[derive(PartialEq, Eq)]
 pub(crate) struct Finding {
     pub(crate) path: Option<String>,
     pub(crate) message: String,

@@ -1,9 +1,10 @@
 //! Who depends on a version.
 
+use crate::CheckConfig;
 use crate::registry::{Registry, users_of, visible};
 use registrar_api::{SchemaString, SubjectUsage, VersionUsage};
 use registrar_client::{calls, whole_usage};
-use registrar_formats::{Policy, ProtobufRules, Schema, compatibility_with};
+use registrar_formats::{ProtobufRules, Schema, compatibility_with};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -70,7 +71,7 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
     let config = visible(registry, calls::setting(calls::Setting::Config, subject).flag("defaultToGlobal", true))
         .await?
         .unwrap_or_default();
-    let policy = config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict);
+    let policy = CheckConfig::read(&config).policy;
     let usage = whole_usage(registry, subject, None).await?;
     let now =
         SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);

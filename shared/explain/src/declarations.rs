@@ -2,6 +2,7 @@
 
 use crate::tokens::{Token, tokens};
 use registrar_formats::SchemaType;
+use registrar_text::unescape_pointer_step;
 use std::borrow::Cow;
 use std::collections::HashMap;
 
@@ -26,10 +27,6 @@ pub struct Declarations<'a> {
     /// The values of JSON's objects.
     members: HashMap<(usize, Cow<'a, str>), usize>,
     fields: HashMap<(usize, Cow<'a, str>), usize>,
-}
-
-pub(crate) fn unescaped_step(step: &str) -> String {
-    step.replace("~1", "/").replace("~0", "~")
 }
 
 impl<'a> Declarations<'a> {
@@ -164,7 +161,7 @@ impl<'a> Declarations<'a> {
 
     /// Returns the values on the way of a JSON pointer, as far as it leads.
     pub fn way(&self, pointer: &str) -> Vec<usize> {
-        let mut keys = pointer.split('/').skip(1).map(unescaped_step);
+        let mut keys = pointer.split('/').skip(1).map(unescape_pointer_step);
         let next = |&at: &usize| {
             let key = keys.next()?;
             if self.tokens[at].is("[") { self.items(at).nth(key.parse().ok()?) } else { self.member(at, &key) }

@@ -7,6 +7,7 @@
 
 mod advice;
 pub mod affected;
+mod check_config;
 mod declarations;
 mod edits;
 mod example_text;
@@ -25,6 +26,7 @@ mod safe_steps;
 mod tokens;
 
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
+pub use check_config::CheckConfig;
 pub use declarations::Declarations;
 pub use explanation::{Example, ExampleSearch, Explainer, Explanation, Explanations, Version};
 pub use fix::{Fix, FixCaveat, with_line_breaks};

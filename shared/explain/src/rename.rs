@@ -42,10 +42,10 @@ fn alias(owner: &TypeOutline, field: Option<&Declaration>, old: &str) -> Option<
 }
 
 impl Rename {
-    /// Returns the rename that a cause suggests.
+    /// Returns the rename that a cause suggests, unless another pairing of names fits as well.
     pub(crate) fn guessed(cause: &Cause) -> Option<Self> {
         match &cause.edit {
-            Some(Edit::Alias(old)) if cause.site.reference.is_none() => {
+            Some(Edit::Alias(old)) if cause.site.reference.is_none() && cause.doubt.is_none() => {
                 Some(Self { old: old.trim_start_matches('.').to_owned(), new: cause.name.clone() })
             }
             _ => None,

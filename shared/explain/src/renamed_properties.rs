@@ -3,10 +3,10 @@
 //! In an open schema, the check sees only the new name, which the policy LENIENT accepts. Consumers would then miss the values
 //! of all old records, because JSON Schema has no aliases.
 
-use crate::declarations::unescaped_step;
 use crate::rename::Rename;
 use registrar_formats::review::{Declaration, Outline, SubschemaRole, outline};
 use registrar_formats::{Schema, SchemaType};
+use registrar_text::unescape_pointer_step;
 use std::collections::{HashMap, HashSet};
 
 /// How many removed properties are compared with the new ones.
@@ -78,8 +78,10 @@ pub(crate) fn find_renamed_properties(new: &Schema, old: &Schema) -> Vec<Rename>
         if let Some(position) =
             by_letters.or_else(|| added.iter().position(|property| property.has_definition_of(removed)))
         {
-            renames
-                .push(Rename { old: unescaped_step(removed.name), new: unescaped_step(added.remove(position).name) });
+            renames.push(Rename {
+                old: unescape_pointer_step(removed.name),
+                new: unescape_pointer_step(added.remove(position).name),
+            });
         }
     }
     renames

@@ -22,6 +22,22 @@ pub struct FieldGraph {
     pub stray_tags: Vec<StrayTags>,
     /// In JSON Schema, the members that an object may have, by its path.
     pub objects: BTreeMap<String, ObjectMembers>,
+    /// The CEL rules within the schema.
+    pub inline_rules: Vec<InlineRule>,
+}
+
+/// A CEL rule on a record or a field, under `confluent:rules` or in an option of `confluent/meta.proto`.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct InlineRule {
+    /// Its name.
+    pub name: Option<String>,
+    /// Its expression.
+    pub expression: String,
+    /// The types of the value that it calls `this`.
+    pub types: Vec<String>,
+    /// Where it is declared.
+    pub site: Site,
 }
 
 /// What the subschemas at one path of a JSON Schema say about the names of members.
@@ -120,6 +136,21 @@ impl FieldGraph {
     pub(crate) fn add_stray_tags(&mut self, tags: Vec<String>, place: StrayPlace, owner: &str, site: &Site) {
         if !tags.is_empty() {
             self.stray_tags.push(StrayTags { owner: owner.to_owned(), tags, place, site: site.clone() });
+        }
+    }
+
+    /// Records the rules of a JSON object that describes values of these types.
+    pub(crate) fn read_rules(&mut self, object: Value<'_>, types: &[String], site: &Site) {
+        for rule in object.get("confluent:rules").into_iter().flat_map(Value::items) {
+            self.add_rule(|key| rule.get(key)?.as_str().map(str::to_owned), types, site);
+        }
+    }
+
+    /// Records a rule, given a function that reads its members.
+    pub(crate) fn add_rule(&mut self, member: impl Fn(&str) -> Option<String>, types: &[String], site: &Site) {
+        if let Some(expression) = member("expr") {
+            let rule = InlineRule { name: member("name"), expression, types: types.to_vec(), site: site.clone() };
+            self.inline_rules.push(rule);
         }
     }
 

@@ -45,6 +45,10 @@ pub enum LossKind {
     RecordRefused,
     /// The analysis cannot decide whether records are harmed.
     Undecided,
+    /// Two fields or constants of one Protobuf type have the same number.
+    NumberUsedTwice,
+    /// An Avro field that the writer lacks has a default which is no value of its type.
+    DefaultUnreadable,
 }
 
 impl LossKind {

@@ -6,6 +6,119 @@ use std::collections::BTreeSet;
 
 const RESERVED: &str = "confluent:reserved";
 
+/// Whether an earlier version is in use.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Availability {
+    Live,
+    Disabled,
+    Deleted,
+}
+
+/// How many of the earlier versions a caller reads.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reach {
+    /// Those that decide the verdict.
+    Verdict,
+    /// Also the older ones, whose records are still in topics.
+    Records,
+    /// Also those that were disabled or soft-deleted.
+    WithdrawnRecords,
+}
+
+/// What an earlier version means for a new one.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// The level compares it. A change is measured from the newest such version, which alone can excuse an old mistake.
+    Decides,
+    /// It is searched only for drift.
+    HasRecords,
+    Skipped(SkipReason),
+}
+
+/// Why a version is not compared.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum SkipReason {
+    Deleted,
+    Disabled,
+    OtherGroup,
+}
+
+/// The property that `compatibilityGroup` names, with the metadata that the new version will have.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug)]
+pub struct Group<'a> {
+    pub property: &'a str,
+    pub metadata: Option<&'a Metadata>,
+}
+
+impl Group<'_> {
+    /// Returns the only part of a version's metadata that a selector looks at.
+    pub fn part_of(self, metadata: Option<&Metadata>) -> Metadata {
+        let value = metadata.and_then(|metadata| metadata.property(self.property));
+        let properties = value.map(|value| (self.property.into(), value.into())).into_iter().collect();
+        Metadata { properties, ..Metadata::default() }
+    }
+}
+
+/// Chooses the versions that a new one is compared with, for the server, the commands and the web UI. It is shown the
+/// versions from the newest to the oldest, so that a caller reads no more of them than it needs.
+#[doc(hidden)]
+#[derive(Debug)]
+pub struct VersionSelector<'a> {
+    level: Level,
+    group: Option<Group<'a>>,
+    reach: Reach,
+    has_verdict: bool,
+}
+
+impl<'a> VersionSelector<'a> {
+    pub fn new(level: Level, group: Option<Group<'a>>, reach: Reach) -> Self {
+        Self { level, group, reach, has_verdict: false }
+    }
+
+    pub fn group(&self) -> Option<Group<'a>> {
+        self.group
+    }
+
+    /// Whether no older version can matter.
+    pub fn is_done(&self) -> bool {
+        self.has_verdict && self.reach == Reach::Verdict
+    }
+
+    /// Says whether a version is skipped whatever it contains, so that it need not be read.
+    pub fn skips(&self, availability: Availability) -> Option<SkipReason> {
+        if self.reach == Reach::WithdrawnRecords { None } else { self.withdrawal(availability) }
+    }
+
+    /// Returns the role of the next version. Its metadata matter only if there are groups.
+    pub fn select(&mut self, availability: Availability, metadata: Option<&Metadata>) -> Role {
+        if let Some(reason) = self.skips(availability) {
+            return Role::Skipped(reason);
+        }
+        if self.group.is_some_and(|group| !is_same_group(group.property, group.metadata, metadata)) {
+            return Role::Skipped(SkipReason::OtherGroup);
+        }
+        if self.has_verdict || self.withdrawal(availability).is_some() {
+            return Role::HasRecords;
+        }
+
+        self.has_verdict = !self.level.is_transitive();
+        Role::Decides
+    }
+
+    fn withdrawal(&self, availability: Availability) -> Option<SkipReason> {
+        match availability {
+            Availability::Deleted => Some(SkipReason::Deleted),
+            Availability::Disabled if !regards_disabled(self.level) => Some(SkipReason::Disabled),
+            Availability::Disabled | Availability::Live => None,
+        }
+    }
+}
+
 /// Returns whether a check by `level` regards disabled versions (`docs/guides/version-states.md`).
 pub fn regards_disabled(level: Level) -> bool {
     level.is_transitive()

@@ -5,11 +5,11 @@ use crate::api::{Api, ReadAhead};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
-use registrar_explain::{Explainer, Explanation, Suggestions, UpgradeOrder, UpgradeSafety, Version};
-use registrar_formats::review::{Cause, Direction, LossKind, drift};
-use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
+use registrar_explain::{CheckConfig, Explainer, Explanation, Suggestions, UpgradeOrder, UpgradeSafety, Version};
+use registrar_formats::review::{Cause, ChangeFindings, ChangeReview, Checks, Direction, LossKind};
+use registrar_formats::succession::{Availability, Reach, Role, SkipReason, VersionSelector, reserved_fields};
 use registrar_formats::{Budget, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, compatibility_within};
-use registrar_model::{Level, Metadata, Policy};
+use registrar_model::{Level, Metadata};
 use std::collections::HashMap;
 
 /// Most versions that one comparison reads. Each is a call, and a schema to parse.
@@ -17,11 +17,10 @@ const MOST_READ: usize = 100;
 /// Most obstacles that are described in one direction. A page repeats them for each level.
 const MOST_DESCRIBED: usize = 100;
 
-/// The members of a configuration that decide a verdict, besides its level.
+/// The members of a configuration that decide a verdict.
 #[derive(Clone, Copy)]
 pub(crate) struct CheckRules<'a> {
-    pub(crate) policy: Policy,
-    pub(crate) group: Option<&'a str>,
+    pub(crate) config: CheckConfig<'a>,
     pub(crate) validates_fields: bool,
 }
 
@@ -57,14 +56,6 @@ pub(crate) struct Incompatibility {
     cause: Option<Cause>,
 }
 
-/// The reason why the registry does not compare a version.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SkipReason {
-    Deleted,
-    Disabled,
-    OtherGroup,
-}
-
 /// The verdict for one level.
 pub(crate) enum LevelResult<'a> {
     Compatible,
@@ -86,9 +77,6 @@ pub(crate) struct Comparison {
     incompatibilities: Vec<Incompatibilities>,
     /// The first changes that pass although they lose values, in both directions.
     losses: Vec<Explanation>,
-    /// The newest version that was compared. What it already does to older versions is not the fault of the new one.
-    latest: Option<Version>,
-    drift_budget: Budget,
     /// Whether the search for losses against older versions has run out of steps.
     pub(crate) is_drift_incomplete: bool,
     safety: UpgradeSafety,
@@ -99,27 +87,41 @@ pub(crate) struct Comparison {
 
 impl Comparison {
     /// Compares the versions that `level` regards. The result serves all levels that are as transitive as `level`.
-    pub(crate) async fn of(page: &Page<'_>, question: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
-        let ComparisonRequest { schema, metadata, summary, follows, rules } = question;
+    pub(crate) async fn of(page: &Page<'_>, request: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
+        let ComparisonRequest { schema, metadata, summary, follows, rules } = request;
         let api = page.api;
         api.ui_request.admit(usize::MAX).await;
         let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
-        comparison.explainer.set_policy(rules.policy);
+        comparison.explainer.set_policy(rules.config.policy);
         let mut budget = Budget::new(api.ui_request.settings().max_check_steps);
         let mut read = 0;
         let mut newest_metadata = None;
-        let unread = SkippedVersions::of(summary, level);
+        let mut selector = VersionSelector::new(level, rules.config.group_of(metadata), Reach::Verdict);
+        let mut review = ChangeReview::new(
+            schema.parts(),
+            Level::FullTransitive,
+            rules.config.policy,
+            Checks::Drift,
+            Budget::default(),
+        );
+
+        let withdrawn = withdrawn_versions(summary);
+        let availability = |version| withdrawn.get(&version).copied().unwrap_or(Availability::Live);
         let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
         let versions: Vec<u32> = std::iter::once(follows).chain(below).collect();
-        let wanted =
-            versions.iter().copied().filter(|&version| unread.skip(version).is_none()).take(MOST_READ).collect();
+        let wanted = versions
+            .iter()
+            .copied()
+            .filter(|&version| selector.skips(availability(version)).is_none())
+            .take(MOST_READ)
+            .collect();
         let mut reader = ReadAhead::new(api, &summary.subject, wanted);
         for version in versions {
-            let open = comparison.open_directions(level);
-            if open.is_empty() {
+            let open = comparison.open_directions();
+            if open.is_empty() || selector.is_done() {
                 break;
             }
-            if let Some(skip) = unread.skip(version) {
+            if let Some(skip) = selector.skips(availability(version)) {
                 comparison.skipped.push((version, skip));
                 continue;
             }
@@ -130,17 +132,20 @@ impl Comparison {
             }
             let old = reader.take(version).await?;
             let old_metadata = old.content.properties();
-            if rules.group.is_none_or(|group| is_same_group(group, metadata, old_metadata.as_ref())) {
-                let found = incompatibilities(api, &mut budget, question, &old, &open, &mut comparison).await;
-                comparison.add(version, found)?;
+            if let Role::Skipped(reason) = selector.select(availability(version), old_metadata.as_ref()) {
+                comparison.skipped.push((version, reason));
             } else {
-                comparison.skipped.push((version, SkipReason::OtherGroup));
+                let found =
+                    incompatibilities(api, &mut budget, request, &old, &open, &mut comparison, &mut review).await;
+                comparison.add(version, found)?;
             }
             if read == 0 {
                 newest_metadata = old_metadata;
             }
             read += 1;
         }
+
+        comparison.add_drift(review.finish());
         if rules.validates_fields {
             comparison.reserved = reserved_fields(&schema.schema, metadata, newest_metadata.as_ref());
         }
@@ -148,8 +153,8 @@ impl Comparison {
     }
 
     /// Returns the directions in which one more version could change the verdict.
-    fn open_directions(&self, level: Level) -> Vec<Direction> {
-        let goes_on = self.cut.is_none() && (level.is_transitive() || self.compared.is_empty());
+    fn open_directions(&self) -> Vec<Direction> {
+        let goes_on = self.cut.is_none();
         let is_open =
             |direction: &Direction| goes_on && self.incompatibilities.iter().all(|one| one.direction != *direction);
         [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
@@ -167,13 +172,9 @@ impl Comparison {
         Ok(())
     }
 
-    /// Adds the losses that `new` introduces for a version before the latest.
-    fn add_drift(&mut self, new: &Version, old: &Version, policy: Policy) {
-        let Some(latest) = &self.latest else { return };
-        let earlier = [(&old.schema, &[][..]), (&latest.schema, &[][..])];
-        let losses = drift((&new.schema, &[]), &earlier, Level::FullTransitive, policy, &mut self.drift_budget);
-        self.is_drift_incomplete |= losses.exceeded.is_some();
-        for loss in losses.found {
+    fn add_drift(&mut self, findings: ChangeFindings) {
+        self.is_drift_incomplete = findings.left_over.is_some();
+        for loss in findings.found.into_iter().filter_map(|finding| finding.loss) {
             self.safety.regard_loss(&loss.cause, loss.direction);
             if self.losses.len() < MOST_DESCRIBED && self.losses.iter().all(|known| known.cause.name != loss.cause.name)
             {
@@ -228,19 +229,9 @@ impl Comparison {
     }
 }
 
-/// The versions that a level passes over because of their state.
-struct SkippedVersions(HashMap<u32, SkipReason>);
-
-impl SkippedVersions {
-    fn of(summary: &Summary, level: Level) -> Self {
-        let disabled = summary.disabled_versions.iter().filter(|_| !regards_disabled(level));
-        let deleted = summary.deleted_versions.iter().map(|&version| (version, SkipReason::Deleted));
-        Self(disabled.map(|&version| (version, SkipReason::Disabled)).chain(deleted).collect())
-    }
-
-    fn skip(&self, version: u32) -> Option<SkipReason> {
-        self.0.get(&version).copied()
-    }
+fn withdrawn_versions(summary: &Summary) -> HashMap<u32, Availability> {
+    let disabled = summary.disabled_versions.iter().map(|&version| (version, Availability::Disabled));
+    disabled.chain(summary.deleted_versions.iter().map(|&version| (version, Availability::Deleted))).collect()
 }
 
 async fn incompatibilities(
@@ -250,6 +241,7 @@ async fn incompatibilities(
     stored: &StoredVersion,
     directions: &[Direction],
     comparison: &mut Comparison,
+    review: &mut ChangeReview<'_>,
 ) -> Result<Vec<Incompatibilities>, PageError> {
     let against = stored.version;
     if stored.content.schema_type != new.schema.schema_type() {
@@ -277,7 +269,7 @@ async fn incompatibilities(
     for &direction in directions {
         let (reader, writer) = direction.arrange(&new.schema, &old.schema);
         let differences =
-            compatibility_within(budget, rules.policy, api.ui_request.settings().protobuf_rules, reader, writer);
+            compatibility_within(budget, rules.config.policy, api.ui_request.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
         let mut explained = comparison.explainer.explain(new, &old, direction, &differences);
         if !comparison.compared.is_empty() {
@@ -299,11 +291,7 @@ async fn incompatibilities(
             may_be_more: differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES,
         }));
     }
-    if comparison.compared.is_empty() {
-        comparison.latest = Some(old);
-    } else {
-        comparison.add_drift(new, &old, rules.policy);
-    }
+    review.add(against as usize, &old.schema);
     Ok(found)
 }
 

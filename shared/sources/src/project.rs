@@ -1,5 +1,6 @@
 //! `registrar.toml`: which files count, and the subjects and settings of each.
 
+mod contract;
 mod globs;
 mod rule;
 
@@ -39,7 +40,9 @@ struct Section {
     lint: LintExemptions,
     normalize: Option<bool>,
     inline: Option<bool>,
+    #[serde(deserialize_with = "contract::read_metadata")]
     metadata: Option<Map<String, Value>>,
+    #[serde(deserialize_with = "contract::read_rules")]
     rules: Option<Map<String, Value>>,
     subjects: Vec<SubjectRule>,
     accept: Vec<Acceptance>,
@@ -127,21 +130,10 @@ impl Section {
     }
 
     fn check(&self) -> Result<(), String> {
-        let tables = self.subjects.iter().map(|rule| (&rule.metadata, &rule.rules));
-        for (metadata, rules) in tables.chain([(&self.metadata, &self.rules)]) {
-            only_members("metadata", metadata.as_ref(), ["properties", "tags", "sensitive"])?;
-            only_members("rules", rules.as_ref(), ["domainRules", "migrationRules", "encodingRules"])?;
-        }
         let check =
             |rule: &SubjectRule| rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files));
         self.subjects.iter().try_for_each(check)
     }
-}
-
-/// A registry would drop a mistyped member in silence.
-fn only_members(table: &str, members: Option<&Map<String, Value>>, known: [&str; 3]) -> Result<(), String> {
-    let unknown = members.into_iter().flat_map(Map::keys).find(|key| !known.contains(&key.as_str()));
-    unknown.map_or(Ok(()), |key| Err(format!("{table} has no member {key}; its members are {}", known.join(", "))))
 }
 
 fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) -> Option<Map<String, Value>> {

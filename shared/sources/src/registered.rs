@@ -8,7 +8,7 @@ use registrar_model::{SchemaType, Subject, VersionState};
 use serde_json::Value;
 use std::rc::Rc;
 
-/// How many of the earlier versions a command needs.
+/// Which texts of a subject are read. `ConfiguredSubject` reads those that a new version is compared with.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum HistoryDepth {
     /// The newest one that is not disabled.
@@ -54,6 +54,14 @@ pub(crate) fn text_of(found: &SchemaString<'_>, label: String) -> Result<SchemaT
     Ok(SchemaText::new(label, schema_type, found.schema.to_string()))
 }
 
+/// Returns the numbers of a subject's versions in ascending order. A subject that does not exist has none.
+pub(crate) async fn numbers(client: &RegistryClient, subject: &str, with_deleted: bool) -> Result<Vec<u32>, Error> {
+    let listed = client.list(calls::versions(subject).with("deleted", with_deleted)).await;
+    let mut numbers = unless_missing(listed.map_err(Error::from))?.unwrap_or_default();
+    numbers.sort_unstable();
+    Ok(numbers)
+}
+
 /// Returns versions of a subject, the oldest first. A subject that does not exist has none.
 pub async fn versions(client: &RegistryClient, subject: &str, depth: HistoryDepth) -> Result<Vec<LinkedSchema>, Error> {
     versions_where(client, subject, depth, |_| true).await
@@ -66,15 +74,7 @@ pub(crate) async fn versions_where(
     depth: HistoryDepth,
     counts: impl Fn(&Value) -> bool,
 ) -> Result<Vec<LinkedSchema>, Error> {
-    let mut numbers = match client
-        .list(calls::versions(subject).with("deleted", depth == HistoryDepth::WithDeleted))
-        .await
-        .map_err(Error::from)
-    {
-        Err(failure) if failure.is_not_found() => return Ok(Vec::new()),
-        listed => listed?,
-    };
-    numbers.sort_unstable();
+    let numbers = numbers(client, subject, depth == HistoryDepth::WithDeleted).await?;
     let mut found = Vec::new();
     for number in numbers.iter().rev() {
         // The list has said which versions count. A disabled one is read only with this parameter.

@@ -12,6 +12,7 @@ mod encoding;
 mod file;
 #[cfg(unix)]
 mod permissions;
+mod pointer;
 mod rewrite;
 mod shell;
 mod stream;
@@ -23,6 +24,7 @@ pub use encoding::{check_start, decode, line, secret, secret_bytes};
 pub use file::{MAX_BYTES, expand_home, read, read_bytes, read_from, read_latin1};
 #[cfg(unix)]
 pub use permissions::{explain_denial, how_to_protect};
+pub use pointer::{escape_pointer_step, unescape_pointer_step};
 pub use rewrite::{LineEdit, rewritten};
 pub use shell::{Command, shell_quoted, shell_word};
 pub use stream::TextStream;

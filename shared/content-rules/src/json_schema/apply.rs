@@ -1,9 +1,9 @@
 //! Checking a value against a schema that `read` has accepted.
 
-use super::escaped;
 use crate::pattern::Pattern;
 use crate::violation::{Finding, Undecided, shortened};
 use registrar_formats::{Budget, Exceeded};
+use registrar_text::escape_pointer_step;
 use serde_json::{Map, Value};
 use std::collections::HashMap;
 
@@ -51,7 +51,7 @@ pub(super) fn first_misfit(
         Err(ValidationStop::Misfit(keyword, argument, way)) => {
             let path = way.iter().rev().fold("#".to_owned(), |path, step| match step {
                 PathSegment::Item(index) => format!("{path}/{index}"),
-                PathSegment::Member(name) => format!("{path}/{}", escaped(name)),
+                PathSegment::Member(name) => format!("{path}/{}", escape_pointer_step(name)),
             });
             let message = match keyword {
                 "" => "no value is allowed here".to_owned(),

@@ -31,7 +31,3 @@ impl JsonSchema {
         apply::first_misfit(&self.root, &self.patterns, value, budget)
     }
 }
-
-fn escaped(name: &str) -> String {
-    name.replace('~', "~0").replace('/', "~1")
-}

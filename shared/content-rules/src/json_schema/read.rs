@@ -1,9 +1,9 @@
 //! Reading the schema of a rule. A keyword that would be ignored is refused, since the rule would then pass too much.
 
-use super::escaped;
 use crate::pattern::Pattern;
 use crate::violation::{Undecided, shortened};
 use registrar_formats::Budget;
+use registrar_text::escape_pointer_step;
 use serde_json::Value;
 use std::collections::{HashMap, HashSet};
 
@@ -39,7 +39,7 @@ impl<'s> Reader<'_, 's> {
         }
         for (keyword, value) in schema.as_object().into_iter().flatten() {
             self.budget.spend(1 + at.len() / 8)?;
-            let place = format!("{at}/{}", escaped(keyword));
+            let place = format!("{at}/{}", escape_pointer_step(keyword));
             if !self.keyword(keyword, value, &place)? {
                 return Err(format!("{} of config.schema has an invalid value", shortened(&place)).into());
             }
@@ -117,7 +117,7 @@ impl<'s> Reader<'_, 's> {
 
     fn below(&mut self, schema: &'s Value, at: &str, name: &str) -> Result<(), Undecided> {
         self.budget.spend(1 + at.len() / 8)?;
-        self.schema(schema, format!("{at}/{}", escaped(name)))
+        self.schema(schema, format!("{at}/{}", escape_pointer_step(name)))
     }
 
     fn pattern(&mut self, text: &str) -> Result<(), Undecided> {

@@ -6,7 +6,7 @@ mod hostile;
 mod json_schema;
 mod view;
 
-use registrar_content_rules::{History, RuleInput, evaluate, verify};
+use registrar_content_rules::{ReviewedChange, RuleInput, evaluate, verify};
 use registrar_formats::{DEFAULT_STEPS, Strictness, parse};
 use registrar_model::{ContentRule, ContentRuleName, ContentRuleType, SchemaContent, SchemaType, Subject};
 use serde_json::{Value, json};
@@ -31,7 +31,8 @@ fn found_within(steps: u64, rules: &[ContentRule], schema_type: SchemaType, text
         subject: &Subject::parse(":.c:s"),
         content: &content,
         schema: &schema,
-        history: &History::default(),
+        change: &ReviewedChange::default(),
+        is_forced: false,
     };
     evaluate(rules, trial, steps).violations.iter().map(ToString::to_string).collect()
 }

@@ -1,12 +1,12 @@
 //! Edits of JSON Schema. A declaration is named by its pointer.
 
 use super::file::{File, Splice};
-use crate::declarations::unescaped_step;
+use registrar_text::unescape_pointer_step;
 
 /// Returns the pointer of the object that has a property, and the name of the property.
 fn property(pointer: &str) -> Option<(&str, String)> {
     let (around, name) = pointer.rsplit_once('/')?;
-    Some((around.strip_suffix("/properties")?, unescaped_step(name)))
+    Some((around.strip_suffix("/properties")?, unescape_pointer_step(name)))
 }
 
 impl File<'_> {

@@ -1,7 +1,8 @@
 //! Finds the CEL rules that name a field which the schema lacks.
 //!
 //! An expression is read as tokens, since its functions differ between clients. Two forms name a field: a selection such as
-//! `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`.
+//! `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`. A rule within the
+//! schema selects from `this`.
 
 use super::contract::{has_type, rule_name};
 use super::hazard::{Hazard, HazardKind};
@@ -17,20 +18,41 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> V
             continue;
         }
         let words = split(rule.expr.as_deref().unwrap_or_default());
-        let mut missing = missing_selections(&words, old.map(|old| &old.graph), &new.graph, is_field_rule);
+        // In a field rule, `message` is the record that has the field.
+        let types = if is_field_rule { new.graph.records.keys().collect() } else { new.graph.roots.iter().collect() };
+        let variable = Variable { name: "message", types, has_any_type: is_field_rule };
+        let mut missing = missing_selections(&words, &variable, old.map(|old| &old.graph), &new.graph);
         if is_field_rule && let Some(old) = old {
             let is_gone = |name: &&str| has_field(&old.graph, name) && !has_field(&new.graph, name);
             missing.extend(guarded_names(&words).filter(is_gone).map(|name| format!("the field {name}")));
         }
-        for name in missing {
-            let message = format!(
-                "The CEL rule {} reads {name}, which the schema does not have; change the rule with the schema.",
-                rule_name(rule)
-            );
-            hazards.push(Hazard::of_schema(HazardKind::RuleWithoutField, message));
+        hazards.extend(missing.iter().map(|name| missing_field(rule_name(rule), name)));
+    }
+
+    for rule in &new.graph.inline_rules {
+        if rule.types.iter().any(|name| new.graph.records.contains_key(name)) {
+            let variable = Variable { name: "this", types: rule.types.iter().collect(), has_any_type: true };
+            for name in missing_selections(&split(&rule.expression), &variable, old.map(|old| &old.graph), &new.graph) {
+                let hazard = missing_field(rule.name.as_deref().unwrap_or("without a name"), &name);
+                hazards.push(Hazard { site: rule.site.clone(), ..hazard });
+            }
         }
     }
     hazards
+}
+
+fn missing_field(rule: &str, name: &str) -> Hazard {
+    let message =
+        format!("The CEL rule {rule} reads {name}, which the schema does not have; change the rule with the schema.");
+    Hazard::of_schema(HazardKind::RuleWithoutField, message)
+}
+
+/// The record from which an expression selects fields.
+struct Variable<'a> {
+    name: &'a str,
+    types: Vec<&'a String>,
+    /// Whether the rule runs on each of the types. Otherwise a producer writes only one of them.
+    has_any_type: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -58,34 +80,33 @@ fn split(expression: &str) -> Vec<CelToken<'_>> {
 
 fn missing_selections(
     words: &[CelToken<'_>],
+    variable: &Variable<'_>,
     old: Option<&FieldGraph>,
     new: &FieldGraph,
-    is_field_rule: bool,
 ) -> Vec<String> {
     let mut tested = Vec::new();
     let mut missing = Vec::new();
     for (index, word) in words.iter().enumerate() {
         let before = &words[..index];
-        if *word != Name("message") || before.ends_with(&[Sign(".")]) {
+        if *word != Name(variable.name) || before.ends_with(&[Sign(".")]) {
             continue;
         }
         let path = selected_path(&words[index + 1..]);
         if before.ends_with(&[Name("has"), Sign("(")]) {
             tested.push(path.clone());
         }
-        // In a field rule, `message` is the record that has the field.
-        let types: Vec<_> = if is_field_rule { new.records.keys().collect() } else { new.roots.iter().collect() };
+        let types = variable.types.clone();
         let had_field = |name: &&String| old.is_some_and(|old| resolves(old, name, &path));
         let former_types: Vec<_> = types.iter().copied().filter(had_field).collect();
         let length = if former_types.is_empty() {
             // A rule that asks `has(message.x)` first is written for schemas without that field too.
             first_missing(new, types, &path).filter(|length| !tested.iter().any(|known| known[..] == path[..*length]))
-        } else if is_field_rule {
+        } else if variable.has_any_type {
             first_missing(new, former_types, &path)
         } else {
             first_missing(new, former_types[..1].to_vec(), &path)
         };
-        missing.extend(length.map(|length| format!("message.{}", path[..length].join("."))));
+        missing.extend(length.map(|length| format!("{}.{}", variable.name, path[..length].join("."))));
     }
     missing
 }

@@ -51,6 +51,17 @@ impl<'a> Contract<'a> {
         self.active_rules().next().is_some()
             || self.metadata.is_some_and(|metadata| !metadata.tags.is_empty())
             || self.schema.text().to_ascii_lowercase().contains("\"confluent:tags\"")
+            || self.may_have_inline_rules()
+    }
+
+    fn may_have_inline_rules(self) -> bool {
+        let has_rules =
+            |text: &str| text.contains("confluent:rules") || (text.contains("_meta)") && text.contains("expr"));
+        has_rules(self.schema.text()) || self.references.iter().any(|reference| has_rules(&reference.text))
+    }
+
+    pub(super) fn encrypts_fields(self) -> bool {
+        self.active_rules().any(|rule| has_type(rule, "ENCRYPT"))
     }
 
     /// Returns the rules that run on the records of this version. Migration rules read those of other versions.
@@ -92,9 +103,25 @@ impl Rules {
     }
 
     fn read(metadata: &Value, rule_set: &Value) -> Result<Self, Error> {
-        let metadata: Option<api::Metadata<'_>> = serde_json::from_value(metadata.clone())?;
-        let rule_set: Option<api::RuleSet<'_>> = serde_json::from_value(rule_set.clone())?;
+        let metadata: Option<api::Metadata<'_>> = serde_json::from_value(with_texts(metadata, false))?;
+        let rule_set: Option<api::RuleSet<'_>> = serde_json::from_value(with_texts(rule_set, false))?;
         Ok(Self { metadata: metadata.map(Metadata::from), rule_set: rule_set.map(read_rule_set).transpose()? })
+    }
+}
+
+/// A registry takes a number or a boolean where it expects a text, and a text for the flag `disabled` of a rule. `is_item`
+/// says whether the value stands in a list, as only rules and texts do.
+fn with_texts(value: &Value, is_item: bool) -> Value {
+    let member = |(key, value): (&String, &Value)| {
+        let read = with_texts(value, false);
+        let flag = read.as_str().filter(|_| is_item && key == "disabled").and_then(|text| text.parse().ok());
+        (key.clone(), flag.map_or(read, Value::Bool))
+    };
+    match value {
+        Value::Bool(_) | Value::Number(_) => value.to_string().into(),
+        Value::Array(items) => items.iter().map(|item| with_texts(item, true)).collect(),
+        Value::Object(members) => members.iter().map(member).collect(),
+        Value::Null | Value::String(_) => value.clone(),
     }
 }
 

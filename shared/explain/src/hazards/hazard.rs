@@ -33,6 +33,8 @@ pub enum HazardKind {
     RuleWithoutField,
     /// The tags and rules cannot be checked, as when the schema is too large.
     RulesUnchecked,
+    /// The same for a version that follows one with encrypted fields.
+    EncryptionUnchecked,
     /// The schema of a topic's keys gets another id.
     KeyChanged,
     /// Another message comes first in a topic's Protobuf file.
@@ -51,7 +53,7 @@ impl HazardKind {
             Self::TagCase => "TAG_CASE",
             Self::TagWithoutField => "TAG_WITHOUT_FIELD",
             Self::RuleWithoutField => "RULE_WITHOUT_FIELD",
-            Self::RulesUnchecked => "RULES_UNCHECKED",
+            Self::RulesUnchecked | Self::EncryptionUnchecked => "RULES_UNCHECKED",
             Self::KeyChanged => "KEY_CHANGED",
             Self::FirstMessageChanged => "FIRST_MESSAGE_CHANGED",
             Self::TypeInTwoVersions => "TYPE_IN_TWO_VERSIONS",
@@ -60,7 +62,7 @@ impl HazardKind {
 
     /// Returns whether `push` and `lint` refuse it unless `accept` covers it. Any other kind is a warning everywhere.
     pub fn is_refusal(self) -> bool {
-        self == Self::EncryptionEnds
+        matches!(self, Self::EncryptionEnds | Self::EncryptionUnchecked)
     }
 }
 

@@ -23,7 +23,10 @@ use tagged_fields::TaggedFields;
 
 /// Returns the hazards of a version, refusals first. `old` is the version that it follows, if there is one.
 pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<Hazard> {
-    let mut hazards = check_rules(old, new).unwrap_or_else(|error| unchecked(&error));
+    let was_encrypted = old.is_some_and(Contract::encrypts_fields);
+    let kind = if was_encrypted { HazardKind::EncryptionUnchecked } else { HazardKind::RulesUnchecked };
+    let mut hazards = check_rules(old, new).unwrap_or_else(|error| unchecked(kind, &error));
+
     if let (Some(subject), Some(old)) = (subject, old) {
         hazards.extend(kafka::check_key(subject, old, new));
         hazards.extend(kafka::check_first_message(subject, old, new));
@@ -35,12 +38,12 @@ pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contr
 
 /// Returns a warning for each field that `latest` lacks, and that `new` brings back without the encryption that it has in `older`.
 pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: Contract<'_>) -> Vec<Hazard> {
-    encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(&error))
+    encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(HazardKind::RulesUnchecked, &error))
 }
 
-fn unchecked(error: &SchemaError) -> Vec<Hazard> {
+fn unchecked(kind: HazardKind, error: &SchemaError) -> Vec<Hazard> {
     let message = format!("The tags and rules are not checked against the schema, because {error}.");
-    vec![Hazard::of_schema(HazardKind::RulesUnchecked, message)]
+    vec![Hazard::of_schema(kind, message)]
 }
 
 fn check_rules(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<Hazard>, SchemaError> {

@@ -18,7 +18,7 @@ pub(super) struct TaggedFields<'a> {
 
 impl<'a> TaggedFields<'a> {
     pub(super) fn build(contract: Contract<'a>) -> Result<Self, SchemaError> {
-        let graph = FieldGraph::build(contract.schema, contract.references)?;
+        let graph = FieldGraph::build(contract.schema)?;
         let mut matched_paths = HashSet::new();
         let mut tags: HashMap<String, BTreeSet<String>> = HashMap::new();
         for field in graph.fields() {

@@ -6,6 +6,7 @@ use super::findings::{self, Finding, Findings, TypePair};
 use super::meaning::{AnnotatedType, Misreading, find_misreading, find_shadowed_branch};
 use super::model::{Field, Graph, NodeId, Record, SchemaKind};
 use super::outline::{prop, short_kind_text};
+use super::unreadable_default::find_fault;
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
@@ -96,6 +97,7 @@ pub(super) fn of(
             }
         }
         walk.add_losses(&visit);
+        walk.add_unreadable_defaults(visit.pair, budget)?;
         waiting.extend(children.into_iter().rev());
     }
     Ok(walk.found)
@@ -374,6 +376,26 @@ impl<'a> CauseFinder<'a> {
         let Some(Misreading { kind, effect, value }) = misreading else { return };
         let cause = self.type_change(visit, reader.annotation().zip(writer.annotation()), &format!(", so {effect}"));
         self.add(Cause { kind: kind.name(), probe: Probe { value, ..Probe::default() }, ..cause });
+    }
+
+    fn add_unreadable_defaults(&mut self, pair: TypePair, budget: &mut Budget) -> Result<(), Exceeded> {
+        let (SchemaKind::Record(read), SchemaKind::Record(written)) =
+            (self.reader.kind(pair.0), self.writer.kind(pair.1))
+        else {
+            return Ok(());
+        };
+        for field in read.fields.iter().filter(|field| partner(field, written).is_none()) {
+            if let Some(default) = &field.default
+                && let Some(fault) = find_fault(self.reader, field.schema, default.root(), budget)?
+            {
+                let cause = self.at_type(pair, Some(&field.name));
+                let reader = self.direction.arrange("new", "old").0;
+                let sentence = format!("In the {reader} default of {}, {fault}.", cause.name);
+                let field = Some(field.name.clone());
+                self.add(Cause { kind: LossKind::DefaultUnreadable.name(), sentence, field, ..cause });
+            }
+        }
+        Ok(())
     }
 
     /// Java renames the writer's fields by the reader's aliases before it pairs them by name.

@@ -197,7 +197,7 @@ impl Checker<'_> {
 
 /// The fields of a record with their values. A missing member is filled from the field's own default, which has its
 /// own check; without one the value does not fit.
-fn members<'a>(record: &Record, value: Value<'a>) -> Option<Vec<(NodeId, Value<'a>)>> {
+pub(super) fn members<'a>(record: &Record, value: Value<'a>) -> Option<Vec<(NodeId, Value<'a>)>> {
     let map: Option<HashMap<&str, Value<'a>>> =
         (value.members().len() > SMALL_OBJECT).then(|| value.members().collect());
     let mut parts = Vec::new();
@@ -215,7 +215,7 @@ fn members<'a>(record: &Record, value: Value<'a>) -> Option<Vec<(NodeId, Value<'
     Some(parts)
 }
 
-fn fits_primitive(primitive: Primitive, value: Value<'_>) -> bool {
+pub(super) fn fits_primitive(primitive: Primitive, value: Value<'_>) -> bool {
     match primitive {
         Primitive::Null => value.kind() == JsonKind::Null,
         Primitive::Boolean => value.kind() == JsonKind::Bool,

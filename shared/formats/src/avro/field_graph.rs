@@ -40,6 +40,9 @@ impl<'a> GraphBuilder<'a> {
         if let Some(field_type) = declared.get("type") {
             self.read_type(field_type, record.space(), &mut field);
         }
+        if !field.is_collection {
+            self.graph.read_rules(declared, &field.types, &field.site);
+        }
         field
     }
 
@@ -53,6 +56,7 @@ impl<'a> GraphBuilder<'a> {
                 self.graph.add_stray_tags(tags, StrayPlace::OnType, name.full(), &site);
                 field.types.push(name.full().to_owned());
                 if part.get("fields").is_some() {
+                    self.graph.read_rules(part, &[name.full().to_owned()], &site);
                     self.unread.push((name, part));
                 }
                 continue;

@@ -28,6 +28,7 @@ mod stored_number;
 mod tags;
 mod text;
 mod typed_default;
+mod unreadable_default;
 mod walk;
 mod writer;
 

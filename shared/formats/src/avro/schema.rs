@@ -57,6 +57,13 @@ impl AvroSchema {
         (self.inner.is_strict || strictness == Strictness::Existing).then(|| Self { strictness, ..self.clone() })
     }
 
+    pub(crate) fn has_field_aliases(&self) -> bool {
+        self.side().graph.nodes_from(0).any(|(_, node)| match &node.kind {
+            SchemaKind::Record(record) => record.fields.iter().any(|field| !field.aliases.is_empty()),
+            _ => false,
+        })
+    }
+
     pub(crate) fn outline(&self) -> Result<Outline, SchemaError> {
         super::outline::of(&self.inner.graph, self.inner.root)
     }

@@ -2,10 +2,11 @@
 //! documents of both versions, and then on to the keyword that has changed.
 
 use super::break_likelihood::BreakLikelihood;
-use super::written::{Node, documents};
-use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
+use super::model::Graph;
+use super::written::Node;
+use crate::cause::{Cause, Direction, Edit, Probe, Step, brief};
 use crate::json_text::{JsonKind, KeyOrder, Value};
-use crate::{Budget, Difference, MAX_DIFFERENCES, NamedText};
+use crate::{Budget, Difference, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet, VecDeque};
 
 const MAX_HOPS: usize = 16;
@@ -283,11 +284,6 @@ impl<'a> Place<'a> {
         }
         changes
     }
-
-    fn site(&self) -> Site {
-        let reference = self.new.documents.get(self.new.document).and_then(|document| document.name);
-        Site { reference: reference.map(str::to_owned), owner: self.new.pointer.clone(), member: None }
-    }
 }
 
 /// Removes the branches that have equal keys from both lists, and returns their positions.
@@ -343,11 +339,9 @@ fn steps<'p>(path: &'p str, slashed: &HashSet<&str>) -> Vec<&'p str> {
     all
 }
 
-pub(crate) fn of(
-    new_text: &str,
-    new_references: &[NamedText],
-    old_text: &str,
-    old_references: &[NamedText],
+pub(super) fn of(
+    new: &Graph,
+    old: &Graph,
     direction: Direction,
     differences: &[Difference],
     budget: &mut Budget,
@@ -355,10 +349,8 @@ pub(crate) fn of(
     if differences.is_empty() {
         return Vec::new();
     }
-    let new = documents(new_text, new_references);
-    let old = documents(old_text, old_references);
-    let slashed = slashed_names(new.iter().chain(&old).map(|document| document.json.root()).collect());
-    let top = Place { new: Node::root(&new, 0), old: Node::root(&old, 0), route: Vec::new(), direction };
+    let slashed = slashed_names(new.documents.iter().chain(&old.documents).map(|document| document.root()).collect());
+    let top = Place { new: Node::root(new), old: Node::root(old), route: Vec::new(), direction };
     let explained = |difference: &Difference| {
         let plain = Cause::plain(difference, direction);
         let path = steps(&difference.path, &slashed);
@@ -370,7 +362,7 @@ pub(crate) fn of(
         let changes = place.named(plain.kind, rest).map_or_else(|| place.suspects(budget), |change| vec![change]);
         if changes.is_empty() {
             let probe = Probe { route: place.route.clone(), ..Probe::default() };
-            return vec![Cause { name: dotted(&place.route), site: place.site(), probe, ..plain }];
+            return vec![Cause { name: dotted(&place.route), site: place.new.site(), probe, ..plain }];
         }
         changes.into_iter().map(|change| described(change, plain.clone(), direction)).collect()
     };
@@ -395,7 +387,7 @@ fn described(Change { place, clause, edit, removed, .. }: Change<'_>, plain: Cau
         name,
         edit,
         doubt: removed.map(|old| format!("the new property may replace {}, whose values it does not get", brief(old))),
-        site: place.site(),
+        site: place.new.site(),
         probe: Probe { route: place.route, ..Probe::default() },
         ..plain
     }

@@ -49,7 +49,7 @@ enum PairState {
 pub(super) struct Checker<'a> {
     pub(super) graphs: Graphs<'a>,
     policy: Policy,
-    wanted: DifferenceFilter,
+    pub(super) wanted: DifferenceFilter,
     memo: HashMap<NodePair, PairState>,
     /// Pairs that were incompatible in the last round, with their outcomes.
     failing: HashMap<NodePair, PairOutcome>,

@@ -1,10 +1,10 @@
 //! Lists of branches against lists of branches (json-diff-rules.md §7).
 
-use super::checker::{Checker, PairOutcome, PairReport};
+use super::checker::{Checker, DifferenceFilter, PairOutcome, PairReport};
 use super::difference_kind::JsonDifferenceKind;
 use super::findings::{PathStep, branch_step};
-use super::matching;
 use super::model::{Combinator, Combined};
+use super::{matching, wide_matching};
 
 pub(super) fn compare<'a>(
     checker: &mut Checker<'a>,
@@ -21,6 +21,15 @@ pub(super) fn compare<'a>(
     }
     compare_counts(old, new, report);
     let size = old.distinct.len().min(new.distinct.len());
+
+    // Matched branches have no incompatible difference, so only their number matters here.
+    if size >= wide_matching::MIN_BRANCHES && checker.wanted == DifferenceFilter::Incompatible {
+        if wide_matching::count(checker, &old.distinct, &new.distinct, swapped).is_some_and(|count| count < size) {
+            report.add(JsonDifferenceKind::CombinedTypeSubschemasChanged, PathStep::Here);
+        }
+        return;
+    }
+
     let Some(matched) = match_in_order(checker, old, new, swapped) else {
         return;
     };

@@ -291,7 +291,7 @@ pub(crate) fn unescape(step: &str) -> String {
         };
         bytes.push(decoded);
     }
-    String::from_utf8_lossy(&bytes).replace("~1", "/").replace("~0", "~")
+    registrar_text::unescape_pointer_step(&String::from_utf8_lossy(&bytes))
 }
 
 fn hex(digits: &[u8]) -> Option<u8> {

@@ -1,11 +1,11 @@
 //! The [`FieldGraph`] of a JSON Schema. A property is named by its path in the data, so a definition is read once for each use.
 
-use super::written::{Node, documents};
-use crate::cause::Site;
+use super::model::Graph;
+use super::written::Node;
+use crate::SchemaError;
 use crate::field_graph::{FieldGraph, FieldNode, StrayPlace};
 use crate::json_tags::texts;
 use crate::json_text::Value;
-use crate::{NamedText, SchemaError};
 use std::collections::HashSet;
 
 /// Bounds the paths and pointers of all visits. Definitions that use each other can have exponentially many paths.
@@ -38,9 +38,8 @@ struct GraphBuilder<'a> {
     searched: HashSet<NodeKey>,
 }
 
-pub(crate) fn build(text: &str, references: &[NamedText]) -> Result<FieldGraph, SchemaError> {
-    let documents = documents(text, references);
-    let top = Property { node: Node::root(&documents, 0), parent: None, name: "$", ancestors: Vec::new() };
+pub(super) fn build(schema: &Graph) -> Result<FieldGraph, SchemaError> {
+    let top = Property { node: Node::root(schema), parent: None, name: "$", ancestors: Vec::new() };
     let mut builder = GraphBuilder { unread: vec![top], ..GraphBuilder::default() };
     while let Some(property) = builder.unread.pop() {
         let field = builder.read_property(&property)?;
@@ -56,7 +55,7 @@ impl<'a> GraphBuilder<'a> {
     fn read_property(&mut self, property: &Property<'a>) -> Result<FieldNode, SchemaError> {
         let name = property.name.to_owned();
         let full_name = property.parent.as_ref().map_or_else(|| name.clone(), |parent| format!("{parent}.{name}"));
-        let mut field = FieldNode { name, full_name, site: site_of(&property.node), ..FieldNode::default() };
+        let mut field = FieldNode { name, full_name, site: property.node.site(), ..FieldNode::default() };
         let mut parts = vec![property.node.clone()];
         let mut seen = HashSet::new();
         while let Some(part) = parts.pop() {
@@ -66,8 +65,9 @@ impl<'a> GraphBuilder<'a> {
             if !seen.insert(key) {
                 continue;
             }
-            let site = site_of(&part);
+            let site = part.site();
             let tags = self.graph.read_tags(value, &field.full_name, &site);
+            self.graph.read_rules(value, std::slice::from_ref(&field.full_name), &site);
             if seen.len() == 1 && property.parent.is_some() {
                 field.tags = tags;
             } else {
@@ -139,7 +139,7 @@ impl<'a> GraphBuilder<'a> {
                     continue;
                 }
                 self.spend(node.pointer.len() * (1 + value.members().len() + value.items().len()))?;
-                let site = site_of(&node);
+                let site = node.site();
                 let tags = self.graph.read_tags(value, path, &site);
                 self.graph.add_stray_tags(tags, StrayPlace::BelowKeyword(keyword), path, &site);
                 nodes.extend(value.members().map(|(key, _)| node.child(key)));
@@ -181,9 +181,4 @@ fn scalar_type(subschema: Value<'_>) -> Option<&str> {
     }
     let types = subschema.get("type")?;
     types.items().chain([types]).filter_map(Value::as_str).find(|name| !matches!(*name, "null" | "object" | "array"))
-}
-
-fn site_of(node: &Node<'_>) -> Site {
-    let reference = node.documents.get(node.document).and_then(|document| document.name);
-    Site { reference: reference.map(str::to_owned), owner: node.pointer.clone(), member: None }
 }

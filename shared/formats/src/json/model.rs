@@ -209,6 +209,13 @@ impl Graph {
         }
     }
 
+    /// The document and the schema that the loader has found for the value of a `$ref`. A meta-schema has none.
+    pub(super) fn target_of(&self, document: usize, reference: Value<'_>) -> Option<(usize, Value<'_>)> {
+        let target = self.reference_targets.get(&SchemaSource { document, value: reference.id() })?;
+        let source = self.node(*target).source?;
+        Some((source.document, self.documents[source.document].value(source.value)))
+    }
+
     /// The member `key` of the object a node was read from.
     pub(super) fn raw(&self, id: NodeId, key: &str) -> Option<Value<'_>> {
         let source = self.node(id).source?;

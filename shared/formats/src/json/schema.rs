@@ -7,10 +7,11 @@ use registrar_model::Policy;
 use super::checker::DifferenceFilter;
 use super::model::{Graph, SchemaKind};
 use super::tolerance::Tolerance;
-use super::{advice, compat, losses, normalize, parse, tags, text};
+use super::{advice, causes, compat, field_graph, losses, normalize, parse, tags, text};
 use crate::budget::{Budget, Exceeded};
 use crate::cause::{Cause, Direction};
 use crate::difference::Difference;
+use crate::field_graph::FieldGraph;
 use crate::json_text::{Json, Value};
 use crate::outline::Outline;
 use crate::{NamedText, SchemaError, Strictness, TagEdit, TaggedEntity, json_tags};
@@ -188,17 +189,36 @@ impl JsonSchema {
         self.compare(writer, policy, DifferenceFilter::Incompatible, budget)
     }
 
-    /// Adds the changes since `old` after which a validator refuses records.
+    pub(crate) fn field_graph(&self) -> Result<FieldGraph, SchemaError> {
+        field_graph::build(self.graph()?)
+    }
+
+    /// Returns the changes behind the differences from `old`. The difference of an invalid version is its own cause.
+    pub(crate) fn causes(
+        &self,
+        old: &Self,
+        direction: Direction,
+        differences: &[Difference],
+        budget: &mut Budget,
+    ) -> Vec<Cause> {
+        let (Ok(new), Ok(old)) = (self.graph(), old.graph()) else { return Vec::new() };
+        causes::of(new, old, direction, differences, budget)
+    }
+
+    /// Adds the changes since `old` after which a validator refuses records. If there is a `former_reader`, only the
+    /// records that it accepts count.
     pub(crate) fn find_losses(
         &self,
         old: &Self,
+        former_reader: Option<&Self>,
         direction: Direction,
         policy: Policy,
         budget: &mut Budget,
         found: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
+        let former_reader = former_reader.and_then(|schema| schema.graph().ok());
         match (self.graph(), old.graph()) {
-            (Ok(new), Ok(old)) => losses::find(new, old, direction, policy, budget, found)?,
+            (Ok(new), Ok(old)) => losses::find(new, old, former_reader, direction, policy, budget, found)?,
             (Err(error), _) | (_, Err(error)) => {
                 found.push(Cause::undecided(&format!("a version is not valid: {error}")));
             }

@@ -57,7 +57,7 @@ impl Place<'_> {
     pub(super) fn step(self) -> String {
         match self {
             Self::Whole => String::new(),
-            Self::Member(name) => format!("/{}", name.replace('~', "~0").replace('/', "~1")),
+            Self::Member(name) => format!("/{}", registrar_text::escape_pointer_step(name)),
             Self::Item(index) => format!("/{index}"),
         }
     }

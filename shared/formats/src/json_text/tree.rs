@@ -265,24 +265,22 @@ impl<'a> Value<'a> {
 
     /// The JSON pointer (RFC 6901) of the place `id` below this value; empty for the value itself.
     pub fn pointer_to(self, id: u32) -> String {
-        // One path is shared, since a copy for each member would multiply the length of a long key.
         let mut path = String::new();
-        let mut stack = vec![(self, 0, String::new())];
-        while let Some((value, parent_length, step)) = stack.pop() {
-            path.truncate(parent_length);
-            path.push_str(&step);
-            if value.id == id {
-                return path;
+        let mut value = self;
+        while value.id != id {
+            // Ids ascend from children to parents, so the place is within the child with the next greater id.
+            let children = value.items().chain(value.members().map(|(_, member)| member)).enumerate();
+            let around = children.filter(|(_, child)| child.id >= id).min_by_key(|(_, child)| child.id);
+            let Some((index, child)) = around else { return String::new() };
+
+            path.push('/');
+            match value.member(index) {
+                Some((key, _)) => path.push_str(&registrar_text::escape_pointer_step(key)),
+                None => path.push_str(&index.to_string()),
             }
-            // Ids ascend from children to parents: the place is not below a smaller id.
-            for (index, item) in value.items().enumerate().filter(|(_, item)| item.id >= id) {
-                stack.push((item, path.len(), format!("/{index}")));
-            }
-            for (key, item) in value.members().filter(|(_, item)| item.id >= id) {
-                stack.push((item, path.len(), format!("/{}", key.replace('~', "~0").replace('/', "~1"))));
-            }
+            value = child;
         }
-        String::new()
+        path
     }
 }
 

@@ -1,14 +1,15 @@
 //! The [`FieldGraph`] of a Protobuf file: its own messages, and the imported ones that they use.
 
 use super::model::{Field, File, Label, Message, Type};
+use super::option::{Opt, OptionValue};
 use super::scope::Scope;
 use super::shared_file::Import;
 use super::symbols::join;
 use super::tags;
 use super::type_name::{self, TypeExpression};
-use crate::SchemaError;
 use crate::cause::Site;
 use crate::field_graph::{FieldGraph, FieldNode, RecordNode, StrayPlace};
+use crate::{EntityKind, SchemaError};
 use std::collections::HashMap;
 
 /// The messages of all files by full name.
@@ -31,15 +32,30 @@ pub(super) fn build(file: &File, imports: &[Import]) -> Result<FieldGraph, Schem
             continue;
         }
         graph.add_stray_tags(tags::doc_and_tags(&message.options).1, StrayPlace::OnType, &name, site);
+        read_rules(&mut graph, &message.options, EntityKind::Record, std::slice::from_ref(&name), site);
         let mut record = RecordNode::default();
-        for field in message.fields.iter().chain(message.oneofs.items.iter().flat_map(|oneof| &oneof.fields)) {
-            let field = read_field(field, &name, site, &messages)?;
+        for declared in message.fields.iter().chain(message.oneofs.items.iter().flat_map(|oneof| &oneof.fields)) {
+            let field = read_field(declared, &name, site, &messages)?;
+            if !field.is_collection {
+                read_rules(&mut graph, &declared.options, EntityKind::Field, &field.types, &field.site);
+            }
             unread.extend(field.types.iter().cloned());
             record.fields.push(field);
         }
         graph.records.insert(name, record);
     }
     Ok(graph)
+}
+
+fn read_rules(graph: &mut FieldGraph, options: &[Opt], kind: EntityKind, types: &[String], site: &Site) {
+    let rules = match tags::entry(options, tags::option_of(kind), "rules") {
+        Some(OptionValue::List(rules)) => rules,
+        single => Vec::from_iter(single),
+    };
+    for rule in rules {
+        let OptionValue::Map(members) = rule else { continue };
+        graph.add_rule(|key| Some(members.iter().find(|(name, _)| name == key)?.1.plain()), types, site);
+    }
 }
 
 fn index_messages<'a>(file: &'a File, reference: Option<&str>, messages: &mut MessageIndex<'a>) {

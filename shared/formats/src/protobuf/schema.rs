@@ -16,7 +16,7 @@ use super::descriptor::FileDescriptor;
 use super::features::{self, Purpose};
 use super::findings::Report;
 use super::link::Linker;
-use super::losses::{HarmlessPairs, LinkedFile, LossSearch};
+use super::losses::{HarmlessPairs, LinkedFile, LossSearch, find_shared_numbers};
 use super::model::{File, Syntax, Type};
 use super::names::Origin;
 use super::oneofs::Rules;
@@ -86,6 +86,42 @@ impl ProtobufSchema {
             None => SharedFile::new(read(text)?),
         };
         Self::of_file(file, Arc::clone(&self.inner.references), self.inner.pool.clone())
+    }
+
+    /// Parses another version, and takes over the imports that both have. `own` are the references of this one.
+    pub(crate) fn parse_sharing_imports(
+        &self,
+        own: &[NamedText],
+        text: &str,
+        references: &[NamedText],
+        budget: &mut Budget,
+    ) -> Result<Result<Self, SchemaError>, Exceeded> {
+        let parsed = own.iter().zip(self.inner.references.iter());
+        let known: HashMap<_, _> = parsed.map(|(source, import)| (&source.name, (&source.text, import))).collect();
+        let mut imports = Vec::new();
+        for NamedText { name, text } in references {
+            if let Some((_, import)) = known.get(name).filter(|(known_text, _)| *known_text == text) {
+                budget.spend_copying(text.len())?;
+                imports.push(Ok(Import::clone(import)));
+            } else {
+                budget.spend_reading(text.len())?;
+                imports.push(import(name, read(text).map(SharedFile::new)));
+            }
+        }
+
+        let imports = imports.into_iter().collect::<Result<_, _>>();
+        Ok(read(text).and_then(|file| Self::of_file(SharedFile::new(file), imports?, None)))
+    }
+
+    /// Whether it shares each import of `other`. Equal texts that were parsed separately do not count.
+    pub(crate) fn has_imports_of(&self, other: &Self) -> bool {
+        let own: HashSet<_> = self.inner.references.iter().map(|import| import.file.address()).collect();
+        other.inner.references.iter().all(|import| own.contains(&import.file.address()))
+    }
+
+    /// The losses of a first version.
+    pub(crate) fn own_losses(&self) -> Vec<Cause> {
+        find_shared_numbers(&self.inner.file, None)
     }
 
     /// The bytes of all full names in its references, as a measure of their size.
@@ -181,6 +217,7 @@ impl ProtobufSchema {
             let applied = schema.with_features_applied(Purpose::Comparison);
             if schema.has_groups() { applied.with_groups_expanded() } else { applied }
         });
+        let shares_imports = self.has_imports_of(old) && old.has_imports_of(self);
         let pool = new_on_wire.pool_with(&old_on_wire);
         let [new, old] = [(self, &new_on_wire), (old, &old_on_wire)].map(|(written, on_wire)| LinkedFile {
             file: &written.inner.file,
@@ -189,7 +226,7 @@ impl ProtobufSchema {
             identities: pool.and_then(|_| on_wire.identities()),
         });
         let has_identities = new.identities.is_some() && old.identities.is_some();
-        let search = LossSearch { new, old, direction };
+        let search = LossSearch { new, old, direction, shares_imports };
         match pool {
             Some(pool) if has_identities => search.run(&mut pool.lock().harmless_pairs, budget, losses),
             _ => search.run(&mut HarmlessPairs::default(), budget, losses),

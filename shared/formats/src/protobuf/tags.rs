@@ -14,7 +14,7 @@ use crate::{EntityKind, SchemaError, TagEdit, TaggedEntity};
 const TAGS: &str = "tags";
 
 /// The option for the tags of an entity.
-fn option_of(kind: EntityKind) -> &'static str {
+pub(super) fn option_of(kind: EntityKind) -> &'static str {
     match kind {
         EntityKind::Field => "confluent.field_meta",
         EntityKind::Record => "confluent.message_meta",
@@ -85,7 +85,7 @@ pub(super) fn doc(options: &[Opt], name: &str) -> Option<String> {
     entry(options, name, "doc").as_ref().map(OptionValue::plain)
 }
 
-fn entry(options: &[Opt], name: &str, wanted: &str) -> Option<OptionValue> {
+pub(super) fn entry(options: &[Opt], name: &str, wanted: &str) -> Option<OptionValue> {
     let own: Vec<Opt> = options.iter().filter(|option| is_named(option, name)).cloned().collect();
     literal(&own).into_iter().find(|(key, _)| key == wanted).map(|(_, value)| value)
 }

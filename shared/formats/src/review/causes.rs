@@ -6,7 +6,7 @@ use crate::cause::{Cause, Direction};
 use crate::difference::AnyDifferenceKind;
 use crate::loss_kind::LossKind;
 use crate::protobuf::difference_kind::ProtobufDifferenceKind;
-use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema, json};
+use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema};
 use std::collections::HashSet;
 
 /// The steps that a server spends on the sentence about one refusal, with reading both schemas.
@@ -55,9 +55,7 @@ impl PairAnalysis<'_> {
     pub fn explain(self, differences: &[Difference], budget: &mut Budget) -> Causes {
         let Self { new, old, direction, .. } = self;
         let mut all = match (new.0, old.0) {
-            (Schema::Json(after), Schema::Json(before)) => {
-                json::causes::of(after.text(), new.1, before.text(), old.1, direction, differences, budget)
-            }
+            (Schema::Json(after), Schema::Json(before)) => after.causes(before, direction, differences, budget),
             (Schema::Protobuf(after), Schema::Protobuf(before)) => {
                 after.causes(before, new.1, old.1, direction, differences)
             }
@@ -129,7 +127,9 @@ impl PairAnalysis<'_> {
                 harms.extend(in_references(new.causes(old, self.direction, old_names, budget)?, self.new.1));
                 Ok(())
             }
-            (Schema::Json(new), Schema::Json(old)) => new.find_losses(old, self.direction, self.policy, budget, harms),
+            (Schema::Json(new), Schema::Json(old)) => {
+                new.find_losses(old, None, self.direction, self.policy, budget, harms)
+            }
             (Schema::Protobuf(new), Schema::Protobuf(old)) => new.find_losses(old, self.direction, budget, harms),
             _ => Ok(()),
         }

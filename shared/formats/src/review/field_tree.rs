@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use registrar_model::SchemaType;
+use registrar_text::unescape_pointer_step;
 
 use crate::SchemaError;
 use crate::declared_type::TypeCategory;
@@ -84,14 +85,14 @@ impl<'a> Tree<'a, '_> {
             }
             let Some((pointer, path)) = around.last() else { continue };
             let steps = steps(*pointer).unwrap_or(&field.name);
-            let unescaped = |text: &str| text.replace("~1", "/").replace("~0", "~");
-            let last = unescaped(steps.rsplit('/').next().unwrap_or(steps));
+            let last = unescape_pointer_step(steps.rsplit('/').next().unwrap_or(steps));
             let (name, path) = match field.facts.role {
                 SubschemaRole::Property => (last.clone(), format!("{path}.{last}")),
-                SubschemaRole::Definition => {
-                    (unescaped(steps), format!("{path}.{}", unescaped(&steps.replace('/', "."))))
-                }
-                SubschemaRole::Part => (format!("({})", unescaped(steps)), path.clone()),
+                SubschemaRole::Definition => (
+                    unescape_pointer_step(steps),
+                    format!("{path}.{}", unescape_pointer_step(&steps.replace('/', "."))),
+                ),
+                SubschemaRole::Part => (format!("({})", unescape_pointer_step(steps)), path.clone()),
             };
             self.add(around.len(), &name, field, (field.facts.role != SubschemaRole::Part).then_some(&path))?;
             around.push((&field.name, path));

@@ -6,7 +6,7 @@ use sha2::{Digest, Sha256};
 
 use crate::field_graph::FieldGraph;
 use crate::outline::{Links, Outline};
-use crate::{NamedText, Schema, SchemaError, avro, json, protobuf};
+use crate::{Schema, SchemaError, avro, json, protobuf};
 
 /// The fingerprints that Avro's specification defines.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,11 +29,11 @@ pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
 }
 
 impl FieldGraph {
-    /// Builds the graph. Only JSON Schema needs `references`, and fails if it has too many paths.
-    pub fn build(schema: &Schema, references: &[NamedText]) -> Result<Self, SchemaError> {
+    /// Builds the graph. A JSON Schema fails if it has too many paths.
+    pub fn build(schema: &Schema) -> Result<Self, SchemaError> {
         match schema {
             Schema::Avro(schema) => avro::field_graph::build(&schema.resolved()),
-            Schema::Json(schema) => json::field_graph::build(schema.text(), references),
+            Schema::Json(schema) => schema.field_graph(),
             Schema::Protobuf(schema) => schema.field_graph(),
         }
     }

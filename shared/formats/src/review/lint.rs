@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, HashSet};
 use registrar_model::SchemaType;
 
 use super::lint_rule::{Lint, LintRule};
-use super::{pairing, resolved_outline};
+use super::pairing;
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
-use crate::{Schema, SchemaError};
 
 /// Returns what `new` does wrong, alone or after `history`, whose oldest version is first.
 pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
@@ -16,81 +15,51 @@ pub fn lint(history: &[Outline], new: &Outline) -> Vec<Lint> {
     // The paths of the fields of `new` that a later version than `old` lacks.
     let mut interrupted = HashSet::new();
     for (index, old) in history.iter().enumerate().rev().filter(|(_, old)| old.schema_type == new.schema_type) {
-        let mut lints = Vec::new();
-        let types = pairing::types(old, new);
-        // An `extend` block cannot reserve numbers.
-        for (before, after) in types.kept.into_iter().filter(|(_, after)| after.category() != TypeCategory::Extend) {
-            let fields = pairing::fields(before, after);
-            lints.extend(numbers(before, after).into_iter().chain(reservations(before, after)));
-            lints.extend(
-                fields.kept.iter().filter_map(|(old, new)| reused_name(after.path_of(new), old, new, &interrupted)),
-            );
-            interrupted.extend(fields.added.iter().map(|field| after.path_of(field)));
-        }
-        interrupted.extend(types.added.iter().flat_map(|one| one.fields.iter().map(|field| one.path_of(field))));
-        if new.schema_type == SchemaType::Avro && index + 1 == history.len() {
-            lints.extend(renames(old, new));
-        }
-        if new.schema_type == SchemaType::Protobuf && index + 1 == history.len() {
-            lints.extend(super::wire_lint::changes(old, new));
+        let mut lints = reuses(old, new, &interrupted);
+        interrupted.extend(added_fields(old, new));
+        if index + 1 == history.len() {
+            lints.extend(step_lints(old, new));
         }
         found.extend(lints.into_iter().map(|lint| Lint { earlier: Some(index), ..lint }));
     }
-    found.extend(new.types.iter().filter(|one| one.category() == TypeCategory::Record).flat_map(missing_defaults));
+
+    found.extend(missing_defaults(new));
     let mut seen = HashSet::new();
     found.retain(|lint| seen.insert((lint.path.clone(), lint.message.clone())));
     found
 }
 
-/// As [`lint`], without the findings against earlier versions that the latest version has too.
-#[doc(hidden)]
-pub fn introduced_lints(history: &[Outline], new: &Outline) -> Vec<Lint> {
-    let mut lints = lint(history, new);
-    let Some((latest, older)) = history.split_last() else { return lints };
-    let is_against_older = |lint: &Lint| lint.earlier.is_some_and(|index| index < older.len());
-    if lints.iter().any(is_against_older) {
-        let known: HashSet<_> = lint(older, latest).into_iter().map(|lint| (lint.path, lint.message)).collect();
-        lints.retain(|lint| !is_against_older(lint) || !known.contains(&(lint.path.clone(), lint.message.clone())));
+/// Applies the rules for numbers and names. `interrupted` has the paths of the fields that a version in between lacks.
+pub(super) fn reuses(old: &Outline, new: &Outline, interrupted: &HashSet<String>) -> Vec<Lint> {
+    let mut lints = Vec::new();
+    // An `extend` block cannot reserve numbers.
+    let types = pairing::types(old, new).kept.into_iter();
+    for (before, after) in types.filter(|(_, after)| after.category() != TypeCategory::Extend) {
+        lints.extend(numbers(before, after).into_iter().chain(reservations(before, after)));
+        let fields = pairing::fields(before, after).kept.into_iter();
+        lints.extend(fields.filter_map(|(old, new)| reused_name(after.path_of(new), old, new, interrupted)));
     }
     lints
 }
 
-/// As [`lint`], for parsed schemas. A Protobuf type is also compared if it has moved into or out of an import. If there is an earlier
-/// version, a record that it lacks needs no defaults.
-#[doc(hidden)]
-pub fn lint_schemas(earlier: &[Schema], new: &Schema) -> Result<Vec<Lint>, SchemaError> {
-    let mut history = earlier.iter().map(resolved_outline).collect::<Result<Vec<_>, _>>()?;
-    let mut outline = resolved_outline(new)?;
-    if let Some(latest) = history.last() {
-        add_moved_types(&mut outline, new, latest)?;
+/// Applies the rules that regard only the latest version.
+pub(super) fn step_lints(latest: &Outline, new: &Outline) -> Vec<Lint> {
+    match new.schema_type {
+        SchemaType::Avro => renames(latest, new),
+        SchemaType::Protobuf => super::wire_lint::changes(latest, new),
+        SchemaType::Json => Vec::new(),
     }
-    for (old_outline, old) in history.iter_mut().zip(earlier) {
-        add_moved_types(old_outline, old, &outline)?;
-    }
-    let mut lints = lint(&history, &outline);
-    if let Some(latest) = history.last() {
-        let new_types = pairing::types(latest, &outline).added;
-        let exempt: HashSet<_> = new_types.into_iter().flat_map(missing_defaults).map(|lint| lint.path).collect();
-        lints.retain(|lint| lint.rule != LintRule::NoDefault || !exempt.contains(&lint.path));
-    }
-    Ok(lints)
 }
 
-/// Adds to the outline of `schema` the types that it imports, and that the `other` version defines itself.
-fn add_moved_types(outline: &mut Outline, schema: &Schema, other: &Outline) -> Result<(), SchemaError> {
-    let Schema::Protobuf(file) = schema else { return Ok(()) };
-    let missing: HashSet<_> =
-        pairing::types(other, outline).removed.iter().map(|missing| missing.head.name.clone()).collect();
-    if missing.is_empty() {
-        return Ok(());
+/// Returns the paths of the fields that continue none of `old`.
+pub(super) fn added_fields(old: &Outline, new: &Outline) -> HashSet<String> {
+    let types = pairing::types(old, new);
+    let mut paths = HashSet::new();
+    for (before, after) in types.kept {
+        paths.extend(pairing::fields(before, after).added.into_iter().map(|field| after.path_of(field)));
     }
-    let prefix = other.namespace.as_ref().map(|package| format!("{package}.")).unwrap_or_default();
-    let full_names: Vec<_> = missing.iter().map(|name| format!("{prefix}{name}")).collect();
-    for import in file.imports_defining(&full_names) {
-        let imported = resolved_outline(&Schema::Protobuf(import))?;
-        outline.types.extend(imported.types.into_iter().filter(|moved| missing.contains(&moved.head.name)));
-    }
-    Ok(())
+    paths.extend(types.added.iter().flat_map(|owner| owner.fields.iter().map(|field| owner.path_of(field))));
+    paths
 }
 
 fn numbers(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
@@ -110,7 +79,7 @@ fn numbers(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
 }
 
 /// Groups fields by number. An enum with `allow_alias` has several names for one.
-fn by_number(one: &TypeOutline) -> BTreeMap<i32, Vec<&Declaration>> {
+pub(super) fn by_number(one: &TypeOutline) -> BTreeMap<i32, Vec<&Declaration>> {
     let mut fields = BTreeMap::<_, Vec<_>>::new();
     for (number, field) in one.fields.iter().filter_map(|field| Some((field.number?, field))) {
         fields.entry(number).or_default().push(field);
@@ -153,14 +122,27 @@ fn renames(old: &Outline, new: &Outline) -> Vec<Lint> {
     let lint = |one: pairing::Rename<'_>| {
         let path = one.field.map_or_else(|| one.owner.head.name.clone(), |field| one.owner.path_of(field));
         let name = one.old_name;
-        LintRule::RenameWithoutAlias.at(path, format!("it seems to replace {name}; add \"aliases\": [\"{name}\"]"))
+        let message = if one.likeness == pairing::RenameScore::Position {
+            format!("it or another new field seems to replace {name}; add \"aliases\": [\"{name}\"] to the right one")
+        } else {
+            format!("it seems to replace {name}; add \"aliases\": [\"{name}\"]")
+        };
+        LintRule::RenameWithoutAlias.at(path, message)
     };
     let all = pairing::renames(old, new, |field| &field.kind);
     all.into_iter().filter(|one| one.likeness != pairing::RenameScore::PartOfName).map(lint).collect()
 }
 
-fn missing_defaults(record: &TypeOutline) -> impl Iterator<Item = Lint> {
+pub(super) fn is_required(field: &Declaration) -> bool {
+    !field.attributes.contains_key("default")
+}
+
+pub(super) fn missing_defaults(schema: &Outline) -> Vec<Lint> {
     const MESSAGE: &str = "without a default, removing the field later breaks its readers; add one";
-    let fields = record.fields.iter().filter(|field| !field.attributes.contains_key("default"));
-    fields.map(|field| LintRule::NoDefault.at(record.path_of(field), MESSAGE.to_owned()))
+    let mut lints = Vec::new();
+    for record in schema.types.iter().filter(|named| named.category() == TypeCategory::Record) {
+        let fields = record.fields.iter().filter(|field| is_required(field));
+        lints.extend(fields.map(|field| LintRule::NoDefault.at(record.path_of(field), MESSAGE.to_owned())));
+    }
+    lints
 }

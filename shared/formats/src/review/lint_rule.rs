@@ -50,6 +50,12 @@ impl LintRule {
     pub const DEFAULTS: [Self; 5] =
         [Self::NumberNotReserved, Self::NumberReused, Self::NameReused, Self::NoDefault, Self::RenameWithoutAlias];
 
+    /// Whether the rule is about a name or number that had another meaning.
+    #[doc(hidden)]
+    pub fn is_reuse(self) -> bool {
+        matches!(self, Self::NumberReused | Self::NameReused)
+    }
+
     pub(super) fn at(self, path: String, message: String) -> Lint {
         Lint { rule: self, path, message, earlier: None }
     }

@@ -5,6 +5,7 @@
 //! what the latest version does not do already.
 
 use super::causes::{PairAnalysis, Version};
+use super::change_scope::ChangeScope;
 use super::pairing;
 use crate::avro::causes::{OldName, OldNames};
 use crate::cause::{Cause, Direction};
@@ -60,25 +61,33 @@ pub struct Losses {
 /// Old records stay in a topic, so their losses count at every level. Those of old readers count if the level checks forward. An
 /// incompatibility with the latest version is left to the compatibility check, and versions in other languages are skipped.
 pub fn losses(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: Policy, budget: &mut Budget) -> Losses {
-    let mut search = HistorySearch { new, earlier, level, policy, budget, found: Vec::new() };
-    let exceeded = search.compare_with_latest().and_then(|()| search.compare_with_older()).err();
-    Losses { found: search.found, exceeded }
+    let Some((latest, older)) = earlier.split_last() else { return Losses::default() };
+    let mut search = LossSearch::new(new, latest.0.clone(), level, policy);
+    let searched =
+        search.compare_with_latest(older.len(), budget).and_then(|()| search.compare_with_all(older, budget));
+    Losses { found: search.found, exceeded: searched.err() }
 }
 
 /// Returns only those of the [`losses`] that concern versions before the latest.
 pub fn drift(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: Policy, budget: &mut Budget) -> Losses {
-    let mut search = HistorySearch { new, earlier, level, policy, budget, found: Vec::new() };
-    let exceeded = search.compare_with_older().err();
+    let Some((latest, older)) = earlier.split_last() else { return Losses::default() };
+    let mut search = LossSearch::new(new, latest.0.clone(), level, policy);
+    let exceeded = search.compare_with_all(older, budget).err();
     Losses { found: search.found, exceeded }
 }
 
-struct HistorySearch<'s> {
+/// Compares a new version with the latest one, and then with older ones from new to old.
+pub(super) struct LossSearch<'s> {
     new: Version<'s>,
-    earlier: &'s [Version<'s>],
+    pub(super) latest: Schema,
     level: Level,
     policy: Policy,
-    budget: &'s mut Budget,
-    found: Vec<Loss>,
+    scope: Option<ChangeScope>,
+    /// The older version that was compared last.
+    previous: Option<Schema>,
+    /// The fields that return under a name which they were given before they were removed.
+    renamed_long_ago: HashSet<String>,
+    pub(super) found: Vec<Loss>,
 }
 
 fn is_reuse(cause: &Cause) -> bool {
@@ -89,100 +98,183 @@ fn is_harm(cause: &Cause) -> bool {
     !cause.loss_kind().is_some_and(LossKind::is_hint)
 }
 
-/// Whether two readers do the same harm to one writer. They may have different names for the field.
-fn is_same_harm(one: &Cause, other: &Cause) -> bool {
-    let has_same_probe = one.probe.type_name == other.probe.type_name && one.probe.route == other.probe.route;
-    one.kind == other.kind && (one.name == other.name || has_same_probe)
+fn is_read_as_other_member(cause: &Cause) -> bool {
+    matches!(cause.loss_kind(), Some(LossKind::NumberReused | LossKind::SymbolChanged))
 }
 
-impl<'s> HistorySearch<'s> {
-    fn pair(&self, new: Version<'s>, old: Version<'s>, direction: Direction) -> PairAnalysis<'s> {
-        PairAnalysis { new, old, direction, policy: self.policy }
+/// Whether the values that `own` harms are lost to the `known` cause anyway. The two readers may have different names
+/// for the field, so the writer's names decide.
+fn is_covered_by(own: &Cause, known: &Cause) -> bool {
+    let is_same_type = own.probe.type_name == known.probe.type_name;
+    if own.kind == known.kind && (own.name == known.name || (is_same_type && own.probe.route == known.probe.route)) {
+        return true;
     }
 
-    fn compare_with_latest(&mut self) -> Result<(), Exceeded> {
-        let Some((&latest, older)) = self.earlier.split_last() else { return Ok(()) };
+    if is_reuse(known) && own.name == known.name {
+        return true;
+    }
+    // A value that was only dropped does new harm once it shows up in another field.
+    if is_read_as_other_member(own) && !is_read_as_other_member(known) {
+        return false;
+    }
+    is_same_type && !known.probe.route.is_empty() && own.probe.route.starts_with(&known.probe.route)
+}
+
+fn harms(pair: PairAnalysis<'_>, old_names: &OldNames, budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
+    budget.spend_reading(pair.new.0.text().len() / 4)?;
+    let mut causes = Vec::new();
+    pair.find_harms(old_names, budget, &mut causes)?;
+    causes.retain(is_harm);
+    Ok(causes)
+}
+
+/// Removes the causes that another pair of versions has too, and returns them.
+fn subtract(
+    causes: &mut Vec<Cause>,
+    pair: PairAnalysis<'_>,
+    is_same: fn(&Cause, &Cause) -> bool,
+    budget: &mut Budget,
+) -> Result<Vec<Cause>, Exceeded> {
+    if causes.is_empty() {
+        return Ok(Vec::new());
+    }
+    let others = harms(pair, &OldNames::new(), budget)?;
+    budget.spend(causes.len() * others.len())?;
+    Ok(causes.extract_if(.., |own| others.iter().any(|other| is_same(own, other))).collect())
+}
+
+/// Removes what the compatibility check reports, if it refuses the pair.
+fn drop_incompatibilities(
+    pair: PairAnalysis<'_>,
+    causes: &mut Vec<Cause>,
+    budget: &mut Budget,
+) -> Result<(), Exceeded> {
+    let is_checked = |cause: &Cause| cause.loss_kind().is_none_or(LossKind::is_incompatibility);
+    let (reader, writer) = pair.direction.arrange(pair.new.0, pair.old.0);
+    if causes.iter().any(is_checked)
+        && !compatibility_within(budget, pair.policy, ProtobufRules::default(), reader, writer)?.is_empty()
+    {
+        causes.retain(|cause| !is_checked(cause));
+    }
+    Ok(())
+}
+
+impl<'s> LossSearch<'s> {
+    pub(super) fn new(new: Version<'s>, latest: Schema, level: Level, policy: Policy) -> Self {
+        let renamed_long_ago = HashSet::new();
+        Self { new, latest, level, policy, scope: None, previous: None, renamed_long_ago, found: Vec::new() }
+    }
+
+    fn pair<'p>(&self, old: &'p Schema, direction: Direction) -> PairAnalysis<'p>
+    where
+        's: 'p,
+    {
+        PairAnalysis { new: self.new, old: (old, &[]), direction, policy: self.policy }
+    }
+
+    /// It is found at the first need, since most searches have no older version.
+    pub(super) fn scope(&mut self, budget: &mut Budget) -> &ChangeScope {
+        self.scope.get_or_insert_with(|| ChangeScope::of(self.new.0, &self.latest, budget))
+    }
+
+    /// Whether the step changes an import of a Protobuf file, which its scope does not show.
+    pub(super) fn changes_imports(&self) -> bool {
+        matches!((self.new.0, &self.latest), (Schema::Protobuf(new), Schema::Protobuf(latest)) if !new.has_imports_of(latest))
+    }
+
+    pub(super) fn needs_older(&mut self, budget: &mut Budget) -> bool {
+        self.changes_imports() || !self.scope(budget).is_empty()
+    }
+
+    pub(super) fn compare_with_latest(&mut self, id: usize, budget: &mut Budget) -> Result<(), Exceeded> {
         let forward = self.level.checks_forward().then_some(Direction::Forward);
         for direction in std::iter::once(Direction::Backward).chain(forward) {
-            let pair = self.pair(self.new, latest, direction);
+            let pair = self.pair(&self.latest, direction);
             let mut causes = Vec::new();
-            let searched = pair.find_harms(&pair.guess_renames(), self.budget, &mut causes);
+            let searched = pair.find_harms(&pair.guess_renames(), budget, &mut causes);
             causes.retain(|cause| cause.difference.is_none() && is_harm(cause) && !is_reuse(cause));
-            let checked = self.drop_incompatibilities(pair, &mut causes);
-            self.add(causes, direction, older.len());
+            let checked = drop_incompatibilities(pair, &mut causes, budget);
+            self.add(causes, direction, id);
             searched.and(checked)?;
         }
         Ok(())
     }
 
-    fn compare_with_older(&mut self) -> Result<(), Exceeded> {
-        let Some((&latest, older)) = self.earlier.split_last() else { return Ok(()) };
-        let forward = (self.level.checks_forward() && self.level.is_transitive()).then_some(Direction::Forward);
-        for direction in std::iter::once(Direction::Backward).chain(forward) {
-            for index in (0..older.len()).rev() {
-                let causes = self.find_drift(latest, index, direction)?;
-                self.add(causes.into_iter().map(as_drift).collect(), direction, index);
+    fn compare_with_all(&mut self, older: &[Version<'_>], budget: &mut Budget) -> Result<(), Exceeded> {
+        if !older.is_empty() && self.needs_older(budget) {
+            for (index, (old, _)) in older.iter().enumerate().rev() {
+                self.compare_with_older(index, old, budget)?;
             }
         }
         Ok(())
     }
 
-    fn find_drift(&mut self, latest: Version<'s>, index: usize, direction: Direction) -> Result<Vec<Cause>, Exceeded> {
-        let old = self.earlier[index];
-        let pair = self.pair(self.new, old, direction);
-        let mut causes = self.harms(pair, &aliases_of_latest(self.new.0, latest.0, old.0))?;
-        causes.retain(|cause| self.found.iter().all(|known| known.cause.name != cause.name));
-        self.subtract(&mut causes, self.pair(latest, old, direction), is_same_harm)?;
-        self.subtract(&mut causes, self.pair(self.new, latest, direction), |own, other| {
-            own.name == other.name && own.kind == other.kind
-        })?;
-        // A field may return under a name that it was given before it was removed.
-        for &between in &self.earlier[index + 1..] {
-            if causes.iter().any(is_reuse) {
-                self.subtract(&mut causes, self.pair(between, old, direction), |own, other| {
-                    is_reuse(own) && is_reuse(other) && own.name == other.name
-                })?;
-            }
+    /// Returns all new harm to the records of `old`, also that which is left to the compatibility check.
+    pub(super) fn compare_with_older(
+        &mut self,
+        id: usize,
+        old: &Schema,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        let of_old_records = self.find_added_harms(old, Direction::Backward, budget)?;
+        self.add_drift(of_old_records.clone(), id, self.pair(old, Direction::Backward), budget)?;
+        if self.level.checks_forward() && self.level.is_transitive() {
+            let of_old_readers = self.find_added_harms(old, Direction::Forward, budget)?;
+            self.add_drift(of_old_readers, id, self.pair(old, Direction::Forward), budget)?;
         }
+
+        self.previous = Some(old.clone());
+        Ok(of_old_records)
+    }
+
+    /// Returns the harm between `old` and the new version that there is not between `old` and the latest one.
+    fn find_added_harms(
+        &mut self,
+        old: &Schema,
+        direction: Direction,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        // For JSON Schema, the solver can look directly for an old record that only the new version refuses.
+        if let (Schema::Json(new), Schema::Json(latest), Schema::Json(old)) = (self.new.0, &self.latest, old)
+            && direction == Direction::Backward
+        {
+            let mut causes = Vec::new();
+            new.find_losses(old, Some(latest), direction, self.policy, budget, &mut causes)?;
+            return Ok(causes);
+        }
+
+        let pair = self.pair(old, direction);
+        let mut causes = harms(pair, &aliases_of_latest(self.new.0, &self.latest, old), budget)?;
+        subtract(&mut causes, PairAnalysis { new: (&self.latest, &[]), ..pair }, is_covered_by, budget)?;
+
+        causes.retain(|cause| !is_reuse(cause) || !self.renamed_long_ago.contains(&cause.name));
+        if let Some(previous) = &self.previous
+            && causes.iter().any(is_reuse)
+        {
+            let is_rename = |own: &Cause, other: &Cause| is_reuse(own) && is_reuse(other) && own.name == other.name;
+            let renames = subtract(&mut causes, PairAnalysis { new: (previous, &[]), ..pair }, is_rename, budget)?;
+            self.renamed_long_ago.extend(renames.into_iter().map(|cause| cause.name));
+        }
+        Ok(causes)
+    }
+
+    fn add_drift(
+        &mut self,
+        mut causes: Vec<Cause>,
+        id: usize,
+        pair: PairAnalysis<'_>,
+        budget: &mut Budget,
+    ) -> Result<(), Exceeded> {
+        causes.retain(|cause| self.found.iter().all(|known| known.cause.name != cause.name));
+        let is_of_step =
+            |own: &Cause, other: &Cause| own.name == other.name && (own.kind == other.kind || !is_reuse(other));
+        subtract(&mut causes, self.pair(&self.latest, pair.direction), is_of_step, budget)?;
+
         // A transitive level reports these itself, and a level that does not check backward allows them.
         if self.level.is_transitive() || !self.level.checks_backward() {
-            self.drop_incompatibilities(pair, &mut causes)?;
+            drop_incompatibilities(pair, &mut causes, budget)?;
         }
-        Ok(causes)
-    }
-
-    fn harms(&mut self, pair: PairAnalysis<'_>, old_names: &OldNames) -> Result<Vec<Cause>, Exceeded> {
-        self.budget.spend_reading(pair.new.0.text().len())?;
-        let mut causes = Vec::new();
-        pair.find_harms(old_names, self.budget, &mut causes)?;
-        causes.retain(is_harm);
-        Ok(causes)
-    }
-
-    /// Removes the causes that another pair of versions has too.
-    fn subtract(
-        &mut self,
-        causes: &mut Vec<Cause>,
-        pair: PairAnalysis<'_>,
-        is_same: fn(&Cause, &Cause) -> bool,
-    ) -> Result<(), Exceeded> {
-        if !causes.is_empty() {
-            let others = self.harms(pair, &OldNames::new())?;
-            self.budget.spend(causes.len() * others.len())?;
-            causes.retain(|own| !others.iter().any(|other| is_same(own, other)));
-        }
-        Ok(())
-    }
-
-    /// Removes what the compatibility check reports, if it refuses the pair.
-    fn drop_incompatibilities(&mut self, pair: PairAnalysis<'_>, causes: &mut Vec<Cause>) -> Result<(), Exceeded> {
-        let is_checked = |cause: &Cause| cause.loss_kind().is_none_or(LossKind::is_incompatibility);
-        let (reader, writer) = pair.direction.arrange(pair.new.0, pair.old.0);
-        if causes.iter().any(is_checked)
-            && !compatibility_within(self.budget, self.policy, ProtobufRules::default(), reader, writer)?.is_empty()
-        {
-            causes.retain(|cause| !is_checked(cause));
-        }
+        self.add(causes.into_iter().map(as_drift).collect(), pair.direction, id);
         Ok(())
     }
 
@@ -208,6 +300,10 @@ fn as_drift(cause: Cause) -> Cause {
 fn aliases_of_latest(new: &Schema, latest: &Schema, old: &Schema) -> OldNames {
     let mut old_names = OldNames::new();
     let (Schema::Avro(new), Schema::Avro(latest), Schema::Avro(old)) = (new, latest, old) else { return old_names };
+    if !latest.has_field_aliases() {
+        return old_names;
+    }
+
     let (Ok(new), Ok(latest), Ok(old)) = (new.outline(), latest.outline(), old.outline()) else { return old_names };
     let mut aliases = HashMap::new();
     for (before, owner) in pairing::types(&old, &latest).kept {

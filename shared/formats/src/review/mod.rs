@@ -12,6 +12,8 @@
 //! ```
 
 mod causes;
+mod change_review;
+mod change_scope;
 mod changes;
 mod field_tree;
 mod file_paths;
@@ -19,13 +21,14 @@ mod ineffective;
 mod inspect;
 mod lint;
 mod lint_rule;
+mod lint_search;
 mod losses;
 mod mismatch;
 mod normal_form;
 mod pairing;
 mod remedy;
+mod review_error;
 mod spelling;
-
 mod wire_lint;
 
 pub use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
@@ -42,12 +45,16 @@ pub use field_tree::{TreeRow, field_tree};
 pub use ineffective::ineffective_attributes;
 pub use inspect::{Fingerprints, field_at, fingerprints, links, outline};
 pub use lint::lint;
-#[doc(hidden)]
-pub use lint::{introduced_lints, lint_schemas};
 pub use lint_rule::{Lint, LintRule};
 pub use losses::{DATA_LOSS_RULE, Loss, Losses, drift, losses};
 pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
+#[doc(hidden)]
+pub use {
+    change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION},
+    change_scope::ChangeScope,
+    review_error::ReviewError,
+};
 
 pub use crate::likeness::Likeness;
 pub use file_paths::{PlacedDocument, document_paths, path_of_url, relative_to};

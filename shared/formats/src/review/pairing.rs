@@ -45,7 +45,7 @@ pub(super) struct Rename<'a> {
 /// What speaks for a rename.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum RenameScore {
-    /// The name, or that nothing else has the type.
+    /// The name, or that nothing else in its place has the type.
     Clear,
     /// Only the position, since others have the same type.
     Position,
@@ -79,7 +79,8 @@ fn are_alike(old: &Declaration, new: &Declaration) -> bool {
 }
 
 /// Takes a new type with the fields of a removed one for a rename. Fields are paired by their letters, as `user_id` and `userId`
-/// are, then by `kind` and a part of the name, by `kind` and position, by `kind` alone, and last by a part of the name alone.
+/// are, then by `kind` and a part of the name, by `kind` and neighbours, by `kind` and position,
+/// by `kind` alone, and last by a part of the name alone.
 pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
     let letters = |one: &Declaration| Some(one.name.replace('_', "").to_lowercase());
     let shape = |one: &TypeOutline| {
@@ -110,6 +111,9 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
         let fields = fields(before, owner)
             .by(letters, letters)
             .by_only_match(|old, new| new_kind(old) == own_kind(new) && are_alike(old, new));
+        let gaps = gaps_between_kept(before, owner, &fields.kept);
+        let fields =
+            fields.by_only_match(|old, new| new_kind(old) == own_kind(new) && gaps[&*old.name] == gaps[&*new.name]);
         let named = fields.kept.len();
         let shared_kinds = fields.shared_keys(new_kind, own_kind);
         let fields = fields
@@ -130,6 +134,30 @@ pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declarat
         }
     }
     found
+}
+
+/// Returns for each removed or added field which of the `kept` pairs comes before it.
+fn gaps_between_kept<'a>(
+    old: &'a TypeOutline,
+    new: &'a TypeOutline,
+    kept: &[(&Declaration, &Declaration)],
+) -> HashMap<&'a str, Option<usize>> {
+    let mut pair_of = HashMap::new();
+    for (position, &(before, after)) in kept.iter().enumerate() {
+        pair_of.extend([before, after].map(|field| (ptr::from_ref(field), position)));
+    }
+
+    let mut gaps = HashMap::new();
+    for record in [old, new] {
+        let mut previous = None;
+        for field in &record.fields {
+            match pair_of.get(&ptr::from_ref(field)) {
+                Some(&position) => previous = Some(position),
+                None => _ = gaps.insert(field.name.as_str(), previous),
+            }
+        }
+    }
+    gaps
 }
 
 impl<'a, T> Pairing<'a, T> {

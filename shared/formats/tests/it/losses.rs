@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 use crate::support::small_stack::on_small_stack;
-use registrar_formats::review::{LintRule, Losses, introduced_lints, lint_schemas, losses, mismatch, outline};
+use registrar_formats::review::{ChangeReview, Checks, Lint, LintRule, Losses, losses, mismatch};
 use registrar_formats::{Budget, Exceeded, NamedText, Policy, Schema, SchemaType, Strictness, parse};
 use registrar_model::Level;
 use serde_json::{Map, Value, json};
@@ -13,6 +13,19 @@ fn analyse(versions: &[Schema], policy: Policy, steps: u64) -> Losses {
     let versions: Vec<_> = versions.iter().map(|schema| (schema, &[][..])).collect();
     let (new, earlier) = versions.split_last().unwrap();
     losses(*new, earlier, Level::Backward, policy, &mut Budget::new(steps))
+}
+
+/// Returns the lints that a version introduces, or all of them for a first version.
+fn lint_schemas(earlier: &[Schema], new: &Schema) -> Vec<Lint> {
+    let mut review =
+        ChangeReview::new((new, &[]), Level::Backward, Policy::Strict, Checks::AllResolved, Budget::default());
+    for (id, old) in earlier.iter().enumerate().rev() {
+        review.add(id, old);
+    }
+    let findings = review.finish();
+    assert!(findings.unchecked.is_none() && findings.left_over.is_none());
+    let found = findings.found.into_iter().filter(|finding| finding.is_new || earlier.is_empty());
+    found.filter_map(|finding| finding.lint).collect()
 }
 
 /// Expects one loss whose sentence has this part, or none if it is empty.
@@ -138,7 +151,7 @@ fn a_protobuf_type_is_compared_wherever_it_has_moved() {
     expect(&[proto(user, whole), proto(user, reduced)], "p.E.A");
     for versions in [[local(whole), proto(user, reduced)], [proto(user, whole), local(reduced)]] {
         expect(&versions, "p.E.A");
-        assert_eq!(lint_schemas(&versions[..1], &versions[1]).unwrap()[0].rule, LintRule::NumberNotReserved);
+        assert_eq!(lint_schemas(&versions[..1], &versions[1])[0].rule, LintRule::NumberNotReserved);
     }
 }
 
@@ -146,11 +159,11 @@ fn a_protobuf_type_is_compared_wherever_it_has_moved() {
 fn lints_spare_a_new_record_and_a_past_rename() {
     let inner = json!({"type": "record", "name": "N", "fields": [{"name": "id", "type": "int"}]});
     let new = record(&json!([{"name": "n", "type": ["null", inner], "default": null}]));
-    assert_eq!(lint_schemas(&[], &new).unwrap().len(), 1);
-    assert_eq!(lint_schemas(&[record(&json!([]))], &new).unwrap(), []);
-    let outlines = ["a", "b"].map(|name| outline(&message(&format!("optional int32 {name} = 1;"))).unwrap());
-    assert_eq!(introduced_lints(&outlines[..1], &outlines[1]).len(), 1);
-    assert_eq!(introduced_lints(&outlines, &outlines[1]), []);
+    assert_eq!(lint_schemas(&[], &new).len(), 1);
+    assert_eq!(lint_schemas(&[record(&json!([]))], &new), []);
+    let versions = ["a", "b"].map(|name| message(&format!("optional int32 {name} = 1;")));
+    assert_eq!(lint_schemas(&versions[..1], &versions[1]).len(), 1);
+    assert_eq!(lint_schemas(&versions, &versions[1]), []);
 }
 
 #[test]
@@ -270,7 +283,7 @@ fn lint_compares_protobuf_defaults_by_value() {
         ("E", "", "A", "B"),
     ] {
         let version = |option: &str| message(&format!("enum E {{ A = 1; B = 2; }} optional {kind} a = 1 {option};"));
-        let count = |value| lint_schemas(&[version(old)], &version(&format!("[default = {value}]"))).unwrap().len();
+        let count = |value| lint_schemas(&[version(old)], &version(&format!("[default = {value}]"))).len();
         assert_eq!([same, other].map(count), [0, 1], "{kind}");
     }
 }
@@ -338,4 +351,91 @@ fn the_string_property_of_java_is_told_from_other_changes() {
         let text = mismatch((sent, &[]), (stored, &[]), None).text;
         assert!(text.contains(part), "{text}");
     }
+}
+
+#[test]
+fn a_protobuf_change_answers_only_for_the_harm_that_it_adds() {
+    let fields = |text: &str| {
+        let field = |field: &str| format!("optional {field};");
+        message(&text.split(", ").map(field).collect::<String>())
+    };
+    let histories: [(&[&str], &str); 7] = [
+        (&["int32 a = 1, bytes b = 2", "bytes b = 1, int32 a = 2", "bytes b = 1"], ""),
+        (&["int32 a = 1, bytes b = 2", "bytes b = 1, int32 a = 2", "bytes c = 1, int32 d = 2"], ""),
+        (&["int32 a = 1", "int32 a = 2", "int32 a = 2, int32 b = 1"], "values of a are read as b"),
+        (&["int32 a = 1", "int32 a = 2", "int32 a = 2, int32 b = 3"], ""),
+        (&["int32 a = 1", "int32 a = 1, int32 b = 1"], "both have the number 1"),
+        (&["int32 a = 1", "int32 b = 1, int32 a = 1"], "both have the number 1"),
+        (&["int32 a = 1", "int32 a = 1, int32 b = 1", "int32 a = 1, int32 b = 1, int32 c = 2"], ""),
+    ];
+    for (bodies, part) in histories {
+        expect(&bodies.iter().copied().map(fields).collect::<Vec<_>>(), part);
+    }
+    expect(&["enum E { Z = 0; }", "enum E { Z = 0; A = 1; B = 1; }"].map(message), "both have the number 1");
+}
+
+#[test]
+fn the_default_of_a_new_avro_field_is_read() {
+    let size = json!({"type": "enum", "name": "Size", "symbols": ["S"]});
+    let uuid = json!({"type": "string", "logicalType": "uuid"});
+    let decimal = json!({"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2});
+    let inner = json!({"type": "record", "name": "I", "fields": [{"name": "size", "type": size}]});
+    for (kind, default, part) in [
+        (&size, json!("S"), ""),
+        (&size, json!("XL"), "no symbol of Size"),
+        (&json!(["null", size]), json!(null), ""),
+        (&json!([size, "null"]), json!("XL"), "no symbol"),
+        (&json!({"type": "array", "items": inner}), json!([{"size": "XL"}]), "no symbol"),
+        (&uuid, json!("00000000-0000-0000-0000-000000000000"), ""),
+        (&uuid, json!(""), "no UUID"),
+        (&decimal, json!("\u{0}"), ""),
+        (&decimal, json!(""), "no decimal"),
+        (&decimal, json!("0.00"), "another number"),
+    ] {
+        let field = json!({"name": "a", "type": kind, "default": default});
+        let later = json!({"name": "b", "type": "int", "default": 0});
+        let versions = [json!([]), json!([field]), json!([field, later])].map(|fields| record(&fields));
+        expect(&versions[..2], part);
+        expect(&versions, "");
+    }
+}
+
+/// Returns the steps of the compatibility check and of the search, and the number of losses.
+fn cost_of_json_change(old: &Value, new: &Value) -> (u64, usize) {
+    let [old, new] =
+        [old, new].map(|schema| parse(SchemaType::Json, &schema.to_string(), &[], Strictness::New).unwrap());
+    let mut budget = Budget::default();
+    let rules = registrar_formats::ProtobufRules::default();
+    assert_eq!(registrar_formats::compatibility_within(&mut budget, Policy::Lenient, rules, &new, &old).unwrap(), []);
+    let result = losses((&new, &[]), &[(&old, &[])], Level::Backward, Policy::Lenient, &mut budget);
+    assert_eq!(result.exceeded, None);
+    (budget.spent(), result.found.len())
+}
+
+#[test]
+fn ten_times_the_branches_or_properties_take_at_most_fifteen_times_the_steps() {
+    let event = |kind: usize, note: Value| json!({"type": "object", "required": ["kind"], "properties": {"kind": {"const": kind}, "note": note}});
+    let text = |length: usize| json!({"type": "string", "maxLength": length});
+    let date = json!({"type": "string", "maxLength": 10, "format": "date"});
+    let changes = |count: usize| {
+        let codes =
+            |first: usize| json!({"oneOf": Vec::from_iter((first..count * 4).map(|code| json!({"const": code})))});
+        let events = |first: usize, note: &dyn Fn(usize) -> Value| json!({"oneOf": Vec::from_iter((first..count).map(|kind| event(kind, note(kind))))});
+        let table = |length| {
+            let columns: Map<_, _> = (0..count * 2).map(|column| (format!("c{column}"), text(length))).collect();
+            json!({"type": "object", "required": Vec::from_iter(columns.keys()), "properties": columns})
+        };
+        let before = events(1, &|_| text(10));
+        [
+            cost_of_json_change(&codes(1), &codes(0)),
+            cost_of_json_change(&before, &events(0, &|_| text(10))),
+            cost_of_json_change(&before, &events(1, &|_| text(20))),
+            cost_of_json_change(&before, &events(1, &|kind| if kind == 7 { date.clone() } else { text(10) })),
+            cost_of_json_change(&table(10), &table(20)),
+        ]
+    };
+
+    let [small, large] = [50, 500].map(changes);
+    assert_eq!(large.map(|(_, losses)| losses), [0, 0, 0, 1, 0]);
+    assert!(small.iter().zip(&large).all(|(small, large)| large.0 <= 15 * small.0), "{small:?} {large:?}");
 }

@@ -3,9 +3,10 @@
 use super::cut::{self, TruncatedList};
 use super::notice::badge;
 use super::{changes, links};
-use crate::comparison::{Comparison, LevelResult, SkipReason};
+use crate::comparison::{Comparison, LevelResult};
 use crate::page::Page;
 use maud::{Markup, html};
+use registrar_formats::succession::SkipReason;
 use registrar_model::{Level, Subject};
 
 const SKIPS: [(SkipReason, &str); 3] = [

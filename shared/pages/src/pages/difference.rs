@@ -14,9 +14,10 @@ use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_client::calls;
 use registrar_client::calls::Setting;
+use registrar_explain::CheckConfig;
 use registrar_formats::review;
 use registrar_formats::{Schema, Strictness};
-use registrar_model::{Level, Policy, Reference, Subject};
+use registrar_model::{Level, Reference, Subject};
 use serde_json::{Value, json};
 
 /// The memory of the changes by field that are listed. Their rows leave room for the verdicts and the texts.
@@ -87,8 +88,7 @@ pub(crate) async fn config(page: &Page<'_>, subject: &Subject) -> Result<Option<
 
 pub(crate) fn rules<'a>(page: &Page<'_>, config: &'a Value) -> CheckRules<'a> {
     CheckRules {
-        policy: config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict),
-        group: config["compatibilityGroup"].as_str(),
+        config: CheckConfig::read(config),
         validates_fields: config["validateFields"].as_bool().unwrap_or(page.ui_request.settings().validate_fields),
     }
 }

@@ -18,6 +18,7 @@ use registrar_explain::{
     for_caller, with_line_breaks,
 };
 use registrar_formats::Budget;
+use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, Subject};
 use serde_json::{Value, json};
 
@@ -25,8 +26,7 @@ use serde_json::{Value, json};
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
-/// Has only hazards where this page cannot tell which versions the registry compares. A registration completes the metadata, so the group
-/// and the reserved fields of the schema are not known here. The registry's messages regard both.
+/// Explains the verdict on a new version. Reserved fields are left to the registry's messages.
 pub(super) async fn changes(
     page: &Page<'_>,
     summary: &Summary,
@@ -35,12 +35,17 @@ pub(super) async fn changes(
 ) -> Result<Markup, PageError> {
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
-    let level = config["compatibilityLevel"].as_str().and_then(Level::parse);
     let hazards = part(hazards(page, summary, content, schema, &config).await)?;
-    let (Some(level), Some(&follows), None) = (level, summary.versions.last(), rules.group) else {
-        return Ok(hazards);
-    };
-    let question = ComparisonRequest { schema, metadata: None, summary, follows, rules };
+    let (Some(level), Some(&follows)) = (rules.config.level, summary.versions.last()) else { return Ok(hazards) };
+
+    // A version inherits its group unless it names one.
+    let mut metadata = None;
+    if rules.config.group_property.is_some() {
+        let latest = page.api.version(&summary.subject, summary.latest_version.unwrap_or(follows)).await?;
+        metadata = rules_after(&latest.content, content, &config)?.metadata;
+    }
+
+    let question = ComparisonRequest { schema, metadata: metadata.as_ref(), summary, follows, rules };
     let mut comparison = Comparison::of(page, question, level).await?;
     let advice = advice(page, question, level, content, &comparison).await?;
     comparison.name_remedies(&advice);
@@ -89,6 +94,15 @@ pub(super) fn losses(page: &Page<'_>, comparison: &Comparison, level: Level) -> 
     section(page, "Values that are lost", &lines)
 }
 
+fn rules_of(content: &Content) -> Result<Rules, PageError> {
+    Rules::from_json(&json!({"metadata": content.metadata, "ruleSet": content.rule_set})).map_err(PageError::unfit)
+}
+
+/// Returns the metadata and rules that a registration would store.
+fn rules_after(latest: &Content, new: &Content, config: &Value) -> Result<Rules, PageError> {
+    rules_of(new)?.effective(Some(&rules_of(latest)?), config).map_err(PageError::unfit)
+}
+
 /// Tags and rules that do not fit the schema, and the risks for its topic.
 async fn hazards(
     page: &Page<'_>,
@@ -99,13 +113,10 @@ async fn hazards(
 ) -> Result<Markup, PageError> {
     let Some(latest) = summary.latest_version else { return Ok(Markup::default()) };
     let subject = &summary.subject;
-    let rules_of = |content: &Content| {
-        Rules::from_json(&json!({"metadata": content.metadata, "ruleSet": content.rule_set})).map_err(PageError::unfit)
-    };
     let latest = page.api.version(subject, latest).await?;
     let old_schema = page.api.comparable(subject.context(), &latest.content).await?;
     let old_rules = rules_of(&latest.content)?;
-    let new_rules = rules_of(content)?.effective(Some(&old_rules), config).map_err(PageError::unfit)?;
+    let new_rules = rules_after(&latest.content, content, config)?;
     let old = Contract::from(&old_schema).with_rules(&old_rules);
     let new = Contract::from(schema).with_rules(&new_rules);
     page.ui_request.admit(usize::MAX).await;
@@ -136,8 +147,16 @@ async fn advice(
     let mut budget = Budget::new(ADVICE_STEPS);
     let mut earlier = Vec::new();
     let regarded = if level.is_transitive() { &question.summary.versions } else { &comparison.compared };
+    let metadata = question.metadata;
+    let mut selector = VersionSelector::new(level, question.rules.config.group_of(metadata), Reach::Verdict);
     for &version in regarded.iter().rev() {
-        match page.api.parsed_within(&mut budget, &page.api.version(subject, version).await?).await {
+        let stored = page.api.version(subject, version).await?;
+        if regarded.len() <= MAX_VERSIONS
+            && selector.select(Availability::Live, stored.content.properties().as_ref()) != Role::Decides
+        {
+            continue;
+        }
+        match page.api.parsed_within(&mut budget, &stored).await {
             Ok(old) if regarded.len() <= MAX_VERSIONS => earlier.push(old),
             _ => {
                 let note =
@@ -160,7 +179,7 @@ async fn advice(
         is_as_written: true,
         earlier: &earlier,
         level,
-        policy: question.rules.policy,
+        policy: question.rules.config.policy,
         protobuf: page.ui_request.settings().protobuf_rules,
         renames: &[],
         situation: &situation,

@@ -1,13 +1,14 @@
 //! The differences that keep a schema from following earlier versions (rest-api.md §6.8).
 
 use super::compare::{ComparedVersion, ComparisonRules, Conflict};
+use super::selection::availability_of;
 use crate::protocol::EffectiveConfig;
 use crate::reading::{AT_A_TIME, no_content};
 use crate::schema::{Candidate, ReferenceCache};
 use crate::{Registry, RegistryError};
 use registrar_formats::Budget;
-use registrar_formats::succession::{is_same_group, regards_disabled, reserved_fields};
-use registrar_model::{Level, SchemaContent, Subject};
+use registrar_formats::succession::{Reach, reserved_fields};
+use registrar_model::{Level, Subject};
 use registrar_settings::declared::REGISTRAR_COMPATIBILITY_ADVICE;
 use registrar_store::VersionRow;
 
@@ -26,9 +27,8 @@ impl Registry {
     ) -> Result<Conflict, RegistryError> {
         let mut messages = Vec::new();
         let own = candidate.content.metadata.as_ref();
-        if !regards_disabled(config.level) {
-            earlier_versions.retain(|row| !row.state.is_disabled());
-        }
+        let selector = config.selector(&candidate.content, Reach::Verdict);
+        earlier_versions.retain(|row| selector.skips(availability_of(row)).is_none());
         if config.validate_fields {
             let old = match earlier_versions.last_mut() {
                 Some(newest) => {
@@ -39,14 +39,9 @@ impl Registry {
             };
             messages.extend(reserved_fields(candidate.schema()?, own, old.as_ref()));
         }
-        if let Some(group) = &config.compatibility_group {
-            let is_within = |content: &SchemaContent| is_same_group(group, own, content.metadata.as_ref());
-            let rows = earlier_versions.iter_mut().map(|row| (subject.context().clone(), row));
-            let mut within = self.with_contents(rows, is_within).await?.into_iter();
-            earlier_versions.retain(|_| within.next().unwrap_or(false));
-        }
-        let checked = if config.level.is_transitive() { earlier_versions.len() } else { earlier_versions.len().min(1) };
-        let conflict = self.first_conflict(subject, candidate, &mut earlier_versions, checked, config).await?;
+
+        let deciding = self.deciding_versions(subject.context(), earlier_versions, selector).await?;
+        let conflict = self.first_conflict(subject, candidate, deciding, config).await?;
         messages.extend(conflict.messages);
         if !messages.is_empty() {
             let fields = config.validate_fields;
@@ -56,21 +51,18 @@ impl Registry {
         Ok(Conflict { messages, ..conflict }.shown_if(|| self.sees(subject)))
     }
 
-    /// The conflict with the newest of `earlier_versions` that conflicts, of the `checked` newest.
+    /// The conflict with the first of the `deciding` versions that has one.
     async fn first_conflict(
         &self,
         subject: &Subject,
         candidate: &Candidate,
-        earlier_versions: &mut Vec<VersionRow>,
-        checked: usize,
+        mut deciding: Vec<VersionRow>,
         config: &EffectiveConfig,
     ) -> Result<Conflict, RegistryError> {
         let mut budget = Budget::new(self.settings.max_check_steps);
-        let mut newest = earlier_versions.split_off(earlier_versions.len() - checked);
-        newest.reverse();
         let mut compared = None;
         let mut references = ReferenceCache::default();
-        for group in newest.chunks_mut(PREFETCHED_VERSIONS) {
+        for group in deciding.chunks_mut(PREFETCHED_VERSIONS) {
             self.prefetch_references(group, &mut references).await?;
             // A few at a time: contents may be large.
             for rows in group.chunks_mut(AT_A_TIME) {

@@ -5,6 +5,8 @@ mod compare;
 mod conflicts;
 mod later;
 mod objections;
+mod selection;
 
 pub(crate) use check::count_verdict;
 pub(crate) use compare::ComparedVersion;
+pub(crate) use selection::availability_of;

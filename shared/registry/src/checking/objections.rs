@@ -48,7 +48,7 @@ impl Registry {
         let own = tagged.as_ref().unwrap_or(&posted.candidate);
         let populated = own.with_inherited_contract(state.contract(), before.as_ref(), Numbering::Off)?;
         let complete = populated.as_ref().unwrap_or(own);
-        let violations = self.violations(state, complete).await?;
+        let violations = self.violations(state, complete, false).await?;
         let broken: Vec<_> = violations.iter().filter(|one| one.is_error()).map(ToString::to_string).collect();
         let targets = posted.incoming.check_target_states(state);
         if !broken.is_empty() || targets.is_err() || state.head.has_disabled {

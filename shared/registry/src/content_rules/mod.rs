@@ -3,5 +3,6 @@
 mod enforce;
 mod error;
 mod manage;
+mod review;
 
 pub use error::ContentRuleError;

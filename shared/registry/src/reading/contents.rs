@@ -67,19 +67,19 @@ impl Registry {
         Ok(true)
     }
 
-    /// For each row, whether its content is `wanted`. Large contents are dropped and read again on demand, since all of them
-    /// may be too much memory.
-    pub(crate) async fn with_contents<'a>(
+    /// For each row, what `inspect` says of its content, or the default if that is gone. Large contents are dropped and
+    /// read again on demand, since all of them may be too much memory.
+    pub(crate) async fn with_contents<'a, T: Default>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
-        wanted: impl Fn(&SchemaContent) -> bool,
-    ) -> Result<Vec<bool>, RegistryError> {
+        inspect: impl Fn(&SchemaContent) -> T,
+    ) -> Result<Vec<T>, RegistryError> {
         let mut rows: Vec<_> = rows.into_iter().collect();
         let mut found = Vec::with_capacity(rows.len());
         for group in rows.chunks_mut(AT_A_TIME) {
             self.fill_contents(group.iter_mut().map(|(context, row)| (context.clone(), &mut **row))).await?;
             for (_, row) in group {
-                found.push(row.content.as_ref().is_some_and(&wanted));
+                found.push(row.content.as_ref().map(&inspect).unwrap_or_default());
                 row.content.take_if(|content| weight(content) > LIGHT_BYTES);
             }
         }

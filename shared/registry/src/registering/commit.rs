@@ -229,7 +229,9 @@ impl Registration<'_> {
             None if self.options.force => ChangeKind::RegisteredUnchecked,
             None => ChangeKind::Registered,
         };
+        let overridden = self.overridden_rules.join(", ");
         Effect {
+            detail: (!overridden.is_empty()).then(|| format!("forced past the content rule {overridden}")),
             version: Some((self.version, id)),
             after: Some(self.candidate.keys().hash),
             schema: Some((self.candidate.keys().guid, self.candidate.content.schema_type)),

@@ -7,13 +7,16 @@ use super::registration::Registration;
 use crate::checking::ComparedVersion;
 use crate::{LossReport, Registry};
 use registrar_formats::Budget;
-use registrar_formats::review::{ADVICE_STEPS, losses};
+use registrar_formats::review::{ADVICE_STEPS, ChangeReview, Checks};
 use registrar_metrics::{Label, Metric};
 use registrar_model::{Subject, Version};
 
 /// Gateways limit the size of headers, so only the first losses are described.
 const MAX_DESCRIBED: usize = 3;
 const MAX_SENTENCE_CHARS: usize = 400;
+/// The search may take a few times as long as parsing the schema, up to this size.
+const STEPS_PER_BYTE: u64 = 2;
+const MAX_BYTES: usize = 400_000;
 
 impl Registry {
     /// Returns `None` for a version that loses nothing. A report whose `count` is 0 means that the search could not be completed.
@@ -24,18 +27,21 @@ impl Registry {
     ) -> Option<Box<LossReport>> {
         let Registration { state, candidate, config, .. } = registration;
         let mut report = LossReport::default();
-        let mut budget = Budget::new(ADVICE_STEPS);
-        if budget.spend_reading(candidate.content.text.len()).is_ok()
+        let budget = Budget::new(ADVICE_STEPS + STEPS_PER_BYTE * candidate.content.text.len() as u64);
+        if candidate.content.text.len() <= MAX_BYTES
             && let (Ok(new), Ok(old)) = (candidate.schema(), earlier.form.detached_schema())
         {
-            let losses = losses((new, &[]), &[(&old, &[])], config.level, config.policy, &mut budget);
-            if losses.found.is_empty() && losses.exceeded.is_none() {
+            let mut review = ChangeReview::new((new, &[]), config.level, config.policy, Checks::Losses, budget);
+            review.add(0, &old);
+            let findings = review.finish();
+            if findings.found.is_empty() && findings.unchecked.is_none() {
                 return None;
             }
-            let described = losses.found.iter().take(MAX_DESCRIBED);
+
+            let described = findings.found.iter().flat_map(|finding| &finding.loss).take(MAX_DESCRIBED);
             report.sentences =
                 described.map(|loss| loss.cause.sentence.chars().take(MAX_SENTENCE_CHARS).collect()).collect();
-            report.count = losses.found.len();
+            report.count = findings.found.len();
         }
         report.is_readable = earlier.is_readable && self.sees(&state.subject);
         Some(Box::new(report))

@@ -206,7 +206,7 @@ impl Registry {
             reads = self.read_for_registration(&registration).await?;
         }
         // Step 5: content rules and compatibility can refuse. A loss of data only warns.
-        let warnings = Box::pin(self.check_content_rules(&registration)).await?;
+        let warnings = Box::pin(self.check_content_rules(&mut registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
         let compared = self.check_compatible(&registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;

@@ -56,6 +56,8 @@ pub(super) struct Registration<'a> {
     wrong_version: Option<InvalidSchema>,
     /// Whether the schema is compared with earlier versions.
     pub(super) compares: bool,
+    /// The content rules that would have refused it, had it not been forced.
+    pub(super) overridden_rules: Vec<String>,
     /// The explicit id of an import.
     pub(super) import: Option<SchemaId>,
 }
@@ -164,6 +166,7 @@ impl Registry {
             version,
             wrong_version,
             compares: !imports && !options.force,
+            overridden_rules: Vec::new(),
             import: request.id.filter(|_| imports),
         })
     }

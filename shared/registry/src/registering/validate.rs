@@ -78,9 +78,13 @@ impl Registry {
     }
 
     /// Refuses a schema that breaks a rule of severity ERROR. Returns the warnings.
-    pub(super) async fn check_content_rules(&self, registration: &Registration<'_>) -> Result<Vec<String>, Abort> {
-        let Registration { state, candidate, incoming, options, .. } = registration;
-        let violations = self.violations(state, candidate).await?;
+    pub(super) async fn check_content_rules(&self, registration: &mut Registration<'_>) -> Result<Vec<String>, Abort> {
+        let Registration { state, candidate, incoming, options, overridden_rules, .. } = registration;
+        let violations = self.violations(state, candidate, options.force).await?;
+        let overridden = violations.iter().filter(|violation| violation.is_overridden);
+        overridden_rules.extend(overridden.map(|violation| violation.rule.as_str().to_owned()));
+        overridden_rules.dedup();
+
         let refusal = ContentRuleError::of(&state.subject, &violations);
         if refusal.is_some() {
             self.confirm_unchanged(state).await?;

@@ -121,6 +121,11 @@ impl LazySchema {
         self.source.bytes()
     }
 
+    /// The texts of all that it refers to.
+    pub(crate) fn referenced(&self) -> &[NamedText] {
+        &self.source.referenced
+    }
+
     /// Whether the process sees this text for the first time, and any thread may work on it.
     pub(super) fn is_short_and_new(&self) -> bool {
         self.source.hash.is_none() && self.bytes() <= LIGHT_BYTES

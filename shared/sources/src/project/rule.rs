@@ -35,7 +35,9 @@ pub(crate) struct SubjectRule {
     #[serde(default)]
     pub(super) lint: LintExemptions,
     pub(super) normalize: Option<bool>,
+    #[serde(default, deserialize_with = "super::contract::read_metadata")]
     pub(super) metadata: Option<Map<String, Value>>,
+    #[serde(default, deserialize_with = "super::contract::read_rules")]
     pub(super) rules: Option<Map<String, Value>>,
 }
 

@@ -6,7 +6,7 @@ use crate::exclusions::name_some;
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
 use crate::registered;
-use crate::review::level_in;
+use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, SchemaType};
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ impl Pull<'_> {
                             .warn(&format!("the levels of the subjects are not compared with {PROJECT_FILE}: {why}"));
                     }
                 };
-                if let Some(level) = level_in(&config)
+                if let Some(level) = CheckConfig::read(&config).level
                     && level != settings.level.unwrap_or(Level::Backward)
                 {
                     subjects_by_setting.entry(("level", level.name())).or_default().push(subject);

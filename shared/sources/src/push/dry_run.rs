@@ -1,6 +1,8 @@
 //! The verdicts before the first write. A registrar gives them with the code that registers; for other registries they are made here.
 
 use super::defaults::changed_defaults;
+use super::forcing::Trial;
+use super::step::ForcedPast;
 use super::{Action, FoundVersion, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, is_incompatible};
@@ -34,10 +36,9 @@ impl OptionalRequest {
             Ok(found) => return Ok(Some(found)),
             Err(_) if is_unknown_route(&response) => self.is_given_up.set(true),
             Err(_) if response.status() == StatusCode::PAYLOAD_TOO_LARGE => {}
-            // The client has waited for this overload to end, and the writes would meet it too.
-            Err(failure) if matches!(response.status().as_u16(), 429 | 502 | 503) => return Err(failure),
             // Some registries have no mode for a subject that has none of its own.
             Err(failure) if failure.is_not_found() => {}
+            Err(failure) if !failure.is_forbidden() => return Err(failure),
             Err(failure) => {
                 if !self.is_given_up.replace(true) {
                     push.options.reporter.warn(&format!("{what} cannot be checked before writing: {failure}"));
@@ -91,11 +92,22 @@ impl Push<'_> {
         if step.action == Action::Refused {
             return Ok(());
         }
+
         if verdict.as_ref().is_some_and(|verdict| !verdict.is_valid) {
-            let report = self.check_compatibility(step, verdict).await?;
-            step.refuse(report);
-            return Ok(());
+            let node = &self.graph.units[step.unit];
+            let can_force = self.can_force(step, verdict.as_ref()).await?;
+            step.accepted = node.settings.acceptance(None, &node.schema).filter(|_| can_force).map(str::to_owned);
+            step.forced_past = ForcedPast::ContentRule;
+            if step.accepted.is_none() {
+                let mut report = self.check_compatibility(step, verdict).await?;
+                if can_force {
+                    report.offer_acceptance(&node.settings, None, &node.schema);
+                }
+                step.refuse(report);
+                return Ok(());
+            }
         }
+
         let report = self.check_in_series(step, &self.review).await?;
         step.refuse(report);
         if step.is_forced() && verdict.is_some() {
@@ -133,12 +145,13 @@ impl Push<'_> {
             }
             verdict = self.ask(step, requests).await?;
         }
-        if verdict.as_ref().is_some_and(is_incompatible)
-            && let Some(reason) = unit
-                .settings
-                .acceptance(self.predecessor(&step.subject, &unit.settings, &unit.schema).await?.as_ref(), &unit.schema)
+
+        let can_force = self.can_force(step, verdict.as_ref()).await?;
+        if let Some(refusal) = verdict.as_ref().filter(|_| can_force)
+            && let Some(reason) = Box::pin(self.find_acceptance(step, refusal)).await?
         {
-            step.accepted = Some(reason.to_owned());
+            step.accepted = Some(reason);
+            step.forced_past = if is_incompatible(refusal) { ForcedPast::Level } else { ForcedPast::ContentRule };
             verdict = self.ask(step, requests).await?;
         }
         if let Some(Validation { is_valid: true, used_pending: Some(_), version, .. }) = verdict {
@@ -148,7 +161,7 @@ impl Push<'_> {
         self.check_mode(step, requests).await?;
         if step.action != Action::Refused {
             let mut report = self.check_compatibility(step, verdict).await?;
-            if report.verdict == SchemaResult::Incompatible {
+            if report.verdict == SchemaResult::Incompatible || (can_force && !step.is_forced()) {
                 self.name_way_out(step, &mut report).await?;
             }
             step.refuse(report);
@@ -156,7 +169,7 @@ impl Push<'_> {
         Ok(())
     }
 
-    fn validation(&self, step: &Step) -> Call<Validation> {
+    pub(super) fn validation(&self, step: &Step, trial: Trial) -> Call<Validation> {
         let unit = &self.graph.units[step.unit];
         let mut body = self.body(step);
         let mut pending = Value::from(step.config());
@@ -164,8 +177,8 @@ impl Push<'_> {
         if unit.settings.version.is_some() {
             pending["compatibility"] = Level::None.name().into();
         }
-        pending["force"] = step.is_forced().into();
-        pending["permittedWriter"] = self.options.is_dry_run.into();
+        pending["force"] = (step.is_forced() || trial == Trial::Forced).into();
+        pending["permittedWriter"] = (self.options.is_dry_run || trial == Trial::Forced).into();
         body["pending"] = pending;
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
     }
@@ -173,7 +186,7 @@ impl Push<'_> {
     /// Returns `None` unless the registry has tried what the push would do.
     async fn ask(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
         let unit = &self.graph.units[step.unit];
-        let call = self.validation(step);
+        let call = self.validation(step, Trial::AsPlanned);
         let verdict = if step.is_forced() {
             // Without the permission to force, the push must end before its first write.
             Some(self.client.typed().call(call).await?)
@@ -211,7 +224,7 @@ impl Push<'_> {
         };
         let check = SubjectCheck {
             settings,
-            dry_run: Some(self.validation(step)),
+            dry_run: Some(self.validation(step, Trial::AsPlanned)),
             ..SubjectCheck::new(self.client, &step.subject, &self.review)
         };
         if let Some(refusal) = verdict.filter(|verdict| !verdict.is_valid) {

@@ -6,6 +6,7 @@ mod by_url;
 mod copies;
 mod defaults;
 mod dry_run;
+mod forcing;
 mod given;
 pub(crate) mod graph;
 mod pending;
@@ -25,7 +26,7 @@ pub use status::{FileStatus, FoundVersion, compare_spelling, has_java_strings};
 pub use step::{Action, Step};
 
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, Review, SchemaReport, SchemaResult, level_in};
+use crate::review::{Finding, Review, SchemaReport, SchemaResult};
 use crate::search::{FileSearch, Listing};
 use crate::tree::{FileTree, real_path};
 use graph::{ImportGraph, SchemaNode};
@@ -33,6 +34,7 @@ use http::StatusCode;
 use registrar_api::SchemaReference;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Workers};
+use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::Value;
 use std::cell::RefCell;
@@ -284,9 +286,9 @@ impl<'a> Push<'a> {
         config: Result<Value, Error>,
     ) -> Result<Option<Level>, Error> {
         if let Some(wanted) = unit.settings.level {
-            return Ok((level_in(&config?) != Some(wanted)).then_some(wanted));
+            return Ok((CheckConfig::read(&config?).level != Some(wanted)).then_some(wanted));
         }
-        match config.as_ref().map(level_in) {
+        match config.as_ref().map(|config| CheckConfig::read(config).level) {
             Ok(Some(level @ (Level::None | Level::Forward | Level::ForwardTransitive))) => {
                 self.options.reporter.warn(&format!(
                     "{subject} has the level {}, which accepts changes that the project's BACKWARD refuses; name its `level` in registrar.toml",

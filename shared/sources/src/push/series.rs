@@ -7,10 +7,9 @@ mod alignment;
 
 pub(super) use alignment::SeriesAlignment;
 
-use super::warnings::effective_rules;
 use super::{Action, FileStatus, Push, Step};
 use crate::registered::{self, HistoryDepth};
-use crate::review::{History, Review, SchemaReport, SchemaResult};
+use crate::review::{ConfiguredSubject, History, Review, SchemaReport, SchemaResult};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use crate::versions::{FileVersion, has_own_text_of, report_out_of_order};
@@ -147,8 +146,9 @@ impl Push<'_> {
     /// Also marks the step if it must be forced.
     pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
-        let (level, policy) = effective_rules(self.client, &step.subject, &unit.settings).await?;
-        let level = review.level.unwrap_or(level);
+        let subject = ConfiguredSubject::read(self.client, &step.subject, &unit.settings).await?;
+        let level = review.level.unwrap_or(subject.level());
+        let policy = subject.policy();
         let alignment = self.align(step).await?;
 
         // What the registry will compare it with.

@@ -1,6 +1,7 @@
 //! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
 
 use super::by_url::resolve_names;
+use super::forcing::Trial;
 use super::given::{GivenReference, numbered};
 use super::graph::{ImportGraph, references_of};
 use super::status::{FileLookup, FileStatus, FoundVersion};
@@ -8,7 +9,9 @@ use super::step::{Action, Step};
 use super::warnings::first_references_warning;
 use super::{Push, PushOptions};
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, find_subject_hazards};
+use crate::review::{
+    Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, find_subject_hazards,
+};
 use crate::search::{FileSearch, Listing, outermost};
 use crate::settings::Settings;
 use crate::text::{Import, LinkedSchema, SchemaText};
@@ -17,6 +20,7 @@ use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validati
 use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls};
 use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
+use registrar_formats::succession::Reach;
 use registrar_model::{Reference, SchemaType, Subject};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -207,7 +211,7 @@ impl<'a> Submission<'a> {
             return Ok(Vec::new());
         }
         schema.registered = if self.body().is_some() { self.references() } else { self.given.clone() };
-        let mut warnings = self.imports.find_subject_losses(&self.subject, &schema, &settings).await?;
+        let mut warnings = self.imports.find_subject_losses(&self.subject, &schema, &settings, Reach::Verdict).await?;
         warnings.extend(find_subject_hazards(self.imports.client, &self.subject, &schema, &settings).await?);
         self.has_found_losses = true;
         Ok(warnings)
@@ -242,7 +246,7 @@ impl<'a> Submission<'a> {
             SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
         if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
             self.imports.plan().await?;
-            check.dry_run = Some(self.validation(&check));
+            check.dry_run = Some(self.validation(&check, Trial::AsPlanned));
         }
         let verdict = match &check.dry_run {
             Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await?,
@@ -266,17 +270,24 @@ impl<'a> Submission<'a> {
                 Finding { remedy: settings.how_to_accept(old.as_ref(), &schema), ..Finding::new("OLDER_VERSION", why) };
             return Ok(SchemaReport::failed(&schema.own.label, SchemaResult::Older, finding));
         }
+
+        let can_force = verdict.as_ref().is_some_and(breaks_rules)
+            && self.dry_run(&self.validation(&check, Trial::Forced)).await?.is_some_and(|forced| forced.is_valid);
         // The dry run of a known version compares nothing.
         let report = match verdict {
             Some(verdict) if known.is_none() => check.explain_dry_run(&schema, verdict).await,
             _ => check.check_compatibility(&schema, self.body_for_reading().await?).await?,
         };
+        if can_force {
+            return Ok(report.accept_refusal(&settings, old.as_ref(), &schema, review.reporter));
+        }
         Ok(report.apply_acceptance(&settings, old.as_ref(), &schema, review.reporter))
     }
 
-    fn validation(&self, check: &SubjectCheck<'_>) -> Call<Validation> {
+    fn validation(&self, check: &SubjectCheck<'_>, trial: Trial) -> Call<Validation> {
         let mut body = check.settings.complete(self.pending_body());
         body["pending"] = check.pending();
+        body["pending"]["force"] = (trial == Trial::Forced).into();
         body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
         calls::rules::validate(&self.subject, body).flag("normalize", self.is_normalized_by_push())
     }
@@ -362,7 +373,7 @@ impl<'a> Submission<'a> {
     }
 
     /// Registers the imports that are missing and then the schema, and returns the registry's response.
-    pub async fn register(&mut self, normalize: bool) -> Result<Value, Error> {
+    pub async fn register(&mut self, normalize: bool, force: bool) -> Result<Value, Error> {
         self.check_converted()?;
         let client = self.imports.client;
         let reporter = self.imports.options.reporter;
@@ -370,7 +381,7 @@ impl<'a> Submission<'a> {
         let mut plan = self.imports.plan().await?;
         self.imports.dry_run(&mut plan).await?;
         if plan.iter().any(Step::is_change) || plan.iter().any(|step| step.action == Action::Refused) {
-            self.check_before_imports(&plan).await?;
+            self.check_before_imports(&plan, force).await?;
             let written = self.imports.write(&mut plan).await;
             plan.iter().filter_map(Step::written).for_each(|line| reporter.note(&line));
             written?;
@@ -380,7 +391,7 @@ impl<'a> Submission<'a> {
             body["version"] = self.imports.next_version(&self.subject).await?.into();
         }
         let normalize = normalize || self.is_pushed(&body).await;
-        let call = calls::register(&self.subject, body).flag("normalize", normalize);
+        let call = calls::register(&self.subject, body).flag("normalize", normalize).flag("force", force);
         let response = client.typed().respond(&call).await?;
         let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
         // Each warning has its text in quotes.
@@ -397,15 +408,18 @@ impl<'a> Submission<'a> {
     }
 
     /// Keeps imports from being registered for a schema that is then refused.
-    async fn check_before_imports(&self, plan: &[Step]) -> Result<(), Error> {
+    async fn check_before_imports(&self, plan: &[Step], force: bool) -> Result<(), Error> {
         let reporter = self.imports.options.reporter;
         let style = Style::of(reporter);
         let mut lines: Vec<_> =
             plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
         if lines.is_empty() {
             self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
+            if force {
+                return Ok(());
+            }
             let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
-            check.dry_run = Some(self.validation(&check));
+            check.dry_run = Some(self.validation(&check, Trial::AsPlanned));
             let report = check.check_compatibility(&self.schema, None).await?;
             if report.findings.is_empty() {
                 return Ok(());

@@ -46,6 +46,8 @@ pub struct Step {
     /// The reason for which an incompatible version is forced.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) accepted: Option<String>,
+    #[serde(skip)]
+    pub(super) forced_past: ForcedPast,
     /// The older version whose text becomes the latest again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) restores: Option<u32>,
@@ -85,6 +87,15 @@ pub struct Step {
     advice: Suggestions,
 }
 
+/// What would refuse a version that is accepted.
+#[derive(Clone, Copy, strum::Display)]
+pub(super) enum ForcedPast {
+    #[strum(serialize = "incompatible")]
+    Level,
+    #[strum(serialize = "against a content rule")]
+    ContentRule,
+}
+
 impl Step {
     pub(super) fn new(unit: usize, subject: &str, file: &str) -> Self {
         Self {
@@ -96,6 +107,7 @@ impl Step {
             level: None,
             policy: None,
             accepted: None,
+            forced_past: ForcedPast::Level,
             restores: None,
             permitted_break: false,
             skips_earlier_majors: false,
@@ -206,7 +218,7 @@ impl Step {
         let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };
         let settings = settings.into_iter().map(|setting| format!("set the {setting}"));
         let restores = self.restores.map(|version| format!("the text of version {version} becomes the latest again"));
-        let accepted = self.accepted.as_ref().map(|reason| format!("incompatible, and accepted: {reason}"));
+        let accepted = self.accepted.as_ref().map(|reason| format!("{}, and accepted: {reason}", self.forced_past));
         // GitHub would obey the name of a subject that starts with `::`.
         let start = if style == Style::Github { "subject " } else { "" };
         let heads = settings

@@ -2,30 +2,16 @@
 
 use super::{Push, Step};
 use crate::exclusions::name_some;
-use crate::registered::{self, HistoryDepth};
 use crate::review::{
-    Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, level_in, with_exposed_fields,
+    ConfiguredSubject, Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, with_exposed_fields,
 };
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
-use registrar_client::{Error, RegistryClient};
-use registrar_model::{Level, Policy, SchemaType};
+use registrar_client::Error;
+use registrar_formats::review::Checks;
+use registrar_formats::succession::Reach;
+use registrar_model::SchemaType;
 use std::collections::BTreeSet;
-
-/// Returns the level and the policy that a subject has after a push with these settings.
-pub(super) async fn effective_rules(
-    client: &RegistryClient,
-    subject: &str,
-    settings: &Settings,
-) -> Result<(Level, Policy), Error> {
-    let mut config = registered::config(client, subject).await?;
-    if let Some(target) = registered::alias_in(&config, subject) {
-        config = registered::config(client, &target.to_string()).await?;
-    }
-    let level = settings.level.or(level_in(&config)).unwrap_or(Level::Backward);
-    let policy = settings.policy.or(config["compatibilityPolicy"].as_str().and_then(Policy::parse));
-    Ok((level, policy.unwrap_or(Policy::Strict)))
-}
 
 pub(super) fn first_references_warning(subjects: &[&str]) -> String {
     format!(
@@ -35,34 +21,34 @@ pub(super) fn first_references_warning(subjects: &[&str]) -> String {
 }
 
 impl Push<'_> {
-    /// Compares a schema with the versions that the subject's level regards.
+    /// Compares a schema with the versions of a subject.
     pub(super) async fn find_subject_losses(
         &self,
         subject: &str,
         schema: &LinkedSchema,
         settings: &Settings,
+        reach: Reach,
     ) -> Result<Vec<Finding>, Error> {
-        let (level, policy) = effective_rules(self.client, subject, settings).await?;
-        let depth = if level.is_transitive() { HistoryDepth::Live } else { HistoryDepth::Latest };
-        let earlier = registered::versions(self.client, subject, depth).await?;
-        find_losses(schema, &earlier, level, policy, &self.review)
+        let history = ConfiguredSubject::read(self.client, subject, settings).await?.history(schema, reach).await?;
+        find_losses(&history, Checks::Losses, &self.review)
     }
 
     /// Adds the losses and hazards of a new version, and refuses one that ends the encryption of a field.
     pub(super) async fn add_warnings(&self, step: &mut Step) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
+        // A key may be allowed to register although it may not read all that these checks need.
         let unchecked = |what: &str, why: &Error| {
             self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
         // A version of a series has been compared with the files before it.
         if step.latest.is_some() && unit.settings.version.is_none() {
-            match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings).await {
-                Ok(losses) => step.warnings = losses,
-                Err(why) => unchecked("lost values", &why),
+            match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
+                Err(why) if why.is_forbidden() => unchecked("lost values", &why),
+                losses => step.warnings = losses?,
             }
         }
         let hazards = match find_subject_hazards(self.client, &step.subject, &unit.schema, &unit.settings).await {
-            Err(why) if !step.had_rules => {
+            Err(why) if why.is_forbidden() && !step.had_rules => {
                 unchecked("its tags and rules", &why);
                 return Ok(());
             }

@@ -125,7 +125,7 @@ impl Finding {
     }
 
     /// Returns `None` if only the path tells where it is.
-    pub(super) fn site(&self) -> Option<&Site> {
+    pub(crate) fn site(&self) -> Option<&Site> {
         let site = self.cause().map(|cause| &cause.site).or(self.hazard.as_ref().map(|hazard| &hazard.site));
         site.filter(|site| **site != Site::default())
     }

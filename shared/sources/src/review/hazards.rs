@@ -3,6 +3,7 @@
 use super::finding::Finding;
 use super::history::History;
 use super::locate::locate;
+use super::subject_history::ConfiguredSubject;
 use crate::registered::{self, HistoryDepth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
@@ -29,13 +30,11 @@ pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error
     if old_json == new_json && old.is_some_and(|old| old.has_texts_of(new)) {
         return Ok(Vec::new());
     }
-    // Invalid rules were never pushed, and their repair must pass.
-    let old_rules = Rules::from_json(&old_json).ok();
-    let old = old.zip(old_rules.as_ref()).map(|(schema, rules)| RuledSchema { schema, rules });
-    let rules = match effective_rules(&new_json, old, &Value::Null) {
-        Ok(rules) => rules,
-        Err(error) => return Ok(vec![Finding { is_warning: true, ..Finding::new("NOT_CHECKED", error.message) }]),
-    };
+
+    let old_rules = rules_of(&old_json, "the earlier registrar.toml")?;
+    let old = old.map(|schema| RuledSchema { schema, rules: &old_rules });
+    let rules = effective_rules(&new_json, old.map(|old| old.rules), &Value::Null)?;
+
     let subjects: Vec<_> = history.subjects.iter().map(String::as_str).collect();
     let ruled = RuledSchema { schema: new, rules: &rules };
     let mut hazards = compare(&subjects, old, ruled)?;
@@ -79,8 +78,9 @@ pub async fn find_subject_hazards(
 ) -> Result<Vec<Finding>, Error> {
     let latest = read_latest(client, subject).await?;
     let old = latest.as_ref().map(|(schema, rules)| RuledSchema { schema, rules });
-    let config = registered::config(client, subject).await?;
-    let rules = effective_rules(&settings.complete(json!({})), old, &config)?;
+    let config = ConfiguredSubject::read(client, subject, settings).await?.config;
+    let rules = effective_rules(&settings.complete(json!({})), old.map(|old| old.rules), &config)?;
+
     let mut hazards = compare(&[subject], old, RuledSchema { schema: new, rules: &rules })?;
     if let Some(old) = old.filter(|old| old.rules.has_field_encryption()) {
         let versions = registered::versions(client, subject, HistoryDepth::Live).await?;
@@ -99,13 +99,17 @@ pub(super) async fn read_latest(
     let Some(latest) = registered::latest(client, subject).await? else { return Ok(None) };
     let Whole { typed, json } = client.schema(calls::version(subject, latest.version).read_as()).await?;
     let label = format!("subject:{subject}@{}", latest.version);
-    let rules = Rules::from_json(&json).map_err(|error| format!("the rules of {label} cannot be read: {error}"))?;
+    let rules = rules_of(&json, &label)?;
     Ok(Some((registered::linked(client, typed, label).await?, rules)))
 }
 
-pub(super) fn effective_rules(given: &Value, old: Option<RuledSchema<'_>>, config: &Value) -> Result<Rules, Error> {
-    let rules = Rules::from_json(given).and_then(|rules| rules.effective(old.map(|old| old.rules), config));
-    rules.map_err(|error| format!("the metadata and rules cannot be read, so they are not checked: {error}").into())
+pub(super) fn rules_of(version: &Value, label: &str) -> Result<Rules, Error> {
+    Rules::from_json(version).map_err(|error| format!("the rules of {label} cannot be read: {error}").into())
+}
+
+pub(super) fn effective_rules(given: &Value, inherited: Option<&Rules>, config: &Value) -> Result<Rules, Error> {
+    let rules = Rules::from_json(given).and_then(|rules| rules.effective(inherited, config));
+    rules.map_err(|error| format!("the metadata and rules cannot be read: {error}").into())
 }
 
 pub(super) fn compare(

@@ -13,6 +13,8 @@ use crate::search::{Entry, SchemaKey, SchemaSet};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, Reporter};
+use registrar_formats::Budget;
+use registrar_formats::review::ChangeScope;
 use registrar_model::{Level, SchemaType};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -118,6 +120,19 @@ impl History {
             earlier_settings: None,
             subjects: Vec::new(),
         }
+    }
+
+    /// Returns all its versions, with the one last from which the change is measured.
+    pub(super) fn versions(&self) -> Vec<LinkedSchema> {
+        self.older.iter().chain(&self.earlier).cloned().collect()
+    }
+
+    /// Returns whether the versions before the latest are worth reading. The imports of Protobuf are not regarded.
+    pub(super) fn can_affect_older(&self) -> bool {
+        let (Ok(new), Some(Ok(latest))) = (self.new.parsed(), self.earlier.back().map(LinkedSchema::parsed)) else {
+            return true;
+        };
+        !ChangeScope::of(&new, &latest, &mut Budget::default()).is_empty()
     }
 
     fn of_entry(entry: &Entry) -> Self {

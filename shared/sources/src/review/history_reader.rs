@@ -4,7 +4,7 @@
 //!
 //! | Case | What is read |
 //! |---|---|
-//! | `lint`, or a transitive level | every version |
+//! | a transitive level, or `lint` of a change that can affect older versions | every version |
 //! | its version in the base revision is invalid | the last valid version |
 //! | the base revision lacks it | the last version of a deleted file, which a registry still has |
 //!
@@ -120,7 +120,7 @@ impl HistoryReader<'_> {
         let mut importers = BTreeSet::new();
         for (key, history) in &comparison.histories {
             let is_declared_new = history.earlier.is_empty() && comparison.former.contains_key(key);
-            if history.is_unchanged || is_declared_new || !self.needs_more(history) {
+            if history.is_unchanged || is_declared_new || !self.needs_more(history) || self.is_base_enough(history) {
                 continue;
             }
             let old_files = history.earlier.iter().map(|old| old.own.path().to_owned());
@@ -140,6 +140,14 @@ impl HistoryReader<'_> {
             }
         }
         Ok(trails)
+    }
+
+    /// A field that returns without its encryption shows only in older versions, whatever it does to their records.
+    fn is_base_enough(&self, history: &History) -> bool {
+        self.purpose == Purpose::Lint
+            && history.settings.rules.is_none()
+            && !history.can_affect_older()
+            && has_valid_version(history)
     }
 
     fn needs_more(&self, history: &History) -> bool {

@@ -6,17 +6,16 @@
 use super::finding::Finding;
 use super::hazards::{find_file_hazards, find_subject_hazards, with_exposed_fields};
 use super::history::{Histories, History};
-use super::losses::find_losses;
+use super::losses::review_change;
 use super::moved_types::{TypeMove, find_type_moves};
 use super::report::{SchemaReport, SchemaResult};
-use super::subject::level_in;
+use super::subject_history::ConfiguredSubject;
 use super::verdict::Review;
-use crate::registered::{self, HistoryDepth};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
-use registrar_formats::review::{DATA_LOSS_RULE, Lint, LintRule, LossKind, lint_schemas};
-use registrar_model::Policy;
+use registrar_formats::review::{Checks, DATA_LOSS_RULE, Lint, LintRule, LossKind};
+use registrar_formats::succession::Reach;
 use registrar_text::shell_word;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
@@ -33,7 +32,7 @@ pub struct Linter<'a> {
     pub ignored_paths: &'a [String],
     /// Whether the files are compared with an earlier revision of their tree, which shows the records that are new.
     pub has_revision: bool,
-    /// Whether findings that the latest earlier version had too are left out.
+    /// Whether the ineffective attributes that the latest earlier version had too are left out.
     pub reports_only_new: bool,
 }
 
@@ -79,12 +78,11 @@ impl Linter<'_> {
         new: LinkedSchema,
         mut settings: Settings,
     ) -> Result<SchemaReport, Error> {
-        let earlier = registered::versions(client, subject, HistoryDepth::WithDeleted).await?;
-        let config = registered::config(client, subject).await?;
-        settings.level = settings.level.or(level_in(&config));
-        settings.policy = settings.policy.or(config["compatibilityPolicy"].as_str().and_then(Policy::parse));
+        settings.level = self.review.level.or(settings.level);
+        let configured = ConfiguredSubject::read(client, subject, &settings).await?;
+        let history = configured.history(&new, Reach::WithdrawnRecords).await?;
         let hazards = find_subject_hazards(client, subject, &new, &settings).await?;
-        self.lint(&History { settings, ..History::new(new, earlier) }, &Neighbours::default(), hazards)
+        self.lint(&history, &Neighbours::default(), hazards)
     }
 
     fn lint(
@@ -94,7 +92,7 @@ impl Linter<'_> {
         hazards: Vec<Finding>,
     ) -> Result<SchemaReport, Error> {
         let History { new, settings, .. } = history;
-        let mut earlier = Vec::from(history.earlier.clone());
+        let mut earlier = history.versions();
         // A version that is registered or committed already is not its own predecessor.
         let is_known = earlier.pop_if(|last| last.has_texts_of(new)).is_some();
         // Even in an unchanged file, a changed import may have taken a type away.
@@ -103,11 +101,14 @@ impl Linter<'_> {
         {
             return Ok(SchemaReport::invalid_with_imports(new, &error));
         }
+
         let mut findings = Vec::new();
         if !history.is_unchanged || neighbours.has_outside_change {
             findings = self.compare_with_moves(history, &earlier, neighbours)?;
         }
-        let (refusals, warnings): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
+
+        let (refusals, mut warnings): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
+        warnings.extend(findings.extract_if(.., |finding| finding.is_warning));
         // Only the rules have changed if a known text ends an encryption.
         let old = if refusals.is_empty() { earlier.last() } else { history.earlier.back() };
         let settings = &with_exposed_fields(settings, &refusals);
@@ -115,6 +116,7 @@ impl Linter<'_> {
         if !findings.is_empty() && settings.acceptance(old, new).is_some() {
             findings.clear();
         }
+
         let mut report = SchemaReport {
             source: new.own.label.clone(),
             verdict: if findings.is_empty() { SchemaResult::Clean } else { SchemaResult::Flawed },
@@ -124,6 +126,7 @@ impl Linter<'_> {
             ..SchemaReport::default()
         };
         report.advice.is_verbose = self.review.reporter.is_verbose();
+
         // A missing reservation or default is never intended, and is quicker to add than an entry.
         let not_reserved: &str = LintRule::NumberNotReserved.into();
         let may_be_intended =
@@ -156,81 +159,41 @@ impl Linter<'_> {
         Ok(findings)
     }
 
-    /// Returns the broken rules and the losses. A loss that a rule has found too becomes the explanation of that finding.
+    /// Selects the broken rules and the losses that the user has not exempted.
     fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
-        let level = self.review.level_for(history);
-        let policy = self.review.policy_for(history);
-        let mut losses = find_losses(&history.new, earlier, level, policy, self.review)?;
+        let reviewed = review_change(history, earlier, Checks::AllResolved, self.review)?;
         let mut findings = Vec::new();
-        for lint in self.find_lints(history, earlier)? {
-            let is_exempt = self.is_exempt(history, lint.rule.into(), &lint.path);
-            // Teams allow these two rules for the sake of renames, which must not hide a real reuse.
-            let is_reuse = matches!(lint.rule, LintRule::NumberReused | LintRule::NameReused);
-            let may_be_loss =
-                lint.earlier.is_some() && lint.rule != LintRule::NumberNotReserved && !(is_exempt && is_reuse);
-            let same_path = |loss: &mut Finding| may_be_loss && loss.path.as_ref() == Some(&lint.path);
-            let loss = losses.extract_if(.., same_path).reduce(|first, _| first);
-            if is_exempt {
-                continue;
+        let mut losses = Vec::new();
+        for (finding, loss) in reviewed.found {
+            match finding.lint {
+                None => losses.extend(loss),
+                // Teams allow the rules on reuse for the sake of renames, which must not hide a real reuse.
+                Some(lint) if self.is_exempt(history, lint.rule.into(), &lint.path) => {
+                    losses.extend(loss.filter(|_| lint.rule.is_reuse()));
+                }
+                Some(lint) if finding.is_new || self.reports_old(lint.rule) => {
+                    findings.push(describe_lint(lint, loss, history, earlier));
+                }
+                Some(_) => {}
             }
-            // The sentence of a loss takes the place of the message, which has the remedy.
-            let remedy = (loss.is_some() && lint.rule == LintRule::RenameWithoutAlias).then(|| ADD_ALIAS.to_owned());
-            findings.push(Finding {
-                kind: lint.rule.into(),
-                path: Some(lint.path),
-                against: lint.earlier.map(|index| earlier[index].own.label.clone()),
-                message: lint.message,
-                explanation: loss.and_then(|loss| loss.explanation),
-                remedy,
-                ..Finding::default()
-            });
         }
+
+        losses.extend(reviewed.unchecked);
         losses.retain(|loss| !self.is_exempt(history, DATA_LOSS_RULE, loss.path.as_deref().unwrap_or_default()));
-        for mut loss in losses {
-            // Without a `registrar.toml` there is no `accept`.
-            if history.settings.name.is_none() {
-                loss.remedy = loss
-                    .path
-                    .as_ref()
-                    .map(|path| format!("If this is intended, add the flag --ignore {}", shell_word(path)));
-            }
-            findings.push(Finding { kind: DATA_LOSS_RULE, is_warning: false, ..loss });
+        for loss in losses {
+            let remedy = loss.path.as_ref().and_then(|path| how_to_ignore(history, path));
+            findings.push(Finding { kind: DATA_LOSS_RULE, is_warning: false, remedy, ..loss });
         }
+
         mark_renumbering(&mut findings);
+        findings.extend(reviewed.left_over);
         Ok(findings)
     }
 
-    fn find_lints(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Lint>, Error> {
-        let parsed = earlier.iter().map(LinkedSchema::parsed).collect::<Result<Vec<_>, _>>()?;
-        let lints_of = |schema: &LinkedSchema, count: usize| {
-            let mut lints =
-                lint_schemas(&parsed[..count], &schema.parsed()?).map_err(|error| schema.invalid(&error))?;
-            lints.extend(schema.ineffective_attributes());
-            Ok::<_, Error>(lints)
-        };
-        let mut lints = lints_of(&history.new, earlier.len())?;
-        // No old message has the records of a new file, and an id or a time has no sensible default.
-        if self.has_revision && history.earlier.is_empty() {
-            lints.retain(|lint| lint.rule != LintRule::NoDefault);
-        }
-        // Single files and subjects do not show which records are new to a project.
-        if !self.has_revision && !earlier.is_empty() {
-            lints.retain(|lint| lint.earlier.is_some());
-            lints.extend(lints_of(&history.new, 0)?);
-        }
-        if self.reports_only_new
-            && !lints.is_empty()
-            && let Some(base) = earlier.last()
-        {
-            // With its history, the base lacks the findings on records that were new in it.
-            let mut known = lints_of(base, 0)?;
-            if earlier.len() > 1 {
-                known.extend(lints_of(base, earlier.len() - 1)?);
-            }
-            let known: HashSet<_> = known.iter().map(|lint| (lint.path.clone(), lint.message.clone())).collect();
-            lints.retain(|lint| !known.contains(&(lint.path.clone(), lint.message.clone())));
-        }
-        Ok(lints)
+    /// Whether a rule also reports what the change has not introduced. Only a revision shows which records are new to a
+    /// project. No old message has those, and an id or a time has no sensible default.
+    fn reports_old(&self, rule: LintRule) -> bool {
+        if rule == LintRule::NoDefault { !self.has_revision } else { !self.reports_only_new }
     }
 
     fn is_exempt(&self, history: &History, rule: &str, path: &str) -> bool {
@@ -238,6 +201,30 @@ impl Linter<'_> {
             || self.ignored_paths.iter().any(|ignored| ignored == path)
             || history.settings.exempts_finding(rule, path)
     }
+}
+
+/// A loss that the rule has found too becomes the explanation of its finding.
+fn describe_lint(lint: Lint, loss: Option<Finding>, history: &History, earlier: &[LinkedSchema]) -> Finding {
+    let remedy = match (lint.rule, &loss) {
+        // The sentence of a loss takes the place of the message, which has the remedy.
+        (LintRule::RenameWithoutAlias, Some(_)) => Some(ADD_ALIAS.to_owned()),
+        (LintRule::NumberReused, None) => how_to_ignore(history, &lint.path),
+        _ => None,
+    };
+    Finding {
+        kind: lint.rule.into(),
+        path: Some(lint.path),
+        against: lint.earlier.map(|index| earlier[index].own.label.clone()),
+        message: lint.message,
+        explanation: loss.and_then(|loss| loss.explanation),
+        remedy,
+        ..Finding::default()
+    }
+}
+
+/// Returns `None` in a project with a `registrar.toml`, which is offered an `accept` entry instead.
+fn how_to_ignore(history: &History, path: &str) -> Option<String> {
+    history.settings.name.is_none().then(|| format!("If this is intended, add the flag --ignore {}", shell_word(path)))
 }
 
 /// A field that has taken another's number breaks up to five rules. They are printed as one finding, with the fix.

@@ -1,69 +1,106 @@
-//! The losses that `formats` finds in a change, as warnings with an example.
+//! Runs the review of `formats` on a history, and gives each loss an example.
 
 use super::finding::Finding;
+use super::history::History;
 use super::locate::locate;
 use super::verdict::Review;
 use crate::text::LinkedSchema;
 use registrar_client::Error;
-use registrar_explain::Explanation;
-use registrar_formats::review::{self, Losses, Version};
+use registrar_explain::{Explanation, Version};
+use registrar_formats::review::{ChangeFinding, ChangeReview, Checks, Loss, ReviewError};
 use registrar_formats::{Budget, DEFAULT_STEPS};
-use registrar_model::{Level, Policy};
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
 
-type Analysis = fn(Version<'_>, &[Version<'_>], Level, Policy, &mut Budget) -> Losses;
+/// A command has no deadline, so it gets further back in a history than a server does.
+const STEPS: u64 = 2 * DEFAULT_STEPS;
 
-/// Returns a warning for each loss that `new` introduces, with its line. `earlier` has the oldest version first.
-pub fn find_losses(
-    new: &LinkedSchema,
-    earlier: &[LinkedSchema],
-    level: Level,
-    policy: Policy,
-    review: &Review,
-) -> Result<Vec<Finding>, Error> {
-    let mut warnings = LossSearch { level, policy, review }.run(review::losses, new, earlier)?;
-    locate(warnings.iter_mut(), new);
+/// Returns a warning for each loss that a new version introduces, with its line.
+pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) -> Result<Vec<Finding>, Error> {
+    let reviewed = review_change(history, &history.versions(), checks, review)?;
+    let losses = reviewed.found.into_iter().filter_map(|(_, loss)| loss);
+    let mut warnings: Vec<_> = losses.chain(reviewed.unchecked).chain(reviewed.left_over).collect();
+    locate(warnings.iter_mut(), &history.new);
     Ok(warnings)
 }
 
-/// The settings under which losses are looked for.
-pub(super) struct LossSearch<'a> {
-    pub(super) level: Level,
-    pub(super) policy: Policy,
-    pub(super) review: &'a Review,
+/// The result of a review. Each [`Finding`] in it is a warning.
+pub(super) struct ReviewedChange {
+    /// Each with the report of its loss.
+    pub(super) found: Vec<(ChangeFinding, Option<Finding>)>,
+    /// Says that the step from the latest version is not checked.
+    pub(super) unchecked: Option<Finding>,
+    /// Names the older versions that are not compared.
+    pub(super) left_over: Option<Finding>,
 }
 
-impl LossSearch<'_> {
-    /// Returns only the losses against the versions before the latest.
-    pub(super) fn find_drift(&self, new: &LinkedSchema, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
-        if earlier.len() < 2 { Ok(Vec::new()) } else { self.run(review::drift, new, earlier) }
+/// Compares the new schema of a history with `earlier`, whose oldest version is first.
+pub(super) fn review_change(
+    history: &History,
+    earlier: &[LinkedSchema],
+    checks: Checks,
+    review: &Review,
+) -> Result<ReviewedChange, Error> {
+    let new = history.new.version(history.new.parsed()?);
+    let level = review.level_for(history);
+    let mut change = ChangeReview::new(new.parts(), level, review.policy_for(history), checks, Budget::new(STEPS));
+    for (index, old) in earlier.iter().enumerate().rev() {
+        if change.needs_more() {
+            change.add(index, &old.parsed()?);
+        }
+    }
+    let findings = change.finish_as_written(&history.new.own.text, earlier.last().map(|old| &*old.own.text));
+
+    let mut illustrator = Illustrator { review, new: &new, earlier, parsed: HashMap::new() };
+    let mut found = Vec::new();
+    for mut finding in findings.found {
+        let warning = finding.loss.take().map(|loss| illustrator.warning(loss)).transpose()?;
+        found.push((finding, warning));
     }
 
-    fn run(&self, analysis: Analysis, new: &LinkedSchema, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
-        let parse = |schema: &LinkedSchema| Ok::<_, Error>(schema.version(schema.parsed()?));
-        let new = parse(new)?;
-        let versions = earlier.iter().map(parse).collect::<Result<Vec<_>, _>>()?;
-        let parts: Vec<_> = versions.iter().map(registrar_explain::Version::parts).collect();
-        // A long history is no reason to fail.
-        let mut budget = Budget::new(DEFAULT_STEPS * (1 + earlier.len() as u64));
-        let losses = analysis(new.parts(), &parts, self.level, self.policy, &mut budget);
-        let mut warnings = Vec::new();
-        for loss in losses.found {
-            let path = loss.path();
-            let mut explanation = Explanation { cause: loss.cause, direction: loss.direction, example: None };
-            self.review.examples.illustrate(&new, &versions[loss.earlier], std::slice::from_mut(&mut explanation));
-            warnings.push(Finding {
-                path: Some(path),
-                against: Some(earlier[loss.earlier].own.label.clone()),
-                direction: Some(loss.direction.name()),
-                is_against_older: loss.earlier + 1 < earlier.len(),
-                is_warning: true,
-                ..Finding::explained(explanation)
-            });
+    let not_checked = |message| Finding { is_warning: true, ..Finding::new("NOT_CHECKED", message) };
+    let unchecked = match findings.unchecked {
+        None => None,
+        Some(ReviewError::Invalid(error)) => return Err(history.new.invalid(&error)),
+        Some(ReviewError::Exceeded(limit)) => Some(Finding {
+            against: earlier.last().map(|old| old.own.label.clone()),
+            ..not_checked(format!("The search for lost values is incomplete, because it {limit}."))
+        }),
+    };
+    let left_over = findings.left_over.map(|(index, why)| {
+        not_checked(format!("{} and the versions before it are not compared, because {why}.", earlier[index].own.label))
+    });
+    Ok(ReviewedChange { found, unchecked, left_over })
+}
+
+/// Keeps the earlier versions that examples are made with, since each has a codec.
+struct Illustrator<'a> {
+    review: &'a Review,
+    new: &'a Version,
+    earlier: &'a [LinkedSchema],
+    parsed: HashMap<usize, Version>,
+}
+
+impl Illustrator<'_> {
+    fn warning(&mut self, loss: Loss) -> Result<Finding, Error> {
+        let path = loss.path();
+        let mut explanation = Explanation { cause: loss.cause, direction: loss.direction, example: None };
+        let old = self.earlier.get(loss.earlier);
+        if let Some(old) = old {
+            let version = match self.parsed.entry(loss.earlier) {
+                Entry::Occupied(known) => known.into_mut(),
+                Entry::Vacant(slot) => slot.insert(old.version(old.parsed()?)),
+            };
+            self.review.examples.illustrate(self.new, version, std::slice::from_mut(&mut explanation));
         }
-        if let Some(limit) = losses.exceeded {
-            let message = format!("The search for lost values is incomplete, because it {limit}.");
-            warnings.push(Finding { is_warning: true, ..Finding::new("NOT_CHECKED", message) });
-        }
-        Ok(warnings)
+
+        Ok(Finding {
+            path: Some(path),
+            against: old.map(|old| old.own.label.clone()),
+            direction: Some(loss.direction.name()),
+            is_against_older: loss.earlier < self.earlier.len().saturating_sub(1),
+            is_warning: true,
+            ..Finding::explained(explanation)
+        })
     }
 }

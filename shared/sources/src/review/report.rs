@@ -151,20 +151,32 @@ impl SchemaReport {
 
     /// Lets an incompatible schema pass if the project accepts it, and otherwise says how to accept it.
     pub(crate) fn apply_acceptance(
+        self,
+        settings: &Settings,
+        old: Option<&LinkedSchema>,
+        new: &LinkedSchema,
+        reporter: &dyn Reporter,
+    ) -> Self {
+        if self.verdict == SchemaResult::Incompatible {
+            self.accept_refusal(settings, old, new, reporter)
+        } else {
+            self
+        }
+    }
+
+    /// The same for any refusal that `force` overcomes.
+    pub(crate) fn accept_refusal(
         mut self,
         settings: &Settings,
         old: Option<&LinkedSchema>,
         new: &LinkedSchema,
         reporter: &dyn Reporter,
     ) -> Self {
-        if self.verdict != SchemaResult::Incompatible {
-            return self;
-        }
         let Some(reason) = settings.acceptance(old, new) else {
             self.offer_acceptance(settings, old, new);
             return self;
         };
-        reporter.warn(&format!("{} is incompatible, which is accepted: {reason}", self.source));
+        reporter.warn(&format!("{} is {}, which is accepted: {reason}", self.source, self.verdict));
         Self { verdict: SchemaResult::Accepted, findings: Vec::new(), advice: Suggestions::default(), ..self }
     }
 

@@ -1,17 +1,18 @@
 //! A new schema against a subject. The registry gives the verdict, since it may have rules of its own. It stops at the first
 //! incompatible version, so the explanation is made here.
 
-use super::history::History;
+use super::subject_history::ConfiguredSubject;
 use super::verdict::{CheckRules, Review};
 use super::{Finding, SchemaReport, SchemaResult};
-use crate::registered::{self, HistoryDepth, cause_first};
+use crate::registered::{self, cause_first};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use http::StatusCode;
 use registrar_api::{ErrorCode, SchemaString, Validation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
 use registrar_explain::missing::FailedLookup;
-use registrar_explain::{REGISTRY_FLAGS, Suggestions, for_caller};
+use registrar_explain::{CheckConfig, REGISTRY_FLAGS, Suggestions, for_caller};
+use registrar_formats::succession::Reach;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
@@ -28,12 +29,12 @@ pub struct SubjectCheck<'a> {
     pub(crate) dry_run: Option<Call<Validation>>,
 }
 
-pub(crate) fn level_in(config: &Value) -> Option<Level> {
-    config["compatibilityLevel"].as_str().or(config["compatibility"].as_str()).and_then(Level::parse)
+pub(crate) fn breaks_rules(verdict: &Validation) -> bool {
+    verdict.violations.iter().any(|violation| violation.level == "ERROR")
 }
 
 pub(crate) fn is_incompatible(verdict: &Validation) -> bool {
-    verdict.is_compatible == Some(false) && verdict.violations.iter().all(|one| one.level != "ERROR")
+    verdict.is_compatible == Some(false) && !breaks_rules(verdict)
 }
 
 impl<'a> SubjectCheck<'a> {
@@ -110,7 +111,7 @@ impl<'a> SubjectCheck<'a> {
         // Unlike a registration, that route does not inherit the group of the latest version.
         if registered::config(self.client, self.subject)
             .await
-            .is_ok_and(|config| config["compatibilityGroup"].is_string())
+            .is_ok_and(|config| CheckConfig::read(&config).group_property.is_some())
         {
             return self.check_locally(new).await;
         }
@@ -142,31 +143,13 @@ impl<'a> SubjectCheck<'a> {
     }
 
     async fn check_locally(&self, new: &LinkedSchema) -> Result<SchemaReport, Error> {
-        let mut config = registered::config(self.client, self.subject).await?;
-        // The configuration of an alias decides nothing.
-        let target = registered::alias_in(&config, self.subject).map(|target| target.to_string());
-        if let Some(target) = &target {
-            config = registered::config(self.client, target).await?;
-        }
-        let level = self.level().or(level_in(&config)).ok_or("the registry names no known level; give --level")?;
-        let policy =
-            self.policy().or(config["compatibilityPolicy"].as_str().and_then(Policy::parse)).unwrap_or(Policy::Strict);
-        let rules =
-            CheckRules { level, policy, subject: target.as_deref().or(Some(self.subject)), review: self.review };
-        let depth = if level.is_transitive() { HistoryDepth::Live } else { HistoryDepth::Latest };
-        let group = self.group(&config).await?;
-        let is_in_group = |version: &Value| {
-            group.as_ref().is_none_or(|(name, value)| version["metadata"]["properties"][name] == *value)
-        };
-        let earlier = registered::versions_where(self.client, self.subject, depth, is_in_group).await?;
-        let mut history = History { settings: self.settings.clone(), ..History::new(new.clone(), earlier) };
-        if self.review.reads_all_versions
-            && depth == HistoryDepth::Latest
-            && let Some(latest) = history.earlier.back()
-        {
-            let live = registered::versions_where(self.client, self.subject, HistoryDepth::Live, is_in_group).await?;
-            history.older = live.into_iter().take_while(|old| old.own.label != latest.own.label).collect();
-        }
+        let settings = Settings { level: self.level(), policy: self.policy(), ..self.settings.clone() };
+        let subject = ConfiguredSubject::read(self.client, self.subject, &settings).await?;
+        let level = subject.known_level().ok_or("the registry names no known level; give --level")?;
+        let rules = CheckRules { level, policy: subject.policy(), subject: Some(&subject.name), review: self.review };
+
+        let reach = if self.review.reads_all_versions { Reach::Records } else { Reach::Verdict };
+        let history = subject.history(new, reach).await?;
         let mut report = rules.check_compatibility(&history)?;
         if let Err(failure) = self.confirm_advice(new, &mut report).await {
             self.review.reporter.note(&format!("no advice is given, since it could not be confirmed: {failure}"));
@@ -203,21 +186,5 @@ impl<'a> SubjectCheck<'a> {
             &mut report.advice.ways_out,
         )
         .await
-    }
-
-    /// Returns the property that parts the versions into groups, with the value that the new version would have.
-    async fn group<'c>(&self, config: &'c Value) -> Result<Option<(&'c str, Value)>, Error> {
-        let Some(name) = config["compatibilityGroup"].as_str() else { return Ok(None) };
-        let own = match &self.settings.metadata {
-            Some(metadata) => metadata.clone().into(),
-            None => match self.client.typed().call(calls::version(self.subject, "latest").whole()).await {
-                Err(failure) if failure.is_not_found() => Value::Null,
-                latest => latest?.json["metadata"].take(),
-            },
-        };
-        let value = [&config["overrideMetadata"], &own, &config["defaultMetadata"]]
-            .into_iter()
-            .find_map(|one| one["properties"].get(name));
-        Ok(Some((name, value.cloned().unwrap_or_default())))
     }
 }

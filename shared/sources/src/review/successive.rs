@@ -2,25 +2,29 @@
 
 use super::finding::Finding;
 use super::hazards::{RuledSchema, compare, effective_rules, read_latest};
+use super::history::History;
 use super::losses::find_losses;
-use super::subject::level_in;
 use super::verdict::Review;
 use crate::registered;
 use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
 use registrar_client::{Error, RegistryClient, Silent};
+use registrar_explain::CheckConfig;
 use registrar_explain::hazards::Rules;
 use registrar_formats::NamedText;
-use registrar_model::{Level, Policy};
+use registrar_formats::review::Checks;
+use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
+use registrar_model::Level;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// Compares each new version of a subject with the one before it.
+/// Compares each new version of a subject with the one before it in its group.
 pub struct SuccessiveVersions<'a> {
     client: &'a RegistryClient,
     subject: &'a str,
     config: Value,
-    latest: Option<(LinkedSchema, Rules)>,
+    /// The latest registered version, followed by the new ones.
+    versions: Vec<(LinkedSchema, Rules)>,
 }
 
 impl<'a> SuccessiveVersions<'a> {
@@ -30,14 +34,14 @@ impl<'a> SuccessiveVersions<'a> {
             Some(config) => config.clone(),
             None => registered::config(client, subject).await?,
         };
-        Ok(Self { client, subject, config, latest: read_latest(client, subject).await? })
+        Ok(Self { client, subject, config, versions: Vec::from_iter(read_latest(client, subject).await?) })
     }
 
     /// Returns the warnings of a registration with this body. `referenced` has the texts of all that it refers to.
     pub fn add_request(&mut self, body: &Value, referenced: Vec<NamedText>) -> Result<Vec<Finding>, Error> {
         let request: SchemaString<'static> = serde_json::from_value(body.clone()).map_err(|error| error.to_string())?;
         let text = registered::text_of(&request, self.subject.to_owned())?;
-        let rules = effective_rules(body, self.latest(), &self.config)?;
+        let rules = effective_rules(body, self.latest().map(|latest| latest.rules), &self.config)?;
         self.add(LinkedSchema::with_registered(Rc::new(text), request.references, referenced), rules)
     }
 
@@ -48,19 +52,24 @@ impl<'a> SuccessiveVersions<'a> {
     }
 
     fn latest(&self) -> Option<RuledSchema<'_>> {
-        self.latest.as_ref().map(|(schema, rules)| RuledSchema { schema, rules })
+        self.versions.last().map(|(schema, rules)| RuledSchema { schema, rules })
     }
 
     fn add(&mut self, schema: LinkedSchema, rules: Rules) -> Result<Vec<Finding>, Error> {
+        let config = CheckConfig::read(&self.config);
+        let level = config.level.unwrap_or(Level::Backward);
+        let mut selector = VersionSelector::new(level, config.group_of(rules.metadata.as_ref()), Reach::Verdict);
+        let mut decides = |old: &Rules| selector.select(Availability::Live, old.metadata.as_ref()) == Role::Decides;
+
         let mut warnings = Vec::new();
-        if let Some((latest, _)) = &self.latest {
-            let level = level_in(&self.config).unwrap_or(Level::Backward);
-            let policy = self.config["compatibilityPolicy"].as_str().and_then(Policy::parse).unwrap_or(Policy::Strict);
-            warnings = find_losses(&schema, std::slice::from_ref(latest), level, policy, &Review::new(&Silent))?;
+        if let Some((latest, _)) = self.versions.iter().rfind(|(_, rules)| decides(rules)) {
+            let review = Review { level: Some(level), policy: Some(config.policy), ..Review::new(&Silent) };
+            warnings = find_losses(&History::new(schema.clone(), vec![latest.clone()]), Checks::Losses, &review)?;
         }
+
         let hazards = compare(&[self.subject], self.latest(), RuledSchema { schema: &schema, rules: &rules })?;
         warnings.extend(hazards.into_iter().map(Finding::hazard));
-        self.latest = Some((schema, rules));
+        self.versions.push((schema, rules));
         Ok(warnings)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::hazards::find_file_hazards;
 use super::history::History;
-use super::losses::LossSearch;
+use super::losses::find_losses;
 use super::{Finding, SchemaReport, SchemaResult};
 use crate::LinkedSchema;
 use std::path::Path;
@@ -12,7 +12,7 @@ use registrar_explain::{
     AdviceRequest, ExampleSearch, Explainer, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace, SettingSources,
     UpgradeOrder, UpgradeSafety, Version,
 };
-use registrar_formats::review::Direction;
+use registrar_formats::review::{Checks, Direction};
 use registrar_formats::{Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, compatibility_with};
 use registrar_model::{Level, Policy};
 use registrar_text::Command;
@@ -107,7 +107,8 @@ impl CheckRules<'_> {
             Err(error) => return Ok(SchemaReport::invalid_with_imports(&history.new, &error)),
         };
         if history.earlier.is_empty() {
-            return Ok(SchemaReport { source, verdict: SchemaResult::New, ..SchemaReport::default() });
+            let warnings = find_losses(history, Checks::Losses, self.review)?;
+            return Ok(SchemaReport { source, verdict: SchemaResult::New, warnings, ..SchemaReport::default() });
         }
         let new = history.new.version(new);
         let version = |old: &LinkedSchema| Ok(old.version(old.parsed()?));
@@ -253,9 +254,10 @@ impl Comparer<'_> {
 
     /// Warns of the earlier versions that the latest one reads correctly, and the new one does not.
     fn add_drift(&mut self, history: &History) -> Result<(), Error> {
-        let CheckRules { level, policy, review, .. } = self.rules;
-        let versions: Vec<_> = history.older.iter().chain(&history.earlier).cloned().collect();
-        for warning in (LossSearch { level, policy, review }).find_drift(&history.new, &versions)? {
+        if history.older.len() + history.earlier.len() < 2 {
+            return Ok(());
+        }
+        for warning in find_losses(history, Checks::Drift, self.rules.review)? {
             if let Some(explanation) = &warning.explanation {
                 self.safety.regard_loss(&explanation.cause, explanation.direction);
             }

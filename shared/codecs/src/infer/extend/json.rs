@@ -4,6 +4,7 @@ use super::{Additions, added, misfit, missing, not_compared};
 use crate::error::Result;
 use crate::infer::json::{described, note_nulls};
 use crate::infer::observed::{JsonKind, ObservedType, shown};
+use registrar_text::escape_pointer_step;
 use serde_json::{Value, json};
 
 pub(super) fn with_samples(schema: &mut Value, top: &ObservedType) -> Result<Vec<String>> {
@@ -104,7 +105,7 @@ impl<'a> SchemaExtender<'a> {
         for (name, member) in &observed.members {
             let member_path = format!("{path}/{name}");
             if let Some(pointer) = find(&|part| part["properties"].get(name).is_some()) {
-                let step = name.replace('~', "~0").replace('/', "~1");
+                let step = escape_pointer_step(name);
                 self.compare(&format!("{pointer}/properties/{step}"), &member_path, member)?;
             } else if find(&|part| part["patternProperties"].is_object()).is_some() {
                 self.notes.push(not_compared(&member_path, "patternProperties may describe it"));

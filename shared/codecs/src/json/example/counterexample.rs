@@ -13,6 +13,7 @@ use crate::text::Json;
 use jsonschema::ValidationError;
 use jsonschema::error::ValidationErrorKind;
 use registrar_formats::review::{Cause, ChangedPart, Step};
+use registrar_text::unescape_pointer_step;
 use serde_json::Value;
 use std::ops::ControlFlow;
 
@@ -149,7 +150,7 @@ impl<'a> Reason<'a> {
 
     fn is_that_of(&self, error: &ValidationError<'_>) -> bool {
         let pointer = error.instance_path().to_string();
-        let path: Vec<_> = pointer.split('/').skip(1).map(|key| key.replace("~1", "/").replace("~0", "~")).collect();
+        let path: Vec<_> = pointer.split('/').skip(1).map(unescape_pointer_step).collect();
         if path.iter().zip(&self.keys).any(|(one, other)| one != other) {
             return false;
         }

@@ -5,6 +5,7 @@ use super::{Rejected, scalars};
 use crate::error::{CodecError, Result};
 use crate::example::{Budget, endless, words};
 use crate::limits::{BYTES_PER_VALUE, children, own_bytes};
+use registrar_text::escape_pointer_step;
 use serde_json::{Map, Value};
 use std::collections::HashSet;
 
@@ -45,7 +46,7 @@ struct Slot<'n> {
 
 impl Slot<'_> {
     fn inner<'n>(&self, key: &str, name: &'n str) -> Slot<'n> {
-        let pointer = format!("{}/{}", self.pointer, key.replace('~', "~0").replace('/', "~1"));
+        let pointer = format!("{}/{}", self.pointer, escape_pointer_step(key));
         Slot { pointer, name, depth: self.depth + 1, ordinal: self.ordinal }
     }
 }

@@ -14,9 +14,11 @@ mod scalars;
 mod solver;
 mod translate;
 mod unevaluated;
+mod unions;
 
 use super::causes::dotted;
 use super::model::Graph;
+use super::written::Node;
 use crate::cause::{Cause, Direction, Probe, Site, brief};
 use crate::json_text::KeyOrder;
 use crate::loss_kind::LossKind;
@@ -29,10 +31,11 @@ use std::collections::HashSet;
 
 const MAX_SEARCHES: usize = 200;
 
-/// Adds one loss for each property to `losses`.
+/// Adds one loss for each property to `losses`. The records that a `former_reader` refuses too do not count.
 pub(super) fn find(
     new: &Graph,
     old: &Graph,
+    former_reader: Option<&Graph>,
     direction: Direction,
     policy: Policy,
     budget: &mut Budget,
@@ -40,12 +43,17 @@ pub(super) fn find(
 ) -> Result<(), Exceeded> {
     let (reader, writer) = direction.arrange(new, old);
     let mut formulas = Formulas::default();
-    let writer_root = translate::translate(writer, &mut formulas, budget)?;
+    let mut problem = vec![Literal::holding(translate::translate(writer, &mut formulas, budget)?)];
+    if let Some(former_reader) = former_reader {
+        problem.push(Literal::holding(translate::translate(former_reader, &mut formulas, budget)?));
+    }
     formulas.reader_root = translate::translate(reader, &mut formulas, budget)?;
+    problem.push(Literal::failing(formulas.reader_root));
     if formulas.is_too_large() {
         losses.push(Cause::undecided(&format!("it needs more than {MAX_MEGABYTES} MB of memory")));
         return Ok(());
     }
+
     formulas.classify(budget)?;
     let describer = Describer { formulas: &formulas, reader, writer, direction };
     let mut solver = Solver::new(&formulas, policy, budget);
@@ -53,10 +61,10 @@ pub(super) fn find(
         let documents = reader.documents.iter().chain(writer.documents.iter());
         documents.map(|document| document.root().to_text(KeyOrder::Kept).len()).sum()
     });
+
     let mut names = HashSet::new();
     for _ in 0..MAX_SEARCHES {
-        let problem = vec![Literal::holding(writer_root), Literal::failing(formulas.reader_root)];
-        let Some(witness) = solver.find_value(problem)? else { return Ok(()) };
+        let Some(witness) = solver.find_value(problem.clone())? else { return Ok(()) };
         let Some(violation) = witness.violation else { break };
         solver.exclude(violation.term);
         let name = dotted(&violation.route);
@@ -83,9 +91,7 @@ struct Describer<'d, 'a> {
 }
 
 fn site_of(graph: &Graph, keyword: Keyword<'_>) -> Site {
-    let pointer = graph.documents[keyword.document].root().pointer_to(keyword.value.id());
-    let reference = (keyword.document > 0).then(|| graph.document_headers[keyword.document].name.to_string());
-    Site { reference, owner: format!("#{pointer}"), member: None }
+    Node::at(graph, keyword.document, keyword.value).site()
 }
 
 fn quote(keyword: Keyword<'_>) -> String {

@@ -1,7 +1,7 @@
 //! Whether an object fits a list of constraints.
 
 use super::formula::{Constraint, Literal, OBJECT, TermId};
-use super::solver::{Solution, Solver, Sought, Witness};
+use super::solver::{Branch, Solution, Solver, Sought, Witness};
 use crate::Exceeded;
 use crate::cause::Step;
 use registrar_model::Policy;
@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 /// The constraints of one object, by what they are about.
 #[derive(Default)]
-struct ObjectDemands<'a> {
+pub(super) struct ObjectDemands<'a> {
     /// The `Property` and `Required` literals of each name.
     by_name: BTreeMap<&'a str, Vec<Literal>>,
     present: BTreeSet<&'a str>,
@@ -29,7 +29,7 @@ struct UnnamedMember {
 }
 
 impl<'a> Solver<'_, 'a> {
-    fn object_demands(&self, atoms: &[Literal]) -> ObjectDemands<'a> {
+    pub(super) fn object_demands<'l>(&self, atoms: impl IntoIterator<Item = &'l Literal>) -> ObjectDemands<'a> {
         let mut demands = ObjectDemands::default();
         for &atom in atoms {
             let constraint = self.formulas.constraint(atom);
@@ -49,7 +49,20 @@ impl<'a> Solver<'_, 'a> {
         demands
     }
 
-    pub(super) fn find_object(&mut self, given: &[Literal], atoms: &[Literal]) -> Solution {
+    /// Whether a case says only that one property is invalid, which what is known of that member refutes. Looking at
+    /// the whole object for each changed property would take quadratic time.
+    pub(super) fn is_ruled_out_by_member(
+        &mut self,
+        demands: &ObjectDemands<'a>,
+        case: &[Literal],
+    ) -> Result<bool, Exceeded> {
+        let &[literal @ Literal { holds: false, .. }] = case else { return Ok(false) };
+        let &Constraint::Property(name) = self.formulas.constraint(literal) else { return Ok(false) };
+        let invalid = vec![Literal::failing(self.formulas.operand(literal, 0))];
+        Ok(demands.by_name.contains_key(name) && self.find_member(demands, name, invalid)?.is_none())
+    }
+
+    pub(super) fn find_object(&mut self, branch: &Branch<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let demands = self.object_demands(atoms);
         let sizes = self.sizes(OBJECT, atoms);
@@ -59,8 +72,8 @@ impl<'a> Solver<'_, 'a> {
         let mut witness = Witness::default();
         for &name in &demands.present {
             let terms = || demands.by_name[name].iter().map(|atom| atom.term);
-            let is_only_of_reader = terms().all(|term| formulas.is_of_reader(term));
-            if self.policy == Policy::Lenient && is_only_of_reader && !self.is_declared_by_writer(given, name)? {
+            let is_of_writer = demands.by_name[name].iter().any(|atom| atom.holds && !formulas.is_of_reader(atom.term));
+            if self.policy == Policy::Lenient && !is_of_writer && !self.is_declared_by_writer(branch, name)? {
                 return Ok(None);
             }
             let Some(member) = self.find_member(&demands, name, Vec::new())? else { return Ok(None) };
@@ -81,11 +94,12 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(witness))
     }
 
-    /// The policy LENIENT assumes that producers write only the properties that their schema declares, in any of its branches.
-    fn is_declared_by_writer(&mut self, given: &[Literal], name: &'a str) -> Result<bool, Exceeded> {
+    /// The policy LENIENT assumes that producers write only the properties that their schema declares. In a tagged
+    /// union, only the branch of the record counts, and in another union any branch does.
+    fn is_declared_by_writer(&mut self, branch: &Branch<'a>, name: &'a str) -> Result<bool, Exceeded> {
         let formulas = self.formulas;
         let mut waiting: Vec<_> =
-            given.iter().map(|literal| literal.term).filter(|&term| !formulas.is_of_reader(term)).collect();
+            branch.given.iter().map(|literal| literal.term).filter(|&term| !formulas.is_of_reader(term)).collect();
         let mut seen = HashSet::new();
         while let Some(id) = waiting.pop() {
             self.budget.spend(1)?;
@@ -93,8 +107,9 @@ impl<'a> Solver<'_, 'a> {
             match term.constraint {
                 Constraint::Property(declared) | Constraint::Required(declared) if declared == name => return Ok(true),
                 Constraint::Members if self.selects(term.operands[0], name)? => return Ok(true),
-                _ if term.constraint.is_connective() && seen.insert(id) => waiting.extend(&term.operands),
-                _ => {}
+                _ if !term.constraint.is_connective() || !seen.insert(id) => {}
+                Constraint::Any | Constraint::AtMostOne => waiting.extend(self.operands_of_kind(branch, id)?),
+                _ => waiting.extend(&term.operands),
             }
         }
         Ok(false)

@@ -8,6 +8,7 @@
 //! "No value" is a proof. Where the solver cannot tell, it returns a [`Witness`] that is not certain.
 
 use super::formula::{ANY_TYPE, ARRAY, Constraint, Formulas, Literal, NULL, OBJECT, STRING, TermId, Types};
+use super::unions::UnionIndex;
 use crate::cause::Step;
 use crate::{Budget, Exceeded};
 use registrar_java_regex::Pattern;
@@ -105,6 +106,8 @@ pub(super) struct Solver<'s, 'a> {
     pub(super) budget: &'s mut Budget,
     pub(super) policy: Policy,
     pub(super) patterns: HashMap<&'a str, Option<Pattern>>,
+    /// By the first and last operand of a union, and their number.
+    pub(super) unions: HashMap<[Option<usize>; 3], Rc<UnionIndex<'s, 'a>>>,
     reported: HashSet<Literal>,
     solved: HashMap<Vec<Literal>, Witness>,
     /// The problems without a solution and those in progress, each with whether another one has relied on that.
@@ -120,6 +123,7 @@ impl<'s, 'a> Solver<'s, 'a> {
             budget,
             policy,
             patterns: HashMap::new(),
+            unions: HashMap::new(),
             reported: HashSet::new(),
             solved: HashMap::new(),
             unsolvable: HashMap::new(),
@@ -204,7 +208,11 @@ impl<'s, 'a> Solver<'s, 'a> {
     fn split(&mut self, branch: &Branch<'a>, disjunction: Literal, cases: Cases) -> Result<Outcome, Exceeded> {
         let mut used = HashSet::from([disjunction]);
         let mut has_tried_without = false;
+        let object = self.object_demands(branch.literals.iter());
         for case in cases {
+            if self.is_ruled_out_by_member(&object, &case)? {
+                continue;
+            }
             let proof = match self.explore(branch.clone(), case)? {
                 Outcome::Closed(proof) => proof,
                 open @ Outcome::Open(_) => return Ok(open),
@@ -244,6 +252,7 @@ impl<'s, 'a> Solver<'s, 'a> {
             branch.truth_by_class.insert(self.formulas.classes[literal.term], literal.holds);
             let operands = self.formulas.terms[literal.term].operands.iter();
             match (self.formulas.constraint(literal), literal.holds) {
+                (Constraint::Any, false) if self.is_wide(literal.term) => branch.disjunctions.push(literal),
                 (Constraint::All, true) | (Constraint::Any, false) | (Constraint::Reference, _) => {
                     waiting.extend(operands.map(|&term| Literal { term, ..literal }));
                 }
@@ -279,19 +288,29 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(best.map(|(_, index, cases)| (branch.disjunctions.remove(index), cases)))
     }
 
-    /// Returns `None` for an `AtMostOne` that demands nothing yet.
+    /// Returns `None` for a disjunction that demands nothing yet.
     fn cases(&mut self, branch: &Branch<'a>, disjunction: Literal) -> Result<Option<Cases>, Exceeded> {
-        let operands = &self.formulas.terms[disjunction.term].operands;
+        let term = &self.formulas.terms[disjunction.term];
+        let is_union = term.constraint != Constraint::All;
+        let possible = if is_union { self.possible_operands(branch, disjunction.term)? } else { None };
+        let operands = possible.as_ref().unwrap_or(&term.operands);
         self.budget.spend(1 + operands.len())?;
-        let mut cases: Cases = match (self.formulas.constraint(disjunction), disjunction.holds) {
+
+        let mut cases: Cases = match (&term.constraint, disjunction.holds) {
             (Constraint::AtMostOne, true) => {
                 let chosen = operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true));
                 let Some(chosen) = chosen else { return Ok(None) };
                 vec![operands.iter().filter(|term| *term != chosen).copied().map(Literal::failing).collect()]
             }
-            (Constraint::AtMostOne, false) => self.overlaps(branch, operands)?,
+            (Constraint::AtMostOne, false) => self.overlaps(branch, disjunction.term)?,
+            (Constraint::Any, false) if operands.len() > 1 && self.may_learn_tag(branch) => return Ok(None),
+            // A value whose tag no operand has violates them all. One of them is enough to explain that.
+            (Constraint::Any, false) if operands.is_empty() => vec![vec![Literal::failing(term.operands[0])]],
+            (Constraint::Any, false) => vec![operands.iter().copied().map(Literal::failing).collect()],
+            (Constraint::Any, true) => self.choices(branch, operands)?,
             (_, holds) => operands.iter().map(|&term| vec![Literal { term, holds }]).collect(),
         };
+
         cases.retain(|case| case.iter().all(|&literal| self.truth(branch, literal) != Some(false)));
         let satisfied =
             cases.iter().position(|case| case.iter().all(|&literal| self.truth(branch, literal) == Some(true)));
@@ -301,25 +320,53 @@ impl<'s, 'a> Solver<'s, 'a> {
         }))
     }
 
+    /// Returns the unions of a branch that hold or fail, and that are not split yet.
+    fn open_unions(&self, branch: &Branch<'a>, holds: bool) -> Vec<TermId> {
+        let is_wanted =
+            |literal: &&Literal| literal.holds == holds && *self.formulas.constraint(**literal) == Constraint::Any;
+        branch.disjunctions.iter().filter(is_wanted).map(|literal| literal.term).collect()
+    }
+
+    /// Whether a choice is still to come that may tell which operands of a failing union matter.
+    fn may_learn_tag(&self, branch: &Branch<'a>) -> bool {
+        self.open_unions(branch, true).into_iter().any(|union| self.is_wide(union) || self.formulas.is_changed(union))
+    }
+
+    /// Returns a case for each operand of a union that holds, unless a union that fails has an equal operand.
+    fn choices(&mut self, branch: &Branch<'a>, operands: &[TermId]) -> Result<Cases, Exceeded> {
+        let mut operands = operands.to_vec();
+        for failing in self.open_unions(branch, false) {
+            self.budget.spend(operands.len())?;
+            let index = self.union_index(failing)?;
+            operands.retain(|&operand| !index.classes.contains(&self.formulas.classes[operand]));
+        }
+        Ok(operands.into_iter().map(|operand| vec![Literal::holding(operand)]).collect())
+    }
+
     /// Returns the pairs of branches of a `oneOf` that may both hold. Those that another `oneOf` keeps apart cannot.
-    fn overlaps(&mut self, branch: &Branch<'a>, operands: &[TermId]) -> Result<Cases, Exceeded> {
+    fn overlaps(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Cases, Exceeded> {
         let formulas = self.formulas;
-        let exclusive =
-            branch.literals.iter().find(|other| other.holds && *formulas.constraint(**other) == Constraint::AtMostOne);
-        let exclusive = exclusive.into_iter().flat_map(|other| &formulas.terms[other.term].operands);
-        let mut apart: HashSet<_> = exclusive.map(|&term| formulas.classes[term]).collect();
-        let possible = operands
-            .iter()
-            .copied()
-            .map(Literal::holding)
-            .filter(|&literal| self.truth(branch, literal) != Some(false));
-        let (mut partners, others): (Vec<_>, Vec<_>) =
-            possible.partition(|literal| apart.remove(&formulas.classes[literal.term]));
+        let is_exclusive = |other: &&Literal| other.holds && *formulas.constraint(**other) == Constraint::AtMostOne;
+        let exclusive = branch.literals.iter().rfind(is_exclusive);
+        let exclusive = exclusive.map(|other| self.union_index(other.term)).transpose()?;
+
         let mut cases = Vec::new();
-        for literal in others {
-            self.budget.spend(STEPS_PER_BRANCH * partners.len())?;
-            cases.extend(partners.iter().map(|&partner| vec![partner, literal]));
-            partners.push(literal);
+        for group in self.overlapping_groups(branch, union)? {
+            self.budget.spend(group.len())?;
+            let mut seen = HashSet::new();
+            let is_kept_apart = |literal: &Literal| {
+                let class = formulas.classes[literal.term];
+                exclusive.as_ref().is_some_and(|other| other.classes.contains(&class)) && seen.insert(class)
+            };
+            let possible =
+                group.into_iter().map(Literal::holding).filter(|&literal| self.truth(branch, literal) != Some(false));
+            let (mut partners, others): (Vec<_>, Vec<_>) = possible.partition(is_kept_apart);
+
+            for literal in others {
+                self.budget.spend(STEPS_PER_BRANCH * partners.len())?;
+                cases.extend(partners.iter().map(|&partner| vec![partner, literal]));
+                partners.push(literal);
+            }
         }
         Ok(cases)
     }
@@ -342,7 +389,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         }
         let mut witness = self.find_scalar(&branch.sought, types, &atoms)?;
         if witness.is_none() && types & OBJECT != 0 {
-            witness = self.find_object(&branch.given, &atoms)?;
+            witness = self.find_object(branch, &atoms)?;
         }
         if witness.is_none() && types & ARRAY != 0 {
             witness = self.find_array(&atoms)?;

@@ -179,9 +179,7 @@ impl<'a> Translator<'_, 'a> {
         if name == "$recursiveRef" {
             return Some((document, self.graph.documents[document].root()));
         }
-        let target = self.graph.reference_targets.get(&SchemaSource { document, value: value.id() })?;
-        let source = self.graph.node(*target).source?;
-        Some((source.document, self.graph.documents[source.document].value(source.value)))
+        self.graph.target_of(document, value)
     }
 
     fn draft(&self) -> Draft {

@@ -27,6 +27,9 @@ impl TypePair<'_, '_> {
                 (Some(&moved), read) if moved != number => {
                     let (after, before) = direction.arrange(moved, number);
                     losses.push(self.number_change(written, after, before, read));
+                    if let (Some(read), Direction::Backward) = (read, direction) {
+                        losses.push(self.number_reuse(read, written, number, "renumbered constant"));
+                    }
                 }
                 _ if !settled.insert(number) => {}
                 (_, Some(read)) => {

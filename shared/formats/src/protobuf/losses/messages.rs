@@ -77,6 +77,9 @@ impl<'a> TypePair<'_, 'a> {
             if let Some(&moved) = new_numbers.get(&before.name).filter(|moved| **moved != number) {
                 let read_as = read.get(&direction.arrange(moved, number).1).map(|field| &*field.name);
                 losses.push(self.number_change(&before.name, moved, number, read_as));
+                if let Some(after) = new_fields.get(&number) {
+                    losses.push(self.number_reuse(&after.name, &before.name, number, "renumbered field"));
+                }
                 continue;
             }
             let Some(&after) = new_fields.get(&number) else {
@@ -84,13 +87,7 @@ impl<'a> TypePair<'_, 'a> {
                 continue;
             };
             if after.name != before.name {
-                let (to, from) = direction.arrange(&after.name, &before.name);
-                losses.push(self.loss(LossKind::NumberReused, &after.name, &[from], |name| {
-                    format!(
-                        "{name} has the number {number} of the removed field {}, so values of {from} are read as {to}.",
-                        before.name
-                    )
-                }));
+                losses.push(self.number_reuse(&after.name, &before.name, number, "removed field"));
             }
             let Some(resolved) = self.search.new.field_type(&new_scope, &after.type_name) else { continue };
             let after = TypedField { field: after, resolved };
@@ -258,8 +255,9 @@ impl<'a> FieldPair<'_, 'a> {
         budget.spend_copying(losses.iter().map(|loss| loss.sentence.len()).sum())?;
         // The first constant usually means "not set" in both, so a later one is the better example.
         let by_kind = losses.iter().filter_map(|loss| Some((loss.loss_kind()?, loss)));
-        let worst =
-            by_kind.filter(|(kind, _)| *kind != LossKind::NumberNotReserved).max_by_key(|(kind, _)| !kind.is_hint());
+        let worst = by_kind
+            .filter(|(kind, _)| !matches!(kind, LossKind::NumberNotReserved | LossKind::NumberReused))
+            .max_by_key(|(kind, _)| !kind.is_hint());
         Ok(worst.map(|(kind, example)| {
             let mut loss = self.type_change(kind, "its constants differ");
             loss.sentence = format!("{} {}", loss.sentence, example.sentence);

@@ -3,7 +3,10 @@
 
 mod enums;
 mod messages;
+mod shared_numbers;
 mod types;
+
+pub(super) use shared_numbers::find_shared_numbers;
 
 use super::built_in;
 use super::features;
@@ -142,6 +145,8 @@ pub(super) struct LossSearch<'a> {
     pub(super) new: LinkedFile<'a>,
     pub(super) old: LinkedFile<'a>,
     pub(super) direction: Direction,
+    /// Whether both versions have the very same imports.
+    pub(super) shares_imports: bool,
 }
 
 impl<'a> LossSearch<'a> {
@@ -153,6 +158,10 @@ impl<'a> LossSearch<'a> {
         budget: &mut Budget,
         losses: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
+        if self.direction == Direction::Backward {
+            losses.extend(find_shared_numbers(self.new.file, Some(self.old.file)));
+        }
+
         let names = self.new.exported_names().into_iter().chain(self.old.exported_names());
         let mut waiting: VecDeque<_> =
             names.filter_map(|name| self.name_pair(&self.new.find(&name)?, &self.old.find(&name)?)).collect();
@@ -196,7 +205,7 @@ impl<'a> LossSearch<'a> {
     /// Returns `None` if the two are known to be the same.
     fn name_pair(&self, new: &NamedType<'a>, old: &NamedType<'a>) -> Option<Arc<PairName>> {
         let keys = [self.new.key(new), self.old.key(old)];
-        let is_unchanged = keys[0] == keys[1] && keys[0].0.is_some();
+        let is_unchanged = keys[0] == keys[1] && (keys[0].0.is_some() || self.shares_imports);
         if is_unchanged || (self.new.is_built_in(new) && self.old.is_built_in(old)) {
             return None;
         }
@@ -239,6 +248,14 @@ impl TypePair<'_, '_> {
         let effect = read_as.map_or_else(|| "lost".to_owned(), |other| format!("read as {other}"));
         self.loss(LossKind::NumberChanged, member, &[member], |name| {
             format!("The number of {name} changes from {old} to {new}, so its values are {effect}.")
+        })
+    }
+
+    /// `former` describes the member `old`, whose number the member `new` has.
+    fn number_reuse(self, new: &str, old: &str, number: i32, former: &str) -> Cause {
+        let (to, from) = self.search.direction.arrange(new, old);
+        self.loss(LossKind::NumberReused, new, &[from], |name| {
+            format!("{name} has the number {number} of the {former} {old}, so values of {from} are read as {to}.")
         })
     }
 

@@ -49,6 +49,6 @@ pub(crate) fn show_validation(
     shown
 }
 
-fn show_violation(Violation { rule, severity, path, message }: Violation) -> api::Violation {
+fn show_violation(Violation { rule, severity, path, message, .. }: Violation) -> api::Violation {
     api::Violation { rule: rule.as_str().to_owned(), level: severity.name().to_owned(), path, message }
 }

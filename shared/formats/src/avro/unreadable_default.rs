@@ -1,0 +1,92 @@
+//! Defaults that a parser accepts, and that Java fails on or misreads when a record lacks the field.
+
+use super::defaults::{fits_primitive, members};
+use super::logical;
+use super::model::{Graph, NodeId, SchemaKind};
+use super::outline::prop;
+use super::primitive::Primitive;
+use crate::cause::brief;
+use crate::json_text::{JsonKind, Value};
+use crate::{Budget, Exceeded};
+
+const FAILS: &str = "so Java fails on every record without the field";
+
+/// Returns a clause on the first part of a default that is no value of its type.
+pub(super) fn find_fault(
+    graph: &Graph,
+    id: NodeId,
+    default: Value<'_>,
+    budget: &mut Budget,
+) -> Result<Option<String>, Exceeded> {
+    let mut waiting = vec![(id, default)];
+    while let Some((id, value)) = waiting.pop() {
+        let kind = graph.kind(id);
+        budget.spend(match kind {
+            SchemaKind::Union(branches) => branches.len(),
+            SchemaKind::Record(record) => record.fields.len(),
+            SchemaKind::Enum(definition) => definition.symbols.len() / 16,
+            _ => 1,
+        })?;
+
+        match kind {
+            SchemaKind::Array(item) => waiting.extend(value.items().map(|part| (*item, part))),
+            SchemaKind::Map(entry) => waiting.extend(value.members().map(|(_, part)| (*entry, part))),
+            SchemaKind::Record(record) => waiting.extend(members(record, value).into_iter().flatten()),
+            SchemaKind::Union(branches) => {
+                let first = branches.iter().find(|&&branch| has_json_type(graph.kind(branch), value));
+                waiting.extend(first.map(|&branch| (branch, value)));
+            }
+            _ => {
+                if let Some(text) = value.as_str()
+                    && let Some(fault) = fault_of_text(graph, id, text)
+                {
+                    return Ok(Some(format!("{:?} {fault}", brief(text))));
+                }
+            }
+        }
+    }
+    Ok(None)
+}
+
+fn has_json_type(kind: &SchemaKind, value: Value<'_>) -> bool {
+    match kind {
+        SchemaKind::Primitive(primitive) => fits_primitive(*primitive, value),
+        SchemaKind::Enum(_) | SchemaKind::Fixed(_) => value.kind() == JsonKind::String,
+        SchemaKind::Array(_) => value.kind() == JsonKind::Array,
+        _ => value.kind() == JsonKind::Object,
+    }
+}
+
+fn fault_of_text(graph: &Graph, id: NodeId, text: &str) -> Option<String> {
+    let logical_type = logical::valid(graph, id).and(prop(&graph.node(id).props, "logicalType"));
+    match (graph.kind(id), logical_type.and_then(Value::as_str)) {
+        (SchemaKind::Enum(definition), _) if definition.symbols.iter().all(|symbol| symbol != text) => {
+            Some(format!("is no symbol of {}, {FAILS}", definition.named.name.full()))
+        }
+        (SchemaKind::Primitive(Primitive::String), Some("uuid")) if !is_uuid(text) => {
+            Some(format!("is no UUID, {FAILS}"))
+        }
+        (SchemaKind::Primitive(Primitive::Bytes), Some("decimal" | "big-decimal")) if text.is_empty() => {
+            Some(format!("is no decimal, {FAILS}"))
+        }
+        (_, Some("decimal")) if is_written_as_number(text) => {
+            Some("is read as the bytes of another number; zero is written \"\\u0000\"".to_owned())
+        }
+        _ => None,
+    }
+}
+
+/// Java also reads groups without their leading zeros.
+fn is_uuid(text: &str) -> bool {
+    let is_group = |group: &str| !group.is_empty() && group.bytes().all(|byte| byte.is_ascii_hexdigit());
+    text.len() <= 36 && text.split('-').count() == 5 && text.split('-').all(is_group)
+}
+
+/// Other digits may be meant as bytes: with a scale of 2, "2" is the right way to write 0.50.
+fn is_written_as_number(text: &str) -> bool {
+    let is_digits = |part: &str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
+    match text.trim_start_matches('-').split_once('.') {
+        Some((whole, fraction)) => is_digits(whole) && is_digits(fraction),
+        None => text == "0",
+    }
+}

@@ -1,0 +1,274 @@
+//! The one list of what a change does wrong. The commands, the content rules and the web UI only select from it.
+//!
+//! A caller shows a [`ChangeReview`] the versions that `succession` has chosen: first the newest one that decides the
+//! verdict, which is called the latest, and then the others from new to old for as long as the review needs more. No more
+//! than three parsed versions are held at a time.
+//!
+//! A change answers only for the harm that it adds to what the latest version does. If that comparison fails, nothing is
+//! known about the change. If the budget ends at an older version, the findings so far stand, and the rest is named.
+
+use super::causes::Version;
+use super::lint::missing_defaults;
+use super::lint_rule::{Lint, LintRule};
+use super::lint_search::LintSearch;
+use super::losses::{Loss, LossSearch};
+use super::review_error::ReviewError;
+use super::{ineffective_attributes, outline, resolved_outline};
+use crate::cause::Direction;
+use crate::{Budget, Exceeded, MAX_DIFFERENCES, NamedText, Policy, Schema, SchemaType, Strictness, parse};
+use registrar_model::Level;
+use std::collections::HashSet;
+use std::sync::Arc;
+
+/// What a review looks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Checks {
+    /// The losses against older versions, for a caller who explains the latest step with its verdict.
+    Drift,
+    /// All losses.
+    Losses,
+    /// The lint rules.
+    Lints,
+    /// The lint rules and all losses.
+    All,
+    /// The same, with the full names of Protobuf's types. Resolving them is not counted in steps, so servers do without.
+    AllResolved,
+}
+
+/// A broken lint rule, a loss, or both if they are about one field.
+#[derive(Clone, Debug, Default)]
+pub struct ChangeFinding {
+    /// The broken rule.
+    pub lint: Option<Lint>,
+    /// What happens to records.
+    pub loss: Option<Loss>,
+    /// Whether the change introduces it. Only the rules that need no earlier version have other findings.
+    pub is_new: bool,
+    /// Whether a field takes a reserved number, which records may still have although no version says what it meant.
+    pub takes_retired_number: bool,
+}
+
+/// The result of a review.
+#[derive(Clone, Debug, Default)]
+pub struct ChangeFindings {
+    /// Those of lint rules come first.
+    pub found: Vec<ChangeFinding>,
+    /// Why the step from the latest version is not checked.
+    pub unchecked: Option<ReviewError>,
+    /// The first older version that was not compared, and why. No version after it was either.
+    pub left_over: Option<(usize, ReviewError)>,
+}
+
+impl ChangeFindings {
+    /// Whether more steps could give another result.
+    pub fn is_out_of_steps(&self) -> bool {
+        let error = self.unchecked.as_ref().or(self.left_over.as_ref().map(|(_, error)| error));
+        matches!(error, Some(ReviewError::Exceeded(Exceeded::Steps(_))))
+    }
+}
+
+/// The references of the stored version that was shown last. Most versions have those of the next one.
+struct KnownReferences {
+    texts: Arc<[NamedText]>,
+    are_in_scope: bool,
+}
+
+/// Compares a new version with earlier ones. Findings name a version by the `id` that the caller gives it.
+pub struct ChangeReview<'a> {
+    new: Version<'a>,
+    level: Level,
+    policy: Policy,
+    checks: Checks,
+    budget: Budget,
+    lints: Option<LintSearch>,
+    /// `None` until the latest version is known.
+    losses: Option<LossSearch<'a>>,
+    references: Option<KnownReferences>,
+    /// The stored version that was parsed last, with its references.
+    parsed: Option<(Schema, Arc<[NamedText]>)>,
+    result: ChangeFindings,
+}
+
+impl<'a> ChangeReview<'a> {
+    /// Begins with the rules that need no earlier version.
+    pub fn new(new: Version<'a>, level: Level, policy: Policy, checks: Checks, mut budget: Budget) -> Self {
+        let lints = match checks {
+            Checks::Drift | Checks::Losses => Ok(None),
+            Checks::Lints | Checks::All => LintSearch::new(new.0, outline, &mut budget).map(Some),
+            Checks::AllResolved => LintSearch::new(new.0, resolved_outline, &mut budget).map(Some),
+        };
+        let result = ChangeFindings { unchecked: lints.as_ref().err().cloned(), ..ChangeFindings::default() };
+        let lints = lints.unwrap_or_default();
+        Self { new, level, policy, checks, budget, lints, losses: None, references: None, parsed: None, result }
+    }
+
+    /// Whether a further version could add a finding.
+    pub fn needs_more(&mut self) -> bool {
+        self.result.unchecked.is_none()
+            && self.result.left_over.is_none()
+            && self.losses.as_mut().is_none_or(|search| search.needs_older(&mut self.budget))
+    }
+
+    /// Compares the next version, unless it is not needed or has another language.
+    pub fn add(&mut self, id: usize, old: &Schema) {
+        if old.schema_type() == self.new.0.schema_type() && self.needs_more() {
+            self.attempt(id, |review| review.compare(id, old));
+        }
+    }
+
+    /// As [`Self::add`], for a version of the same language that is parsed only if the change can affect it. Give the
+    /// same `references` to successive versions that have equal ones.
+    pub fn add_stored(&mut self, id: usize, text: &str, references: &Arc<[NamedText]>) {
+        if !self.needs_more() {
+            return;
+        }
+        self.attempt(id, |review| {
+            if review.may_affect(text, references)? {
+                let old = review.parse(text, references)?;
+                review.compare(id, &old)?;
+            }
+            Ok(())
+        });
+    }
+
+    fn attempt(&mut self, id: usize, comparison: impl FnOnce(&mut Self) -> Result<(), ReviewError>) {
+        let is_latest = self.losses.is_none();
+        match comparison(self) {
+            Ok(()) => {}
+            Err(error) if is_latest => self.result.unchecked = Some(error),
+            Err(error) => self.result.left_over = Some((id, error)),
+        }
+    }
+
+    fn may_affect(&mut self, text: &str, references: &Arc<[NamedText]>) -> Result<bool, ReviewError> {
+        let Some(search) = &mut self.losses else { return Ok(true) };
+        let changes_imports = search.changes_imports();
+        let scope = search.scope(&mut self.budget);
+
+        // Fetching and searching a text takes about half as long as parsing it.
+        self.budget.spend_reading(text.len() / 2)?;
+        if self.references.as_ref().is_none_or(|known| !Arc::ptr_eq(&known.texts, references)) {
+            self.budget.spend_reading(bytes_of(references) / 4)?;
+            // The types of a Protobuf file that both versions import are not compared.
+            let shared = if self.new.0.schema_type() == SchemaType::Protobuf { self.new.1 } else { &[] };
+            let mut others = references.iter().filter(|reference| !shared.contains(reference));
+            let are_in_scope = others.any(|reference| changes_imports || scope.includes(&reference.text));
+            self.references = Some(KnownReferences { texts: Arc::clone(references), are_in_scope });
+        }
+        Ok(self.references.as_ref().is_some_and(|known| known.are_in_scope) || scope.includes(text))
+    }
+
+    fn parse(&mut self, text: &str, references: &Arc<[NamedText]>) -> Result<Schema, ReviewError> {
+        self.budget.spend_reading(text.len())?;
+        let neighbour = self.parsed.as_ref().map_or(self.new, |(schema, references)| (schema, references));
+        let Schema::Protobuf(file) = neighbour.0 else {
+            self.budget.spend_reading(bytes_of(references))?;
+            return Ok(parse(self.new.0.schema_type(), text, references, Strictness::Existing)?);
+        };
+
+        let schema =
+            Schema::Protobuf(file.parse_sharing_imports(neighbour.1, text, references, &mut self.budget)??);
+        self.parsed = Some((schema.clone(), Arc::clone(references)));
+        Ok(schema)
+    }
+
+    fn compare(&mut self, id: usize, old: &Schema) -> Result<(), ReviewError> {
+        let Some(search) = &mut self.losses else { return self.compare_with_latest(id, old) };
+        if let (Schema::Protobuf(new), Schema::Protobuf(file)) = (self.new.0, old)
+            && new.has_imports_of(file)
+            && !search.scope(&mut self.budget).includes(file.text())
+        {
+            return Ok(());
+        }
+
+        let harms = search.compare_with_older(id, old, &mut self.budget)?;
+        if let Some(lints) = &mut self.lints {
+            lints.compare_with_older(id, old, &harms, &mut self.budget)?;
+        }
+        Ok(())
+    }
+
+    fn compare_with_latest(&mut self, id: usize, latest: &Schema) -> Result<(), ReviewError> {
+        let search = self.losses.insert(LossSearch::new(self.new, latest.clone(), self.level, self.policy));
+        if let Some(lints) = &mut self.lints {
+            lints.compare_with_latest(id, self.new.0, latest, &mut self.budget)?;
+        }
+        if !matches!(self.checks, Checks::Drift | Checks::Lints) {
+            search.compare_with_latest(id, &mut self.budget)?;
+        }
+        Ok(())
+    }
+
+    /// Returns the findings. The losses of a first version have the id [`NO_VERSION`].
+    pub fn finish(self) -> ChangeFindings {
+        let text = self.new.0.text();
+        let latest = self.losses.as_ref().map(|search| search.latest.clone());
+        self.finish_as_written(text, latest.as_ref().map(Schema::text))
+    }
+
+    /// The same with the texts of files, which may have ineffective attributes that a stored text has dropped.
+    pub fn finish_as_written(mut self, text: &str, latest_text: Option<&str>) -> ChangeFindings {
+        let mut losses = self.losses.map_or_else(|| own_losses(self.new.0), |search| search.found);
+
+        if let Some(lints) = &self.lints {
+            self.result.found = join(lints, &mut losses);
+            for lint in missing_defaults(&lints.new) {
+                let is_new = lints.newly_required.contains(&lint.path);
+                self.result.found.push(ChangeFinding { lint: Some(lint), is_new, ..ChangeFinding::default() });
+            }
+            if self.new.0.schema_type() == SchemaType::Avro {
+                self.result.found.extend(find_ineffective(text, latest_text));
+            }
+        }
+
+        let alone = |loss| ChangeFinding { loss: Some(loss), is_new: true, ..ChangeFinding::default() };
+        self.result.found.extend(losses.into_iter().map(alone));
+        self.result
+    }
+}
+
+/// The [`Loss::earlier`] of a loss that needs no earlier version to show.
+pub const NO_VERSION: usize = usize::MAX;
+
+fn bytes_of(references: &[NamedText]) -> usize {
+    references.iter().map(|reference| reference.text.len()).sum()
+}
+
+fn own_losses(schema: &Schema) -> Vec<Loss> {
+    let Schema::Protobuf(file) = schema else { return Vec::new() };
+    let loss = |cause| Loss { cause, direction: Direction::Backward, earlier: NO_VERSION };
+    file.own_losses().into_iter().map(loss).collect()
+}
+
+/// Returns a finding for each lint. The first one of a field takes that field's loss.
+fn join(lints: &LintSearch, losses: &mut Vec<Loss>) -> Vec<ChangeFinding> {
+    let harmed: HashSet<_> = losses.iter().map(Loss::path).collect();
+    let mut findings = Vec::new();
+    for lint in &lints.found {
+        let mut finding = ChangeFinding { lint: Some(lint.clone()), is_new: true, ..ChangeFinding::default() };
+        if !harmed.contains(&lint.path) {
+            finding.takes_retired_number =
+                lint.rule == LintRule::NumberReused && lints.on_reserved_number.contains(&lint.path);
+        } else if lint.rule != LintRule::NumberNotReserved {
+            finding.loss = losses.extract_if(.., |loss| loss.path() == lint.path).next();
+        }
+        findings.push(finding);
+    }
+    findings
+}
+
+fn find_ineffective(new: &str, latest: Option<&str>) -> Vec<ChangeFinding> {
+    let lints = ineffective_attributes(new, MAX_DIFFERENCES);
+    let latest = latest.filter(|_| !lints.is_empty());
+    let mut known = latest.map(|old| ineffective_attributes(old, MAX_DIFFERENCES)).unwrap_or_default();
+    let mut renamed: Vec<_> = known.extract_if(.., |old| !lints.contains(old)).collect();
+
+    let mut findings = Vec::new();
+    for lint in lints {
+        // A mistake that is gone from one path and appears at another belongs to a renamed field or record.
+        let is_known =
+            known.contains(&lint) || renamed.extract_if(.., |old| old.message == lint.message).next().is_some();
+        findings.push(ChangeFinding { lint: Some(lint), is_new: !is_known, ..ChangeFinding::default() });
+    }
+    findings
+}

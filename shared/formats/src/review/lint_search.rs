@@ -1,0 +1,227 @@
+//! Applies the lint rules to one change. An older version counts only for the fields that the change adds, renames or
+//! renumbers, so that no old mistake is reported again.
+
+use super::lint::{added_fields, by_number, is_required, reuses, step_lints};
+use super::lint_rule::{Lint, LintRule};
+use super::review_error::ReviewError;
+use super::{outline, pairing};
+use crate::cause::{Cause, Step};
+use crate::outline::{Declaration, Outline};
+use crate::{Budget, Schema, SchemaError};
+use registrar_text::unescape_pointer_step;
+use std::collections::HashSet;
+
+/// The steps for a type or field in the lint of one pair of versions.
+const LINT_STEPS: usize = 10;
+
+pub(super) type OutlineOf = fn(&Schema) -> Result<Outline, SchemaError>;
+type Paths = HashSet<String>;
+
+pub(super) struct LintSearch {
+    pub(super) new: Outline,
+    outline_of: OutlineOf,
+    latest: Option<Outline>,
+    added: Paths,
+    renamed: Paths,
+    renumbered: Paths,
+    /// The added fields whose number an older version has had.
+    met_before: Paths,
+    /// The fields that have no default, in a record in which they had one or did not exist.
+    pub(super) newly_required: Paths,
+    /// The fields that take a reserved number.
+    pub(super) on_reserved_number: Paths,
+    pub(super) found: Vec<Lint>,
+    seen: HashSet<(String, String)>,
+}
+
+impl LintSearch {
+    pub(super) fn new(new: &Schema, outline_of: OutlineOf, budget: &mut Budget) -> Result<Self, ReviewError> {
+        let new = outline_of(new)?;
+        budget.spend(weight(&new))?;
+        Ok(Self {
+            new,
+            outline_of,
+            latest: None,
+            added: Paths::new(),
+            renamed: Paths::new(),
+            renumbered: Paths::new(),
+            met_before: Paths::new(),
+            newly_required: Paths::new(),
+            on_reserved_number: Paths::new(),
+            found: Vec::new(),
+            seen: HashSet::new(),
+        })
+    }
+
+    pub(super) fn compare_with_latest(
+        &mut self,
+        id: usize,
+        new: &Schema,
+        latest: &Schema,
+        budget: &mut Budget,
+    ) -> Result<(), ReviewError> {
+        let mut old = (self.outline_of)(latest)?;
+        add_moved_types(&mut self.new, new, &old, self.outline_of)?;
+        add_moved_types(&mut old, latest, &self.new, self.outline_of)?;
+        budget.spend(weight(&old) + weight(&self.new))?;
+
+        self.note_changed_fields(&old);
+        self.note_reserved_numbers(&old);
+        self.add(id, reuses(&old, &self.new, &Paths::new()));
+        self.add(id, step_lints(&old, &self.new));
+        self.latest = Some(old);
+        Ok(())
+    }
+
+    /// `harms` is what the change does to the records of that version.
+    pub(super) fn compare_with_older(
+        &mut self,
+        id: usize,
+        older: &Schema,
+        harms: &[Cause],
+        budget: &mut Budget,
+    ) -> Result<(), ReviewError> {
+        // Without numbers, the only rule is about a name that returns and does harm.
+        if harms.is_empty() && !matches!(older, Schema::Protobuf(_)) {
+            return Ok(());
+        }
+        let mut old = outline(older)?;
+        add_moved_types(&mut old, older, &self.new, outline)?;
+        budget.spend(weight(&old) + weight(&self.new))?;
+
+        let harmed = self.follow_added_fields(&old, harms);
+        self.note_reserved_numbers(&old);
+        let mut lints = reuses(&old, &self.new, &harmed);
+        lints.retain(|lint| match lint.rule {
+            LintRule::NumberReused => self.has_new_number(&lint.path),
+            LintRule::NameReused => self.added.contains(&lint.path) || self.renamed.contains(&lint.path),
+            _ => true,
+        });
+        if lints.iter().any(|lint| lint.rule == LintRule::NumberNotReserved) {
+            let reserved = self.reserved_by_latest(&old);
+            lints.retain(|lint| lint.rule != LintRule::NumberNotReserved || reserved.contains(&lint.path));
+        }
+        self.add(id, lints);
+        Ok(())
+    }
+
+    fn has_new_number(&self, path: &str) -> bool {
+        self.added.contains(path) || self.renumbered.contains(path)
+    }
+
+    fn add(&mut self, id: usize, mut lints: Vec<Lint>) {
+        lints.retain(|lint| self.seen.insert((lint.path.clone(), lint.message.clone())));
+        self.found.extend(lints.into_iter().map(|lint| Lint { earlier: Some(id), ..lint }));
+    }
+
+    fn note_changed_fields(&mut self, latest: &Outline) {
+        self.added = added_fields(latest, &self.new);
+        for (before, owner) in pairing::types(latest, &self.new).kept {
+            let fields = pairing::fields(before, owner);
+            let paths_where = |differ: fn(&Declaration, &Declaration) -> bool| {
+                fields.kept.iter().filter(move |(old, new)| differ(old, new)).map(|(_, new)| owner.path_of(new))
+            };
+            self.renamed.extend(paths_where(|old, new| old.name != new.name));
+            self.renumbered.extend(paths_where(|old, new| old.number != new.number));
+            self.newly_required.extend(paths_where(|old, new| !is_required(old) && is_required(new)));
+
+            let required = fields.added.iter().filter(|field| is_required(field));
+            self.newly_required.extend(required.map(|field| owner.path_of(field)));
+        }
+    }
+
+    fn note_reserved_numbers(&mut self, old: &Outline) {
+        for (before, owner) in pairing::types(old, &self.new).kept {
+            for field in owner.fields.iter().filter(|field| field.number.is_some_and(|number| before.reserves(number)))
+            {
+                let path = owner.path_of(field);
+                if self.has_new_number(&path) {
+                    self.on_reserved_number.insert(path);
+                }
+            }
+        }
+    }
+
+    /// Returns the added fields that harm the records of `old`. One that comes back with its own name and number, and
+    /// reads all its old values, is cleared of the reservations that it has broken.
+    fn follow_added_fields(&mut self, old: &Outline, harms: &[Cause]) -> Paths {
+        let harmed_names: HashSet<_> = harms.iter().flat_map(names_in).collect();
+        let mut harmed = Paths::new();
+        let mut restored = Paths::new();
+        for (before, owner) in pairing::types(old, &self.new).kept {
+            let holders = by_number(before);
+            for field in &owner.fields {
+                let path = owner.path_of(field);
+                if !self.added.contains(&path) {
+                    continue;
+                }
+
+                let holders = field.number.and_then(|number| holders.get(&number));
+                let is_last_use = holders.is_some() && self.met_before.insert(path.clone());
+                let name = unescape_pointer_step(field.name.rsplit('/').next().unwrap_or_default());
+                if harmed_names.contains(&name) {
+                    harmed.insert(path);
+                } else if is_last_use && holders.into_iter().flatten().any(|holder| holder.name == field.name) {
+                    restored.insert(path);
+                }
+            }
+        }
+
+        self.added.retain(|path| !restored.contains(path));
+        self.found.retain(|lint| !lint.rule.is_reuse() || !restored.contains(&lint.path));
+        harmed
+    }
+
+    /// Returns the fields of `old` whose numbers the latest version reserves.
+    fn reserved_by_latest(&self, old: &Outline) -> Paths {
+        let mut paths = Paths::new();
+        for (before, owner) in self.latest.iter().flat_map(|latest| pairing::types(old, latest).kept) {
+            let fields = before.fields.iter().filter(|field| field.number.is_some_and(|number| owner.reserves(number)));
+            paths.extend(fields.map(|field| owner.path_of(field)));
+        }
+        paths
+    }
+}
+
+/// Returns the names of the fields that lead to a cause.
+fn names_in(cause: &Cause) -> impl Iterator<Item = &String> {
+    let members = cause.probe.route.iter().filter_map(|step| match step {
+        Step::Member(name) => Some(name),
+        _ => None,
+    });
+    members.chain(&cause.site.member)
+}
+
+/// Each field gets its path, which repeats the name of its type, and is looked up in the reservations.
+fn weight(outline: &Outline) -> usize {
+    let mut steps = 0;
+    for owner in &outline.types {
+        let reservations = owner.reserved_numbers.len() + owner.reserved_names.len();
+        let members = 1 + owner.fields.len() + reservations;
+        steps += members * (LINT_STEPS + owner.head.name.len() / 4 + reservations / 16);
+    }
+    steps
+}
+
+/// Adds to the outline of `schema` the types that it imports, and that the `other` version defines itself.
+fn add_moved_types(
+    outline: &mut Outline,
+    schema: &Schema,
+    other: &Outline,
+    outline_of: OutlineOf,
+) -> Result<(), SchemaError> {
+    let Schema::Protobuf(file) = schema else { return Ok(()) };
+    let missing: HashSet<_> =
+        pairing::types(other, outline).removed.iter().map(|missing| missing.head.name.clone()).collect();
+    if missing.is_empty() {
+        return Ok(());
+    }
+
+    let prefix = other.namespace.as_ref().map(|package| format!("{package}.")).unwrap_or_default();
+    let full_names: Vec<_> = missing.iter().map(|name| format!("{prefix}{name}")).collect();
+    for import in file.imports_defining(&full_names) {
+        let imported = outline_of(&Schema::Protobuf(import))?;
+        outline.types.extend(imported.types.into_iter().filter(|moved| missing.contains(&moved.head.name)));
+    }
+    Ok(())
+}

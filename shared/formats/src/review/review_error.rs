@@ -1,0 +1,36 @@
+//! Why two versions were not compared.
+
+use crate::{Exceeded, SchemaError};
+use std::fmt;
+
+/// Why two versions were not compared. It is printed as a clause.
+#[derive(Clone, Debug)]
+pub enum ReviewError {
+    /// The comparison would exceed a limit.
+    Exceeded(Exceeded),
+    /// One of them cannot be read.
+    Invalid(SchemaError),
+}
+
+impl fmt::Display for ReviewError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Exceeded(limit) => write!(f, "the search {limit}"),
+            Self::Invalid(error) => write!(f, "a version cannot be read: {error}"),
+        }
+    }
+}
+
+impl std::error::Error for ReviewError {}
+
+impl From<Exceeded> for ReviewError {
+    fn from(limit: Exceeded) -> Self {
+        Self::Exceeded(limit)
+    }
+}
+
+impl From<SchemaError> for ReviewError {
+    fn from(error: SchemaError) -> Self {
+        Self::Invalid(error)
+    }
+}
