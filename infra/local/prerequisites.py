@@ -19,7 +19,7 @@ CURES = {
 def check(given: argparse.Namespace) -> None:
     problems = [*missing_tools(given), *unusable_flags(given)]
     if problems:
-        raise Failure("\n".join(problems))
+        raise Failure("\n".join([*problems, "docs/operate/aws-local.md says what this script needs."]))
 
 
 def missing_tools(given: argparse.Namespace) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""A user's machine for infra/local/start.py: a clone with the real SAM CLI and cargo-lambda, and without an installed registrar.
+"""A user's machine for infra/local/start.py: a clone with the real SAM CLI and cargo-lambda, but no registrar.
 
 Two things have stand-ins. The engine is a `docker` command and sam_without_containers.py. The compiler is a `cargo` command that
 notes its arguments and delivers programs that are compiled already.

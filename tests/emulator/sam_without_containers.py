@@ -14,7 +14,7 @@ from stand_in import Function  # noqa: E402
 
 
 class Processes:
-    """Has the methods of SAM's `LambdaRuntime` that `start-api` and `invoke` call. The processes end with their process group."""
+    """Has the methods of SAM's `LambdaRuntime` that `sam local` calls. The processes end with their process group."""
 
     def __init__(self):
         self.functions, self.lock = {}, threading.Lock()
