@@ -77,6 +77,16 @@ def test_a_mounted_secret(follow, serve, mount, mode):
     follow("subjects", "--url", serve().url, env={"REGISTRAR_BASIC_AUTH_FILE": "secret"})
 
 
+@pytest.mark.parametrize("flag", ["--bundle", "--folder"])
+def test_a_mount_for_exports(run, serve, mount, flag):
+    export = ["export", "--url", serve().url, flag, "exports/monday"]
+    (mount / "exports").mkdir()
+    refused = run(*export)
+    assert f"runs as user {USER}, and {mount}/exports belongs to user 0" in refused.stderr, refused
+    subprocess.run(re.search("`(install .*?)`", refused.stderr)[1].replace("FOLDER", "exports"), shell=True, cwd=mount, check=True)
+    assert run(*export).returncode == 0
+
+
 def test_a_command_beside_its_server_says_how_to_name_it_and_its_folder(registrar, serve):
     env = {"SCHEMA_REGISTRY_LISTENERS": serve().url.replace("127.0.0.1", "0.0.0.0")}
     refused = registrar("subjects", env=env)
@@ -86,7 +96,7 @@ def test_a_command_beside_its_server_says_how_to_name_it_and_its_folder(registra
 
 
 def test_the_commands_of_the_guide_keep_the_key_and_the_ids(tmp_path):
-    """Folders stand in for the mounts of `docker run`, and the command runs in the one at the image's working directory."""
+    """Folders stand in for the mounts of `docker run`, and the command runs in that of the volume."""
     page = (ROOT / "docs/operate/container.md").read_text().replace("\\\n", "")
     create_key, _, backup, restore = re.findall(r"^docker run (.*) localhost/registrar\b(.*)", page, re.M)
     command = [os.path.abspath(binary())]

@@ -1,4 +1,4 @@
-"""`registrar infer`. The files in `data/tables` are what `psql` and `pg_dump` of PostgreSQL 15, and SQLite 3.40, printed."""
+"""`registrar infer`. The files in `data/tables` are what the tools of PostgreSQL 15 and SQLite 3.40 printed."""
 import json
 import os
 import subprocess

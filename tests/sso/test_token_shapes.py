@@ -1,4 +1,4 @@
-"""Tokens in the shapes of providers that cannot run here. A key of the test replaces each `jwksUrl`, so nothing is fetched."""
+"""Tokens in the shapes of providers that cannot run here. A key of the test replaces each `jwksUrl`."""
 import json
 import time
 

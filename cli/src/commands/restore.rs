@@ -16,7 +16,8 @@ use std::path::{Path, PathBuf};
 #[command(after_help = offline(&["registrar restore monday --data restored --old registrar-data", "registrar restore --table restored --first-id 100000"]))]
 #[expect(clippy::doc_markdown, reason = "the comments are help texts")]
 pub(crate) struct Restore {
-    /// A folder that `registrar backup` has made, or a database from SQLite's .backup or Litestream; without it, the data is restored in place
+    /// A folder that `registrar backup` has made, or a database from SQLite's .backup or Litestream; without it, the
+    /// data is restored in place
     #[arg(conflicts_with = "table")]
     backup: Option<PathBuf>,
     /// The new folder

@@ -60,7 +60,7 @@ impl RestoreCopy {
         if !Marker::Restoring.is_in(to) {
             refuse_files(to, "a restore")?;
             create_durably(
-                &std::path::absolute(to).map_err(|error| OpenError::folder_io(to, "find the folder", error))?,
+                &std::path::absolute(to).map_err(|error| OpenError::path_io(to, "find the folder", error))?,
             )?;
             private::close_if_empty(to);
             Marker::Restoring.put(to)?;
@@ -75,7 +75,7 @@ impl RestoreCopy {
     pub fn discard(folder: &Path) -> Result<(), OpenError> {
         let dir = DataDir::claim(folder)?;
         clear(&dir)?;
-        fs::remove_file(folder.join(LOCK)).map_err(|error| OpenError::folder_io(folder, "empty the folder", error))?;
+        fs::remove_file(folder.join(LOCK)).map_err(|error| OpenError::path_io(folder, "empty the folder", error))?;
         Marker::Restoring.remove(folder)
     }
 }

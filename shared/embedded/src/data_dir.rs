@@ -70,7 +70,7 @@ impl DataDir {
     /// Creates the folder if it is missing, and locks it.
     pub(crate) fn claim(dir: &Path) -> Result<Self, OpenError> {
         // Absolute, because `SQLite` takes a relative name such as `file:x` for a URI.
-        let dir = std::path::absolute(dir).map_err(|e| OpenError::folder_io(dir, "find the folder", e))?;
+        let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
         create_durably(&dir)?;
         private::close_if_empty(&dir);
         let path = dir.join(LOCK);
@@ -100,7 +100,7 @@ impl DataDir {
 
     /// An existing folder that no process writes to, of which no byte is changed.
     pub(crate) fn inspect(dir: &Path) -> Result<Self, OpenError> {
-        let dir = std::path::absolute(dir).map_err(|e| OpenError::folder_io(dir, "find the folder", e))?;
+        let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
         if !has_database(&dir)? && !is_data_folder(&dir) && !Marker::Restoring.is_in(&dir) {
             return Err(OpenError::unusable(&dir, "holds no data of registrar"));
         }
@@ -112,7 +112,7 @@ impl DataDir {
         match Self::inspect(dir) {
             // A server runs, so the files of its log are there.
             Err(error) if error.is_in_use() => {
-                let dir = std::path::absolute(dir).map_err(|e| OpenError::folder_io(dir, "find the folder", e))?;
+                let dir = std::path::absolute(dir).map_err(|e| OpenError::path_io(dir, "find the folder", e))?;
                 Ok(Self { dir, read_only: false, lock: None })
             }
             inspected => inspected,
@@ -185,7 +185,7 @@ impl DataDir {
 
     /// Makes the names of new files in the folder outlive a power failure.
     pub(crate) fn sync(&self) -> Result<(), OpenError> {
-        sync_folder(&self.dir).map_err(|e| OpenError::folder_io(&self.dir, "sync the folder", e))
+        sync_folder(&self.dir).map_err(|e| OpenError::path_io(&self.dir, "sync the folder", e))
     }
 
     /// The format of the folder. A new folder gets the current one.
@@ -222,7 +222,7 @@ impl DataDir {
 
     /// Says, in one atomic step, that the folder has the current format.
     pub(crate) fn write_format(&self) -> Result<(), OpenError> {
-        let failed = |e| OpenError::folder_io(&self.dir, "write the format file", e);
+        let failed = |e| OpenError::path_io(&self.dir, "write the format file", e);
         let fresh = self.dir.join(NEW_FORMAT);
         let mut file = private::file().create(true).truncate(true).open(&fresh).map_err(failed)?;
         writeln!(file, "{FORMAT_NAME} {FORMAT_NUMBER}").and_then(|()| file.sync_all()).map_err(failed)?;
@@ -241,7 +241,7 @@ pub(crate) fn uri_of(file: &Path, is_fixed: bool) -> Result<String, OpenError> {
 }
 
 fn has_database(dir: &Path) -> Result<bool, OpenError> {
-    let has = |name| dir.join(name).try_exists().map_err(|e| OpenError::folder_io(dir, "look into the folder", e));
+    let has = |name| dir.join(name).try_exists().map_err(|e| OpenError::path_io(dir, "look into the folder", e));
     Ok(has(DATABASE)? || has(FIRST_DATABASE)?)
 }
 
@@ -263,15 +263,15 @@ pub(crate) fn create_durably(dir: &Path) -> Result<(), OpenError> {
         Ok(found) if found.is_dir() => return Ok(()),
         Ok(_) => return Err(OpenError::not_a_folder(dir)),
         Err(e) if e.kind() == io::ErrorKind::NotFound => {}
-        Err(e) => return Err(OpenError::folder_io(dir, "use the folder", e)),
+        Err(e) => return Err(OpenError::path_io(dir, "use the folder", e)),
     }
     let missing: Vec<&Path> = dir.ancestors().take_while(|folder| !folder.exists()).collect();
-    private::create_folder(dir).map_err(|e| OpenError::folder_io(dir, "create the folder", e))?;
+    private::create_folder(dir).map_err(|e| OpenError::path_io(dir, "create the folder", e))?;
     missing
         .iter()
         .filter_map(|folder| folder.parent())
         .try_for_each(sync_folder)
-        .map_err(|e| OpenError::folder_io(dir, "sync the folder", e))
+        .map_err(|e| OpenError::path_io(dir, "sync the folder", e))
 }
 
 /// The lock is taken before the database is opened, because `SQLite` lets a second process open it and wait for the first.

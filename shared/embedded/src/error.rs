@@ -52,13 +52,13 @@ impl OpenError {
 
     /// A failure with a file of a data folder.
     pub(crate) fn io(file: &Path, doing: &'static str, cause: io::Error) -> Self {
-        let cause = explain_denial(cause, file, file.parent().unwrap_or(file));
+        let cause = explain_denial(cause, file, file.parent());
         Self::at(file, OpenErrorKind::Io { doing, cause })
     }
 
-    /// A failure with the data folder itself.
-    pub(crate) fn folder_io(dir: &Path, doing: &'static str, cause: io::Error) -> Self {
-        Self::at(dir, OpenErrorKind::Io { doing, cause: explain_denial(cause, dir, dir) })
+    /// A failure with a data folder itself, or with a file outside of any.
+    pub(crate) fn path_io(path: &Path, doing: &'static str, cause: io::Error) -> Self {
+        Self::at(path, OpenErrorKind::Io { doing, cause: explain_denial(cause, path, Some(path)) })
     }
 
     /// `why` follows the name of the place.

@@ -163,7 +163,7 @@ fn start_writer(dir: &DataDir) -> Result<Writer, OpenError> {
     private::create_database(&file).map_err(|error| OpenError::io(&file, "create the database", error))?;
     // `SQLite` syncs the folder with the first commit to a log, which makes the names of both files durable.
     let db = writer::open(&file).map_err(|error| OpenError::sqlite(Some(&file), &error))?;
-    Writer::start(db, dir.track_commits()?).map_err(|error| OpenError::folder_io(dir.path(), "start the writer", error))
+    Writer::start(db, dir.track_commits()?).map_err(|error| OpenError::path_io(dir.path(), "start the writer", error))
 }
 
 impl Table for FolderTable {

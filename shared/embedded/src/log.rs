@@ -128,8 +128,8 @@ fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<
             return Ok(damaged);
         }
         if !is_valid {
-            // After a power cut, the flag may be that of an older frame in this place. It is this frame's own if it shares a
-            // sector with current salts, or if only the salts are damaged.
+            // After a power cut, the flag may be that of an older frame in this place. It is this frame's own if it
+            // shares a sector with current salts, or if only the salts are damaged.
             let is_own_flag = if is_current {
                 !(offset + 8).is_multiple_of(SECTOR_BYTES)
             } else {

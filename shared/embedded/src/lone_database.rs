@@ -24,14 +24,14 @@ fn is_own_folder(folder: &Path) -> bool {
 
 /// Opens it after a check of all pages, since nothing else shows whether the copy has ended.
 pub(crate) fn open(file: &Path) -> Result<Connection, OpenError> {
-    let file = &file.canonicalize().map_err(|error| OpenError::io(file, "find the file", error))?;
+    let file = &file.canonicalize().map_err(|error| OpenError::path_io(file, "find the file", error))?;
     let refuse = |why| Err(OpenError::unusable(file, why));
     let failed = |error| OpenError::sqlite(Some(file), &error);
 
     if file.ends_with(DATABASE) && file.parent().is_some_and(is_own_folder) {
         return refuse("is a part of a data folder; name that folder");
     }
-    if Stamp::of_file(file).map_err(|error| OpenError::io(file, "read the file", error))?.is_none() {
+    if Stamp::of_file(file).map_err(|error| OpenError::path_io(file, "read the file", error))?.is_none() {
         return refuse("is neither a folder nor a SQLite database");
     }
     let has = |ending| std::fs::metadata(format!("{}{ending}", file.display())).is_ok_and(|found| found.len() > 0);
@@ -41,7 +41,7 @@ pub(crate) fn open(file: &Path) -> Result<Connection, OpenError> {
 
     let uri = uri_of(file, true)?;
     // `SQLite` reads the missing end of a page as zeros, which its check may not notice.
-    let bytes = file.metadata().map_err(|error| OpenError::io(file, "read the file", error))?.len();
+    let bytes = file.metadata().map_err(|error| OpenError::path_io(file, "read the file", error))?.len();
     if is_corrupt(&uri).map_err(failed)? || !bytes.is_multiple_of(page_bytes(&uri).map_err(failed)?) {
         return refuse("is damaged or cut short; copy it again, or restore another backup");
     }

@@ -39,7 +39,7 @@ pub fn read_key_file(path: &Path) -> Result<String, String> {
 /// Returns the content and the metadata of a file that has none of the `forbidden` permissions.
 fn read_unless(path: &Path, forbidden: u32) -> Result<(Vec<u8>, Metadata), String> {
     let name = path.display();
-    let unreadable = |error| format!("cannot read {name}: {}", explain_denial(error, path, path));
+    let unreadable = |error| format!("cannot read {name}: {}", explain_denial(error, path, Some(path)));
     let file = File::open(path).map_err(unreadable)?;
     let metadata = file.metadata().map_err(unreadable)?;
     let mode = mode_of(&metadata);

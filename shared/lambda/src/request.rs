@@ -42,8 +42,8 @@ const PATH: &AsciiSet = &QUERY.add(b'?');
 /// The characters to escape in a path that `sam local` has decoded. No member of its event shows which slashes were encoded.
 const DECODED_PATH: &AsciiSet = &PATH.add(b'%');
 
-/// The proxy of `infra/local/start.py` encodes each path once more, so that `sam local` restores the original. It says so
-/// with this header.
+/// The proxy of `infra/local/start.py` encodes each path once more, so that `sam local` restores the original. It says
+/// so with this header.
 const ENCODED_TWICE: &str = "x-registrar-encoded-twice";
 
 /// Why an event cannot become a request.

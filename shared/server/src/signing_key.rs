@@ -5,6 +5,7 @@ use futures_util::future::BoxFuture;
 use registrar_http::SigningKey;
 use registrar_identity::read_secret_file;
 use registrar_model::Sha256Hash;
+use registrar_text::explain_denial;
 use ring::rand::{SecureRandom, SystemRandom};
 use std::fs::{self, OpenOptions, Permissions};
 use std::io::{self, ErrorKind, Write};
@@ -89,7 +90,8 @@ fn reset_mode(file: &Path) -> Result<(), String> {
 
 fn of_file(file: &Path) -> Read {
     if !file.exists() {
-        create(file).map_err(|error| format!("cannot create {}: {error}", file.display()))?;
+        create(file)
+            .map_err(|error| format!("cannot create {}: {}", file.display(), explain_denial(error, file, None)))?;
     }
     let key = read_secret_file(file)?;
     let key = Some(key.trim_ascii()).filter(|key| key.len() >= MIN_BYTES);

@@ -35,7 +35,7 @@ pub fn expand_home(path: &Path) -> io::Result<PathBuf> {
 fn open(path: &Path, max_bytes: u64) -> io::Result<File> {
     let opened = File::open(path);
     #[cfg(unix)]
-    let opened = opened.map_err(|error| crate::explain_denial(error, path, path));
+    let opened = opened.map_err(|error| crate::explain_denial(error, path, Some(path)));
     let file = opened?;
     if file.metadata()?.len() > max_bytes { Err(too_large(max_bytes)) } else { Ok(file) }
 }

@@ -9,10 +9,12 @@ use std::path::Path;
 
 const AS_ROOT: &str = "as root (for a container, on the host and with the host's path)";
 
-/// Adds the user of the process, the owner of `path` and the cure to "Permission denied". Other errors stay as they are.
+/// Adds the user of the process, the owner of `path` and the cure to "Permission denied". Other errors stay as they
+/// are.
 ///
-/// `wanted` is what the user should own: the path itself, or its data folder.
-pub fn explain_denial(error: io::Error, path: &Path, wanted: &Path) -> io::Error {
+/// `wanted` is what the user should own: the path itself, or its data folder. It is `None` for output, whose folder
+/// may be shared with others.
+pub fn explain_denial(error: io::Error, path: &Path, wanted: Option<&Path>) -> io::Error {
     if error.kind() != ErrorKind::PermissionDenied {
         return error;
     }
@@ -22,18 +24,15 @@ pub fn explain_denial(error: io::Error, path: &Path, wanted: &Path) -> io::Error
     }
 }
 
-fn explanation(path: &Path, wanted: &Path) -> Option<String> {
+fn explanation(path: &Path, wanted: Option<&Path>) -> Option<String> {
     let user = process_user()?;
     let path = std::path::absolute(path).ok()?;
     let (obstacle, metadata) = path.ancestors().find_map(|path| Some((path, path.metadata().ok()?)))?;
     let owner = metadata.uid();
 
-    let name = shell_word(&wanted.to_string_lossy());
-    let cure = match wanted.try_exists() {
-        Ok(true) if owner == user => format!("run `chmod -R u+rwX {name}`"),
-        Ok(true) => format!("run `chown -R {user} {name}` {AS_ROOT}"),
-        Ok(false) => format!("run `install -d -o {user} {name}` {AS_ROOT}"),
-        Err(_) => format!("let user {user} enter that folder"),
+    let cure = match wanted {
+        Some(wanted) => how_to_hand_over(wanted, user, owner),
+        None => format!("write into a folder of that user, which `install -d -o {user} FOLDER` makes {AS_ROOT}"),
     };
     let alternative = if [user, 0].contains(&owner) {
         String::new()
@@ -46,6 +45,16 @@ fn explanation(path: &Path, wanted: &Path) -> Option<String> {
         obstacle.display(),
         metadata.mode() & 0o777
     ))
+}
+
+fn how_to_hand_over(path: &Path, user: u32, owner: u32) -> String {
+    let name = shell_word(&path.to_string_lossy());
+    match path.try_exists() {
+        Ok(true) if owner == user => format!("run `chmod -R u+rwX {name}`"),
+        Ok(true) => format!("run `chown -R {user} {name}` {AS_ROOT}"),
+        Ok(false) => format!("run `install -d -o {user} {name}` {AS_ROOT}"),
+        Err(_) => format!("let user {user} enter that folder"),
+    }
 }
 
 /// Says how to close a file to other users so that this process can still read it.

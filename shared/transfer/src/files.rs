@@ -1,6 +1,6 @@
 //! Whole files, with errors that name them.
 
-use registrar_text::Comments;
+use registrar_text::{Comments, explain_denial};
 use sha2::{Digest, Sha256};
 use std::fmt::Display;
 use std::fs::{self, File};
@@ -14,6 +14,11 @@ const MAX_BYTES: u64 = 16 << 30;
 /// Returns a function that puts the path in front of an error.
 pub(crate) fn at<E: Display>(path: &Path) -> impl Fn(E) -> String {
     move |error| format!("{}: {error}", path.display())
+}
+
+/// As [`at`], for a file or folder that cannot be written.
+pub(crate) fn unwritable(path: &Path) -> impl Fn(io::Error) -> String {
+    move |error| at(path)(explain_denial(error, path, None))
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, String> {
@@ -52,7 +57,7 @@ pub(crate) fn replace(path: &Path, text: &str) -> Result<(), String> {
         fs::rename(&draft, path)?;
         draft.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
     };
-    write().map_err(at(path))
+    write().map_err(unwritable(path))
 }
 
 /// Returns SHA-256 as `sha256sum` prints it.

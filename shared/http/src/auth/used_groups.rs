@@ -1,4 +1,5 @@
-//! The groups that grants and policies use. The session of somebody with many groups keeps only these, to fit in a cookie.
+//! The groups that grants and policies use. The session of somebody with many groups keeps only these, to fit in a
+//! cookie.
 //!
 //! Such a session ends when the used groups change. Otherwise a new `forbid` could miss a group that was left out.
 

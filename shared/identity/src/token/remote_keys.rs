@@ -11,7 +11,8 @@ use std::time::{Duration, SystemTime};
 
 /// Age at which keys are fetched again. A key that the issuer has removed counts this long.
 const REFRESH_AGE: Duration = Duration::from_mins(5);
-/// Least time between two fetches, so that invented `kid`s cannot flood the issuer. A new key is refused for this long at most.
+/// Least time between two fetches, so that invented `kid`s cannot flood the issuer. A new key is refused for this long
+/// at most.
 const PAUSE: Duration = Duration::from_secs(5);
 /// Least time after a failed fetch while some tokens are refused for it.
 const PAUSE_WITHOUT_KEY: Duration = Duration::from_secs(10);

@@ -2,6 +2,7 @@
 
 use registrar_http::audit::AuditSink;
 use registrar_store::EventId;
+use registrar_text::explain_denial;
 use serde_json::Value;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -26,7 +27,8 @@ fn append(path: &Path, events: &[(EventId, String)]) -> io::Result<()> {
     let mut options = File::options();
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o640);
-    let mut file = options.read(true).append(true).create(true).open(path)?;
+    let mut file =
+        options.read(true).append(true).create(true).open(path).map_err(|error| explain_denial(error, path, None))?;
     let mut tail = Vec::new();
     file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(TAIL_BYTES)))?;
     (&file).take(TAIL_BYTES).read_to_end(&mut tail)?;

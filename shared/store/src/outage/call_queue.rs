@@ -74,7 +74,8 @@ impl CallQueue {
         self.slot(Waiter::Call).await
     }
 
-    /// Waits until there is room for the calls of another request. It refuses at once if that is unlikely within `limit`.
+    /// Waits until there is room for the calls of another request. It refuses at once if that is unlikely within
+    /// `limit`.
     pub(super) async fn admit_request(&self, limit: Duration) -> Result<(), Overloaded> {
         // The margin keeps an error of the estimate from turning an early refusal into a late one.
         if lock(&self.state).expected_wait() > limit / 5 * 4 {
@@ -103,7 +104,8 @@ impl CallQueue {
 
     async fn keep_expiring_slots(&self) {
         loop {
-            // One check serves all waiters. If each kept its pace, a long queue would take the time that should shorten it.
+            // One check serves all waiters. If each kept its pace, a long queue would take the time that should shorten
+            // it.
             let rounds = u32::try_from(1 + lock(&self.state).waiting.len() / MAX_CALLS_IN_FLIGHT).unwrap_or(u32::MAX);
             self.runtime.sleep.sleep(EXPIRY_CHECK * rounds).await;
             self.free_slots(|state, now| state.holders.retain(|_, since| now.abs_diff(*since) < SLOT_MILLIS));

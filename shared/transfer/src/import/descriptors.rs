@@ -1,7 +1,7 @@
 //! Warnings about Protobuf producers that will not find their schemas after an import from Karapace.
 //!
-//! Python's serializer sends a binary descriptor, of which Karapace stores only a part. Here the same descriptor is another
-//! schema. What was dropped cannot be put back, because a producer may as well have sent the stored text.
+//! Python's serializer sends a binary descriptor, of which Karapace stores only a part. Here the same descriptor is
+//! another schema. What was dropped cannot be put back, because a producer may as well have sent the stored text.
 
 use crate::inventory::Inventory;
 use registrar_text::shell_word;

@@ -128,7 +128,7 @@ pub(super) struct JournalFile {
 impl JournalFile {
     pub(super) fn open(path: &Path, target: &str) -> Result<(Self, Journal), String> {
         // The journal itself cannot carry the lock, because each write replaces the file.
-        let lock = File::create(path.with_added_extension("lock")).map_err(at(path))?;
+        let lock = File::create(path.with_added_extension("lock")).map_err(files::unwritable(path))?;
         lock.try_lock().map_err(|error| at(path)(format!("another import uses this state file ({error})")))?;
         let mut file = Self {
             path: path.to_owned(),

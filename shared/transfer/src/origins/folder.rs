@@ -74,7 +74,7 @@ pub(crate) fn write(inventory: &Inventory, root: &Path, replaces: bool) -> Resul
     for scope in &scopes {
         folders.insert(root.join(folder_name(scope)), files_of(inventory, scope)?);
     }
-    fs::create_dir_all(root).map_err(at(root))?;
+    fs::create_dir_all(root).map_err(files::unwritable(root))?;
     let earlier = entries(root)?;
     if !replaces && !earlier.is_empty() {
         return Err(at(root)("the folder is not empty; --replace writes over an earlier export"));
@@ -82,8 +82,11 @@ pub(crate) fn write(inventory: &Inventory, root: &Path, replaces: bool) -> Resul
     refuse_links(&earlier)?;
     earlier.iter().filter(|folder| folder.join(MANIFEST).is_file()).try_for_each(|folder| clear(folder))?;
     for (folder, texts) in folders {
-        fs::create_dir_all(&folder).map_err(at(&folder))?;
-        texts.iter().try_for_each(|(name, text)| fs::write(folder.join(name), text)).map_err(at(&folder))?;
+        fs::create_dir_all(&folder).map_err(files::unwritable(&folder))?;
+        texts
+            .iter()
+            .try_for_each(|(name, text)| fs::write(folder.join(name), text))
+            .map_err(files::unwritable(&folder))?;
     }
     Ok(())
 }

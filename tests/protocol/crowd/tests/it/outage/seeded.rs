@@ -3,7 +3,8 @@
 //! With a healthy table, each response is that of a process without a cache. During an outage, each success is the last response that
 //! this process gave to that request, for a key that it has accepted and not seen revoked. No acknowledged write is lost.
 //!
-//! Dead connections are no outage, nor are slow calls, slow new connections or a slow process. Slow credentials are one.
+//! Dead connections are no outage, nor are slow calls, slow new connections or a slow process. Slow credentials are
+//! one.
 //!
 //! A key that calls only during outages stays covered, whatever happens to the grants of others. A
 //! process that wakes after an outage sends nothing old. Each failure has its cause in the log.
