@@ -123,15 +123,6 @@ def test_a_run_outside_ci_builds_with_the_settings_of_plain_cargo():
     assert "--target" not in rust.words_of("build")
 
 
-def test_the_tests_change_the_features_of_few_dependencies():
-    # A crate with other features is compiled again after `cargo run`, and so is every crate that uses it.
-    def crates(edges):
-        tree = ["cargo", "tree", "--locked", "--workspace", "--edges", edges, "--prefix", "none", "--format", "{p} {f}"]
-        return set(subprocess.check_output(tree, cwd=ROOT, text=True).replace(" (*)", "").splitlines())
-
-    assert {line.split()[0] for line in crates("normal,build") - crates("normal,build,dev")} == {"apache-avro", "registrar-api"}
-
-
 def test_the_table_names_only_what_exists():
     earlier = []
     for stage in STAGES:

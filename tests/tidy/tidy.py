@@ -247,6 +247,19 @@ def check_generators():
         problem("schemars", "is compiled into a program; `cargo tree --invert schemars` shows the way")
 
 
+def features_of(*selection: str) -> set[tuple[str, ...]]:
+    tree = run("cargo", "tree", "--locked", "--prefix", "none", "--format", "{p}|{f}", *selection)
+    return {tuple(line.removesuffix(" (*)").split("|")) for line in tree.splitlines() if line}
+
+
+def check_one_build() -> None:
+    """A crate whose features differ between `cargo run` and the tests is compiled twice, with all that depends on it."""
+    of_tests = features_of("--workspace")
+    for command, selection in {"cargo run": ["--edges", "no-dev"], "cargo test -p registrar": ["--package", "registrar"]}.items():
+        for crate, _ in sorted(features_of(*selection) - of_tests):
+            problem(crate, f"has other features in `{command}` than in tests/run; name them in tests/conformance/Cargo.toml")
+
+
 def check_dependencies_are_explained(meta):
     architecture = text_of("docs/internals/architecture.md") if (ROOT / "docs/internals/architecture.md").exists() else ""
     members = set(meta["workspace_members"])
@@ -301,6 +314,7 @@ def main():
     check_circles()
     check_closures(meta)
     check_generators()
+    check_one_build()
     check_dependencies_are_explained(meta)
     check_error_texts()
     for place, text in citations.check(ROOT, tracked(), text_of):
