@@ -135,7 +135,8 @@ def git_history():
 
 def lints():
     for extension, contents, expected in (
-        ("proto", ["int32 a = 1;", "", "int32 b = 2;"], ["number-not-reserved M.a"]),
+        ("proto", ["int32 a = 1;", "int32 b = 2;"], ["number-not-reserved M.a"]),
+        ("proto", ["int32 a = 1;", "", "int32 b = 2;"], []),
         ("proto", ["int32 a = 2;", "reserved 1 to 3;"], []),
         ("proto", ["int32 a = 1;", "int64 a = 1;"], []),
         ("proto", ["int32 a = 1;", "oneof o { int64 a = 1; }"], ["oneof-changed M.a"]),

@@ -44,6 +44,8 @@ pub struct ChangeFinding {
     pub loss: Option<Loss>,
     /// Whether the change introduces it. Only the rules that need no earlier version have other findings.
     pub is_new: bool,
+    /// Whether a field without a default is in a new record, or has only been renamed.
+    pub needs_no_default: bool,
     /// Whether a field takes a reserved number, which records may still have although no version says what it meant.
     pub takes_retired_number: bool,
 }
@@ -214,7 +216,13 @@ impl<'a> ChangeReview<'a> {
             self.result.found = join(lints, &mut losses);
             for lint in missing_defaults(&lints.new) {
                 let is_new = lints.newly_required.contains(&lint.path);
-                self.result.found.push(ChangeFinding { lint: Some(lint), is_new, ..ChangeFinding::default() });
+                let needs_no_default = !is_new && !lints.still_required.contains(&lint.path);
+                self.result.found.push(ChangeFinding {
+                    lint: Some(lint),
+                    is_new,
+                    needs_no_default,
+                    ..ChangeFinding::default()
+                });
             }
             if self.new.0.schema_type() == SchemaType::Avro {
                 self.result.found.extend(find_ineffective(text, latest_text));

@@ -28,6 +28,8 @@ pub(super) struct LintSearch {
     met_before: Paths,
     /// The fields that have no default, in a record in which they had one or did not exist.
     pub(super) newly_required: Paths,
+    /// The fields that had no default under the same name either.
+    pub(super) still_required: Paths,
     /// The fields that take a reserved number.
     pub(super) on_reserved_number: Paths,
     pub(super) found: Vec<Lint>,
@@ -47,6 +49,7 @@ impl LintSearch {
             renumbered: Paths::new(),
             met_before: Paths::new(),
             newly_required: Paths::new(),
+            still_required: Paths::new(),
             on_reserved_number: Paths::new(),
             found: Vec::new(),
             seen: HashSet::new(),
@@ -124,6 +127,7 @@ impl LintSearch {
             self.renamed.extend(paths_where(|old, new| old.name != new.name));
             self.renumbered.extend(paths_where(|old, new| old.number != new.number));
             self.newly_required.extend(paths_where(|old, new| !is_required(old) && is_required(new)));
+            self.still_required.extend(paths_where(|old, new| is_required(old) && old.name == new.name));
 
             let required = fields.added.iter().filter(|field| is_required(field));
             self.newly_required.extend(required.map(|field| owner.path_of(field)));

@@ -419,11 +419,14 @@ fn ten_times_the_branches_or_properties_take_at_most_fifteen_times_the_steps() {
     let date = json!({"type": "string", "maxLength": 10, "format": "date"});
     let changes = |count: usize| {
         let codes =
-            |first: usize| json!({"oneOf": Vec::from_iter((first..count * 4).map(|code| json!({"const": code})))});
-        let events = |first: usize, note: &dyn Fn(usize) -> Value| json!({"oneOf": Vec::from_iter((first..count).map(|kind| event(kind, note(kind))))});
+            |first: usize| json!({"oneOf": (first..count * 4).map(|code| json!({"const": code})).collect::<Value>()});
+        let events = |first: usize, note: &dyn Fn(usize) -> Value| {
+            let branches: Value = (first..count).map(|kind| event(kind, note(kind))).collect();
+            json!({"oneOf": branches})
+        };
         let table = |length| {
             let columns: Map<_, _> = (0..count * 2).map(|column| (format!("c{column}"), text(length))).collect();
-            json!({"type": "object", "required": Vec::from_iter(columns.keys()), "properties": columns})
+            json!({"type": "object", "required": columns.keys().collect::<Vec<_>>(), "properties": columns})
         };
         let before = events(1, &|_| text(10));
         [
@@ -438,4 +441,13 @@ fn ten_times_the_branches_or_properties_take_at_most_fifteen_times_the_steps() {
     let [small, large] = [50, 500].map(changes);
     assert_eq!(large.map(|(_, losses)| losses), [0, 0, 0, 1, 0]);
     assert!(small.iter().zip(&large).all(|(small, large)| large.0 <= 15 * small.0), "{small:?} {large:?}");
+}
+
+#[test]
+fn a_new_branch_for_values_that_matched_several_old_ones_is_no_loss() {
+    let event = |kind| json!({"required": ["kind"], "properties": {"kind": {"const": kind}}});
+    let mut branches: Vec<_> = (0..10).map(event).collect();
+    let old = json!({"oneOf": branches});
+    branches.push(json!({"type": "string"}));
+    assert_eq!(cost_of_json_change(&old, &json!({"oneOf": branches})).1, 0);
 }

@@ -162,6 +162,9 @@ impl Linter<'_> {
     /// Selects the broken rules and the losses that the user has not exempted.
     fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
         let reviewed = review_change(history, earlier, Checks::AllResolved, self.review)?;
+        // Only a revision shows which records are new to a project. A file that equals its only version has none.
+        let knows_new_records = self.has_revision && (history.earlier.is_empty() || !earlier.is_empty());
+
         let mut findings = Vec::new();
         let mut losses = Vec::new();
         for (finding, loss) in reviewed.found {
@@ -171,7 +174,9 @@ impl Linter<'_> {
                 Some(lint) if self.is_exempt(history, lint.rule.into(), &lint.path) => {
                     losses.extend(loss.filter(|_| lint.rule.is_reuse()));
                 }
-                Some(lint) if finding.is_new || self.reports_old(lint.rule) => {
+                // An id or a time has no sensible default.
+                Some(_) if finding.needs_no_default && knows_new_records => {}
+                Some(lint) if finding.is_new || !self.reports_only_new => {
                     findings.push(describe_lint(lint, loss, history, earlier));
                 }
                 Some(_) => {}
@@ -188,12 +193,6 @@ impl Linter<'_> {
         mark_renumbering(&mut findings);
         findings.extend(reviewed.left_over);
         Ok(findings)
-    }
-
-    /// Whether a rule also reports what the change has not introduced. Only a revision shows which records are new to a
-    /// project. No old message has those, and an id or a time has no sensible default.
-    fn reports_old(&self, rule: LintRule) -> bool {
-        if rule == LintRule::NoDefault { !self.has_revision } else { !self.reports_only_new }
     }
 
     fn is_exempt(&self, history: &History, rule: &str, path: &str) -> bool {

@@ -14,6 +14,7 @@ mod scalars;
 mod solver;
 mod translate;
 mod unevaluated;
+mod union_index;
 mod unions;
 
 use super::causes::dotted;

@@ -8,7 +8,7 @@
 //! "No value" is a proof. Where the solver cannot tell, it returns a [`Witness`] that is not certain.
 
 use super::formula::{ANY_TYPE, ARRAY, Constraint, Formulas, Literal, NULL, OBJECT, STRING, TermId, Types};
-use super::unions::UnionIndex;
+use super::union_index::UnionIndex;
 use crate::cause::Step;
 use crate::{Budget, Exceeded};
 use registrar_java_regex::Pattern;
@@ -207,7 +207,11 @@ impl<'s, 'a> Solver<'s, 'a> {
 
     fn split(&mut self, branch: &Branch<'a>, disjunction: Literal, cases: Cases) -> Result<Outcome, Exceeded> {
         let mut used = HashSet::from([disjunction]);
-        let mut has_tried_without = false;
+        // Without the tag that this split gives, a proof would have to refute each operand of a wide union that fails.
+        let gives_tag = disjunction.holds
+            && self.is_wide(disjunction.term)
+            && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union));
+        let mut may_try_without = !gives_tag;
         let object = self.object_demands(branch.literals.iter());
         for case in cases {
             if self.is_ruled_out_by_member(&object, &case)? {
@@ -218,8 +222,8 @@ impl<'s, 'a> Solver<'s, 'a> {
                 open @ Outcome::Open(_) => return Ok(open),
             };
             // Backjumping: if the proof also works without this split, unrelated disjunctions do not multiply the work.
-            if !has_tried_without && branch.disjunctions.iter().any(|other| proof.contains(other)) {
-                has_tried_without = true;
+            if may_try_without && branch.disjunctions.iter().any(|other| proof.contains(other)) {
+                may_try_without = false;
                 let mut reduced = branch.clone();
                 reduced.disjunctions.retain(|other| proof.contains(other));
                 if let closed @ Outcome::Closed(_) = self.explore(reduced, Vec::new())? {
@@ -377,6 +381,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         let atoms: Vec<_> =
             branch.literals.iter().copied().filter(|&literal| !formulas.constraint(literal).is_connective()).collect();
         let mut types: Types = if matches!(branch.sought, Sought::Value) { ANY_TYPE } else { STRING };
+        types &= self.types_left_by_wide_unions(branch)?;
         let mut is_opaque = false;
         for &atom in &atoms {
             match (formulas.constraint(atom), atom.holds) {

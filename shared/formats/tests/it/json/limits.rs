@@ -202,7 +202,14 @@ fn many_branches() {
         assert_eq!(differences(&branches(300, "minimum"), &branches(300, "minimum")), []);
         let backwards: Vec<String> = (0..2_000).rev().map(|index| format!(r#"{{"const":{index}}}"#)).collect();
         let backwards = read(&format!(r#"{{"oneOf":[{}]}}"#, backwards.join(",")));
-        let found = differences(&branches(2_000, "const"), &backwards);
+        assert_eq!(differences(&branches(2_000, "const"), &backwards), []);
+
+        // Without constants, nothing says which branches belong together.
+        let mut ranges: Vec<_> =
+            (0..2_000).map(|index| format!(r#"{{"minimum":{index},"maximum":{index}}}"#)).collect();
+        let forwards = read(&format!(r#"{{"oneOf":[{}]}}"#, ranges.join(",")));
+        ranges.reverse();
+        let found = differences(&forwards, &read(&format!(r#"{{"oneOf":[{}]}}"#, ranges.join(","))));
         assert_eq!(found.len(), 1);
         let message = found[0].message("new", "old");
         let expected =

@@ -1,0 +1,160 @@
+//! Indexes the branches of a union by their tags, so that a value is compared only with the branches that it can match.
+//!
+//! A tag is a `const` or `enum` that tells branches apart: that of the branch itself, as in a list of codes, or that of a
+//! property, such as `"kind": {"const": "refunded"}`. Once the solver has chosen the writer's branch for refunds, it needs
+//! to look at one of the reader's 500 event types. Without the index, each pair of branches would be a problem.
+
+use super::formula::{ANY_TYPE, Constraint, Formulas, OBJECT, Scalar, TermId, Types};
+use crate::{Budget, Exceeded};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+
+/// Where a value has its tag.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum TagPlace<'a> {
+    Value,
+    Property(&'a str),
+}
+
+/// What some terms demand of every value that satisfies them all.
+pub(super) struct Demands<'s, 'a> {
+    pub(super) types: Types,
+    pub(super) tags: BTreeMap<TagPlace<'a>, &'s BTreeSet<Scalar<'a>>>,
+    required: HashSet<&'a str>,
+    /// The types of the values that can violate them.
+    constrained_types: Types,
+}
+
+/// The operands of an `Any` or `AtMostOne`.
+pub(super) struct UnionIndex<'s, 'a> {
+    pub(super) classes: HashSet<usize>,
+    pub(super) place: TagPlace<'a>,
+    pub(super) by_tag: BTreeMap<&'s Scalar<'a>, Vec<TermId>>,
+    pub(super) untagged: Vec<TermId>,
+    /// The types that any tagged operand allows.
+    tagged_types: Types,
+    is_tag_required: bool,
+    /// Whether a value that is no object satisfies several operands.
+    pub(super) overlaps_outside_objects: bool,
+}
+
+/// Returns the terms that hold wherever this one does, apart from conjunctions and references themselves.
+pub(super) fn conjuncts(formulas: &Formulas<'_>, term: TermId, budget: &mut Budget) -> Result<Vec<TermId>, Exceeded> {
+    let mut waiting = vec![term];
+    let mut references = HashSet::new();
+    let mut found = Vec::new();
+    while let Some(id) = waiting.pop() {
+        budget.spend(1)?;
+        let term = &formulas.terms[id];
+        match term.constraint {
+            Constraint::Reference if !references.insert(id) => {}
+            Constraint::All | Constraint::Reference => waiting.extend(&term.operands),
+            _ => found.push(id),
+        }
+    }
+    Ok(found)
+}
+
+/// Returns the only values that a subschema allows, if it lists them.
+fn listed_values<'s, 'a>(formulas: &'s Formulas<'a>, subschema: TermId) -> Option<&'s BTreeSet<Scalar<'a>>> {
+    /// A subschema with more keywords than this describes an object.
+    const MAX_KEYWORDS: usize = 8;
+
+    let id = formulas.skip_references(subschema);
+    let term = &formulas.terms[id];
+    let keywords = if term.constraint == Constraint::All { &term.operands[..] } else { &[id] };
+    keywords.iter().take(MAX_KEYWORDS).find_map(|&keyword| match &formulas.terms[keyword].constraint {
+        Constraint::Among(values) => Some(values),
+        _ => None,
+    })
+}
+
+impl<'s, 'a> Demands<'s, 'a> {
+    pub(super) fn of(formulas: &'s Formulas<'a>, terms: impl IntoIterator<Item = TermId>) -> Self {
+        let mut demands =
+            Self { types: ANY_TYPE, tags: BTreeMap::new(), required: HashSet::new(), constrained_types: 0 };
+        for id in terms {
+            let term = &formulas.terms[id];
+            demands.constrained_types |= term.constraint.applies_to();
+            match &term.constraint {
+                Constraint::Type(types) => demands.types &= types,
+                Constraint::Required(name) => demands.required.extend([name]),
+                Constraint::Among(values) => demands.add_tag(TagPlace::Value, values),
+                Constraint::Property(name) => {
+                    if let Some(values) = listed_values(formulas, term.operands[0]) {
+                        demands.add_tag(TagPlace::Property(name), values);
+                    }
+                }
+                _ => {}
+            }
+        }
+        demands
+    }
+
+    fn add_tag(&mut self, place: TagPlace<'a>, values: &'s BTreeSet<Scalar<'a>>) {
+        if self.tags.get(&place).is_none_or(|known| values.len() < known.len()) {
+            self.tags.insert(place, values);
+        }
+    }
+
+    fn requires(&self, place: TagPlace<'a>) -> bool {
+        matches!(place, TagPlace::Property(name) if self.required.contains(name))
+    }
+}
+
+impl<'s, 'a> UnionIndex<'s, 'a> {
+    pub(super) fn build(
+        formulas: &'s Formulas<'a>,
+        operands: &[TermId],
+        budget: &mut Budget,
+    ) -> Result<Self, Exceeded> {
+        let mut branches = Vec::new();
+        let mut first_values = BTreeMap::<_, HashSet<_>>::new();
+        for &operand in operands {
+            let demands = Demands::of(formulas, conjuncts(formulas, operand, budget)?);
+            for (&place, &values) in &demands.tags {
+                first_values.entry(place).or_default().insert(values.first());
+            }
+            branches.push(demands);
+        }
+
+        // The tag is in the place where the branches differ most.
+        let best = first_values.into_iter().max_by_key(|(_, values)| values.len());
+        let only_for_objects = branches.iter().filter(|branch| branch.constrained_types & !OBJECT == 0);
+        let mut index = Self {
+            classes: operands.iter().map(|&operand| formulas.classes[operand]).collect(),
+            place: best.map_or(TagPlace::Value, |(place, _)| place),
+            by_tag: BTreeMap::new(),
+            untagged: Vec::new(),
+            tagged_types: 0,
+            is_tag_required: true,
+            overlaps_outside_objects: only_for_objects.count() > 1,
+        };
+
+        for (&operand, branch) in operands.iter().zip(&branches) {
+            let Some(&values) = branch.tags.get(&index.place) else {
+                index.untagged.push(operand);
+                continue;
+            };
+            budget.spend(values.len())?;
+            index.tagged_types |= branch.types;
+            index.is_tag_required &= branch.requires(index.place);
+            for value in values {
+                index.by_tag.entry(value).or_default().push(operand);
+            }
+        }
+        Ok(index)
+    }
+
+    /// Whether a value with these demands has a tag if it satisfies a tagged operand. Other values ignore `properties`.
+    pub(super) fn is_tag_present(&self, value: &Demands<'s, 'a>) -> bool {
+        let is_object = self.tagged_types & value.types & !OBJECT == 0;
+        self.place == TagPlace::Value || (is_object && (self.is_tag_required || value.requires(self.place)))
+    }
+
+    /// Returns the operands without those that have another tag; `None` if the value's tag is not known.
+    pub(super) fn operands_for(&self, value: &Demands<'s, 'a>) -> Option<Vec<TermId>> {
+        let tagged = value.tags.get(&self.place)?.iter().filter_map(|tag| self.by_tag.get(tag)).flatten();
+        let operands: BTreeSet<_> = tagged.chain(&self.untagged).copied().collect();
+        Some(operands.into_iter().collect())
+    }
+}
