@@ -1,11 +1,12 @@
 //! The command line.
 
+mod guesses;
 pub(crate) mod spelling;
 
 use crate::commands::{ToolCommand, serve, upgrade};
 use crate::{help, setting_flags};
 use clap::error::ErrorKind;
-use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use registrar_server::{Configuration, DataLocation, Environment, ServeOptions};
 use std::ffi::OsString;
 use std::io::Write;
@@ -61,10 +62,29 @@ fn exit(error: &clap::Error) -> ! {
     std::process::exit(error.exit_code())
 }
 
+fn match_line(words: &[OsString]) -> Result<ArgMatches, clap::Error> {
+    let mut program = help::grouped(Cli::command());
+    let error = match program.try_get_matches_from_mut(words) {
+        Err(error) if error.use_stderr() => spelling::with_suggestion(error),
+        result => return result,
+    };
+
+    let line: Option<Vec<_>> = words.iter().skip(1).map(|word| word.to_str().map(str::to_owned)).collect();
+    let line = line.unwrap_or_default();
+    for other in guesses::alternatives(&line) {
+        if let Ok(matches) = program.try_get_matches_from_mut(["registrar".to_owned()].into_iter().chain(other)) {
+            return Ok(matches);
+        }
+    }
+
+    let message = error.to_string();
+    let cause = message.lines().next().unwrap_or_default().trim_start_matches("error: ");
+    let Some(hint) = guesses::hint(&line, cause) else { return Err(error) };
+    Err(clap::Error::raw(error.kind(), format!("{cause}; {hint}\n")))
+}
+
 fn checked(arguments: impl IntoIterator<Item = OsString>, environment: &Environment) -> Result<Arguments, clap::Error> {
-    let matches = help::grouped(Cli::command())
-        .try_get_matches_from(spelling::canonical(arguments))
-        .map_err(spelling::with_suggestion)?;
+    let matches = match_line(&spelling::canonical(arguments))?;
     let flags = matches.subcommand().map(|(_, matches)| setting_flags::typed(matches)).unwrap_or_default();
     let arguments = match Cli::from_arg_matches(&matches)?.command {
         Command::Serve(command) => serve::options(&command.with_ports(flags), environment)

@@ -8,9 +8,13 @@ const CREDENTIALS_HELP: &str = "Credentials come from a profile, or from the fir
   REGISTRAR_API_KEY, SCHEMA_REGISTRY_BEARER_AUTH_TOKEN: a key or a token
   SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO: USER:PASSWORD
 HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY name a proxy, in upper or lower case.
-docs/guides/command-line.md describes profiles, OAuth, client certificates and SigV4.";
+docs/reference/command-line.md describes profiles, OAuth, client certificates and SigV4.";
 
 const EVERYDAY: [&str; 9] = ["serve", "register", "get", "subjects", "search", "check", "push", "decode", "doctor"];
+
+const EVERYDAY_SETTINGS: [&str; 9] =
+    ["listen", "data", "in-memory", "table", "access", "config", "tls-cert", "tls-key", "metrics-listen"];
+const RARE_FLAGS: [&str; 6] = ["ca-file", "timeout", "retries", "endpoint", "region", "parallel"];
 
 /// A command that is in no group is listed under "Other".
 const GROUPS: [(&str, &str); 8] = [
@@ -36,7 +40,24 @@ pub(crate) fn grouped(program: Command) -> Command {
         format!("  {title:9} {}", if names.is_empty() { others.join(", ") } else { names.replace(' ', ", ") })
     };
     let groups = GROUPS.map(line).join("\n");
-    program.help_template(format!("{{about}}\n\nUsage: {{usage}}\n\nCommands:\n{everyday}\n\nMore commands, each with --help:\n{groups}\n\nOptions:\n{{options}}{{after-help}}"))
+    program.mut_subcommands(with_short_help).help_template(format!("{{about}}\n\nUsage: {{usage}}\n\nCommands:\n{everyday}\n\nMore commands, each with --help:\n{groups}\n\nOptions:\n{{options}}{{after-help}}"))
+}
+
+/// Leaves to `--help` what few people need: the details of the connection, most settings of `serve`, and all that follows
+/// the examples.
+fn with_short_help(command: Command) -> Command {
+    let command = command.mut_subcommands(with_short_help).mut_args(|argument| {
+        let name = argument.get_long().unwrap_or_default();
+        let is_setting = registrar_settings::declared::by_name(argument.get_id().as_str()).is_some();
+        let is_rare = if is_setting { !EVERYDAY_SETTINGS.contains(&name) } else { RARE_FLAGS.contains(&name) };
+        argument.hide_short_help(is_rare)
+    });
+
+    let whole = command.get_after_help().map(ToString::to_string).unwrap_or_default();
+    match whole.split_once("\n\n") {
+        Some((examples, _)) => command.after_help(examples.to_owned()).after_long_help(whole),
+        None => command,
+    }
 }
 
 /// Returns the help of the program itself.

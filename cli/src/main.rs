@@ -17,6 +17,7 @@ mod repair_report;
 mod review;
 mod setting_flags;
 mod sources;
+mod subjects;
 mod terminal;
 mod verify_items;
 mod version;

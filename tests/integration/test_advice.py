@@ -177,10 +177,11 @@ def test_an_example_fails_for_the_reason_of_its_finding(registrar, tmp_path, end
 
 def test_all_files_of_a_command_share_one_budget_for_examples(registrar, tmp_path):
     names = [f"p{number}" for number in range(150)]
+    files = [f"{letter}.json" for letter in "abcdefghijkl"]
     for side, kind in (("old", "string"), ("new", "integer")):
-        write(tmp_path / side, dict.fromkeys(["a.json", "b.json"], closed(**{name: {"type": kind} for name in names}) | {"required": names}))
+        write(tmp_path / side, dict.fromkeys(files, closed(**{name: {"type": kind} for name in names}) | {"required": names}))
     reports = json.loads(registrar("check", "new", "--against=old", "--output=json").stdout)
-    assert [any(one["example"] for one in report["findings"]) for report in reports] == [True, False]
+    assert [any(one["example"] for one in report["findings"]) for report in (reports[0], reports[-1])] == [True, False]
 
 
 PROTO = {"schemaType": "PROTOBUF", "schema": 'syntax = "proto3"; package yard; message Load { Crate crate = 1; } message Crate {}'}

@@ -110,8 +110,8 @@ def test_each_column_of_an_envelope_is_one_finding(registrar, tmp_path):
     ({"id": "int"}, {"number": "long"}, [["id"]]), ({"user_id": "int"}, {"userId": "string"}, None),
     ({"created": "long", "updated": "long"}, {"updatedAt": "long", "created_at": "long"}, [["updated"], ["created"]]),
     ({"name": "string"}, {"country": "string", "full_name": "string"}, [None, ["name"]]),
-    ({"name": "string"}, {"first_name": "string", "last_name": "string"}, [["name"], None]),
-    ({"a": "int", "b": "int"}, {"x": "int", "y": "int"}, [["a"], ["b"]]),
+    ({"name": "string"}, {"first_name": "string", "last_name": "string"}, None),
+    ({"a": "int", "b": "int"}, {"x": "int", "y": "int"}, None),
     ({"addr": record(field("zip", "int"), name="A")}, {"address": record(field("code", "int"), name="B")}, [["addr"]]),
     ({"a": DECIMAL | {"scale": 2}}, {"b": DECIMAL | {"scale": 3}}, None)])
 def test_a_rename_is_fixed_only_if_it_is_confirmed_and_keeps_its_values(registrar, tmp_path, old, new, aliases):
@@ -121,6 +121,12 @@ def test_a_rename_is_fixed_only_if_it_is_confirmed_and_keeps_its_values(registra
     compared(registrar, tmp_path, "avsc", old, new, "--fix", *confirmed_renames(report))
     fixed = json.loads((tmp_path / "new.avsc").read_text())
     assert [one.get("aliases") for one in fixed["fields"]] == aliases if aliases else fixed == new
+
+
+def test_the_user_settles_a_rename_that_has_no_best_pairing(registrar, tmp_path):
+    old, new = (record(*(field(name, "int") for name in names)) for names in ("ab", "xy"))
+    compared(registrar, tmp_path, "avsc", old, new, "--fix", "--rename=a=y", "--rename=b=x")
+    assert [one["aliases"] for one in json.loads((tmp_path / "new.avsc").read_text())["fields"]] == [["b"], ["a"]]
 
 
 @pytest.mark.parametrize(("names", "aliases"), [(["OrderDeleted", "OrderCreated"], [["shop.Deleted"], ["shop.Created"]]), ("AB", [None, None])])

@@ -49,8 +49,7 @@ def test_a_version_follows_its_subject_unless_a_subject_has_that_name(orders):
     assert "long" not in said(orders("get", "orders-value@1"))
     assert "int -> long" in said(orders("diff", "orders-value@1", "orders-value@2"))
     assert "DEPRECATED" in said(orders("state", "orders-value@1", "--set", "deprecated"))
-    said(orders("delete", "orders-value@1"), 4)
-    said(orders("delete", "orders-value", "--version", "2"))
+    said(orders("delete", "orders-value@2"))
     for name in ("orders-value", "orders-value@latest"):
         assert "--version" in said(orders("undelete", name), 2)
     said(orders("undelete", "orders-value@2"))

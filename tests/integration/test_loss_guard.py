@@ -62,6 +62,18 @@ def test_only_a_caller_who_may_force_gets_a_loss_past_the_preset_and_leaves_a_tr
         assert refused.returncode != 0 and "strict" in refused.stderr
 
 
+def test_a_push_that_may_not_check_the_rules_of_a_subject_writes_nothing(online, stub, tmp_path):
+    rule = 'rules.domainRules = [{name = "a", kind = "CONDITION", mode = "WRITE", type = "CEL", expr = "true"}]'
+    write(tmp_path, {"a.proto": proto("int64 a = 1;")["schema"], "registrar.toml": rule})
+    assert online("push").returncode == 0
+
+    denied = Response({"error_code": 40301, "message": "No"}, 403)
+    guarded = stub(lambda request: denied if request.path.startswith("/config") else forward(online.url, request))
+    write(tmp_path, {"a.proto": proto("int64 a = 1; int64 b = 2;")["schema"]})
+    assert online("push", "--url", guarded.url).returncode == 5
+    assert online("versions", "a.proto").stdout == "1\n"
+
+
 def test_setting_the_level_of_a_rule_changes_nothing_else(online):
     before = json.loads(online("rules", "add", "--preset", "evolution-lint", "--subject", "*-value", "--inactive", "--json").stdout)
     assert json.loads(online("rules", "set", "evolution-lint", "--level", "warn", "--json").stdout) == before | {"level": "WARN"}

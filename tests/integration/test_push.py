@@ -181,7 +181,7 @@ level = "NONE"
 @pytest.mark.parametrize("text, error", [
     ('\nlevle = "FULL"', "line 2: unknown field `levle`"), ('level = "ALL"', "not a compatibility level"), ('roots = ["typo"]', "not a folder"),
     ('[[subjects]]\nfiles = "*"\nsubject = "{nmae}"', "placeholders"), ('[[subjects]]\nfiles = "*"\nstrategy = "topic"', "needs a topic"),
-    ('metadata.owner = "a"', "no member owner"),
+    ('metadata.owner = "a"', "line 1: unknown field `owner`"),
 ])
 def test_a_bad_configuration_is_refused(registrar, tmp_path, text, error):
     write(tmp_path, {**SHOP, "registrar.toml": text})

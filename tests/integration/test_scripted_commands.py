@@ -71,7 +71,7 @@ def test_an_unknown_guid_is_not_found(online):
     assert done.returncode == 4 and "e3f5cf27" in done.stderr, done
 
 
-@pytest.mark.parametrize("option", ["normalise=true", "compatibilityLevel=FULL"])
+@pytest.mark.parametrize("option", ["normalise=true", "compatibility_level=FULL"])
 def test_an_option_that_the_registry_ignores_is_named(option, online):
     done = online("config", "--set", option, "--set", "validateFields=true")
     assert done.returncode == 2 and f"ignored {option.split('=')[0]}, so" in done.stderr and "other options are set" in done.stderr, done

@@ -108,9 +108,7 @@ def test_referrers_are_a_table_and_errors_are_in_words(person, online):
     assert online("referrers", "money").stdout == "2\n3\n"
     assert person("delete", "money", status=1)[-1] == "registrar: One or more references exist to version 1 of money (HTTP 422)"
     assert "the registry returned 422" in said(online("delete", "money"), 1)
-    (line,) = person("delete", "a@1", status=4)
-    assert line.startswith("registrar: Subject 'a@1' not found")
-    assert person("delete", *line.split("`")[1].split()) == ["soft-deleted: a, version 1"]
+    assert person("delete", "a@1") == ["soft-deleted: a, version 1"]
 
 
 @pytest.mark.parametrize("command, value", [("mode", "READONLY"), ("config", "FULL")])

@@ -7,6 +7,7 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{listed, note};
 use crate::review::hints;
+use crate::subjects::url_context;
 use clap::Args;
 use registrar_client::{Error, RegistryClient};
 use registrar_sources::review::SuccessiveVersions;
@@ -26,7 +27,7 @@ pub(crate) struct Apply {
     #[arg(long)]
     keep_ids: bool,
     /// Take only these subjects and the versions that they refer to; `*` stands for any text
-    #[arg(long, value_name = "GLOB", conflicts_with = "keep_ids")]
+    #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "keep_ids")]
     only: Vec<String>,
     #[command(flatten)]
     workers: WorkerFlags,
@@ -49,8 +50,19 @@ impl Apply {
         self.server
             .output
             .print(&json!({ "plan": plan, "refused": refused, "older": older }), &listed(&plan, &summary))?;
-        if refused > 0 {
-            return Err(Exit::Finding.because("nothing is written"));
+        let refusal = || Exit::Finding.because("nothing is written");
+        if !FolderApply::can_review(&plan) {
+            return Err(refusal());
+        }
+
+        if let Some(context) = url_context(api.client())
+            && let Some(other) =
+                application.scopes().iter().find(|scope| !scope.context().is_default() && *scope.context() != context)
+        {
+            note(&format!(
+                "{other} keeps its own context, so it does not reach {} of the URL; to promote schemas, use `registrar push --env`",
+                context.as_str()
+            ));
         }
         let mut warnings = Box::pin(application.review(async |client, subject| {
             let what = format!("whether {} loses data", subject.name);
@@ -60,6 +72,10 @@ impl Apply {
         warnings.sort();
         for line in warnings.iter().flatten() {
             note(line);
+        }
+
+        if refused > 0 {
+            return Err(refusal());
         }
         if self.dry_run { Ok(()) } else { Ok(application.write(&plan).await?) }
     }

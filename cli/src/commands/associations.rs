@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::flags::values::{name, without_nulls};
 use crate::help::online;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
 use clap::{Args, Subcommand};
 use registrar_client::Transport;
 use registrar_client::calls::associations;
@@ -15,6 +15,8 @@ use serde_json::json;
 pub(crate) struct Associations {
     #[command(subcommand)]
     command: AssociationsCommand,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -35,7 +37,7 @@ enum AssociationsCommand {
         id: Option<String>,
         /// Only associations with this subject
         #[arg(long, conflicts_with_all = ["topic", "namespace", "id"])]
-        subject: Option<SubjectName>,
+        subject: Option<SubjectArgument>,
     },
     /// Associate the keys or values of a topic with a subject
     #[command(after_help = online(&["registrar associations set 7f3a --topic orders --namespace cluster-1 --subject orders-value"]))]
@@ -52,7 +54,7 @@ enum AssociationsCommand {
         namespace: String,
         /// Name of the subject
         #[arg(long)]
-        subject: SubjectName,
+        subject: SubjectArgument,
         /// The part of the records that the subject describes
         #[arg(long = "type", value_name = "PART", default_value = "value", value_parser = ["key", "value"])]
         part: String,
@@ -84,12 +86,15 @@ impl Associations {
         let output = self.server.output;
         let listed = match self.command {
             AssociationsCommand::List { id: Some(id), .. } => associations::by_id(id),
-            AssociationsCommand::List { subject: Some(subject), .. } => associations::by_subject(subject),
+            AssociationsCommand::List { subject: Some(subject), .. } => {
+                associations::by_subject(self.project.resolver(&client)?.subject(&subject, Intent::Read).await?)
+            }
             AssociationsCommand::List { topic, namespace, .. } => {
                 associations::by_name(namespace.as_deref().unwrap_or("-"), topic.as_deref().unwrap_or("-"))
             }
             AssociationsCommand::Set { id, topic, namespace, subject, part, lifecycle } => {
                 let lifecycle = lifecycle.map(|word| word.to_uppercase());
+                let subject = self.project.resolver(&client)?.subject(&subject, Intent::Change).await?;
                 let one = without_nulls(json!({"subject": subject, "associationType": part, "lifecycle": lifecycle}));
                 let body = json!({"resourceId": id, "resourceName": topic, "resourceNamespace": namespace, "associations": [one]});
                 client.call(associations::set(&id, body)).await?;

@@ -4,6 +4,7 @@ use crate::client::ClientFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::note;
+use crate::subjects::{Intent, ProjectFlags, no_effect};
 use clap::Args;
 use registrar_client::calls::access;
 use std::num::NonZeroUsize;
@@ -22,14 +23,24 @@ pub(crate) struct Audit {
     #[arg(long, value_name = "COUNT", default_value = "100")]
     limit: NonZeroUsize,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     flags: ClientFlags,
 }
 
 impl Audit {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let call = access::audit().with_each("subject", self.subject).with_each("from", self.from);
+        let client = self.flags.open().await?;
+        let given = self.subject.and_then(|name| name.parse().ok());
+        let subject = self.project.resolver(&client)?.subject_or_scope(given.as_ref(), Intent::Read).await?;
+
+        let call = access::audit().with_each("subject", subject.as_ref()).with_each("from", self.from);
         let call = call.flag("newestFirst", self.from.is_none());
-        let (events, goes_on) = self.flags.open().await?.first(call, self.limit.get()).await?;
+        let (events, goes_on) = client.first(call, self.limit.get()).await?;
+        if let Some(subject) = subject.filter(|_| events.is_empty()) {
+            no_effect::note_if_mistaken(&client, subject.as_str(), "it has no events").await;
+        }
+
         let columns = [
             ("TIME", "time"),
             ("PRINCIPAL", "principal"),

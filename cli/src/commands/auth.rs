@@ -5,6 +5,7 @@ use crate::client::ClientFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{plain, table};
+use crate::subjects::{Intent, ProjectFlags};
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use registrar_access::Action;
@@ -17,6 +18,8 @@ use serde_json::json;
 pub(crate) struct Auth {
     #[command(subcommand)]
     command: AuthCommand,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     flags: ClientFlags,
 }
@@ -34,7 +37,7 @@ struct ExplainFlags {
     #[arg(long, value_parser = PossibleValuesParser::new(Action::ALL.iter().map(|action| action.name())))]
     action: String,
     /// A subject, or a context such as :.team: [default: the registry]
-    #[arg(long)]
+    #[arg(long, alias = "subject", value_name = "SUBJECT")]
     resource: Option<String>,
     /// Ask about this key instead of yourself; for administrators
     #[arg(long, value_name = "ID", conflicts_with_all = ["principal", "groups"])]
@@ -49,8 +52,13 @@ struct ExplainFlags {
 
 impl Auth {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let AuthCommand::Explain(question) = self.command;
-        let Whole { typed, json } = self.flags.open().await?.call(question.call()?.whole()).await?;
+        let AuthCommand::Explain(mut question) = self.command;
+        let client = self.flags.open().await?;
+        if let Some(Ok(given)) = question.resource.as_deref().map(str::parse) {
+            question.resource = Some(self.project.resolver(&client)?.subject(&given, Intent::Read).await?.to_string());
+        }
+
+        let Whole { typed, json } = client.call(question.call()?.whole()).await?;
         let facts = [
             ("allowed", json!(typed.allowed)),
             ("principal", json!(typed.principal)),

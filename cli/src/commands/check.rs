@@ -8,11 +8,13 @@ use crate::review::hints::{affected_by, or_noted};
 use crate::review::history::HistoryFlags;
 use crate::review::report::ReportFlags;
 use crate::sources::SchemaSource;
+use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect};
 use clap::Args;
 use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
 use registrar_sources::push::{GivenReference, Submission};
+use registrar_sources::registered::is_denied_or_missing;
 use registrar_sources::review::{
     FixError, Purpose, Review, SchemaReport, SchemaResult, SubjectCheck, find_subject_hazards,
 };
@@ -51,7 +53,10 @@ pub(crate) struct Check {
 }
 
 impl Check {
-    pub(crate) async fn run(self) -> Result<(), Failure> {
+    pub(crate) async fn run(mut self) -> Result<(), Failure> {
+        if !self.validate {
+            self.history.take_leading_subject();
+        }
         if !self.validate && !self.history.names_earlier_versions() {
             return Err(
                 Exit::Usage.because("name the earlier versions with --against, --git or --subject, or give --validate")
@@ -66,7 +71,8 @@ impl Check {
             ..Review::new(self.report.reporter())
         };
         let is_written = !self.fix || self.fix_files(&review).await?;
-        let mut reports = self.reports(&review).await?;
+        let (mut reports, left_out) = self.reports(&review).await?;
+        self.report.annotate_left_out(&left_out, self.history.sources.server.output)?;
         SchemaReport::merge_causes(&mut reports);
         let verdict = self.report.conclude(&reports, self.history.sources.server.output);
         if is_written { verdict } else { Err("a fix could not be written".into()) }
@@ -90,7 +96,7 @@ impl Check {
         for _ in 0..MAX_FIX_ROUNDS {
             left.clear();
             let mut has_edited = false;
-            for report in self.reports(&review).await? {
+            for report in self.reports(&review).await?.0 {
                 match report.apply_fix() {
                     Ok(Some(fix)) => {
                         note(&format!("fixed {}", report.source));
@@ -119,9 +125,10 @@ impl Check {
         Ok(!left.iter().any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding)))
     }
 
-    async fn reports(&self, review: &Review) -> Result<Vec<SchemaReport>, Failure> {
+    /// Also returns the changed schemas that `registrar.toml` keeps out of the check.
+    async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<String>), Failure> {
         if let Some(subject) = &self.history.subject {
-            return Ok(vec![self.against_subject(&subject.to_string(), review).await?]);
+            return Ok((vec![self.against_subject(subject, review).await?], Vec::new()));
         }
         let histories = self.history.compare(Purpose::Check(self.level), review.reporter).await?;
         let refused = self.history.refusals(&histories.all, review.reporter)?;
@@ -137,15 +144,18 @@ impl Check {
             reports.push(report);
         }
         histories.follow_moved_messages(&mut reports);
-        Ok(reports.into_iter().chain(refused).chain(histories.unchecked).collect())
+        Ok((reports.into_iter().chain(refused).chain(histories.unchecked).collect(), histories.left_out))
     }
 
-    async fn against_subject(&self, subject: &str, review: &Review) -> Result<SchemaReport, Failure> {
+    async fn against_subject(&self, subject: &SubjectArgument, review: &Review) -> Result<SchemaReport, Failure> {
         let HistoryFlags { sources, references, .. } = &self.history;
         let source = self.history.only_source()?;
         let client = sources.server.open().await?.uncounted().with_reference_cache();
         let search = sources.search(source.path(), &[])?;
-        let subject = &search.project.in_context(subject);
+        let subject =
+            &SubjectResolver::new(&client, &search.project).subject(subject, Intent::CompareFile).await?.to_string();
+        no_effect::note_if_mistaken(&client, subject, "the schema is compared with nothing").await;
+
         let (new, mut report) = if let SchemaSource::Path(path) = source {
             let submission = Submission::new(&client, &search, subject, path, references, review.reporter).await?;
             (submission.linked().await?, submission.check(review).await?)
@@ -157,7 +167,7 @@ impl Check {
         };
         let hazards = find_subject_hazards(&client, subject, &new, &search.project.settings_of(&new.own)).await;
         report.warnings.extend(match hazards {
-            Err(error) if error.is_forbidden() => or_noted("the effects on tags and rules", Err(error)),
+            Err(error) if is_denied_or_missing(&error) => or_noted("the effects on tags and rules", Err(error)),
             hazards => hazards?,
         });
         report.affected = affected_by(&client, subject, &new).await;

@@ -12,7 +12,7 @@ use serde_json::{Map, Value};
 #[command(after_help = online(&["registrar config orders-value", "registrar config orders-value --level FULL --set normalize=true"]))]
 pub(crate) struct Config {
     /// Set the compatibility level
-    #[arg(long, ignore_case = true, value_parser = level_parser(), conflicts_with = "reset")]
+    #[arg(long, alias = "compatibility", ignore_case = true, value_parser = level_parser(), conflicts_with = "reset")]
     level: Option<Level>,
     /// Set another option, such as normalize=true; a value is text unless it is true, false or an object; may be repeated
     #[arg(long, value_name = "NAME=VALUE", value_parser = member, conflicts_with = "reset")]
@@ -30,7 +30,11 @@ impl Config {
 }
 
 fn member(text: &str) -> Result<(String, Value), String> {
-    let (name, value) = text.split_once('=').ok_or("not NAME=VALUE")?;
+    let level = Level::parse(&text.to_uppercase()).map(|level| ("compatibility", level.name()));
+    let (name, value) = text.split_once('=').or(level).ok_or("not NAME=VALUE")?;
+    // A response has another name for the level than a request.
+    let name = if matches!(name, "compatibilityLevel" | "level") { "compatibility" } else { name };
+
     // A registry stores an unknown policy as none, so a typing error would remove the policy.
     if name == "compatibilityPolicy" && !value.is_empty() && Policy::parse(value).is_none() {
         let names: Vec<_> = Policy::ALL.iter().map(|policy| policy.name()).collect();

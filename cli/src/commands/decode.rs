@@ -51,8 +51,8 @@ impl Decode {
         let id_table = self.id_table.as_deref().map(read_id_table).transpose()?;
         let output = self.server.output;
         let mut schema = self.schema.clone();
-        if schema.may_name_version() {
-            runtime.block_on(async { schema.split_version(&self.server.open().await?).await })?;
+        if schema.needs_resolving() {
+            runtime.block_on(async { schema.resolve(&self.server.open().await?).await })?;
         }
         let mut decoder = Decoder {
             flags: &self.record,

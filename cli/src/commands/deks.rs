@@ -6,7 +6,7 @@ use crate::flags::AliasFlag;
 use crate::flags::KeyDeletion;
 use crate::flags::values::{name, text_file, without_nulls};
 use crate::help::online;
-use crate::sources::{SubjectName, VersionName};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::{Args, Subcommand};
 use registrar_api::Dek;
 use registrar_client::calls::key_registry as keys;
@@ -19,6 +19,8 @@ use std::path::PathBuf;
 pub(crate) struct Deks {
     #[command(subcommand)]
     command: DeksCommand,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -98,7 +100,7 @@ struct DekName {
     #[arg(value_parser = name)]
     kek: String,
     /// Name of the subject
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// Algorithm of the DEK; a subject can have one DEK for each
     #[arg(long, value_name = "NAME", default_value = "AES256_GCM", value_parser = ["AES128_GCM", "AES256_GCM", "AES256_SIV"])]
     algorithm: String,
@@ -108,32 +110,37 @@ impl Deks {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;
+        let resolver = self.project.resolver(&client)?;
+        let to_read = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Read).await;
+        let to_change = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Change).await;
+
         let call = match self.command {
             DeksCommand::List { kek, deleted } => {
                 return output.list(client.list(keys::dek_subjects(kek).flag("deleted", deleted)).await?);
             }
             DeksCommand::Versions { dek, deleted } => {
-                let call = dek.narrowed(keys::dek_versions(&dek.kek, &dek.subject)).flag("deleted", deleted);
+                let call = dek.narrowed(keys::dek_versions(&dek.kek, to_read(&dek).await?)).flag("deleted", deleted);
                 return output.list(client.list(call).await?);
             }
             DeksCommand::Delete { dek, version, deletion, alias } => {
-                alias.check_for_deks(&client, &dek.subject).await?;
+                let subject = to_change(&dek).await?;
+                alias.check_for_deks(&client, &subject).await?;
                 return deletion
-                    .send(&client, dek.narrowed(keys::delete_dek(&dek.kek, &dek.subject, version)), output)
+                    .send(&client, dek.narrowed(keys::delete_dek(&dek.kek, &subject, version)), output)
                     .await;
             }
             DeksCommand::Undelete { dek, version } => {
-                client.call(dek.narrowed(keys::undelete_dek(&dek.kek, &dek.subject, version))).await?;
+                client.call(dek.narrowed(keys::undelete_dek(&dek.kek, to_change(&dek).await?, version))).await?;
                 return output.show(&json!({"deleted": false}), "undeleted");
             }
             DeksCommand::Get { dek, version, deleted } => {
-                dek.narrowed(keys::dek(&dek.kek, &dek.subject, version)).flag("deleted", deleted)
+                dek.narrowed(keys::dek(&dek.kek, to_read(&dek).await?, version)).flag("deleted", deleted)
             }
             DeksCommand::Create { dek, version, wrapped } => {
                 let wrapped = wrapped.map(|file| text_file(&file, registrar_text::Comments::None)).transpose()?;
                 let wrapped = wrapped.map(|text| text.split_whitespace().collect::<String>());
                 let body = json!({"algorithm": dek.algorithm, "version": version, "encryptedKeyMaterial": wrapped});
-                keys::create_dek(dek.kek, dek.subject, without_nulls(body))
+                keys::create_dek(&dek.kek, to_change(&dek).await?, without_nulls(body))
             }
         };
         // A terminal or the log of a build is no place for a key in clear.

@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::{note, plain};
-use crate::sources::{SubjectName, VersionName, parse_version};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect};
 use clap::Args;
 use registrar_client::{RegistryClient, Transport, calls};
 use registrar_text::shell_word;
@@ -16,8 +16,8 @@ use std::num::NonZeroUsize;
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar delete orders-value --version 2", "registrar delete orders-value --permanent --yes"]))]
 pub(crate) struct Delete {
-    /// Name of the subject
-    subject: SubjectName,
+    /// Name of the subject, or SUBJECT@VERSION
+    subject: SubjectArgument,
     /// A number, or latest [default: all versions]
     #[arg(long)]
     version: Option<VersionName>,
@@ -33,18 +33,23 @@ pub(crate) struct Delete {
     #[command(flatten)]
     alias: AliasFlag,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Delete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let subject = &self.subject;
+        let (subject, version) =
+            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
+        let subject = &subject;
+        self.check_version_in_name(subject, version)?;
         self.alias.check(&client, subject).await?;
         if let Some(count) = self.keep_last {
-            return self.prune(&client, count.get()).await;
+            return self.prune(&client, subject, count.get()).await;
         }
-        let version = match self.version {
+        let version = match version {
             // After the soft delete, `latest` would be another version.
             Some(latest @ VersionName::Latest) => {
                 Some(client.call(calls::version(subject, latest).whole()).await?.typed.version)
@@ -79,33 +84,35 @@ impl Delete {
             )
             .await;
         }
-        let deleted = deleted.map_err(|failure| self.with_version_hint(failure));
+        let deleted = subject.or_suggest(&client, deleted).await;
         let versions = deleted.map(|response| if response.is_array() { response } else { json!([response]) })?;
+        if version.is_none() && !self.permanent && self.server.output.is_for_person() {
+            note(&format!(
+                "to bring these versions back, run: {}",
+                no_effect::command("undelete", &[subject.as_str()])
+            ));
+        }
+
         let how = if self.permanent { "permanently deleted" } else { "soft-deleted" };
         let text = format!("{how}: {subject}, version {}", plain(&versions));
         self.server.output.show(&json!({"subject": subject, "versions": versions, "permanent": self.permanent}), &text)
     }
 
-    /// Other commands read `SUBJECT@VERSION`. Here a repeated delete of a subject with that name would then hit another one.
-    fn with_version_hint(&self, failure: Failure) -> Failure {
-        match parse_version(&self.subject.to_string()) {
-            Ok((subject, version))
-                if subject != self.subject && matches!(failure.exit, Exit::NotFound | Exit::Denied) =>
-            {
-                let why = failure.message.trim_end_matches('.');
-                let subject = subject.to_string();
-                failure.exit.because(format!(
-                    "{why}; to delete one version, write `{} --version {version}`",
-                    shell_word(&subject)
-                ))
+    /// Once a subject called `a@1` is permanently deleted, the same command would go on to version 1 of `a`.
+    fn check_version_in_name(&self, subject: &SubjectName, version: Option<VersionName>) -> Result<(), Failure> {
+        match version {
+            Some(version) if self.version.is_none() && (self.permanent || self.keep_last.is_some()) => {
+                Err(Exit::NotFound.because(format!(
+                    "no subject is called {subject}@{version}; to delete one version, write `{} --version {version}`",
+                    shell_word(subject.as_str())
+                )))
             }
-            _ => failure,
+            _ => Ok(()),
         }
     }
 
     /// The version that clients get as the latest stays, even if the newer ones are disabled.
-    async fn prune(&self, client: &RegistryClient, count: usize) -> Result<(), Failure> {
-        let subject = &self.subject;
+    async fn prune(&self, client: &RegistryClient, subject: &SubjectName, count: usize) -> Result<(), Failure> {
         let latest = client.call(calls::version(subject, "latest").whole()).await?.typed.version;
         let mut older = client.list(calls::versions(subject)).await?;
         older.sort_unstable();

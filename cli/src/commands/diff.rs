@@ -4,7 +4,8 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::lines;
 use crate::review::report::is_coloured;
-use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags, VersionName};
+use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
+use crate::subjects::{Intent, SubjectResolver, VersionName};
 use clap::{Args, ColorChoice};
 use registrar_client::Silent;
 use registrar_formats::Schema;
@@ -19,7 +20,7 @@ const GREEN: u8 = 32;
 const YELLOW: u8 = 33;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar diff subject:orders-value@1 order.avsc"]))]
+#[command(after_help = online(&["registrar diff orders-value@1 orders-value@2", "registrar diff orders-value@latest order.avsc"]))]
 pub(crate) struct Diff {
     #[arg(help = SOURCE_HELP)]
     old: SchemaSource,
@@ -91,12 +92,10 @@ impl Diff {
         if path.as_os_str() == "-" || (path.exists() && !path.is_file()) {
             return Ok(None);
         }
+        let SchemaSource::Subject(name, version) = registered else { return Ok(None) };
         let client = self.sources.server.open().await?.uncounted();
-        let (subject, version) = match registered {
-            SchemaSource::Subject(subject, version) => (subject.clone(), Some(*version)),
-            SchemaSource::Versioned(name) => name.clone().at(&client, None).await?,
-            _ => return Ok(None),
-        };
+        let (subject, version) =
+            SubjectResolver::new(&client, &search.project).versioned(name, *version, Intent::Read).await?;
         if version.unwrap_or_default() != VersionName::Latest {
             return Ok(None);
         }

@@ -7,7 +7,7 @@ use crate::flags::SchemaFile;
 use crate::help::online;
 use crate::output::{Output, lines, note};
 use crate::review::hints;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
@@ -23,6 +23,8 @@ pub(crate) struct Drafts {
     #[command(subcommand)]
     command: DraftsCommand,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
@@ -32,7 +34,7 @@ enum DraftsCommand {
     #[command(after_help = online(&["registrar drafts list", "registrar drafts list orders-value"]))]
     List {
         /// Name of the subject [default: all subjects of all contexts]
-        subject: Option<SubjectName>,
+        subject: Option<SubjectArgument>,
         /// Only subjects that start with this; :.team: is a context
         #[arg(long, conflicts_with = "subject")]
         prefix: Option<String>,
@@ -41,7 +43,7 @@ enum DraftsCommand {
     #[command(after_help = online(&["registrar drafts create orders-value order.avsc"]))]
     Create {
         /// Name of the subject
-        subject: SubjectName,
+        subject: SubjectArgument,
         #[command(flatten)]
         schema: SchemaFile,
     },
@@ -74,7 +76,7 @@ enum DraftsCommand {
 #[derive(Debug, Args)]
 struct DraftName {
     /// Name of the subject
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// Number of the draft, as in the list
     draft: u32,
 }
@@ -83,19 +85,25 @@ impl Drafts {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let output = self.server.output;
+        let resolver = self.project.resolver(&client)?;
         match self.command {
-            DraftsCommand::List { subject: None, prefix } => list_all(&client, prefix, output).await,
+            DraftsCommand::List { subject: None, prefix } => list_all(&client, resolver.prefix(prefix), output).await,
             DraftsCommand::List { subject: Some(subject), .. } => {
                 let columns = [("DRAFT", "draft"), ("TYPE", "schemaType"), ("AUTHOR", "createdBy"), ("CREATED", "ts")];
-                output.rows(&client.extension(drafts::list(subject)).await?, columns)
+                output.rows(
+                    &client.extension(drafts::list(resolver.subject(&subject, Intent::Read).await?)).await?,
+                    columns,
+                )
             }
             DraftsCommand::Create { subject, schema } => {
-                let (subject, body, mut schema) = schema.request(&client, &subject).await?;
+                let (subject, body, mut schema) =
+                    schema.request(&client, &self.project, &subject, Intent::SendFile).await?;
                 let draft = client.extension(drafts::create(subject, body)).await.map_err(cause_first)?;
                 hints::note_warnings(&hints::accepted_warnings(schema.warnings().await));
                 output.members(&draft)
             }
             DraftsCommand::Get(DraftName { subject, draft }) => {
+                let subject = resolver.subject(&subject, Intent::Read).await?;
                 let mut json = to_json(&client.extension(drafts::get(&subject, draft)).await?)?;
                 let report = reviewed(&client, &subject.to_string(), &json).await;
                 let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
@@ -110,10 +118,11 @@ impl Drafts {
                 Ok(())
             }
             DraftsCommand::Approve { name, normalize, force } => {
-                let call = drafts::approve(&name.subject, name.draft).flag("normalize", normalize).flag("force", force);
+                let subject = resolver.subject(&name.subject, Intent::Change).await?;
+                let call = drafts::approve(&subject, name.draft).flag("normalize", normalize).flag("force", force);
                 // The approval removes the draft, and makes it the version that it would be compared with.
-                let report = match client.extension(drafts::get(&name.subject, name.draft)).await {
-                    Ok(draft) => Ok(reviewed(&client, &name.subject.to_string(), &json!(draft)).await),
+                let report = match client.extension(drafts::get(&subject, name.draft)).await {
+                    Ok(draft) => Ok(reviewed(&client, &subject.to_string(), &json!(draft)).await),
                     Err(failure) => Err(Error::from(failure)),
                 };
                 let version = match client.extension(call).await {
@@ -125,9 +134,13 @@ impl Drafts {
                 let warnings = report.map(|report| report.unwrap_or_default().warnings);
                 hints::note_warnings(&hints::accepted_warnings(warnings));
                 version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+                if let Some(number) = version.version {
+                    no_effect::note_if_older(&client, subject.as_str(), number).await;
+                }
                 output.members(&version)
             }
             DraftsCommand::Discard { name: DraftName { subject, draft }, alias } => {
+                let subject = resolver.subject(&subject, Intent::Change).await?;
                 alias.check(&client, &subject).await?;
                 client.extension(drafts::discard(&subject, draft)).await?;
                 output.show(&json!({"subject": subject, "draft": draft}), &format!("discarded: draft {draft}"))

@@ -69,7 +69,7 @@ impl Encode {
             return Err(Exit::Usage.because("--output json needs --format hex or base64"));
         }
         let client = self.server.open().await?;
-        self.schema.split_version(&client).await?;
+        self.schema.resolve(&client).await?;
         let mut schema = self.schema.fetch(&client, self.schema.key(None)).await?;
         for field in &self.group {
             schema.codec.make_group(field).map_err(|error| Exit::Usage.because(format!("--group: {error}")))?;

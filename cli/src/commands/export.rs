@@ -33,7 +33,7 @@ pub(crate) struct Export {
     #[arg(long, value_name = "SCOPE")]
     also: Vec<String>,
     /// Take only these subjects and the versions that they refer to; `*` stands for any text
-    #[arg(long, value_name = "GLOB", conflicts_with = "bundle")]
+    #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "bundle")]
     only: Vec<String>,
     #[command(flatten)]
     workers: WorkerFlags,

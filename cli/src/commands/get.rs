@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::lines;
-use crate::sources::{SubjectName, VersionName};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{Whole, calls};
 use registrar_formats::json_text::indented;
@@ -15,7 +15,7 @@ use std::io::IsTerminal;
 pub(crate) struct Get {
     /// Name of the subject, or SUBJECT@VERSION; with --id it chooses the context
     #[arg(required_unless_present_any = ["id", "guid"])]
-    subject: Option<SubjectName>,
+    subject: Option<SubjectArgument>,
     /// A number, or latest [default: latest]
     #[arg(long, conflicts_with_all = ["id", "guid"])]
     version: Option<VersionName>,
@@ -29,19 +29,23 @@ pub(crate) struct Get {
     #[arg(long)]
     deleted: bool,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Get {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let scope = self.subject.as_ref().map(ToString::to_string);
-        let (subject, version) = match self.subject {
-            Some(name) if self.id.is_none() => {
-                name.at(&client, self.version).await.map(|(name, at)| (Some(name), at))?
+        let resolver = self.project.resolver(&client)?;
+        let (subject, version) = match &self.subject {
+            Some(name) => {
+                resolver.versioned(name, self.version, Intent::Read).await.map(|(name, at)| (Some(name), at))?
             }
-            other => (other, None),
+            None => (resolver.scope().filter(|_| self.id.is_some()), None),
         };
+        let scope = subject.as_ref().map(ToString::to_string);
+
         let call = match (subject.as_ref(), self.id) {
             (subject, Some(id)) => calls::schema_by_id(id).with_each("subject", subject),
             (Some(subject), None) => {

@@ -98,7 +98,7 @@ struct SourceFlags {
 #[command(next_help_heading = "Renaming and filtering")]
 struct MappingFlags {
     /// Copy only these subjects and the versions that they refer to, also into subjects that exist; `*` stands for any text
-    #[arg(long, value_name = "GLOB", conflicts_with = "watch")]
+    #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "watch")]
     only: Vec<String>,
     /// Leave out a subject of the source with its settings; a `*` at the end stands for any text
     #[arg(long, value_name = "SUBJECT", value_parser = Mapping::pattern)]
@@ -106,7 +106,7 @@ struct MappingFlags {
     /// A file with one value of --skip on each line; `#` begins a comment
     #[arg(long, value_name = "FILE")]
     skip_file: Option<PathBuf>,
-    /// Leave the configuration of a scope of the target as it is; `:.:` is the top level, `*` is every scope
+    /// Leave the configuration of a scope of the target as it is; `:.:` is the default context, `*` is every scope
     #[arg(long, value_name = "SCOPE", value_parser = Mapping::pattern)]
     keep_config: Vec<NamePattern>,
     /// Leave the mode of a scope of the target as it is; scopes are written as for --keep-config

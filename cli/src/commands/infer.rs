@@ -4,6 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{note, write_out};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
 use clap::{Args, ValueEnum};
 use registrar_api::SchemaString;
 use registrar_client::{RegistryClient, Transport, Whole, calls};
@@ -53,14 +54,16 @@ pub(crate) struct Infer {
     map_type: Vec<(String, String)>,
     /// Start from the latest version of this subject, and add new fields as optional ones
     #[arg(long, value_name = "SUBJECT", conflicts_with_all = ["language", "name"])]
-    extend: Option<String>,
+    extend: Option<SubjectArgument>,
     /// The Protobuf message that the samples are [default: the first of the schema]
     #[arg(long, value_name = "NAME", requires = "extend", conflicts_with = "columns")]
     message_type: Option<String>,
     /// Register the schema, unless the subject has an equal one [default: the subject of --extend]
     #[arg(long, value_name = "SUBJECT")]
     #[expect(clippy::option_option, reason = "clap's type for a flag whose value may be left out")]
-    register: Option<Option<String>>,
+    register: Option<Option<SubjectArgument>>,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -116,7 +119,8 @@ impl Infer {
         let (made, client) = match &self.extend {
             Some(subject) => {
                 let client = self.server.open().await?;
-                (self.extended(&client, subject).await?, Some(client))
+                let subject = self.project.resolver(&client)?.subject(subject, Intent::Read).await?;
+                (self.extended(&client, subject.as_str()).await?, Some(client))
             }
             None => (self.inferred()?, None),
         };
@@ -130,7 +134,8 @@ impl Infer {
             body["references"] = made.references;
         }
         let client = if let Some(client) = client { client } else { self.server.open().await? };
-        self.register(&client, subject, body).await
+        let subject = self.project.resolver(&client)?.subject(subject, Intent::Change).await?;
+        self.register(&client, subject.as_str(), body).await
     }
 
     fn inferred(&self) -> Result<InferredSchema, Failure> {

@@ -5,6 +5,7 @@ use crate::help::offline;
 use crate::output::write_out;
 use crate::terminal::Terminal;
 use clap::Args;
+use registrar_client::Reporter;
 use registrar_sources::{InitOptions, PROJECT_FILE, first_project_file};
 use std::path::PathBuf;
 
@@ -30,11 +31,17 @@ impl Init {
         let options = InitOptions { include: self.include, versions: self.versions };
         let file = first_project_file(&self.folder, &options, &Terminal::Normal)?;
         if self.dry_run {
-            return write_out(file.text.as_bytes());
+            write_out(file.text.as_bytes())?;
+        } else {
+            let path = self.folder.join(PROJECT_FILE);
+            file.write(&path, &Terminal::Normal)?;
+            let noun = if file.schema_count == 1 { "schema" } else { "schemas" };
+            write_out(format!("wrote {} for {} {noun}\n", path.display(), file.schema_count).as_bytes())?;
         }
-        let path = self.folder.join(PROJECT_FILE);
-        file.write(&path, &Terminal::Normal)?;
-        let noun = if file.schema_count == 1 { "schema" } else { "schemas" };
-        write_out(format!("wrote {} for {} {noun}\n", path.display(), file.schema_count).as_bytes())
+
+        if !file.next_steps.is_empty() {
+            Terminal::Normal.report(&file.next_steps);
+        }
+        Ok(())
     }
 }

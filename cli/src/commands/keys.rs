@@ -7,10 +7,13 @@ use crate::help::online;
 use crate::output::{Output, date_time, lines, note, plain, table};
 use clap::{Args, Subcommand};
 use registrar_access::Grant;
-use registrar_api::Key;
+use registrar_api::{ErrorBody, ErrorDetail, Key};
 use registrar_client::{RegistryClient, Transport, Whole, calls};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+
+const FIRST_KEY: &str = "to make the first key, stop the server, repeat this command with `--data FOLDER`, and start the \
+                         server again";
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar keys create --principal admin --role administrator --data registrar-data"]))]
@@ -77,10 +80,7 @@ impl Keys {
         let flags = &self.flags;
         let output = self.flags.server.output;
         match self.command {
-            KeysCommand::Create(key) => {
-                let client = open_for_new_key(&flags.destination()?).await?;
-                print_key(&client, &client.call(calls::create_key(key.body()).whole()).await?, output)
-            }
+            KeysCommand::Create(key) => key.create(&open_for_new_key(&flags.destination()?).await?, output).await,
             KeysCommand::List => print_list(&flags.open().await?.call(calls::keys().whole()).await?, output),
             KeysCommand::Rotate { id, grace_seconds, expires_in_days } => {
                 let body = json!({"graceSeconds": grace_seconds, "expiresInSeconds": expires_in_days.map(seconds)});
@@ -99,6 +99,26 @@ impl Keys {
 }
 
 impl NewKey {
+    async fn create(self, client: &RegistryClient, output: Output) -> Result<(), Failure> {
+        let has_grants = !(self.roles.is_empty() && self.groups.is_empty() && self.attributes.is_empty());
+        let call = calls::create_key(self.body()).whole();
+        let response = client.respond(&call).await?;
+
+        let error = serde_json::from_slice::<ErrorBody>(response.body());
+        let is_access_off = error.is_ok_and(|error| error.detail() == Some(ErrorDetail::AccessOff));
+        match client.read(&call, &response) {
+            Err(failure) if is_access_off => return Err(failure.exit.because(format!("{failure}; {FIRST_KEY}"))),
+            created => print_key(client, &created?, output)?,
+        }
+
+        if !has_grants {
+            note(
+                "warning: the key has no role, so it can do only what a policy grants it; --role viewer lets a key read",
+            );
+        }
+        Ok(())
+    }
+
     fn body(self) -> Value {
         json!({
             "principal": self.principal,

@@ -5,6 +5,7 @@ use crate::flags::level_parser;
 use crate::help::online;
 use crate::review::history::HistoryFlags;
 use crate::review::report::ReportFlags;
+use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect};
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
@@ -36,7 +37,8 @@ pub(crate) struct Lint {
 }
 
 impl Lint {
-    pub(crate) async fn run(self) -> Result<(), Failure> {
+    pub(crate) async fn run(mut self) -> Result<(), Failure> {
+        self.history.take_leading_subject();
         let review = Review {
             level: self.level,
             policy: self.lenient.then_some(Policy::Lenient),
@@ -50,25 +52,28 @@ impl Lint {
             reports_only_new: self.history.uses_git(),
         };
         let mut reports = if let Some(subject) = &self.history.subject {
-            vec![self.against_subject(&subject.to_string(), &linter).await?]
+            vec![self.against_subject(subject, &linter).await?]
         } else {
             let histories = self.history.compare(Purpose::Lint, review.reporter).await?;
             for history in histories.all.iter().filter(|history| !history.is_unchanged) {
                 warn_if_rust_fails(&history.new, &review);
             }
+            self.report.annotate_left_out(&histories.left_out, self.history.sources.server.output)?;
             linter.lint_files(histories)?
         };
         SchemaReport::merge_causes(&mut reports);
         self.report.conclude(&reports, self.history.sources.server.output)
     }
 
-    async fn against_subject(&self, subject: &str, linter: &Linter<'_>) -> Result<SchemaReport, Failure> {
+    async fn against_subject(&self, subject: &SubjectArgument, linter: &Linter<'_>) -> Result<SchemaReport, Failure> {
         let HistoryFlags { sources, references, .. } = &self.history;
         let source = self.history.only_source()?;
         let project = sources.search(source.path(), &[])?.project;
-        let subject = project.in_context(subject);
         let new = sources.load_one(source).await?;
-        let client = sources.server.open().await?;
+        let client = sources.server.open().await?.uncounted().with_reference_cache();
+        let subject = SubjectResolver::new(&client, &project).subject(subject, Intent::CompareFile).await?.to_string();
+        no_effect::note_if_mistaken(&client, &subject, "the schema is compared with nothing").await;
+
         let new = GivenReference::link(&client, &subject, references, new).await?;
         warn_if_rust_fails(&new, linter.review);
         let settings = project.settings_of(&new.own);

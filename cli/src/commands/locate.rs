@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::values::{name, pair};
 use crate::help::online;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
 use clap::Args;
 use registrar_client::{Transport, calls};
 
@@ -12,7 +12,7 @@ use registrar_client::{Transport, calls};
 #[command(after_help = online(&["registrar locate --id 7", "registrar locate orders-value --property owner=payments"]))]
 pub(crate) struct Locate {
     /// With --property, the subject to look in; with --id, it chooses the context
-    subject: Option<SubjectName>,
+    subject: Option<SubjectArgument>,
     /// List the versions that have this id
     #[arg(long, required_unless_present_any = ["guid", "properties"])]
     id: Option<u32>,
@@ -26,6 +26,8 @@ pub(crate) struct Locate {
     #[arg(long)]
     deleted: bool,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
@@ -35,7 +37,8 @@ impl Locate {
         let output = self.server.output;
         let subject_column = ("SUBJECT", "subject");
         let version_column = ("VERSION", "version");
-        match (self.id, self.subject) {
+        let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), Intent::Read).await?;
+        match (self.id, subject.filter(|_| self.guid.is_none())) {
             (Some(id), subject) => {
                 let call =
                     calls::versions_of_id(id).with_each("subject", subject.as_ref()).flag("deleted", self.deleted);

@@ -3,6 +3,7 @@
 use crate::failure::Failure;
 use crate::flags::Submission;
 use crate::help::online;
+use crate::subjects::Intent;
 use clap::Args;
 
 #[derive(Debug, Args)]
@@ -14,6 +15,6 @@ pub(crate) struct Lookup {
 
 impl Lookup {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission.send(async |schema, normalize| schema.look_up(normalize).await).await
+        self.submission.send(Intent::CompareFile, async |schema, normalize| schema.look_up(normalize).await).await
     }
 }

@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{lines, note, table};
-use crate::sources::{SubjectName, VersionName, parse_version};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
@@ -18,7 +18,7 @@ use std::path::PathBuf;
 pub(crate) struct Pull {
     /// The subjects, each at its latest version unless another is named; `*` stands for any text
     #[arg(required = true, value_name = "SUBJECT[@VERSION]", value_parser = parse_version)]
-    subjects: Vec<(SubjectName, VersionName)>,
+    subjects: Vec<(SubjectArgument, VersionName)>,
     /// The folder to write to
     #[arg(long, value_name = "DIR", default_value = ".")]
     to: PathBuf,
@@ -31,23 +31,25 @@ pub(crate) struct Pull {
     )]
     descriptor_set: Option<PathBuf>,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Pull {
-    pub(crate) async fn run(mut self) -> Result<(), Failure> {
+    pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.with_reference_cache();
-        let is_tree = self.subjects.iter().any(|(subject, _)| subject.to_string().contains('*'))
+        let is_tree = self.subjects.iter().any(|(subject, _)| subject.has_star())
             && self.subjects.iter().all(|(_, version)| *version == VersionName::Latest);
-        self.subjects = expanded(&client, &self.subjects).await?;
+        let subjects = expanded(&client, &self.project.resolver(&client)?, &self.subjects).await?;
         if let Some(path) = &self.descriptor_set {
-            return self.write_descriptor_set(&client, path).await;
+            return self.write_descriptor_set(&client, &subjects, path).await;
         }
         let mut pull = pull::Pull::new(&client, &Terminal::Normal, is_tree);
-        for (subject, version) in &self.subjects {
-            pull.add(&subject.to_string(), &version.to_string()).await?;
+        for (subject, version) in &subjects {
+            pull.add(subject, &version.to_string()).await?;
         }
-        let files = pull.write(&self.to, self.replace).await?;
+        let files = pull.write(&self.to, self.project.environment.as_deref(), self.replace).await?;
         let mut rows = Vec::new();
         for file in &files {
             let sources = std::iter::once(&file.source).chain(&file.further_sources);
@@ -56,13 +58,17 @@ impl Pull {
         self.server.output.show(&json!(files), &table(&rows))
     }
 
-    async fn write_descriptor_set(&self, client: &RegistryClient, path: &std::path::Path) -> Result<(), Failure> {
+    async fn write_descriptor_set(
+        &self,
+        client: &RegistryClient,
+        subjects: &[(String, VersionName)],
+        path: &std::path::Path,
+    ) -> Result<(), Failure> {
         let mut schemas = Vec::new();
-        for (subject, version) in &self.subjects {
+        for (subject, version) in subjects {
             let call = calls::version(subject, version).read_as();
-            let schema = registrar_sources::registered::fetch(client, call, subject.to_string()).await?.parsed()?;
-            schemas
-                .push((format!("{}.proto", subject.to_string().trim_end_matches(".proto").replace(':', "_")), schema));
+            let schema = registrar_sources::registered::fetch(client, call, subject.clone()).await?.parsed()?;
+            schemas.push((format!("{}.proto", subject.trim_end_matches(".proto").replace(':', "_")), schema));
         }
         let pool =
             registrar_serializers::protobuf::load(&schemas).map_err(|why| format!("{why}; nothing is written"))?;
@@ -82,13 +88,15 @@ impl Pull {
 /// Replaces each pattern by the subjects that it matches, unless a subject has that very name.
 async fn expanded(
     client: &RegistryClient,
-    given: &[(SubjectName, VersionName)],
-) -> Result<Vec<(SubjectName, VersionName)>, Failure> {
+    resolver: &SubjectResolver<'_>,
+    given: &[(SubjectArgument, VersionName)],
+) -> Result<Vec<(String, VersionName)>, Failure> {
     let mut all = Vec::new();
     for (subject, version) in given {
+        let (subject, _) = resolver.versioned(subject, Some(*version), Intent::Read).await?;
         let glob = SubjectGlob(subject.to_string());
         if !glob.0.contains('*') {
-            all.push((subject.clone(), *version));
+            all.push((glob.0, *version));
             continue;
         }
         let mut names =
@@ -107,7 +115,7 @@ async fn expanded(
             return Err(Exit::NotFound.because(format!("{subject} matches no subject")));
         }
         for name in names {
-            all.push((name.parse()?, *version));
+            all.push((name, *version));
         }
     }
     Ok(all)

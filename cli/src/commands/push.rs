@@ -6,6 +6,7 @@ use crate::help::online;
 use crate::output::Output;
 use crate::review::report::{ReportFlags, print_lines};
 use crate::sources::{ExcludeFlag, SourceFlags};
+use crate::subjects::{SubjectResolver, url_context};
 use clap::Args;
 use registrar_client::Reporter;
 use registrar_sources::push::{self, Action, PushOptions, Step};
@@ -21,7 +22,7 @@ pub(crate) struct Push {
     /// Print the plan, and write nothing
     #[arg(long)]
     dry_run: bool,
-    /// Continue if a file equals a version that is not the latest, as after a revert
+    /// Leave a subject as it is if its file equals an older version; this rolls nothing back
     #[arg(long)]
     allow_older: bool,
     #[command(flatten)]
@@ -36,10 +37,15 @@ pub(crate) struct Push {
 
 impl Push {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
+        let mut search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
         let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
         paths.iter().try_for_each(|path| search.project.check_covers(path))?;
         let client = self.sources.server.open().await?.uncounted().with_reference_cache();
+        SubjectResolver::new(&client, &search.project).warn_of_other_url_context();
+        if let Some(context) = url_context(&client) {
+            search.project.set_default_context(context);
+        }
+
         let output = self.sources.server.output;
         let parallel = self.workers.workers().count;
         let options = PushOptions {
@@ -53,6 +59,9 @@ impl Push {
         push.dry_run(&mut plan).await?;
         Step::merge_causes(&mut plan);
         let is_whole = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
+        if is_whole {
+            search.note_files_outside_roots(options.reporter)?;
+        }
         let gone = if is_whole { subjects_without_files(&push, options.reporter).await } else { Vec::new() };
         let changes = plan.iter().filter(|step| step.is_change()).count();
         let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
@@ -61,8 +70,8 @@ impl Push {
             (!self.report.quiet).then(|| format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}"));
         if matches!(output, Output::Table) {
             let style = self.report.style();
-            // A person needs no plan of what the next lines report as written.
-            let is_brief = style.is_for_person() && !self.dry_run && refused == 0;
+            // Nobody needs a plan of what the next lines report as written.
+            let is_brief = !options.reporter.is_verbose() && !self.dry_run && refused == 0;
             let is_shown =
                 |step: &&Step| step.needs_attention() || !(self.report.quiet || (is_brief && step.is_routine()));
             print_lines(plan.iter().filter(is_shown).flat_map(|step| step.planned(style)))?;

@@ -5,7 +5,7 @@ use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{Output, note};
 use crate::review::hints;
-use crate::sources::{SubjectName, VersionName};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::affected::referring_versions;
@@ -19,7 +19,7 @@ const NAMED: usize = 200;
 #[command(after_help = online(&["registrar referrers money --version 1"]))]
 pub(crate) struct Referrers {
     /// Name of the subject, or SUBJECT@VERSION
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// A number, or latest [default: latest]
     #[arg(long)]
     version: Option<VersionName>,
@@ -27,13 +27,16 @@ pub(crate) struct Referrers {
     #[arg(long)]
     deleted: bool,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Referrers {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, version) = self.subject.at(&client, self.version).await?;
+        let (subject, version) =
+            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Read).await?;
         let version = version.unwrap_or_default();
         let call = calls::referenced_by(&subject, version).flag("deleted", self.deleted);
         let ids = subject.or_suggest(&client, client.list(call).await).await?;

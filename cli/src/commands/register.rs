@@ -4,6 +4,7 @@ use crate::failure::Failure;
 use crate::flags::Submission;
 use crate::help::online;
 use crate::review::hints;
+use crate::subjects::Intent;
 use clap::Args;
 
 #[derive(Debug, Args)]
@@ -18,7 +19,7 @@ pub(crate) struct Register {
 
 impl Register {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let sent = self.submission.send(async |schema, normalize| {
+        let sent = self.submission.send(Intent::SendFile, async |schema, normalize| {
             // After the write, the schema would be compared with itself.
             let warnings = schema.warnings().await;
             let registered = schema.register(normalize, self.force).await?;

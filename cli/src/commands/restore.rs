@@ -42,7 +42,7 @@ pub(crate) struct Restore {
     #[arg(long, value_name = "FILE")]
     key_file: Option<PathBuf>,
     /// The format of the result
-    #[arg(long, value_name = "FORMAT", default_value = "table")]
+    #[arg(long, short, value_name = "FORMAT", default_value = "table")]
     output: Output,
 }
 

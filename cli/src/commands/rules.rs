@@ -5,7 +5,9 @@ use crate::failure::Failure;
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
 use crate::output::note;
+use crate::subjects::{ProjectFlags, no_effect};
 use clap::{ArgGroup, Args, Subcommand};
+use registrar_client::RegistryClient;
 use registrar_client::calls::rules;
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -15,6 +17,8 @@ use std::path::PathBuf;
 pub(crate) struct Rules {
     #[command(subcommand)]
     command: RulesCommand,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -71,7 +75,7 @@ struct RuleFlags {
     #[arg(long = "type", value_name = "TYPE", requires = "config")]
     rule_type: Option<String>,
     /// Configuration of that type
-    #[arg(long, value_name = "JSON", requires = "rule_type", conflicts_with_all = ["preset", "file"])]
+    #[arg(long, visible_alias = "rule-config", value_name = "JSON", requires = "rule_type", conflicts_with_all = ["preset", "file"])]
     config: Option<String>,
     /// Start from this JSON file, as `rules get --output json` prints it, or - for stdin
     #[arg(long)]
@@ -80,7 +84,7 @@ struct RuleFlags {
     #[arg(long, ignore_case = true, value_parser = ["error", "warn"])]
     level: Option<String>,
     /// Apply it only to these subjects; may be repeated
-    #[arg(long = "subject", value_name = "GLOB", value_parser = name)]
+    #[arg(long = "subject", alias = "only", value_name = "GLOB", value_parser = name)]
     subjects: Vec<String>,
     /// Apply it only to this format; may be repeated
     #[arg(long = "schema-type", value_name = "TYPE", ignore_case = true, value_parser = ["avro", "json", "protobuf"])]
@@ -97,8 +101,12 @@ struct RuleFlags {
 }
 
 impl Rules {
-    pub(crate) async fn run(self) -> Result<(), Failure> {
+    pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let client = self.server.open().await?;
+        if let RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } = &mut self.command {
+            rule.resolve_subjects(&client, &self.project).await?;
+        }
+
         let output = self.server.output;
         let name = ("NAME", "name");
         let rule_type = ("TYPE", "rule_type");
@@ -116,8 +124,8 @@ impl Rules {
                 output.members(&client.extension(rules::add(rule.body(name.as_deref(), json!({}))?)).await?)
             }
             RulesCommand::Set { name, rule } => {
-                let is_whole = rule.preset.is_some() || rule.rule_type.is_some() || rule.file.is_some();
-                let stored = if is_whole { json!({}) } else { json!(client.extension(rules::get(&name)).await?) };
+                let stored =
+                    if rule.is_whole() { json!({}) } else { json!(client.extension(rules::get(&name)).await?) };
                 let body = rule.body(Some(&name), stored.clone())?;
                 if body == stored {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
@@ -133,6 +141,27 @@ impl Rules {
 }
 
 impl RuleFlags {
+    /// The registry itself confines a rule to the context of the URL.
+    async fn resolve_subjects(&mut self, client: &RegistryClient, project: &ProjectFlags) -> Result<(), Failure> {
+        let resolver = project.resolver(client)?;
+        if project.environment.is_some() {
+            if self.subjects.is_empty() && self.is_whole() {
+                self.subjects.push("*".to_owned());
+            }
+            self.subjects = self.subjects.iter().map(|pattern| resolver.pattern(pattern)).collect();
+        }
+
+        for pattern in &self.subjects {
+            no_effect::note_if_unmatched(client, &resolver.pattern(pattern)).await;
+        }
+        Ok(())
+    }
+
+    /// Whether the flags describe a whole rule, and not changes of one.
+    fn is_whole(&self) -> bool {
+        self.preset.is_some() || self.rule_type.is_some() || self.file.is_some()
+    }
+
     /// Returns the members of the file or else of the stored rule, overridden by the flags.
     fn body(self, name: Option<&str>, stored: Value) -> Result<Value, Failure> {
         let schema_types: Vec<_> = self.schema_types.iter().map(|name| name.to_uppercase()).collect();

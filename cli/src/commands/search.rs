@@ -4,6 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{note, plain, table};
+use crate::subjects::ProjectFlags;
 use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls;
@@ -29,16 +30,19 @@ pub(crate) struct Search {
     #[arg(long, value_name = "COUNT", default_value = "100")]
     limit: NonZeroUsize,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Search {
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        let client = self.server.open().await?;
         let call = calls::search(&self.terms.join(" "))
-            .with_each("subjectPrefix", self.prefix)
+            .with_each("subjectPrefix", self.project.resolver(&client)?.prefix(self.prefix))
             .flag("latestOnly", self.latest_only)
             .flag("deleted", self.deleted);
-        let (mut found, goes_on) = self.server.open().await?.first(call, self.limit.get()).await?;
+        let (mut found, goes_on) = client.first(call, self.limit.get()).await?;
         let json = to_json(&found)?;
         if self.server.output.is_for_person() {
             found.sort_by_cached_key(|one| one.rank(&self.terms.join(" ")));

@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::note;
-use crate::sources::{SubjectName, VersionName};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::calls;
 
@@ -13,7 +13,7 @@ use registrar_client::calls;
 #[command(after_help = online(&["registrar state orders-value --version 1 --set deprecated"]))]
 pub(crate) struct State {
     /// Name of the subject, or SUBJECT@VERSION
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// A number, or latest; a change needs it
     #[arg(long)]
     version: Option<VersionName>,
@@ -23,13 +23,16 @@ pub(crate) struct State {
     #[command(flatten)]
     alias: AliasFlag,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
 impl State {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let (subject, version) = self.subject.at(&client, self.version).await?;
+        let intent = if self.set.is_some() { Intent::Change } else { Intent::Read };
+        let (subject, version) = self.project.resolver(&client)?.versioned(&self.subject, self.version, intent).await?;
         if self.set.is_some() && version.is_none() {
             return Err(Exit::Usage.because("--set needs --version, or SUBJECT@VERSION"));
         }
@@ -38,6 +41,13 @@ impl State {
         if disables {
             self.alias.check(&client, &subject).await?;
         }
+        if let Some(wanted) = &self.set
+            && let Ok(present) = client.extension(calls::state(&subject, version)).await
+            && present.state.eq_ignore_ascii_case(wanted)
+        {
+            note(&format!("nothing changes, because version {} is {wanted} already", present.version));
+        }
+
         let call = match self.set {
             Some(state) => calls::set_state(&subject, version, &state.to_uppercase()),
             None => calls::state(&subject, version),

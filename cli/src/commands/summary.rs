@@ -3,7 +3,7 @@
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
 use clap::Args;
 use registrar_client::calls;
 
@@ -11,18 +11,21 @@ use registrar_client::calls;
 #[command(after_help = online(&["registrar summary orders-value"]))]
 pub(crate) struct Summary {
     /// Name of the subject
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// Also find a subject that has only soft-deleted versions
     #[arg(long)]
     deleted: bool,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Summary {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let call = calls::summary(&self.subject).flag("deleted", self.deleted);
         let client = self.server.open().await?;
-        self.server.output.members(&self.subject.or_suggest(&client, client.extension(call).await).await?)
+        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
+        let call = calls::summary(&subject).flag("deleted", self.deleted);
+        self.server.output.members(&subject.or_suggest(&client, client.extension(call).await).await?)
     }
 }

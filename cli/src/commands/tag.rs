@@ -5,8 +5,9 @@ use crate::failure::Failure;
 use crate::flags::values::pair;
 use crate::help::online;
 use crate::output::facts;
+use crate::output::note;
 use crate::review::hints;
-use crate::sources::{SubjectName, VersionName};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{Transport, calls};
 use registrar_sources::review::SuccessiveVersions;
@@ -16,7 +17,7 @@ use serde_json::json;
 #[command(after_help = online(&["registrar tag orders-value --add Order.email=PII --remove Order.id=PII"]))]
 pub(crate) struct Tag {
     /// Name of the subject, or SUBJECT@VERSION
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// A number, or latest [default: latest]
     #[arg(long)]
     version: Option<VersionName>,
@@ -30,6 +31,8 @@ pub(crate) struct Tag {
     #[arg(long)]
     records: bool,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     server: ServerFlags,
 }
 
@@ -39,14 +42,21 @@ impl Tag {
         let entry = |(path, tag): &(String, String)| json!({"schemaEntity": {"entityPath": path, "entityType": kind}, "tags": [tag]});
         let [add, remove] = [&self.add, &self.remove].map(|pairs| pairs.iter().map(entry).collect::<Vec<_>>());
         let client = self.server.open().await?;
-        let (subject, version) = self.subject.at(&client, self.version).await?;
+        let (subject, version) =
+            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
         let version = version.unwrap_or_default();
         let name = subject.to_string();
         let before = SuccessiveVersions::read(&client, &name, None).await;
+        let untagged = client.typed().call_uncounted(calls::version(&subject, version)).await;
         let call = calls::tag(&subject, version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
         let version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
         let warnings = async { before?.add_registered().await }.await;
         hints::note_warnings(&hints::accepted_warnings(warnings));
+        if untagged.is_ok_and(|old| version["schema"] == *old.schema) {
+            note(
+                "no tag has changed, because the schema had the added ones and lacked the removed ones; check their spelling",
+            );
+        }
         self.server.output.show(&version, &facts(&version, ["id", "version", "guid"]))
     }
 }

@@ -3,37 +3,111 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::sources::{SubjectName, VersionName};
+use crate::output::{note, plain};
+use crate::review::hints;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
+use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::VersionState;
 use registrar_client::calls;
-use std::num::NonZeroU32;
+use registrar_client::{Call, RegistryClient, Transport};
+use registrar_sources::review::explain_undelete;
+use serde_json::json;
+
+const NEEDS_NUMBER: &str = "undelete needs the number of a version: pass --version, or SUBJECT@VERSION; \
+                            `registrar versions SUBJECT --deleted` lists them";
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar undelete orders-value@2"]))]
+#[command(after_help = online(&["registrar undelete orders-value", "registrar undelete orders-value@2"]))]
 pub(crate) struct Undelete {
     /// Name of the subject, or SUBJECT@VERSION
-    subject: SubjectName,
-    /// Number of the soft-deleted version
+    subject: SubjectArgument,
+    /// Number of the soft-deleted version [default: all that the last delete of the whole subject has taken]
     #[arg(long)]
-    version: Option<NonZeroU32>,
+    version: Option<VersionName>,
     /// Skip the compatibility check
     #[arg(long)]
     force: bool,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Undelete {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let client = self.server.open().await?;
-        let (subject, version) = self.subject.at(&client, self.version.map(VersionName::Number)).await?;
-        let Some(VersionName::Number(version)) = version else {
-            return Err(
-                Exit::Usage.because("undelete needs the number of a version: pass --version, or SUBJECT@VERSION")
-            );
-        };
-        let call = calls::undelete(subject, version).flag("force", self.force).read_as::<VersionState<'_>>();
-        self.server.output.members(&client.extension(call).await?)
+        let client = self.server.open().await?.uncounted();
+        let (subject, version) =
+            self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
+        let summary = calls::summary(&subject).flag("deleted", true).flag("deletedWithSubject", true);
+
+        match version {
+            Some(VersionName::Latest) => Err(Exit::Usage.because(NEEDS_NUMBER)),
+            Some(VersionName::Number(version)) => {
+                let was_live = client.call(summary).await.is_ok_and(|known| known.versions.contains(&version.get()));
+                let state = self.undelete(&client, &subject, version.get()).await?;
+                if was_live {
+                    note(&format!(
+                        "nothing changes, because version {version} is not deleted; `registrar state` enables a disabled one"
+                    ));
+                }
+                self.server.output.members(&state)
+            }
+            None => {
+                let summary = subject.or_suggest(&client, client.extension(summary).await).await?;
+                self.undelete_all(&client, &subject, &summary.deleted_versions).await
+            }
+        }
+    }
+
+    /// The newest comes first, so that no client gets an older one as the latest in between.
+    async fn undelete_all(
+        &self,
+        client: &RegistryClient,
+        subject: &SubjectName,
+        versions: &[u32],
+    ) -> Result<(), Failure> {
+        if versions.is_empty() {
+            return Err(Exit::Usage.because(format!("{subject} is not deleted as a whole, so {NEEDS_NUMBER}")));
+        }
+
+        let mut left = versions.to_vec();
+        while let Some(&version) = left.last()
+            && client.extension(self.call(subject, version)).await.is_ok()
+        {
+            left.pop();
+        }
+
+        // A version that refers to an older one must wait for it. Any other failure repeats itself here.
+        for (position, &version) in left.iter().enumerate() {
+            self.undelete(client, subject, version).await.map_err(|why| {
+                why.exit.because(format!("{why}; still deleted: version {}", plain(&json!(left[position..]))))
+            })?;
+        }
+        let text = format!("undeleted: {subject}, version {}", plain(&json!(versions)));
+        self.server.output.show(&json!({"subject": subject, "versions": versions}), &text)
+    }
+
+    fn call(&self, subject: &SubjectName, version: u32) -> Call<VersionState<'static>> {
+        calls::undelete(subject, version).flag("force", self.force).read_as()
+    }
+
+    async fn undelete(
+        &self,
+        client: &RegistryClient,
+        subject: &SubjectName,
+        version: u32,
+    ) -> Result<VersionState<'static>, Failure> {
+        match client.extension(self.call(subject, version)).await {
+            Err(refusal) if refusal.exit == Exit::Finding => {
+                let report = hints::or_noted(
+                    "the causes",
+                    explain_undelete(client, subject.as_str(), version, &Terminal::Normal).await,
+                );
+                let refusal = hints::refused(report.as_ref(), refusal);
+                Err(refusal.exit.because(format!("{refusal}; --force undeletes version {version} all the same")))
+            }
+            result => subject.or_suggest(client, result).await,
+        }
     }
 }

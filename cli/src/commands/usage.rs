@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{date_time, note, plain, table};
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName};
 use clap::Args;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use registrar_api::{SubjectUsage, VersionUsage};
@@ -22,7 +22,9 @@ const CAVEAT: &str =
 #[command(after_help = online(&["registrar usage orders-value"]))]
 pub(crate) struct Usage {
     /// Name of the subject
-    subject: SubjectName,
+    subject: SubjectArgument,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -42,7 +44,9 @@ pub(crate) struct Unused {
 
 impl Usage {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let usage = whole_usage(&self.server.open().await?, &self.subject, None).await.map_err(explained)?;
+        let client = self.server.open().await?;
+        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
+        let usage = whole_usage(&client, &subject, None).await.map_err(explained)?;
         let mut rows = vec![["VERSION", "ID", "STATE", "LAST FETCHED", "BY"].map(String::from)];
         rows.extend(usage.versions.iter().map(|used| {
             [json!(used.version), json!(used.id), state(used), day(used.last_day), json!(users(used))]

@@ -7,7 +7,7 @@ use crate::help::online;
 use crate::output::lines;
 use crate::review::hints;
 use crate::review::report::style_within;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
@@ -18,12 +18,14 @@ use registrar_sources::review::SchemaResult;
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
 pub(crate) struct Validate {
     /// Name of the subject
-    subject: SubjectName,
+    subject: SubjectArgument,
     #[command(flatten)]
     schema: SchemaFile,
     /// Use the normalized form of the schema
     #[arg(long)]
     normalize: bool,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -31,7 +33,8 @@ pub(crate) struct Validate {
 impl Validate {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let (subject, body, mut schema) = self.schema.request(&client, &self.subject).await?;
+        let (subject, body, mut schema) =
+            self.schema.request(&client, &self.project, &self.subject, Intent::CompareFile).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
         let report = if result.is_compatible == Some(false) {
             hints::compatibility_report(&client, &subject, schema.linked().await).await
@@ -58,6 +61,9 @@ impl Validate {
             json["risks"] = to_json(&risks)?;
         }
         self.server.output.show(&json, &text)?;
+        if let (Some(false), Some(version)) = (result.is_new, result.version) {
+            no_effect::note_if_older(&client, &subject, version).await;
+        }
         if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("the registry would refuse the schema")) }
     }
 }

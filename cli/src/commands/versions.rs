@@ -3,7 +3,7 @@
 use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument};
 use clap::Args;
 use registrar_client::{Transport, calls};
 use serde_json::json;
@@ -15,27 +15,30 @@ const DESCRIBED: usize = 30;
 #[command(after_help = online(&["registrar versions orders-value --deleted"]))]
 pub(crate) struct Versions {
     /// Name of the subject
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// Include soft-deleted versions
     #[arg(long)]
     deleted: bool,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
 
 impl Versions {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let call = calls::versions(&self.subject).with("deleted", self.deleted);
         let client = self.server.open().await?;
+        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
+        let call = calls::versions(&subject).with("deleted", self.deleted);
         let output = self.server.output;
-        let numbers = self.subject.or_suggest(&client, client.list(call).await).await?;
+        let numbers = subject.or_suggest(&client, client.list(call).await).await?;
         if !output.is_for_person() {
             return output.list(numbers);
         }
         let (older, newer) = numbers.split_at(numbers.len().saturating_sub(DESCRIBED));
         let mut rows: Vec<_> = older.iter().map(|number| json!({"version": number})).collect();
         for number in newer {
-            let found = client.call(calls::version(&self.subject, number).flag("deleted", true).whole()).await?.json;
+            let found = client.call(calls::version(&subject, number).flag("deleted", true).whole()).await?.json;
             let state = found["state"].as_str().unwrap_or(if found["deleted"] == true { "DELETED" } else { "ENABLED" });
             rows.push(json!({"version": number, "id": found["id"], "state": state, "ts": found["ts"]}));
         }

@@ -4,6 +4,7 @@ use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{Output, lines, note};
+use crate::subjects::{Intent, ProjectFlags};
 use clap::Args;
 use http::StatusCode;
 use registrar_api::{Change, Changes};
@@ -35,7 +36,9 @@ pub(crate) struct Watch {
     #[arg(long, value_name = "PLACE", default_value = "now", value_parser = place)]
     from: String,
     /// Only changes of this subject; it may end with *, and may be repeated
-    #[arg(long = "subject", value_name = "PATTERN", value_parser = SubjectPattern::parse)]
+    #[arg(long = "subject", value_name = "PATTERN", value_parser = |text: &str| SubjectPattern::parse(text).map(|_| text.to_owned()))]
+    patterns: Vec<String>,
+    #[arg(skip)]
     subjects: Vec<SubjectPattern>,
     /// Only changes of this type, such as registered; it may end with *, and may be repeated
     #[arg(long = "type", value_name = "PATTERN", value_parser = outcome_pattern)]
@@ -44,14 +47,26 @@ pub(crate) struct Watch {
     #[arg(long)]
     once: bool,
     #[command(flatten)]
+    project: ProjectFlags,
+    #[command(flatten)]
     flags: ClientFlags,
 }
 
 impl Watch {
-    pub(crate) async fn run(self) -> Result<(), Failure> {
+    pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
         let destination = self.flags.destination()?;
         let client = destination.open().await?;
+
+        let resolver = self.project.resolver(&client)?;
+        if self.patterns.is_empty() && self.project.environment.is_some() {
+            self.patterns.push("*".to_owned());
+        }
+        for pattern in &self.patterns {
+            let subject = resolver.subject(&pattern.parse()?, Intent::Read).await?;
+            self.subjects.push(SubjectPattern::parse(subject.as_str())?);
+        }
+
         // A request that is held for as long as the timeout would look like an outage.
         let hold = destination.timeout()?.map_or(WAIT_SECONDS, |timeout| WAIT_SECONDS.min(timeout.as_secs() / 2));
         tokio::select! {

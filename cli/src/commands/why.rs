@@ -6,7 +6,7 @@ use crate::help::online;
 use crate::output::{date_time, lines, note};
 use crate::review::hints;
 use crate::review::report::style_within;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_api::RefusedRequest;
@@ -20,10 +20,12 @@ use serde_json::json;
 #[command(after_help = online(&["registrar why orders-value", "registrar why orders-value --schema 5d41402a"]))]
 pub(crate) struct Why {
     /// Name of the subject, as the client has sent it
-    subject: SubjectName,
+    subject: SubjectArgument,
     /// Print only the schema of the request with this id
     #[arg(long, value_name = "ID")]
     schema: Option<String>,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -31,7 +33,7 @@ pub(crate) struct Why {
 impl Why {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let subject = self.subject.to_string();
+        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?.to_string();
         let found = client.extension(calls::refusals(&subject)).await?;
         if let Some(id) = &self.schema {
             let schema = found.refusals.iter().find(|one| one.id == *id).and_then(RefusedRequest::schema);
@@ -58,6 +60,9 @@ impl Why {
             format!("no refusal is known for {subject}; give the name as the client has sent it, such as TOPIC-value")
         }));
         self.server.output.show(&entries.into(), &lines(text))?;
+        if found.refusals.is_empty() {
+            no_effect::note_if_mistaken(&client, &subject, "it may be another name").await;
+        }
         let imports = refused_imports(&client.typed(), &Subject::parse(&subject)).await;
         for line in hints::advice_lines(&client, "the imports", imports).await {
             note(&line);

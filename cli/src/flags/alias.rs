@@ -2,7 +2,7 @@
 
 use crate::failure::{Exit, Failure};
 use crate::output::note;
-use crate::sources::SubjectName;
+use crate::subjects::SubjectName;
 use clap::Args;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{ErrorKind, RegistryClient, Transport};

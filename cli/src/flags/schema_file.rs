@@ -1,7 +1,8 @@
 //! The flags of a schema that a command sends without registering it or its imports.
 
 use crate::failure::Failure;
-use crate::sources::{SubjectName, parse_reference, type_parser};
+use crate::sources::type_parser;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectResolver, no_effect, parse_reference};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::RegistryClient;
@@ -31,10 +32,14 @@ impl SchemaFile {
     pub(crate) async fn request<'a>(
         self,
         client: &'a RegistryClient,
-        subject: &SubjectName,
+        project: &ProjectFlags,
+        subject: &SubjectArgument,
+        intent: Intent,
     ) -> Result<(String, Value, Submission<'a>), Failure> {
-        let project = Project::find(None, &self.file, None)?;
-        let subject = project.in_context(&subject.to_string());
+        let project = Project::find(None, &self.file, project.environment.as_deref())?;
+        let subject = SubjectResolver::new(client, &project).subject(subject, intent).await?.to_string();
+        no_effect::note_if_mistaken(client, &subject, "the schema is compared with nothing").await;
+
         let search = FileSearch { language: self.language, include: self.include, project };
         let mut schema =
             Submission::new(client, &search, &subject, &self.file, &self.references, &Terminal::Normal).await?;

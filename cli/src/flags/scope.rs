@@ -3,22 +3,24 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, facts, note};
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use http::header::WARNING;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{RegistryClient, Transport};
-use registrar_model::Level;
+use registrar_model::{Level, Subject};
 use serde_json::Value;
 
 #[derive(Debug, Args)]
 pub(crate) struct ScopeFlags {
-    /// A subject, or a context such as :.team: [default: the registry]
-    subject: Option<SubjectName>,
+    /// A subject, or a context such as :.team: [default: the default context; :.__GLOBAL: is all]
+    subject: Option<SubjectArgument>,
     /// Remove the setting, so that the inherited one applies
     #[arg(long)]
     reset: bool,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     server: ServerFlags,
 }
@@ -31,9 +33,17 @@ impl ScopeFlags {
         force: bool,
     ) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let subject = self.subject.as_ref();
+        let changes = self.reset || change.is_some();
+        let intent = if changes { Intent::Change } else { Intent::Read };
+        let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
+        let subject = subject.as_ref();
         let scope = subject.map(ToString::to_string).unwrap_or_default();
-        let meant = if self.reset || change.is_some() { None } else { missing_flag(&scope) };
+        let parsed = Subject::parse(&scope);
+        let name = parsed.name();
+        let meant = if changes { None } else { missing_flag(name) };
+        let sets_alias = change.as_ref().is_some_and(|change| change["alias"].is_string());
+        let prepares_import = change.as_ref().is_some_and(|change| change["mode"] == "IMPORT");
+
         if self.reset {
             client.call(calls::reset(setting, &scope)).await?;
         } else if let Some(mut change) = change {
@@ -57,9 +67,22 @@ impl ScopeFlags {
         let names = answer.as_object().ok_or("the response is not an object; check the URL")?.keys();
         self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))?;
         if let Some(flag) = meant {
+            let context = if parsed.context().is_default() {
+                String::new()
+            } else {
+                format!(" {}", parsed.context().qualified())
+            };
             alert(&format!(
-                "nothing is changed: {scope} is read as the name of a subject; to set it, run `registrar {flag} {scope}`"
+                "nothing is changed: {name} is read as the name of a subject; to set it, run `registrar {flag} {name}{context}`"
             ));
+        } else if matches!(name, "set" | "get") {
+            note(&format!("{name} is read as the name of a subject; for the whole context, leave that word out"));
+        } else if let Some(target) = answer["alias"].as_str().filter(|alias| !alias.is_empty()) {
+            if changes && !sets_alias {
+                note(&format!("{scope} is an alias, so only the configuration of {target} counts"));
+            }
+        } else if scope.is_empty() || !(self.reset || prepares_import) {
+            no_effect::note_reach_of_setting(&client, &scope).await;
         }
         Ok(())
     }

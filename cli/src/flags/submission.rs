@@ -3,7 +3,8 @@
 use crate::failure::{Exit, Failure};
 use crate::output::{Output, facts, note};
 use crate::review::hints;
-use crate::sources::{SourceFlags, SubjectName, parse_reference};
+use crate::sources::SourceFlags;
+use crate::subjects::{Intent, SubjectArgument, SubjectResolver, no_effect, parse_reference};
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::Error;
@@ -15,15 +16,15 @@ use std::path::PathBuf;
 pub(crate) struct Submission {
     /// Name of the subject
     #[arg(required_unless_present = "subject_flag")]
-    subject: Option<SubjectName>,
+    subject: Option<SubjectArgument>,
     /// File of the schema, FILE#TYPE for one type of several, or - for stdin
     #[arg(required_unless_present = "file_flag")]
     file: Option<PathBuf>,
     /// The subject, as other tools name it
-    #[arg(long = "subject", hide = true, conflicts_with = "subject", requires = "file_flag")]
-    subject_flag: Option<SubjectName>,
+    #[arg(long = "subject", value_name = "SUBJECT", hide = true, conflicts_with = "subject", requires = "file_flag")]
+    subject_flag: Option<SubjectArgument>,
     /// The file, as other tools name it
-    #[arg(long = "schema", hide = true, conflicts_with = "file")]
+    #[arg(long = "schema", value_name = "FILE", hide = true, conflicts_with = "file")]
     file_flag: Option<PathBuf>,
     /// A registered schema that this one uses, in place of a local file; may be repeated
     #[arg(long = "reference", value_name = "NAME=SUBJECT[@VERSION]", value_parser = parse_reference)]
@@ -39,13 +40,14 @@ impl Submission {
     /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response.
     pub(crate) async fn send(
         self,
+        intent: Intent,
         send: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<Value, Error>,
     ) -> Result<(), Failure> {
         let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
         let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
         let search = self.sources.search(Some(&file), &[])?;
         let client = self.sources.server.open().await?;
-        let subject = search.project.in_context(&subject.to_string());
+        let subject = SubjectResolver::new(&client, &search.project).subject(&subject, intent).await?.to_string();
         let mut schema =
             push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
         let answer = match send(&mut schema, self.normalize).await {
@@ -72,6 +74,19 @@ impl Submission {
         };
         for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             note(&format!("warning: {warning}"));
+        }
+        if intent == Intent::SendFile
+            && let Some(version) = answer["version"].as_u64().and_then(|version| version.try_into().ok())
+        {
+            no_effect::note_if_older(&client, &subject, version).await;
+            if version == 1 {
+                no_effect::note_if_stray(&client, &subject).await;
+                if schema.has_unsent_settings() {
+                    note(
+                        "the level, policy, metadata and rules of registrar.toml are not set; only `registrar push` sets them",
+                    );
+                }
+            }
         }
         self.sources.server.output.show(&answer, &facts(&answer, ["id", "version", "guid"]))
     }

@@ -2,7 +2,7 @@
 
 use crate::failure::{Exit, Failure};
 use crate::review::hints::about_id;
-use crate::sources::SubjectName;
+use crate::subjects::{Intent, ProjectFlags, VersionName};
 use clap::Args;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -28,6 +28,8 @@ pub(crate) struct SchemaFlags {
     /// Use the schema with this guid
     #[arg(long, group = "schema", value_parser = |text: &str| Guid::parse(text).ok_or("not a guid"))]
     guid: Option<Guid>,
+    #[command(flatten)]
+    project: ProjectFlags,
 }
 
 pub(crate) fn id(text: &str) -> Result<SchemaId, &'static str> {
@@ -82,24 +84,35 @@ impl FetchedSchema {
 
 impl SchemaFlags {
     pub(crate) fn in_subject(subject: &str, version: Option<&str>) -> Self {
-        Self { subject: Some(subject.to_owned()), version: version.map(str::to_owned), id: None, guid: None }
+        Self {
+            subject: Some(subject.to_owned()),
+            version: version.map(str::to_owned),
+            id: None,
+            guid: None,
+            project: ProjectFlags::default(),
+        }
     }
 
     pub(super) fn has_subject(&self) -> bool {
         self.subject.is_some()
     }
 
-    pub(crate) fn may_name_version(&self) -> bool {
-        !self.is_chosen() && self.subject.as_ref().is_some_and(|name| name.contains('@'))
+    pub(crate) fn needs_resolving(&self) -> bool {
+        self.subject.is_some() || self.project.environment.is_some()
     }
 
-    /// Reads `--subject SUBJECT@VERSION`.
-    pub(crate) async fn split_version(&mut self, client: &RegistryClient) -> Result<(), Failure> {
-        if self.may_name_version()
-            && let Some(Ok(name)) = self.subject.as_deref().map(str::parse::<SubjectName>)
-        {
-            let (subject, version) = name.at(client, None).await?;
-            (self.subject, self.version) = (Some(subject.to_string()), version.map(|version| version.to_string()));
+    /// Puts `--subject` into its context, and reads `SUBJECT@VERSION`.
+    pub(crate) async fn resolve(&mut self, client: &RegistryClient) -> Result<(), Failure> {
+        let resolver = self.project.resolver(client)?;
+        if let Some(Ok(given)) = self.subject.as_deref().map(str::parse) {
+            let flag = self.is_chosen().then_some(VersionName::Latest);
+            let (subject, version) = resolver.versioned(&given, flag, Intent::Read).await?;
+            self.subject = Some(subject.to_string());
+            if flag.is_none() {
+                self.version = version.map(|version| version.to_string());
+            }
+        } else if self.project.environment.is_some() {
+            self.subject = resolver.scope().map(|scope| scope.to_string());
         }
         Ok(())
     }

@@ -1,7 +1,8 @@
 //! The flags that name new schemas and their earlier versions, for `check` and `lint`.
 
 use crate::failure::{Exit, Failure};
-use crate::sources::{ExcludeFlag, SOURCE_HELP, SchemaSource, SourceFlags, SubjectName, parse_reference};
+use crate::sources::{ExcludeFlag, SOURCE_HELP, SchemaSource, SourceFlags};
+use crate::subjects::{SubjectArgument, parse_reference};
 use clap::Args;
 use registrar_client::Reporter;
 
@@ -21,7 +22,7 @@ pub(crate) struct HistoryFlags {
     #[arg(long, value_name = "SOURCE", num_args = 1.., group = "earlier")]
     against: Vec<SchemaSource>,
     /// Take the earlier versions from this revision and its history; main...HEAD is the merge base
-    #[arg(long, value_name = "REVISION", group = "earlier")]
+    #[arg(long, value_name = "REVISION", group = "earlier", overrides_with = "git")]
     git: Option<String>,
     /// Compare the file NEW with the earlier file OLD; may be repeated. For a field or type, see check --rename
     #[arg(long, value_name = "OLD=NEW", requires = "git", value_parser = parse_rename)]
@@ -31,7 +32,7 @@ pub(crate) struct HistoryFlags {
     added: Vec<PathBuf>,
     /// Take the earlier versions from this subject of the registry
     #[arg(long, group = "earlier")]
-    pub(crate) subject: Option<SubjectName>,
+    pub(crate) subject: Option<SubjectArgument>,
     /// A registered schema that the new one uses; may be repeated
     #[arg(long = "reference", value_name = "NAME=SUBJECT[@VERSION]", requires = "subject", conflicts_with_all = ["against", "git"])]
     #[arg(value_parser = parse_reference)]
@@ -47,6 +48,19 @@ fn parse_rename(text: &str) -> Result<(PathBuf, PathBuf), &'static str> {
 }
 
 impl HistoryFlags {
+    /// Reads `SUBJECT FILE`, as `register` takes them, if nothing else names the earlier versions.
+    pub(crate) fn take_leading_subject(&mut self) {
+        if let [SchemaSource::Path(first), SchemaSource::Path(file)] = &self.source[..]
+            && let Some(name) = first.to_str().filter(|name| name.ends_with("-value") || name.ends_with("-key"))
+            && !self.names_earlier_versions()
+            && !first.exists()
+            && file.is_file()
+        {
+            self.subject = name.parse().ok();
+            self.source.remove(0);
+        }
+    }
+
     pub(crate) fn uses_git(&self) -> bool {
         self.git.is_some()
     }

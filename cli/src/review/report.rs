@@ -4,6 +4,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::{Output, allows_colours, write_unescaped};
 use crate::terminal::Terminal;
 use clap::{Args, ColorChoice, ValueEnum};
+use registrar_sources::review::annotation;
 use registrar_sources::review::{SchemaReport, SchemaResult, Style};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -26,7 +27,7 @@ pub(crate) struct ReportFlags {
     /// Print only findings and warnings
     #[arg(long, short)]
     pub(crate) quiet: bool,
-    /// Print every finding in full, and all ways out in place of the safest one
+    /// Print every finding in full, and all remedies in place of the safest one
     #[arg(long, conflicts_with = "quiet")]
     verbose: bool,
 }
@@ -60,6 +61,16 @@ pub(crate) fn print_lines(lines: impl IntoIterator<Item = String>) -> Result<(),
 }
 
 impl ReportFlags {
+    /// Nobody opens the log of a job that has passed.
+    pub(crate) fn annotate_left_out(&self, files: &[String], output: Output) -> Result<(), Failure> {
+        const TEXT: &str =
+            "This schema has changed, but `roots` or `exclude` in registrar.toml keeps it out of the check.";
+        if self.style() != Style::Github || matches!(output, Output::Json) {
+            return Ok(());
+        }
+        print_lines(files.iter().map(|file| annotation("warning", file, None, "NOT_CHECKED", TEXT)))
+    }
+
     pub(crate) fn style(&self) -> Style {
         match self.format {
             ReportFormat::Github => Style::Github,
@@ -98,7 +109,7 @@ impl ReportFlags {
             && reports
                 .iter()
                 .any(|report| report.verdict == SchemaResult::Incompatible && !report.advice.ways_out.is_empty());
-        let hint = if has_more { "; --verbose shows all ways out" } else { "" };
+        let hint = if has_more { "; --verbose shows all remedies" } else { "" };
         match reports.iter().filter(|report| !report.findings.is_empty()).count() {
             0 => Ok(()),
             failed => Err(Exit::Finding.because(format!("schemas with findings: {failed} of {}{hint}", reports.len()))),

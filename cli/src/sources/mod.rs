@@ -1,11 +1,8 @@
 //! How commands name schemas: files, folders, git revisions and registries. `registrar_sources` finds and reads them.
 
-mod names;
-
-pub(crate) use names::{SubjectName, VersionName, parse_reference, parse_version};
-
 use crate::client::ServerFlags;
 use crate::failure::Failure;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectResolver, VersionName, parse_version};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use registrar_client::calls;
@@ -24,9 +21,8 @@ pub(crate) enum SchemaSource {
         revision: String,
         path: PathBuf,
     },
-    Subject(SubjectName, VersionName),
-    /// `SUBJECT@VERSION`, unless the registry has a subject of that whole name.
-    Versioned(SubjectName),
+    /// Without a version, the name is `SUBJECT@VERSION`, unless the registry has a subject of that whole name.
+    Subject(SubjectArgument, Option<VersionName>),
     Id(u32),
 }
 
@@ -39,11 +35,10 @@ pub(crate) struct SourceFlags {
     #[arg(long, short = 'I', value_name = "DIR")]
     include: Vec<PathBuf>,
     /// The project's configuration file [default: the nearest registrar.toml]
-    #[arg(long, value_name = "FILE")]
+    #[arg(long, visible_alias = "project", value_name = "FILE")]
     config: Option<PathBuf>,
-    /// Use this environment of registrar.toml
-    #[arg(long = "env", value_name = "NAME")]
-    environment: Option<String>,
+    #[command(flatten)]
+    project: ProjectFlags,
     #[command(flatten)]
     pub(crate) server: ServerFlags,
 }
@@ -71,11 +66,11 @@ impl FromStr for SchemaSource {
             }
             Some(("subject", rest)) => {
                 let (subject, version) = parse_version(rest)?;
-                Self::Subject(subject, version)
+                Self::Subject(subject, Some(version))
             }
             Some(("id", id)) => Self::Id(id.parse().map_err(|_| "not id:NUMBER")?),
             _ if text.contains('@') && parse_version(text).is_ok() && !Path::new(text).exists() => {
-                Self::Versioned(text.parse()?)
+                Self::Subject(text.parse()?, None)
             }
             _ => Self::Path(text.into()),
         })
@@ -86,7 +81,7 @@ impl SchemaSource {
     pub(crate) fn path(&self) -> Option<&Path> {
         match self {
             Self::Path(path) | Self::Git { path, .. } => Some(path),
-            Self::Subject(..) | Self::Versioned(_) | Self::Id(_) => None,
+            Self::Subject(..) | Self::Id(_) => None,
         }
     }
 }
@@ -95,27 +90,33 @@ impl SourceFlags {
     /// Returns the search with the configuration that holds for the path `near`.
     pub(crate) fn search(&self, near: Option<&Path>, exclude: &[Glob]) -> Result<FileSearch, Failure> {
         let near = near.unwrap_or(Path::new("."));
-        let mut project = Project::find(self.config.as_deref(), near, self.environment.as_deref())?;
+        let mut project = Project::find(self.config.as_deref(), near, self.project.environment.as_deref())?;
         project.exclude(exclude);
         Ok(FileSearch { language: self.language, include: self.include.clone(), project })
     }
 
     /// Returns at least one schema, so that a mistyped path does not pass a check.
     pub(crate) async fn load(&self, search: &FileSearch, source: &SchemaSource) -> Result<SchemaSet, Failure> {
-        let of_version = |subject: &SubjectName, version: VersionName| {
-            (calls::version(subject, version).read_as(), format!("subject:{subject}@{version}"))
-        };
-        let (call, label) = match source {
-            SchemaSource::Path(path) => return Ok(search.on_disk(path)?.filled(path)?),
-            SchemaSource::Git { revision, path } => return Ok(search.at_revision(revision, path)?.filled(path)?),
-            SchemaSource::Subject(subject, version) => of_version(subject, *version),
-            SchemaSource::Versioned(name) => {
-                let (subject, version) = name.clone().at(&self.server.open().await?, None).await?;
-                of_version(&subject, version.unwrap_or_default())
+        match source {
+            SchemaSource::Path(path) => Ok(search.on_disk(path)?.filled(path)?),
+            SchemaSource::Git { revision, path } => Ok(search.at_revision(revision, path)?.filled(path)?),
+            SchemaSource::Subject(name, version) => {
+                let client = self.server.open().await?;
+                let resolver = SubjectResolver::new(&client, &search.project);
+                let (subject, version) = resolver.versioned(name, *version, Intent::Read).await?;
+                let version = version.unwrap_or_default();
+
+                let call = calls::version(&subject, version).read_as();
+                let found = registered::fetch(&client, call, format!("subject:{subject}@{version}")).await;
+                subject.or_suggest(&client, found.map(SchemaSet::of).map_err(Failure::from)).await
             }
-            SchemaSource::Id(id) => (calls::schema_by_id(*id), format!("id:{id}")),
-        };
-        Ok(registered::fetch(&self.server.open().await?, call, label).await.map(SchemaSet::of)?)
+            SchemaSource::Id(id) => {
+                let client = self.server.open().await?;
+                let scope = SubjectResolver::new(&client, &search.project).scope();
+                let call = calls::schema_by_id(*id).with_each("subject", scope);
+                Ok(SchemaSet::of(registered::fetch(&client, call, format!("id:{id}")).await?))
+            }
+        }
     }
 
     pub(crate) async fn load_one(&self, source: &SchemaSource) -> Result<LinkedSchema, Failure> {

@@ -1,13 +1,14 @@
 //! The transport whose errors have their kind. It is the one place that reads the refusal of a registry.
 
 use crate::refusal::RegistryRefusal;
-use crate::{Error, ErrorKind, RegistryClient, Transport, plain};
+use crate::{Call, Error, ErrorKind, RegistryClient, Transport, plain};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::{ACCEPT, CONTENT_TYPE};
 use http::{Method, Request, Response, StatusCode};
 use registrar_api::{ErrorBody, ErrorCode, ErrorDetail};
 use registrar_net::ViaProxy;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 const MEDIA_TYPE: &str = "application/vnd.schemaregistry.v1+json";
@@ -28,16 +29,30 @@ impl<'a> TypedClient<'a> {
     }
 }
 
+impl TypedClient<'_> {
+    /// Makes a call that only prepares another one, so that a registrar counts it neither as a use nor as a refusal.
+    #[doc(hidden)]
+    pub async fn call_uncounted<T: DeserializeOwned>(&self, call: Call<T>) -> Result<T, Error> {
+        let mut request = request(&call.method, &call.path, call.body.as_ref())?;
+        request.headers_mut().insert(registrar_api::UNCOUNTED_HEADER, http::HeaderValue::from_static("true"));
+        self.read(&call, &self.exchange(request).await?)
+    }
+}
+
+fn request(method: &Method, path: &str, body: Option<&Value>) -> Result<Request<Bytes>, Error> {
+    let request = Request::builder().method(method).uri(path).header(ACCEPT, MEDIA_TYPE);
+    let request = match body {
+        Some(body) => request.header(CONTENT_TYPE, MEDIA_TYPE).body(body.to_string().into()),
+        None => request.body(Bytes::new()),
+    };
+    Ok(request.map_err(|error| error.to_string())?)
+}
+
 impl Transport for TypedClient<'_> {
     type Error = Error;
 
     async fn send(&self, method: &Method, path: &str, body: Option<&Value>) -> Result<Response<Bytes>, Error> {
-        let request = Request::builder().method(method).uri(path).header(ACCEPT, MEDIA_TYPE);
-        let request = match body {
-            Some(body) => request.header(CONTENT_TYPE, MEDIA_TYPE).body(body.to_string().into()),
-            None => request.body(Bytes::new()),
-        };
-        self.exchange(request.map_err(|error| error.to_string())?).await
+        self.exchange(request(method, path, body)?).await
     }
 
     fn refused(&self, _: &Method, path: &str, response: &Response<Bytes>) -> Error {
@@ -66,7 +81,9 @@ impl Transport for TypedClient<'_> {
             _ => String::new(),
         };
         let hint = match kind {
-            _ if status == StatusCode::UNAUTHORIZED => " (--help says where credentials come from)",
+            _ if status == StatusCode::UNAUTHORIZED => {
+                " (--help says where credentials come from, and `registrar doctor` tests them)"
+            }
             ErrorKind::UnknownRoute(_) if path.split('?').next().is_some_and(|route| route.contains("%2F")) => {
                 " (the name has a slash, and a proxy may have decoded its %2F; `registrar doctor` checks that)"
             }

@@ -1,4 +1,4 @@
-//! The values that rules in CEL and JSON Schema get (`docs/guides/content-rules.md`, "What a rule sees").
+//! The values that rules in CEL and JSON Schema get (`docs/reference/content-rules.md`, "The outline").
 
 use crate::view::{Entry, SchemaView};
 use crate::violation::Undecided;

@@ -88,7 +88,7 @@ impl fmt::Display for OpenError {
             None => f.write_str("in-memory database: ")?,
         }
         match &self.kind {
-            OpenErrorKind::InUse => f.write_str("is in use by another registrar process"),
+            OpenErrorKind::InUse => f.write_str("is in use by another registrar process; stop that one first"),
             OpenErrorKind::Unusable(why) => f.write_str(why),
             OpenErrorKind::NotAFolder => f.write_str("is not a folder"),
             OpenErrorKind::NewerFormat(found) => {

@@ -17,6 +17,9 @@ const SEARCH_STEPS: u64 = 8_000_000;
 const MAX_STEPS_OF_ONE: u64 = 1_000_000;
 /// What one search costs at least, which bounds their number.
 const MIN_STEPS_OF_ONE: usize = 10_000;
+/// Each search reads a whole JSON Schema. Beyond the first few, changes of one kind get examples for so many bytes.
+const JSON_BYTES_PER_KIND: usize = 100_000;
+const MIN_EXAMPLES_PER_KIND: usize = 2;
 pub(crate) const MAX_LINE_CHARS: usize = 600;
 
 /// A parsed schema with the texts of its references.
@@ -223,10 +226,20 @@ impl ExampleSearch {
 
     /// Looks for an example of each of the explanations of one comparison.
     pub fn illustrate(&self, new: &Version, old: &Version, explanations: &mut [Explanation]) {
+        let most_per_kind = match &new.schema {
+            Schema::Json(schema) => (JSON_BYTES_PER_KIND / schema.text().len().max(1)).max(MIN_EXAMPLES_PER_KIND),
+            _ => usize::MAX,
+        };
+        let mut counts = HashMap::<_, usize>::new();
         for one in &mut *explanations {
-            let (reader, writer) = one.direction.arrange(new, old);
-            one.example = self.example_of(one, reader, writer);
+            let count = counts.entry(one.cause.kind).or_default();
+            *count += 1;
+            if *count <= most_per_kind {
+                let (reader, writer) = one.direction.arrange(new, old);
+                one.example = self.example_of(one, reader, writer);
+            }
         }
+
         // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim that message.
         if let [only] = explanations
             && only.example.is_none()

@@ -18,6 +18,12 @@ pub struct Token<'a> {
 }
 
 impl<'a> Token<'a> {
+    /// Whether it is a string.
+    #[doc(hidden)]
+    pub fn is_quoted(&self) -> bool {
+        self.bytes.len() > self.text.len()
+    }
+
     /// Returns what a string of JSON means.
     pub(crate) fn unescaped(&self) -> Cow<'a, str> {
         if self.text.contains('\\')

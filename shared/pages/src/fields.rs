@@ -134,4 +134,9 @@ impl FormFields {
         };
         context.filter(|context| !context.is_global()).unwrap_or_else(ContextName::default_context)
     }
+
+    /// Whether a list of subjects covers all contexts, as it does until the visitor chooses one.
+    pub(crate) fn means_all_contexts(&self) -> bool {
+        matches!(self.text("context"), "" | "*")
+    }
 }

@@ -1,6 +1,7 @@
 //! The source folders and exclusions that buf, Maven and Gradle have for a repository.
 
 use crate::input::yaml;
+use crate::input::{Syntax, lower_name};
 use crate::tree::{FileTree, unreadable, without_dots};
 use registrar_client::{Error, Reporter};
 use serde_json::Value;
@@ -71,6 +72,15 @@ impl BuildFolders {
         }
         self.roots.extend(roots);
     }
+}
+
+/// Returns whether a file is JSON or YAML that configures a Helm chart. A chart may also ship schemas, in `files`.
+pub(crate) fn is_of_helm_chart(file: &Path, top: &Path) -> bool {
+    let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
+    let Some(chart) = folders.find(|folder| folder.join("Chart.yaml").is_file()) else { return false };
+    let is_of_helm = ["templates", "crds", "ci"].iter().any(|name| file.starts_with(chart.join(name)))
+        || lower_name(file).contains("values");
+    is_of_helm && matches!(Syntax::of(file), Some(Syntax::Json | Syntax::Yaml))
 }
 
 fn read(file: &Path) -> Result<Value, Error> {

@@ -2,12 +2,15 @@
 
 mod changes;
 
+use crate::imports::Reader;
+use crate::input::ReadReason;
 use crate::input::Syntax;
 use crate::project::PROJECT_FILE;
 use crate::search::FileSearch;
 use crate::tree::{FileTree, relative};
 use crate::versions::{has_version_number, is_version_alias};
 use registrar_client::{Error, Reporter};
+use registrar_model::SchemaType;
 use std::collections::{BTreeMap, HashSet};
 use std::path::{Path, PathBuf};
 
@@ -57,6 +60,27 @@ impl FileSearch {
         }
     }
 
+    /// Names the Avro and Protobuf files that lie outside the `roots`, as those of a new module do.
+    pub fn note_files_outside_roots(&self, reporter: &dyn Reporter) -> Result<(), Error> {
+        let Some(top) = self.project.folder().filter(|_| !self.project.roots().is_empty()) else { return Ok(()) };
+        let is_outside = |file: &PathBuf| {
+            Syntax::of(file).is_some_and(|syntax| syntax.language() != SchemaType::Json)
+                && self.find_omitting_key(file, top) == Some("roots")
+                && file
+                    .ancestors()
+                    .find(|folder| folder.join(PROJECT_FILE).is_file())
+                    .is_none_or(|folder| folder == top)
+        };
+
+        let files = FileTree::Disk.files_below(top)?.into_iter().filter(is_outside);
+        let names: Vec<_> = files.map(|file| relative(&file, top)).collect();
+        if !names.is_empty() {
+            reporter
+                .note(&format!("not pushed, because `roots` in {PROJECT_FILE} leaves them out: {}", name_some(&names)));
+        }
+        Ok(())
+    }
+
     /// Counts the excluded files, and warns of each rule that has no effect because its files are not read.
     pub fn report_exclusions(&self, reporter: &dyn Reporter) -> Result<(), Error> {
         let project = &self.project;
@@ -64,6 +88,7 @@ impl FileSearch {
         if !project.has_rules_or_exclusions() {
             return Ok(());
         }
+        let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![top.to_owned()]);
         let mut excluded = 0_usize;
         let mut used_rules = HashSet::new();
         let mut unread_by_rule = BTreeMap::<_, Vec<_>>::new();
@@ -75,7 +100,13 @@ impl FileSearch {
                 continue;
             }
             let exclusion = project.configured_exclusion(&file, top);
-            excluded += usize::from(exclusion.is_some());
+            let is_schema_by_name = Syntax::of(&file).is_none_or(|syntax| syntax.language() != SchemaType::Json);
+            if exclusion.is_some() {
+                // A file that cannot be read may be a schema.
+                let mut is_other = || reader.read(&file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty());
+                excluded += usize::from(is_schema_by_name || !is_other());
+            }
+
             let Some(rule) = project.rule(&file, top) else { continue };
             let pattern = rule.files.to_string();
             let Some(key) = self.find_omitting_key(&file, top) else {

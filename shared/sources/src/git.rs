@@ -121,8 +121,23 @@ impl Repository {
         let Some(sides) = revision.split_once("...") else { return Ok(revision.to_owned()) };
         let [one, other] = <[&str; 2]>::from(sides).map(|side| if side.is_empty() { "HEAD" } else { side });
         let base = git(&self.top, &["merge-base", "--end-of-options", one, other]);
-        let base = base.map_err(|why| format!("{revision} has no merge base; is the clone shallow? {why}"))?;
+        let base = base.map_err(|why| format!("{revision} has no merge base; {} ({why})", self.advise_on(one)))?;
         Ok(base.trim().to_owned())
+    }
+
+    /// Says how to get a merge base with a branch.
+    fn advise_on(&self, branch: &str) -> String {
+        let exists =
+            |name: &str| git(&self.top, &["rev-parse", "--verify", "--quiet", "--end-of-options", name]).is_ok();
+        if self.is_shallow().is_ok_and(|is_shallow| is_shallow) {
+            "the clone is shallow, so set `fetch-depth: 0` in CI, or run: git fetch --unshallow origin '+refs/heads/*:refs/remotes/origin/*'".to_owned()
+        } else if exists(branch) {
+            "both sides must exist and share a commit".to_owned()
+        } else if exists(&format!("origin/{branch}")) {
+            format!("this clone has {branch} only as origin/{branch}, so give that name")
+        } else {
+            format!("this clone has no {branch}; fetch it, or name another branch")
+        }
     }
 
     /// Returns whether `revision` is `HEAD` on a branch that has no commit yet.

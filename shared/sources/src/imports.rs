@@ -1,6 +1,7 @@
 //! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where it is used.
 
 use crate::input::{self, EXTENSIONS, ReadReason, Syntax};
+use crate::input::{Converted, type_list};
 use crate::invalid::InvalidText;
 use crate::project::Project;
 use crate::text::{Import, LinkedSchema, SchemaText, SourceFile};
@@ -109,19 +110,20 @@ impl<'a> Reader<'a> {
         let converted =
             input::convert(&file.path, syntax, &file.text, reason, &|user, name| self.idl_import(user, name));
         let file = Rc::new(file);
-        let schema = |member: Option<String>, schema_type, text, fault| {
-            let label = member.as_ref().map_or_else(|| file.label.clone(), |name| format!("{}#{name}", file.label));
-            Rc::new(SchemaText {
-                file: Some(Rc::clone(&file)),
-                member,
-                fault,
-                ..SchemaText::new(label, schema_type, text)
-            })
-        };
         Ok(match converted {
-            Ok(all) => all.into_iter().map(|one| schema(one.member, one.schema_type, one.text, None)).collect(),
-            Err(why) => vec![schema(None, syntax.language(), file.text.clone(), Some(why))],
+            Ok(all) => all.into_iter().map(|one| Rc::new(SchemaText::of_file(&file, self.unwrapped(one)))).collect(),
+            Err(why) => {
+                let whole = Converted { member: None, schema_type: syntax.language(), text: file.text.clone() };
+                vec![Rc::new(SchemaText { fault: Some(why), ..SchemaText::of_file(&file, whole) })]
+            }
         })
+    }
+
+    fn unwrapped(&self, schema: Converted) -> Converted {
+        if schema.schema_type != SchemaType::Avro || !self.project.unwraps_type_lists() {
+            return schema;
+        }
+        type_list::only_record(&schema.text).unwrap_or(schema)
     }
 
     fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), InvalidText> {

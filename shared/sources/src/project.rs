@@ -40,6 +40,7 @@ struct Section {
     lint: LintExemptions,
     normalize: Option<bool>,
     inline: Option<bool>,
+    unwrap_type_lists: Option<bool>,
     #[serde(deserialize_with = "contract::read_metadata")]
     metadata: Option<Map<String, Value>>,
     #[serde(deserialize_with = "contract::read_rules")]
@@ -101,10 +102,17 @@ impl TryFrom<String> for Context {
 
 impl Section {
     fn parse(text: &str) -> Result<Self, String> {
-        let section: Self = toml::from_str(text).map_err(|error| {
+        let mut section: Self = toml::from_str(text).map_err(|error| {
             let before = error.span().and_then(|span| text.get(..span.start)).unwrap_or_default();
-            format!("line {}: {}", before.matches('\n').count() + 1, error.message())
+            let is_misplaced = text[before.len()..].starts_with("accept");
+            let advice = if is_misplaced { "; keep one list `accept`, above the first [table]" } else { "" };
+            format!("line {}: {}{advice}", before.matches('\n').count() + 1, error.message())
         })?;
+
+        // A list that is appended to the file lands in its last rule.
+        for rule in &mut section.subjects {
+            section.accept.append(&mut rule.accept);
+        }
         section.environments.values().chain([&section]).try_for_each(Self::check)?;
         Ok(section)
     }
@@ -122,6 +130,7 @@ impl Section {
             lint: self.lint.and(Some(&over.lint)),
             normalize: over.normalize.or(self.normalize),
             inline: over.inline.or(self.inline),
+            unwrap_type_lists: over.unwrap_type_lists.or(self.unwrap_type_lists),
             metadata: merged(self.metadata, over.metadata),
             rules: merged(self.rules, over.rules),
             subjects: over.subjects.into_iter().chain(self.subjects).collect(),
@@ -301,15 +310,30 @@ impl Project {
         &self.section.include
     }
 
-    /// Returns a subject of the command line in the configured context, unless it names a context itself.
-    pub fn in_context(&self, subject: &str) -> String {
+    /// Returns a subject of a rule in the configured context, unless it names a context itself.
+    pub(crate) fn in_context(&self, subject: &str) -> String {
         match &self.section.context {
             Some(context) if !subject.starts_with(":.") => Subject::new(context.0.clone(), subject).to_string(),
             _ => subject.to_owned(),
         }
     }
 
-    pub(crate) fn context(&self) -> ContextName {
+    pub(crate) fn unwraps_type_lists(&self) -> bool {
+        self.section.unwrap_type_lists == Some(true)
+    }
+
+    /// Returns the environment that the user has chosen.
+    pub fn environment(&self) -> Option<&str> {
+        self.environment.as_deref()
+    }
+
+    /// Gives it a context, unless it names one.
+    pub fn set_default_context(&mut self, context: ContextName) {
+        self.section.context.get_or_insert(Context(context));
+    }
+
+    /// Returns the context of its subjects.
+    pub fn context(&self) -> ContextName {
         self.section.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone())
     }
 

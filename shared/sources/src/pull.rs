@@ -418,8 +418,13 @@ impl<'a> Pull<'a> {
     }
 
     /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
-    pub async fn write(mut self, folder: &Path, replaces: bool) -> Result<Vec<PulledFile>, Error> {
-        let mut destination = Destination::find(folder)?;
+    pub async fn write(
+        mut self,
+        folder: &Path,
+        environment: Option<&str>,
+        replaces: bool,
+    ) -> Result<Vec<PulledFile>, Error> {
+        let mut destination = Destination::find(folder, environment)?;
         self.place_files(&mut destination, replaces).await?;
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.

@@ -3,7 +3,7 @@
 use crate::text::{LinkedSchema, SchemaText};
 use registrar_api::{Schema, SchemaString};
 use registrar_client::calls::{self, Setting};
-use registrar_client::{Call, Error, RegistryClient, Transport, Whole};
+use registrar_client::{Call, Error, ErrorKind, RegistryClient, Transport, Whole};
 use registrar_model::{SchemaType, Subject, VersionState};
 use serde_json::Value;
 use std::rc::Rc;
@@ -99,16 +99,31 @@ fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
     }
 }
 
+/// Returns whether a registry denies or lacks a route. A key may be allowed to register although it may not read all that
+/// a check needs, so such a check ends with a warning.
+pub fn is_denied_or_missing(error: &Error) -> bool {
+    error.is_forbidden() || error.is_not_found() || matches!(error.kind, ErrorKind::UnknownRoute(_))
+}
+
 /// Makes a call that names a version of `subject`. A registry also looks in other contexts, and such a version does not count.
 pub(crate) async fn find(
     client: &RegistryClient,
     subject: &str,
     call: Call<Schema<'static>>,
 ) -> Result<Option<Schema<'static>>, Error> {
-    let found = unless_missing(client.typed().call(call.whole()).await)?;
+    Ok(find_whole(client, subject, call).await?.map(|found| found.typed))
+}
+
+/// The same with the version's metadata and rules.
+pub(crate) async fn find_whole(
+    client: &RegistryClient,
+    subject: &str,
+    call: Call<Schema<'static>>,
+) -> Result<Option<Whole<Schema<'static>>>, Error> {
+    let found = unless_missing(client.typed().call_uncounted(call.whole()).await)?;
     let is_here =
         |named: &str| !named.starts_with(":.") || Subject::parse(named).context() == Subject::parse(subject).context();
-    Ok(found.filter(|found| found.json["subject"].as_str().is_none_or(is_here)).map(|found| found.typed))
+    Ok(found.filter(|found| found.json["subject"].as_str().is_none_or(is_here)))
 }
 
 pub(crate) async fn latest(client: &RegistryClient, subject: &str) -> Result<Option<Schema<'static>>, Error> {
@@ -140,6 +155,7 @@ pub fn cause_first(refusal: impl Into<Error>) -> Error {
     });
     let incompatible = || {
         let (head, details) = message.split_once(", details: ")?;
+        let details = details.rsplit_once("] (HTTP ").map_or(details, |(list, _)| list);
         let end = ["{oldSchemaVersion:", "{oldSchema:"].iter().filter_map(|start| details.find(start)).min();
         let causes = details[..end.unwrap_or(details.len())].trim_matches(['[', ']', ',', ' ']);
         Some(format!("{causes} ({head})"))

@@ -145,11 +145,15 @@ impl SchemaSet {
         Ok(())
     }
 
+    pub(crate) fn warn_of_unread(&self, reporter: &dyn Reporter) {
+        for file in self.unread.values() {
+            reporter.warn(&file.sentence());
+        }
+    }
+
     /// Warns of each file that was not read, and names those that are no schemas.
     pub fn report_omissions(&self, reporter: &dyn Reporter) {
-        for one in self.unread.values() {
-            reporter.warn(&one.sentence());
-        }
+        self.warn_of_unread(reporter);
         if !self.others.is_empty() {
             let labels: Vec<_> = self.others.values().collect();
             reporter.note(&format!("skipped files that contain no schema: {}", name_some(&labels)));
@@ -331,6 +335,7 @@ impl FileSearch {
         let mut schemas = reader
             .schemas_of(SourceFile { path: file, label: label.clone(), text }, ReadReason::Named(self.language))?;
         if let Some(name) = member {
+            schemas = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
             let is_named = |full: &String| full == name || full.ends_with(&format!(".{name}"));
             schemas.retain(|one| one.fault.is_some() || one.links.defined.first().is_some_and(is_named));
             if schemas.is_empty() && origin.is_empty() {

@@ -1,6 +1,7 @@
 //! The text of a schema, and the schema once its references are found.
 
 use crate::imports::own_url;
+use crate::input::{Converted, type_list};
 use crate::invalid::InvalidText;
 use registrar_api::SchemaReference;
 use registrar_client::Error;
@@ -88,6 +89,17 @@ impl SchemaText {
         };
         schema.links = found.unwrap_or_default();
         schema
+    }
+
+    pub(crate) fn of_file(file: &Rc<SourceFile>, Converted { member, schema_type, text }: Converted) -> Self {
+        let label = member.as_ref().map_or_else(|| file.label.clone(), |name| format!("{}#{name}", file.label));
+        Self { file: Some(Rc::clone(file)), member, ..Self::new(label, schema_type, text) }
+    }
+
+    /// Returns the types of its file, if that is a list of Avro definitions.
+    pub(crate) fn listed_types(&self) -> Option<Vec<Rc<Self>>> {
+        let file = self.file.as_ref().filter(|_| self.schema_type == SchemaType::Avro)?;
+        Some(type_list::split(&file.text)?.into_iter().map(|named| Rc::new(Self::of_file(file, named))).collect())
     }
 
     /// Whether two texts are equal, or are the same JSON value.

@@ -68,6 +68,11 @@ impl Api {
         Self { name: client.name(), client: Arc::new(client.uncounted()), prefix: String::new(), workers }
     }
 
+    /// Returns the client that makes the calls.
+    pub fn client(&self) -> &RegistryClient {
+        &self.client
+    }
+
     /// Returns the same registry below the path of a context.
     pub(crate) fn within(&self, context: &ContextName) -> Self {
         let prefix = calls::context(context.as_str()).path;

@@ -10,6 +10,7 @@ use crate::{config, soundness};
 use registrar_client::calls::{self, Setting};
 use registrar_client::{Error, RegistryClient, plain};
 use registrar_formats::NamedText;
+use registrar_model::Level;
 use registrar_model::Subject;
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -28,9 +29,10 @@ impl SchemaFolder {
     }
 }
 
-/// The kinds of the lines of a plan that are changes. Every other line is a refusal.
+/// The kinds of the lines of a plan. Only the first two are changes, and every other line is a refusal.
 const CONFIGURE: &str = "configure";
 const REGISTER: &str = "register";
+const INCOMPATIBLE: &str = "incompatible";
 
 /// A registration under an alias would go to another subject.
 fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
@@ -94,6 +96,16 @@ impl<'a> FolderApply<'a> {
         plan.iter().filter(|step| ![CONFIGURE, REGISTER].contains(&step.kind)).count()
     }
 
+    /// Returns whether the folder itself is sound, so that its versions can be reviewed.
+    pub fn can_review(plan: &[Finding]) -> bool {
+        plan.iter().all(|step| [CONFIGURE, REGISTER, INCOMPATIBLE].contains(&step.kind))
+    }
+
+    /// Returns the subjects and contexts that the folder has.
+    pub fn scopes(&self) -> Vec<Subject> {
+        self.folder.scopes().into_iter().collect()
+    }
+
     /// Returns the changes and the refusals. It writes nothing.
     pub async fn plan(&self) -> Result<Vec<Finding>, Error> {
         let faults = faults(self.folder);
@@ -129,7 +141,7 @@ impl<'a> FolderApply<'a> {
         Ok(older)
     }
 
-    /// Returns what `review` makes of each subject that gets versions, in any order. Call it after a `plan` without refusals.
+    /// Returns what `review` makes of each subject that gets versions, in any order. Call it after a `plan` that can be reviewed.
     pub async fn review<R>(
         &self,
         review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> R,
@@ -170,6 +182,27 @@ impl<'a> FolderApply<'a> {
         Ok(())
     }
 
+    /// A level from development would otherwise replace that of production without a word.
+    async fn warn_of_weaker_level(&self, scope: &Subject, wanted: &Value) -> Result<(), Error> {
+        let level_of = |config: &Value| config::request(config)["compatibility"].as_str().and_then(Level::parse);
+        let Some(new) = level_of(wanted) else { return Ok(()) };
+        let present = self.api.find(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await?;
+        let Some(old) = present.and_then(|config| level_of(&config::tidy(&config))) else { return Ok(()) };
+
+        let checks = [Level::checks_backward, Level::checks_forward, Level::is_transitive];
+        if checks.iter().any(|has| has(old) && !has(new))
+            && (scope.is_context() || !self.api.numbers(live_versions(scope)).await?.is_empty())
+        {
+            self.api.workers.reporter.warn(&format!(
+                "the level of {} is weakened from {} to {}; to keep it, remove the level from the folder, or promote with `registrar push`",
+                shown(scope),
+                old.name(),
+                new.name()
+            ));
+        }
+        Ok(())
+    }
+
     async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Error> {
         let found = config::tidy(&self.api.find(calls::setting(Setting::Config, scope)).await?.unwrap_or_default());
         if found["alias"].is_string() && self.folder.versions_of(scope).any(|(key, _)| is_applied(self.folder, key)) {
@@ -179,6 +212,8 @@ impl<'a> FolderApply<'a> {
         if found.as_object().is_none_or(serde_json::Map::is_empty) {
             self.warn_of_lost_options(scope, wanted).await?;
         }
+        self.warn_of_weaker_level(scope, wanted).await?;
+
         // Metadata may be sensitive.
         let change =
             |name: &str| if wanted[name].is_object() { name.to_owned() } else { format!("{name} = {}", wanted[name]) };
@@ -203,7 +238,7 @@ impl<'a> FolderApply<'a> {
         };
         match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
             Some(verdict) if !verdict.is_compatible => {
-                step("incompatible", &format!(": {}", plain(&json!(verdict.messages))))
+                step(INCOMPATIBLE, &format!(": {}", plain(&json!(verdict.messages))))
             }
             _ => step(REGISTER, ""),
         }

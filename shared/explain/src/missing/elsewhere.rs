@@ -20,7 +20,8 @@ impl FailedLookup {
                 let call = calls::look_up(&other, self.body()).flag("normalize", normalize);
                 let Some(found) = visible(registry, call).await? else { continue };
                 let other = if found.subject.is_empty() { other } else { Subject::parse(&found.subject) };
-                let way = way_to(&self.subject, &other, &record);
+                let rule = rule_for_topic(&self.subject, &other).unwrap_or_default();
+                let way = rule + &way_to(&self.subject, &other, &record);
                 return Ok(Some(format!(
                     "This schema is version {} of {other}; {way}, or register it here too.",
                     found.version
@@ -123,6 +124,16 @@ fn record_name(schema: &Schema) -> String {
 fn topic<'a>(subject: &'a Subject, record: &str) -> &'a str {
     let name = subject.name();
     ["value", "key", record].into_iter().find_map(|end| name.strip_suffix(end)?.strip_suffix('-')).unwrap_or(name)
+}
+
+/// Without a rule, `push` names a subject after its record or its file, which no serializer does by default.
+fn rule_for_topic(asked: &Subject, other: &Subject) -> Option<String> {
+    let is_of_topic = |subject: &Subject| subject.name().ends_with("-value") || subject.name().ends_with("-key");
+    if asked.context() != other.context() || !is_of_topic(asked) || is_of_topic(other) {
+        return None;
+    }
+    let key = if asked.name().ends_with("-key") { " and `key = true`" } else { "" };
+    Some(format!("give its file a rule with `topic = {:?}`{key} in registrar.toml and push again, ", topic(asked, "")))
 }
 
 fn way_to(asked: &Subject, other: &Subject, record: &str) -> String {

@@ -17,6 +17,7 @@ use strum::{EnumString, IntoStaticStr};
 pub(crate) enum SuccessNotice {
     Registered,
     RegisteredWithLoss,
+    RegisteredBefore,
     Proposed,
     Discarded,
     Deleted,
@@ -39,16 +40,19 @@ impl Render for SuccessNotice {
         let text = match self {
             Self::Registered => "The schema is registered.",
             Self::RegisteredWithLoss => "The schema is registered, but it can lose or misread data.",
+            Self::RegisteredBefore => {
+                "Nothing was added: this older version has the schema already, and a newer one stays the latest. To roll back, delete the newer versions."
+            }
             Self::Proposed => "The draft waits for approval.",
             Self::Discarded => "The draft is discarded.",
-            Self::Deleted => "Soft-deleted. Records with its id can still be read, and it can be restored.",
+            Self::Deleted => "Soft-deleted. Records with its id can still be read, and it can be undeleted.",
             Self::DeletedPermanently => "Deleted permanently.",
             Self::Resending => "The webhook will send again. Load this page again to see the result.",
-            Self::Restored => "Restored.",
+            Self::Restored => "Undeleted.",
             Self::Saved => "Saved.",
             Self::SignedOut => "You are signed out.",
         };
-        let tone = if matches!(self, Self::RegisteredWithLoss) { "warn" } else { "good" };
+        let tone = if matches!(self, Self::RegisteredWithLoss | Self::RegisteredBefore) { "warn" } else { "good" };
         html! {
             p.notice.(tone) role="status" { (text) }
         }

@@ -47,6 +47,10 @@ pub(super) async fn make_version(
         let difference = page.to(PageName::Difference).with("subject", subject).with_some("new", registered.version);
         return Ok(SuccessNotice::RegisteredWithLoss.at(difference));
     }
-    Ok(SuccessNotice::Registered
-        .at(page.to(PageName::Version).with("subject", subject).with_some("version", registered.version)))
+
+    // The registration has succeeded, so a summary that cannot be read must not turn it into an error.
+    let latest = api.summary(subject).await.ok().and_then(|summary| summary.latest_version);
+    let is_older = registered.version.zip(latest).is_some_and(|(version, latest)| version < latest);
+    let notice = if is_older { SuccessNotice::RegisteredBefore } else { SuccessNotice::Registered };
+    Ok(notice.at(page.to(PageName::Version).with("subject", subject).with_some("version", registered.version)))
 }

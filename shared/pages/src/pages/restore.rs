@@ -21,7 +21,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     page.require_permission(Action::UndeleteVersion, subject)?;
     let mut deleted = summary.deleted_versions.clone();
     deleted.retain(|version| only.is_none_or(|only| only == *version));
-    let title = format!("Restore {subject}");
+    let title = format!("Undelete {subject}");
     if deleted.is_empty() {
         let list = command::curl(page, &calls::versions(name_of(subject)).flag("deletedOnly", true));
         let next = html! {
@@ -46,7 +46,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
                         name="restored"
                         value=(version)
                         checked
-                        aria-label={ "Restore version " (version) };
+                        aria-label={ "Undelete version " (version) };
                     (links::version(page, subject, *version))
                 }
             }
@@ -55,7 +55,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             p.muted { "The higher versions are offered once these are restored." }
         }
         div.actions {
-            button { "Restore" }
+            button { "Undelete" }
             a.button.quiet href=(page.to_subject(subject)) { "Cancel" }
         }
     };

@@ -39,7 +39,7 @@ pub(super) async fn hits(page: &Page<'_>) -> Result<ListPage<Hit>, PageError> {
     let fields = &page.fields;
     let words = page.fields.text("q").trim();
     let context =
-        if fields.text("context") == "*" { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
+        if fields.means_all_contexts() { ":*:".to_owned() } else { format!(":{}:", fields.context().as_str()) };
     if words.is_empty() || fields.text("by") == "name" || !page.ui_request.settings().search || is_too_short(page) {
         return by_name(page, &format!("{context}{words}")).await;
     }

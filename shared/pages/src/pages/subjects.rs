@@ -32,7 +32,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let context = fields.context().as_str().to_owned();
     contexts.extend((!contexts.contains(&context)).then(|| context.clone()));
     let contexts = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
-    let chosen = if fields.text("context") == "*" { "*" } else { &context };
+    let chosen = if fields.means_all_contexts() { "*" } else { &context };
     let ways = BY.into_iter().filter(|(by, _)| page.ui_request.settings().search || *by == "name");
     let results = part(results(page).await)?;
     Ok(page.show(
@@ -100,9 +100,22 @@ async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
         }
         @if all == 0 && hits.next.is_some() {
             p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
+        } @else if all == 0 && has_no_role(page).await? {
+            p.notice.warn {
+                "You have no role, so you may not read any subject. Ask an administrator to grant one to you or your group."
+            }
         } @else if all == 0 { (nothing(page, &first)) }
         (subject_list::of(page, &hits, &first).await?)
     })
+}
+
+/// As after a first sign-in. The registry would otherwise look empty.
+async fn has_no_role(page: &Page<'_>) -> Result<bool, PageError> {
+    let is_signed_in = page.ui_permissions.as_ref().is_some_and(|permissions| permissions.principal().is_some());
+    if !is_signed_in || page.may(Action::ReadSubject, Resource::Subject(&Subject::new(page.fields.context(), ""))) {
+        return Ok(false);
+    }
+    Ok(page.api.call(calls::explain(Action::ReadServer.name())).await?.roles.is_empty())
 }
 
 /// A list that is too long to be counted gets the registry's own count, if the visitor may read that.

@@ -32,7 +32,7 @@ pub(super) fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, vie
                 a.button.quiet href=(to(PageName::Check).with("from", number)) { "Check a schema" }
             }
             @if restores && !summary.deleted_versions.is_empty() {
-                a.button.quiet href=(to(PageName::Restore).with_some("version", is_one_restored.then_some(number))) { "Restore" }
+                a.button.quiet href=(to(PageName::Restore).with_some("version", is_one_restored.then_some(number))) { "Undelete" }
             }
             details.menu name="menu" {
                 summary.button.quiet { "More" }

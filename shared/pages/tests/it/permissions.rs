@@ -25,7 +25,7 @@ const CHANGES: [Change; 9] = [
         1,
     ),
     ("subject?subject=a", ">Delete the subject<", "delete", &[("subject", "a"), ("confirmation", "a")], 1),
-    ("version?subject=a&version=1", ">Restore<", "restore", &[("subject", "a"), ("restored", "1")], 1),
+    ("version?subject=a&version=1", ">Undelete<", "restore", &[("subject", "a"), ("restored", "1")], 1),
     (
         "version?subject=a&version=1",
         "Delete the version permanently",

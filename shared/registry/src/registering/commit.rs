@@ -66,7 +66,9 @@ impl Registry {
             intent: intent.as_ref(),
             pins_per_commit: self.store.pins_per_commit(),
         })?;
-        let detail = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
+        let replaced_versions = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
+        let details = replaced_versions.into_iter().chain(registration.describe_overridden_rules());
+        let detail = details.reduce(|first, second| format!("{first}; {second}"));
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
         effects.extend(reservations.approval().map(|approval| approval.join(&mut plan, *version, id)));
         self.commit_change(plan, effects).await?;
@@ -223,15 +225,18 @@ impl Registration<'_> {
         }
     }
 
+    fn describe_overridden_rules(&self) -> Option<String> {
+        let names = self.overridden_rules.join(", ");
+        (!names.is_empty()).then(|| format!("forced past the content rule {names}"))
+    }
+
     fn effect(&self, id: SchemaId) -> Effect {
         let outcome = match self.import {
             Some(_) => ChangeKind::Imported,
             None if self.options.force => ChangeKind::RegisteredUnchecked,
             None => ChangeKind::Registered,
         };
-        let overridden = self.overridden_rules.join(", ");
         Effect {
-            detail: (!overridden.is_empty()).then(|| format!("forced past the content rule {overridden}")),
             version: Some((self.version, id)),
             after: Some(self.candidate.keys().hash),
             schema: Some((self.candidate.keys().guid, self.candidate.content.schema_type)),

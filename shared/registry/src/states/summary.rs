@@ -18,6 +18,8 @@ pub struct SubjectSummary {
     pub live: Vec<(Version, VersionState)>,
     /// The soft-deleted versions, ascending.
     pub deleted: Vec<Version>,
+    /// Those of them that the last delete of the whole subject has taken.
+    pub deleted_with_subject: Vec<Version>,
     /// The compatibility level; `None` if the caller may not read it.
     pub level: Option<Level>,
     /// The mode; `None` if the caller may not read it.
@@ -41,12 +43,14 @@ impl Registry {
             self.rows_at(&state, true).await?.into_iter().partition(|row| row.is_live(head));
         // A soft delete leaves the number of all rows as it was.
         let live = self.snapshot(head, live, false)?;
+        let with_subject = dead.iter().filter(|row| !row.deleted && row.created_at_revision > head.deleted_before);
         let shows = |action| self.shows(action, Resource::Subject(subject));
         Ok(SubjectSummary {
             subject: subject.clone(),
             latest: self.summary_of_latest(&state, &live).await?,
             live: live.iter().map(|row| (row.version, row.state.undated())).collect(),
             deleted: dead.iter().map(|row| row.version).collect(),
+            deleted_with_subject: with_subject.map(|row| row.version).collect(),
             level: shows(Action::ReadConfig).then(|| state.effective(&self.settings).level),
             mode: shows(Action::ReadMode).then(|| state.mode()),
         })

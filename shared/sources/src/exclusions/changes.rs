@@ -1,11 +1,13 @@
 //! Names the schemas that a change adds or edits, and that `registrar.toml` keeps out of the check.
 
 use super::name_some;
+use crate::build_files::is_of_helm_chart;
 use crate::git::Repository;
 use crate::imports::Reader;
 use crate::input::ReadReason;
 use crate::project::PROJECT_FILE;
 use crate::search::{FileSearch, SchemaSet};
+use crate::tree::real_path;
 use crate::tree::{FileTree, relative};
 use crate::versions::is_version_alias;
 use registrar_client::{Error, Reporter};
@@ -13,16 +15,16 @@ use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 
 impl FileSearch {
-    /// `checked` has the schemas of the command by their absolute paths.
+    /// Also returns their paths. `checked` has the schemas of the command by their absolute paths.
     pub(crate) fn warn_of_unchecked_changes(
         &self,
         repository: &Repository,
         revision: &str,
         checked: &SchemaSet,
         reporter: &dyn Reporter,
-    ) -> Result<(), Error> {
+    ) -> Result<Vec<String>, Error> {
         let project = &self.project;
-        let Some(top) = project.folder().filter(|top| top.starts_with(&repository.top)) else { return Ok(()) };
+        let Some(top) = project.folder().filter(|top| top.starts_with(&repository.top)) else { return Ok(Vec::new()) };
         let files = FileTree::Disk.files_below(top)?;
         let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![top.to_owned()]);
         let other_projects: Vec<_> = files
@@ -42,22 +44,28 @@ impl FileSearch {
             }
         }
         if left_out.is_empty() {
-            return Ok(());
+            return Ok(Vec::new());
         }
         let known = repository.files(revision)?;
         let edited = repository.list_edited_files(revision)?;
+        let here = real_path(Path::new("."))?;
+        let mut paths = Vec::new();
         let mut names_by_key = BTreeMap::<_, Vec<_>>::new();
         for (key, file) in left_out {
             let is_changed = edited.contains(file) || !known.contains_key(file);
             // A file that cannot be read may be a schema.
-            if is_changed && !reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty()) {
+            if is_changed
+                && !is_of_helm_chart(file, top)
+                && !reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty())
+            {
                 names_by_key.entry(key).or_default().push(relative(file, top));
+                paths.push(relative(file, &here));
             }
         }
         for (key, names) in names_by_key {
             reporter
                 .warn(&format!("changed, but not checked because of `{key}` in {PROJECT_FILE}: {}", name_some(&names)));
         }
-        Ok(())
+        Ok(paths)
     }
 }

@@ -11,6 +11,7 @@ use crate::tree::{FileTree, is_no_text};
 use registrar_client::Error;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashSet};
+use std::fs::DirEntry;
 use std::path::{Path, PathBuf};
 
 /// Files and folders, with the reasons.
@@ -54,6 +55,7 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
             by_name.entry(name).or_default().push(one);
         }
     }
+    let top = reader.project.folder().unwrap_or(&reader.roots[0]);
     let mut found = LeftOut::new();
     for (name, mut all) in by_name {
         all.sort_by_cached_key(|one| {
@@ -61,11 +63,13 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
         });
         for (at, one) in all.iter().enumerate().skip(1) {
             // A rule gives these their subjects.
-            if reader.version_of(one.path()).is_some() || reader.project.lists_subjects_of(one.path(), &reader.roots[0])
-            {
+            if reader.version_of(one.path()).is_some() || reader.project.rule(one.path(), &reader.roots[0]).is_some() {
                 continue;
             }
-            if let Some(original) = all[..at].iter().find(|other| one.is_copy_of(other)) {
+            // The copy of another module is edited by itself, so it must be checked.
+            let is_spare =
+                |other: &SchemaText| is_alias(one.path()) || module_of(one.path(), top) == module_of(other.path(), top);
+            if let Some(original) = all[..at].iter().find(|other| one.is_copy_of(other) && is_spare(other)) {
                 found.insert(one.path().to_owned(), format!("it is a copy of {}", original.label));
             } else if ambiguous.contains(name) || is_alias(one.path()) {
                 found.insert(one.path().to_owned(), format!("{} defines {name} too", all[0].label));
@@ -73,6 +77,32 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
         }
     }
     found
+}
+
+/// Returns the nearest folder with a build file or a program's source.
+fn module_of<'a>(file: &'a Path, top: &Path) -> Option<&'a Path> {
+    const ENDINGS: [&str; 15] = [
+        "pom.xml",
+        "build.gradle",
+        "build.gradle.kts",
+        "build.sbt",
+        "BUILD",
+        "BUILD.bazel",
+        "go.mod",
+        "package.json",
+        "pyproject.toml",
+        "requirements.txt",
+        "Cargo.toml",
+        "Dockerfile",
+        ".csproj",
+        ".py",
+        ".go",
+    ];
+    let marks_module = |entry: DirEntry| {
+        entry.file_name() == "src" || ENDINGS.iter().any(|end| entry.file_name().to_string_lossy().ends_with(end))
+    };
+    let mut folders = file.ancestors().skip(1).take_while(|folder| folder.starts_with(top));
+    folders.find(|folder| folder.read_dir().is_ok_and(|entries| entries.flatten().any(marks_module)))
 }
 
 fn is_alias(file: &Path) -> bool {

@@ -2,6 +2,7 @@
 
 use crate::exclusions::name_some;
 use crate::imports::Reader;
+use crate::input::Syntax;
 use crate::invalid::InvalidText;
 use crate::project::PROJECT_FILE;
 use crate::search::Listing;
@@ -99,8 +100,12 @@ impl MissingImports {
             name_some(&self.users.values().collect::<Vec<_>>()),
             name_some(&Vec::from_iter(&self.names))
         ));
-        reporter.note(&format!(
-            "add the folder with these imports to `include` in {PROJECT_FILE}; `buf export . --output DIR` fetches the dependencies of a buf.yaml"
-        ));
+        let is_protobuf = self.names.iter().any(|name| Syntax::of(Path::new(name)) == Some(Syntax::Protobuf));
+        let more = if is_protobuf {
+            "; `buf export . --output DIR` fetches the dependencies of a buf.yaml"
+        } else {
+            ", or correct their spelling"
+        };
+        reporter.note(&format!("add the folder with these imports to `include` in {PROJECT_FILE}{more}"));
     }
 }

@@ -1,25 +1,32 @@
 //! A first `registrar.toml`, from the files of a folder.
 
+mod build_subjects;
+mod configuration;
+mod gradle;
 mod left_out;
+mod maven;
 mod missing;
 mod originals;
 mod output;
 mod proposals;
 mod roots;
+mod subjects;
 
 pub use output::ProjectFile;
 
 use crate::build_files::BuildFolders;
 use crate::exclusions::name_some;
+use crate::input::type_list;
 use crate::layout::number_of;
 use crate::project::{PROJECT_FILE, Project};
 use crate::pull::rules::PulledRules;
 use crate::push::graph::SchemaNode;
 use crate::push::read_tree;
-use crate::search::{FileSearch, SchemaKey};
+use crate::search::FileSearch;
 use crate::subjects::path_below;
 use crate::tree::{FileTree, real_path, relative};
 use crate::versions::is_version_alias;
+use build_subjects::BuildSubjects;
 use glob::Pattern;
 use left_out::LeftOut;
 use missing::{MissingImports, is_vendored};
@@ -30,12 +37,10 @@ use roots::{likely_roots, roots_of};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use subjects::{Subjects, note_changes, note_unimported, rules_for_shared_subjects, subjects_of};
 
 const WITH_ROOTS: &str =
     "# `registrar push` and `registrar check` read these folders. Paths of subjects begin at them.\n";
-
-/// The label and the subjects of each schema.
-type Subjects = BTreeMap<SchemaKey, (String, Vec<String>)>;
 
 const HINTS: &str = r#"# context = "shop"
 # level = "BACKWARD"
@@ -46,6 +51,10 @@ const INLINE: &str = "
 # inline = true
 ";
 
+const UNWRAP: &str = "
+# An Avro file that lists one record and the types that it uses stands for that record, and not for a union.
+unwrap_type_lists = true
+";
 const RULE_HINTS: &str = r#"
 # The first rule that matches a file gives its subjects. Without one, a file has its import path, its full record name or its path.
 # [[subjects]]
@@ -74,17 +83,19 @@ pub fn first_project_file(
     let mut draft = ProposedConfig::new(folder, options, reporter)?;
     draft.adopt_pulled_rules();
     draft.leave_out(left_out::unreadable(&draft.search()?, &draft.top, &draft.replaces)?);
+    draft.read_build()?;
     draft.prefer_originals()?;
     draft.find_versions(options.versions)?;
+    draft.sort_out_files()?;
     let missing = draft.find_imports()?;
     for find in [left_out::repeated, left_out::unlinked] {
         let found = find(draft.search()?.list(&FileTree::Disk, "", folder)?);
         draft.leave_out(found);
     }
-    let mut omissions = reporter;
+
     // Roots and subjects depend on the files that stay.
     loop {
-        let found = read_tree(&draft.search()?, &[folder.to_owned()], std::mem::replace(&mut omissions, &Silent))?;
+        let found = read_tree(&draft.search()?, &[folder.to_owned()], &Silent)?;
         let breaks = PastBreaks::find(&found);
         let units = found.units;
         let (inside, outside): (Vec<_>, Vec<_>) =
@@ -102,7 +113,8 @@ pub fn first_project_file(
             draft.note_layout(&inside);
             draft.note_proposals(&inside, &breaks);
             note_changes(&draft.subjects_before(&units)?, &subjects_of(&graph.units), reporter);
-            return Ok(ProjectFile { text, schema_count: inside.len(), replaces: draft.replaces });
+            let next_steps = draft.build_subjects.next_steps(&inside, |file| draft.glob(file));
+            return Ok(ProjectFile { text, next_steps, schema_count: inside.len(), replaces: draft.replaces });
         }
         draft.leave_out(refused);
     }
@@ -115,6 +127,8 @@ struct ProposedConfig<'a> {
     top: PathBuf,
     files: Vec<PathBuf>,
     build: BuildFolders,
+    build_subjects: BuildSubjects,
+    has_type_lists: bool,
     left_out: LeftOut,
     /// Further entries of `exclude`, with their reasons.
     excluded_patterns: BTreeMap<String, &'static str>,
@@ -141,6 +155,8 @@ impl<'a> ProposedConfig<'a> {
             files: FileTree::Disk.files_below(&top)?,
             build: BuildFolders::below(&top, reporter)?,
             top,
+            build_subjects: BuildSubjects::default(),
+            has_type_lists: false,
             left_out: LeftOut::new(),
             excluded_patterns: BTreeMap::new(),
             include,
@@ -162,6 +178,39 @@ impl<'a> ProposedConfig<'a> {
         }
         self.excluded_patterns
             .extend(self.pulled.exclude.iter().map(|pattern| (pattern.clone(), "a registry has it built in")));
+    }
+
+    fn read_build(&mut self) -> Result<(), Error> {
+        let project = self.search()?.project;
+        let sources: Vec<_> = self.files.iter().filter(|file| !project.excludes(file, &self.top)).collect();
+        self.build_subjects = BuildSubjects::read(&sources, &self.top, self.reporter);
+        Ok(())
+    }
+
+    /// Finds the files that are not what they seem to be: lists of types, configuration and sample data.
+    fn sort_out_files(&mut self) -> Result<(), Error> {
+        let search = self.search()?;
+        let listing = search.list(&FileTree::Disk, "", self.folder)?;
+        listing.rest.warn_of_unread(self.reporter);
+
+        // A pulled union must stay what the registry has.
+        self.has_type_lists =
+            self.replaces.is_empty() && listing.schemas.iter().any(|own| type_list::only_record(&own.text).is_some());
+
+        let others = listing.rest.others.len();
+        let lookalikes = configuration::find(listing, &self.top);
+        for file in &lookalikes {
+            self.excluded_patterns.insert(self.glob(file), "it seems to be configuration or sample data");
+        }
+        match lookalikes.len() {
+            0 if others == 0 => {}
+            0 => self.reporter.note(&format!("skipped files that contain no schema: {others}")),
+            count => self.reporter.note(&format!(
+                "skipped files of configuration and sample data: {}; `exclude` in {PROJECT_FILE} has those that look like schemas",
+                count + others
+            )),
+        }
+        Ok(())
     }
 
     fn prefer_originals(&mut self) -> Result<(), Error> {
@@ -284,11 +333,19 @@ impl<'a> ProposedConfig<'a> {
 
     fn search(&self) -> Result<FileSearch, Error> {
         let declared = self.build.roots.iter().chain(&self.include).map(|root| relative(root, &self.top));
-        self.search_by(&(line("include", declared.collect(), "") + &self.exclusions() + &self.rules(false)))
+        self.search_by(
+            &(line("include", declared.collect(), "") + &self.exclusions() + self.unwrapping() + &self.rules(false)),
+        )
+    }
+
+    fn unwrapping(&self) -> &'static str {
+        if self.has_type_lists { UNWRAP } else { "" }
     }
 
     fn rules(&self, is_lenient: bool) -> String {
-        self.pulled.subject_tables() + &self.versions.to_text(is_lenient)
+        self.pulled.subject_tables()
+            + &self.build_subjects.rules(|file| self.glob(file))
+            + &self.versions.to_text(is_lenient)
     }
 
     /// Returns a glob for this path alone, although a root may have one of the same name.
@@ -324,6 +381,7 @@ impl<'a> ProposedConfig<'a> {
             + HINTS
             + if proposes_lenient { proposals::LENIENT } else { "" }
             + if has_avro_references { INLINE } else { "" }
+            + self.unwrapping()
             + RULE_HINTS
             + &self.rules(breaks.needs_lenient)
             + &rules_for_shared_subjects(inside, &self.top)
@@ -406,31 +464,6 @@ impl<'a> ProposedConfig<'a> {
     }
 }
 
-fn subjects_of(units: &[SchemaNode]) -> Subjects {
-    units
-        .iter()
-        .map(|unit| (unit.schema.own.identity(), (unit.schema.own.label.clone(), unit.subjects.clone())))
-        .collect()
-}
-
-/// Names the files that the new configuration has only under `include`, and that nothing imports.
-fn note_unimported(before: &[&SchemaNode], after: &[SchemaNode], reporter: &dyn Reporter) {
-    let pushed: BTreeSet<_> = after.iter().map(|unit| unit.schema.own.path()).collect();
-    let dropped = before.iter().map(|unit| &unit.schema.own).filter(|own| !pushed.contains(own.path()));
-    let labels: Vec<_> = dropped.map(|own| &own.label).collect();
-    if !labels.is_empty() {
-        reporter.note(&format!("pushed and checked only once a schema imports them: {}", name_some(&labels)));
-    }
-}
-
-fn note_changes(before: &Subjects, after: &Subjects, reporter: &'static dyn Reporter) {
-    for (key, (label, old)) in before {
-        if let Some((_, new)) = after.get(key).filter(|(_, new)| new != old) {
-            reporter.warn(&format!("the subject of {label} changes from {} to {}", old.join(", "), new.join(", ")));
-        }
-    }
-}
-
 /// Returns a key with its list, or a comment with an example if that is empty.
 fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
     if values.is_empty() {
@@ -438,23 +471,4 @@ fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
     } else {
         format!("{key} = {}\n", json!(Vec::from_iter(values)))
     }
-}
-
-fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path) -> String {
-    let mut owners = BTreeMap::<_, Vec<_>>::new();
-    for unit in units.iter().filter(|unit| unit.settings.version.is_none() && !unit.has_listed_subjects) {
-        owners.entry(&unit.subjects[0]).or_default().push(&unit.schema.own);
-    }
-    let mut rules = BTreeMap::new();
-    for (subject, all) in owners.into_iter().filter(|(_, all)| all.len() > 1) {
-        for own in all {
-            let file = path_below(own.path(), top);
-            let name = if own.member.is_some() { format!("{file}-{{record}}") } else { file.clone() };
-            let files = json!(format!("/{}", Pattern::escape(&file)));
-            let name = json!(name);
-            let subject = json!(subject);
-            rules.insert(file, format!("\n# Several files would have the subject {subject}.\n[[subjects]]\nfiles = {files}\nsubject = {name}\n"));
-        }
-    }
-    rules.into_values().collect()
 }

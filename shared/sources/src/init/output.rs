@@ -12,6 +12,8 @@ pub struct ProjectFile {
     pub text: String,
     /// The number of schemas that it covers.
     pub schema_count: usize,
+    /// The lines that say what the user still has to do.
+    pub next_steps: Vec<String>,
     /// The files of `pull` whose whole content it has.
     pub(super) replaces: Vec<PathBuf>,
 }
@@ -24,6 +26,9 @@ impl ProjectFile {
         let written = if self.replaces.contains(&real) {
             let partial = path.with_added_extension("part");
             create(&partial).and_then(|()| fs::rename(&partial, path))
+        } else if path.exists() {
+            let advice = "edit it, or see what a new one would have with `registrar init --dry-run`";
+            return Err(format!("{} exists already, and stays as it is; {advice}", path.display()).into());
         } else {
             create(path)
         };

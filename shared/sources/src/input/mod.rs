@@ -5,6 +5,7 @@ mod idl;
 pub(crate) mod json;
 mod protocol;
 mod shape;
+pub(crate) mod type_list;
 pub(crate) mod yaml;
 pub(crate) mod yaml_lines;
 
@@ -93,7 +94,7 @@ impl Syntax {
     }
 }
 
-fn lower_name(path: &Path) -> String {
+pub(crate) fn lower_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().to_ascii_lowercase()
 }
 
@@ -142,10 +143,18 @@ pub(crate) fn has_schema_words(path: &Path, text: &str) -> bool {
     bare.contains("json-schema.org") || (has_keyword && !is_example(path))
 }
 
-fn is_example(path: &Path) -> bool {
+pub(crate) fn is_example(path: &Path) -> bool {
     let folder = path.parent().map(lower_name).unwrap_or_default();
     ["examples", "samples", "fixtures", "testdata"].contains(&folder.as_str())
         || lower_name(path).split(['.', '-', '_']).any(|word| word == "example" || word == "sample")
+}
+
+/// Returns whether a JSON document counts as a schema only because its keys, such as `items`, are keywords too.
+pub(crate) fn is_schema_by_chance(text: &str) -> bool {
+    json::read(text).is_ok_and(|json| {
+        let has_type = ["type", "enum", "const"].iter().any(|key| json.root().get(key).is_some());
+        !has_type && shape::of(json.root()) == Shape::LikelyJsonSchema
+    })
 }
 
 /// Returns whether YAML with a syntax error was meant as a schema. Templates, such as those of Helm, are no valid YAML either.

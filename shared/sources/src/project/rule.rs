@@ -35,6 +35,8 @@ pub(crate) struct SubjectRule {
     #[serde(default)]
     pub(super) lint: LintExemptions,
     pub(super) normalize: Option<bool>,
+    #[serde(default)]
+    pub(super) accept: Vec<crate::settings::Acceptance>,
     #[serde(default, deserialize_with = "super::contract::read_metadata")]
     pub(super) metadata: Option<Map<String, Value>>,
     #[serde(default, deserialize_with = "super::contract::read_rules")]

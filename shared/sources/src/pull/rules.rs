@@ -116,11 +116,11 @@ pub(super) struct Destination {
 }
 
 impl Destination {
-    pub(super) fn find(folder: &Path) -> Result<Self, Error> {
+    pub(super) fn find(folder: &Path, environment: Option<&str>) -> Result<Self, Error> {
         let folder = real_path(folder)?;
         let project = Project::find(None, &folder, None)?;
         let is_inside = project.folder().is_some_and(|top| folder.starts_with(top));
-        let project = if is_inside { project } else { Project::default() };
+        let project = if is_inside { Project::find(None, &folder, environment)? } else { Project::default() };
         Ok(Self { folder, search: FileSearch { project, ..FileSearch::default() } })
     }
 
@@ -188,7 +188,7 @@ impl Destination {
                 text.replace_range(list.span(), &json!(kept).to_string());
             }
         }
-        self.search.project = Project::of_text(path, text, None)?;
+        self.search.project = Project::of_text(path, text, self.search.project.environment())?;
         Ok(())
     }
 
@@ -258,7 +258,7 @@ impl Destination {
         if text == self.search.project.text() || text.parse::<toml::Table>().is_err() {
             return Ok(None);
         }
-        self.search.project = Project::of_text(&path, text.clone(), None)?;
+        self.search.project = Project::of_text(&path, text.clone(), self.search.project.environment())?;
         Ok(Some((path, text)))
     }
 

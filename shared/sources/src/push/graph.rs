@@ -309,10 +309,19 @@ impl SchemaNode {
         if self.schema.own.label == other.schema.own.label {
             return true;
         }
-        match (&self.settings.version, &other.settings.version) {
-            (Some(own), Some(theirs)) => own.series == theirs.series && own.number != theirs.number,
-            _ => self.has_listed_subjects && other.has_listed_subjects && self.schema.has_texts_of(&other.schema),
+        if let (Some(own), Some(theirs)) = (&self.settings.version, &other.settings.version) {
+            return own.series == theirs.series && own.number != theirs.number;
         }
+        // Two modules can have copies of a topic's file.
+        let has_same_name = self.schema.own.path().file_name() == other.schema.own.path().file_name();
+        let are_chosen =
+            [self, other].iter().all(|node| node.has_listed_subjects || (has_same_name && node.has_topic()));
+        are_chosen && self.schema.has_texts_of(&other.schema)
+    }
+
+    /// Returns whether it has a subject that a serializer uses by default.
+    pub(crate) fn has_topic(&self) -> bool {
+        self.subjects.iter().any(|subject| subject.ends_with("-value") || subject.ends_with("-key"))
     }
 
     /// Returns the text that is sent to a registry.

@@ -33,7 +33,7 @@ use graph::{ImportGraph, SchemaNode};
 use http::StatusCode;
 use registrar_api::SchemaReference;
 use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Workers};
+use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Whole, Workers};
 use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::Value;
@@ -259,10 +259,11 @@ impl<'a> Push<'a> {
                 step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
             }
         }
-        let Some(latest) = registered::latest(self.client, &subject).await? else { return Ok(()) };
+        let found = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
+        let Some(Whole { typed: latest, json }) = found else { return Ok(()) };
         step.latest = Some(latest.version);
         step.had_references = !latest.references.is_empty();
-        step.had_rules = latest.rule_set.is_some();
+        step.had_rules = json["ruleSet"].is_object();
         step.action = Action::Update;
         let status = Box::pin(self.lookup(step).status(&latest)).await?;
         if unit.settings.version.is_some() && !unit.is_copy {

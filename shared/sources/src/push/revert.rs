@@ -41,12 +41,12 @@ impl Push<'_> {
             } else if unit.settings.name.is_none() || unit.schema.own.is_converted() {
                 "copy that version into the file".to_owned()
             } else {
-                let flags = self.options.reporter.given_flags(&REGISTRY_FLAGS);
+                let flags = self.options.reporter.given_flags(&[&REGISTRY_FLAGS[..], &["--env"]].concat());
                 let pull = Command::new("pull", &[&step.subject]).flags(["--replace"]).flags(flags);
                 format!("fetch that version with `{pull}` beside registrar.toml")
             };
             let why = format!(
-                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; {remedy}, change the file, or give --allow-older"
+                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}, change the file, or give --allow-older to leave the subject as it is"
             );
             let finding = Finding {
                 remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),

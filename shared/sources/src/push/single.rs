@@ -190,6 +190,11 @@ impl<'a> Submission<'a> {
         self.status_with(&self.settings).await
     }
 
+    /// Returns whether the project gives the file settings that only `push` sends.
+    pub fn has_unsent_settings(&self) -> bool {
+        !matches!(self.settings, Settings { level: None, policy: None, metadata: None, rules: None, .. })
+    }
+
     /// Unlike `push`, `register` sends no level, policy, metadata or rules of the project.
     fn settings_of_registration(&self) -> Settings {
         Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }

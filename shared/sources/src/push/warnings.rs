@@ -2,6 +2,8 @@
 
 use super::{Push, Step};
 use crate::exclusions::name_some;
+use crate::input::type_list;
+use crate::registered::is_denied_or_missing;
 use crate::review::{
     ConfiguredSubject, Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, with_exposed_fields,
 };
@@ -36,19 +38,18 @@ impl Push<'_> {
     /// Adds the losses and hazards of a new version, and refuses one that ends the encryption of a field.
     pub(super) async fn add_warnings(&self, step: &mut Step) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
-        // A key may be allowed to register although it may not read all that these checks need.
         let unchecked = |what: &str, why: &Error| {
             self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
         // A version of a series has been compared with the files before it.
         if step.latest.is_some() && unit.settings.version.is_none() {
             match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
-                Err(why) if why.is_forbidden() => unchecked("lost values", &why),
+                Err(why) if is_denied_or_missing(&why) => unchecked("lost values", &why),
                 losses => step.warnings = losses?,
             }
         }
         let hazards = match find_subject_hazards(self.client, &step.subject, &unit.schema, &unit.settings).await {
-            Err(why) if why.is_forbidden() && !step.had_rules => {
+            Err(why) if is_denied_or_missing(&why) && !step.had_rules => {
                 unchecked("its tags and rules", &why);
                 return Ok(());
             }
@@ -99,6 +100,26 @@ impl Push<'_> {
         }
         if !new_subjects.is_empty() {
             self.options.reporter.warn(&first_references_warning(&Vec::from_iter(new_subjects)));
+        }
+    }
+
+    pub(super) fn warn_of_type_lists(&self, plan: &[Step]) {
+        for step in plan.iter().filter(|step| step.adds_version()) {
+            let node = &self.graph.units[step.unit];
+            let own = &node.schema.own;
+            if own.schema_type != SchemaType::Avro || !node.has_topic() || type_list::split(&own.text).is_none() {
+                continue;
+            }
+            let remedy = match type_list::only_record(&own.text) {
+                Some(_) => "set `unwrap_type_lists = true` at the top of registrar.toml",
+                None if step.latest.is_none() => "move that record into a file of its own",
+                // A union of several events that has been in use is meant.
+                None => continue,
+            };
+            self.options.reporter.warn(&format!(
+                "{} is a list of types, so {} is a union, and its producers need use.latest.version=true; for a producer of one record, {remedy}",
+                step.file, step.subject
+            ));
         }
     }
 

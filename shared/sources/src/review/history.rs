@@ -72,6 +72,8 @@ pub struct Histories {
     pub unchecked: Vec<SchemaReport>,
     /// The schemas of the base that have been edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
+    /// The changed schemas that `registrar.toml` keeps out of the command.
+    pub left_out: Vec<String>,
 }
 
 /// Pairs the new schemas with sets that the user names, the newest first.
@@ -275,7 +277,12 @@ impl Comparison {
                 self.new.entries[key].add_earlier_files(history, needs_all);
             }
         }
-        Histories { all: self.histories.into_values().collect(), unchecked: self.unchecked, replaced: self.replaced }
+        Histories {
+            all: self.histories.into_values().collect(),
+            unchecked: self.unchecked,
+            replaced: self.replaced,
+            left_out: Vec::new(),
+        }
     }
 }
 

@@ -130,16 +130,20 @@ impl<'a> Paragraph<'a> {
 
     fn annotation(&self, source: &str) -> String {
         let Finding { place, kind, is_warning, .. } = self.finding;
-        let escape = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
         let file = place.as_ref().map_or(source, |place| &place.file);
-        let file = escape(file.trim_start_matches("./")).replace(':', "%3A").replace(',', "%2C");
-        let line = place.as_ref().map(|place| format!(",line={}", place.line)).unwrap_or_default();
         let mut text = vec![format!("{}{}", self.label(), self.finding.code()), self.sentence.clone()];
         text.extend_from_slice(&self.details);
         let severity = if *is_warning { "warning" } else { "error" };
-        printable_line(&format!("::{severity} file={file}{line},title={kind}::{}", escape(&text.join("\n  "))))
-            .into_owned()
+        annotation(severity, file, place.as_ref().map(|place| place.line), kind, &text.join("\n  "))
     }
+}
+
+/// Returns a line that GitHub Actions shows beside a file.
+pub fn annotation(severity: &str, file: &str, line: Option<usize>, title: &str, text: &str) -> String {
+    let escape = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
+    let file = escape(file.trim_start_matches("./")).replace(':', "%3A").replace(',', "%2C");
+    let line = line.map(|line| format!(",line={line}")).unwrap_or_default();
+    printable_line(&format!("::{severity} file={file}{line},title={title}::{}", escape(text))).into_owned()
 }
 
 /// Whether it is an explained incompatibility, and no loss or finding of a lint rule.

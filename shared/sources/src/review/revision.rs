@@ -36,7 +36,7 @@ impl Revision<'_> {
         let mut former = self.named_pairs(&new)?;
         let repository = self.repository()?;
         let (mut old, change) = self.read(search, &repository, &new)?;
-        search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
+        let left_out = search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
         let changes = subject_matches(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
             // This is only a warning, because the user cannot change the base revision, and `push` would have refused it.
             reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
@@ -52,7 +52,7 @@ impl Revision<'_> {
         reader.add_versions(&mut comparison)?;
         comparison.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))?;
         comparison.remove_invalid_versions();
-        let mut histories = comparison.finish();
+        let mut histories = Histories { left_out, ..comparison.finish() };
         if purpose != Purpose::Lint {
             histories
                 .all

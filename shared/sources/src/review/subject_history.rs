@@ -102,8 +102,8 @@ impl<'a> ConfiguredSubject<'a> {
 
     /// Returns the metadata that the new version would have.
     async fn new_metadata(&self) -> Result<Option<Metadata>, Error> {
-        let latest = registered::latest(self.client, &self.name).await?;
-        let inherited = latest.map(|latest| rules_of(&json!(latest), &self.name)).transpose()?;
+        let latest = registered::find_whole(self.client, &self.name, calls::version(&self.name, "latest")).await?;
+        let inherited = latest.map(|latest| rules_of(&latest.json, &self.name)).transpose()?;
         Ok(effective_rules(&self.settings.complete(json!({})), inherited.as_ref(), &self.config)?.metadata)
     }
 }

@@ -5,6 +5,7 @@ use super::hazards::{RuledSchema, compare, effective_rules, read_latest};
 use super::history::History;
 use super::losses::find_losses;
 use super::verdict::Review;
+use crate::push::is_compatible;
 use crate::registered;
 use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
@@ -64,7 +65,12 @@ impl<'a> SuccessiveVersions<'a> {
         let mut warnings = Vec::new();
         if let Some((latest, _)) = self.versions.iter().rfind(|(_, rules)| decides(rules)) {
             let review = Review { level: Some(level), policy: Some(config.policy), ..Review::new(&Silent) };
-            warnings = find_losses(&History::new(schema.clone(), vec![latest.clone()]), Checks::Losses, &review)?;
+            let history = History::new(schema.clone(), vec![latest.clone()]);
+            warnings = find_losses(&history, Checks::Losses, &review)?;
+            if !is_compatible(&schema, latest, level, config.policy) {
+                warnings
+                    .extend(review.check_compatibility(&history)?.findings.iter().map(|cause| refusal(cause, level)));
+            }
         }
 
         let hazards = compare(&[self.subject], self.latest(), RuledSchema { schema: &schema, rules: &rules })?;
@@ -72,4 +78,10 @@ impl<'a> SuccessiveVersions<'a> {
         self.versions.push((schema, rules));
         Ok(warnings)
     }
+}
+
+fn refusal(finding: &Finding, level: Level) -> Finding {
+    let cause = finding.cause().map_or(&finding.message, |cause| &cause.sentence);
+    let message = format!("The level {} refuses this version. {cause}", level.name());
+    Finding { is_warning: true, ..Finding::new(finding.kind, message) }
 }

@@ -3,8 +3,8 @@
 use super::codec::encode_versions;
 use super::directory::{HAS_MODE, STATE};
 use super::head::{
-    DELETED_THROUGH, HAS_REFERENCES, HIGHEST, INCOMING_REFERENCES_REVISION, LATEST, LIVE, MODE, PURGE_REVISION, PURGED,
-    TOTAL,
+    DELETED_BEFORE, DELETED_THROUGH, HAS_REFERENCES, HIGHEST, INCOMING_REFERENCES_REVISION, LATEST, LIVE, MODE,
+    PURGE_REVISION, PURGED, TOTAL,
 };
 use super::snapshot::SubjectSnapshot;
 use crate::protocol::guards::PlanName;
@@ -64,7 +64,15 @@ fn no_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
 }
 
 fn dead_rows(seen: SubjectSnapshot<'_>) -> Vec<Edit> {
-    vec![Edit::Set(DELETED_THROUGH, number(seen.next_revision())), Edit::Set(LIVE, number(0)), Edit::Remove(LATEST)]
+    let mut edits = vec![
+        Edit::Set(DELETED_THROUGH, number(seen.next_revision())),
+        Edit::Set(LIVE, number(0)),
+        Edit::Remove(LATEST),
+    ];
+    if seen.head.deleted_through > 0 {
+        edits.push(Edit::Set(DELETED_BEFORE, number(seen.head.deleted_through)));
+    }
+    edits
 }
 
 /// Pins come without a new revision of the head, so they have a revision of their own.

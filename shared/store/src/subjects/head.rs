@@ -10,6 +10,7 @@ use registrar_model::{Config, Mode, Version};
 
 pub(crate) const REVISION: &str = "tag";
 pub(crate) const DELETED_THROUGH: &str = "fl";
+pub(crate) const DELETED_BEFORE: &str = "fb";
 pub(crate) const HIGHEST: &str = "mx";
 pub(crate) const LOST_THROUGH: &str = "lo";
 pub(crate) const LATEST: &str = "lt";
@@ -34,6 +35,8 @@ pub struct Head {
     pub revision: u64,
     /// The revision of the last delete of the whole subject: rows created at or before it are deleted.
     pub deleted_through: u64,
+    /// The same for the delete before that one. Releases up to 0.6.0 leave it as it is.
+    pub deleted_before: u64,
     /// The highest version, soft-deleted ones included.
     pub highest: Option<Version>,
     /// The highest number of a version that a restore or a repair has lost. Only an import uses it again.
@@ -82,6 +85,7 @@ impl Head {
             config_apart: item.get(APART).is_some(),
             config: item.optional_binary(CONFIG)?.map(|bytes| decode_config(bytes, vault).map(Box::new)).transpose()?,
             deleted_through: item.count(DELETED_THROUGH)?,
+            deleted_before: item.count(DELETED_BEFORE)?,
             has_disabled: item.flag(HAS_DISABLED)?,
             incoming_references_revision: item.count(INCOMING_REFERENCES_REVISION)?,
             lost_through: optional_version(&item, LOST_THROUGH)?,

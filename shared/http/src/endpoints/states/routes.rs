@@ -3,7 +3,7 @@
 use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
 use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
 use crate::protocol::conditions::{IF_ID, IF_MODE};
-use crate::protocol::parameters::{DELETED, FORCE_REGISTER};
+use crate::protocol::parameters::{DELETED, FORCE_REGISTER, Parameter, flag};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Call, HandlerResult, json};
@@ -156,6 +156,11 @@ async fn undelete(call: Call) -> HandlerResult {
     respond(&call.registry().undelete_version(&call.subject(), version, call.query.flag(&FORCE_REGISTER)).await?)
 }
 
+static DELETED_WITH_SUBJECT: Parameter = flag(
+    "deletedWithSubject",
+    "Whether `deletedVersions` has only the versions that the last delete of the whole subject has taken.",
+);
+
 pub(crate) static SUMMARY: Route = Route::get(
     "/subjects/{subject}",
     &summary,
@@ -169,9 +174,13 @@ pub(crate) static SUMMARY: Route = Route::get(
     },
 )
 .details("Only in registrar.")
-.query(&[&DELETED])
+.query(&[&DELETED, &DELETED_WITH_SUBJECT])
 .errors(&[SubjectNotFound]);
 
 async fn summary(call: Call) -> HandlerResult {
-    json(&show_summary(&call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?))
+    let mut summary = call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?;
+    if call.query.flag(&DELETED_WITH_SUBJECT) {
+        summary.deleted.clone_from(&summary.deleted_with_subject);
+    }
+    json(&show_summary(&summary))
 }

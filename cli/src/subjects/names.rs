@@ -1,17 +1,21 @@
 //! Subjects, versions and references as arguments.
 
-use crate::arguments::spelling::nearest;
+use super::no_effect::Search;
 use crate::failure::{Exit, Failure};
-use registrar_client::{RegistryClient, Transport, calls};
+use registrar_client::RegistryClient;
 use registrar_sources::push::GivenReference;
 use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU32;
 use std::str::FromStr;
 
-/// A subject that is safe in a path. An empty one, as from an unset variable, would address the whole registry.
+/// A subject as the user has typed it. It cannot be printed, so a command has to pass it through `SubjectResolver`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SubjectArgument(pub(super) String);
+
+/// A subject as it is sent to a registry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct SubjectName(String);
+pub(crate) struct SubjectName(pub(super) String);
 
 /// A version, or `latest`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -21,22 +25,15 @@ pub(crate) enum VersionName {
     Number(NonZeroU32),
 }
 
+impl SubjectArgument {
+    pub(crate) fn has_star(&self) -> bool {
+        self.0.contains('*')
+    }
+}
+
 impl SubjectName {
-    /// Reads `SUBJECT@VERSION`, unless a flag names the version or a subject has that whole name.
-    pub(crate) async fn at(
-        self,
-        client: &RegistryClient,
-        flag: Option<VersionName>,
-    ) -> Result<(Self, Option<VersionName>), Failure> {
-        let Some((subject, version)) = parse_version(&self.0).ok().filter(|(name, _)| flag.is_none() && *name != self)
-        else {
-            return Ok((self, flag));
-        };
-        // A grant for the subject does not cover the longer name.
-        match client.respond(&calls::versions(&self).flag("deleted", true)).await?.status().as_u16() {
-            403 | 404 => Ok((subject, Some(version))),
-            _ => Ok((self, None)),
-        }
+    pub(crate) fn as_str(&self) -> &str {
+        &self.0
     }
 
     /// Adds a similar name to the failure of a call about a subject that does not exist.
@@ -49,18 +46,15 @@ impl SubjectName {
             Err(failure) if failure.exit == Exit::NotFound => failure,
             other => return other,
         };
-        // One page is enough for a hint, and without it the failure is still right.
-        let names = client.call(calls::subjects()).await.unwrap_or_default();
-        Err(match nearest(&self.0, &names).filter(|name| **name != self.0) {
-            Some(name) => {
-                failure.exit.because(format!("{}; did you mean {name}?", failure.to_string().trim_end_matches('.')))
-            }
+        Err(match super::no_effect::suggestion(client, self.as_str(), Search::Thorough).await {
+            Some(hint) => failure.exit.because(format!("{}; {hint}", failure.to_string().trim_end_matches('.'))),
             None => failure,
         })
     }
 }
 
-impl FromStr for SubjectName {
+/// An empty name, as from an unset variable, would address the whole registry.
+impl FromStr for SubjectArgument {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
@@ -80,7 +74,7 @@ impl FromStr for VersionName {
 }
 
 /// Reads `SUBJECT` or `SUBJECT@VERSION`.
-pub(crate) fn parse_version(text: &str) -> Result<(SubjectName, VersionName), &'static str> {
+pub(crate) fn parse_version(text: &str) -> Result<(SubjectArgument, VersionName), &'static str> {
     let (subject, version) = text.rsplit_once('@').unwrap_or((text, "latest"));
     Ok((subject.parse()?, version.parse()?))
 }
@@ -90,7 +84,7 @@ pub(crate) fn parse_reference(text: &str) -> Result<GivenReference, &'static str
     const FORM: &str = "not NAME=SUBJECT[@VERSION]";
     let (name, target) = text.split_once('=').ok_or(FORM)?;
     let (subject, version) = target.rsplit_once('@').unwrap_or((target, "latest"));
-    let SubjectName(subject) = subject.parse()?;
+    let SubjectArgument(subject) = subject.parse()?;
     let version = if version == "latest" { None } else { Some(version.parse().map_err(|_| FORM)?) };
     Ok(GivenReference { name: name.to_owned(), subject, version })
 }

@@ -1,0 +1,121 @@
+//! Command lines that people guess from other commands or other tools. They are tried only for a line that is not valid as
+//! it stands, so none changes what a valid line means.
+
+use registrar_model::{Level, Mode};
+
+/// The words of a line that cannot work, with the command that does what they suggest.
+const HINTS: [(&[&str], &str); 10] = [
+    (&["rollback"], ROLL_BACK),
+    (&["revert"], ROLL_BACK),
+    (&["promote"], "to promote schemas, run: registrar push --env production, or push with that registry's --url"),
+    (&["list"], "to list the subjects, run: registrar subjects"),
+    (&["history"], "to see the history of a subject, run: registrar versions SUBJECT, or registrar audit SUBJECT"),
+    (&["deprecate"], "to deprecate a version, run: registrar state SUBJECT@VERSION --set deprecated"),
+    (&["keys", "--subject"], "a role names its subjects, as in: --role 'developer=orders-*'"),
+    (&["subjects", "--unused"], "to list what nobody uses, run: registrar unused --days 30"),
+    (&["register", "--allow-loss"], "to let one intended loss pass, give --force"),
+    (&["push", "--force"], "push forces a change if registrar.toml has the `accept` entry that its refusal prints"),
+];
+const CONTEXT: &str = "a context is part of the name, as in :.staging:orders-value, or comes from --env NAME";
+const ROLL_BACK: &str = "to take the latest version back, run: registrar delete SUBJECT --version latest";
+
+/// The words after the name of the program.
+type Line = Vec<String>;
+
+pub(super) fn hint(line: &[String], cause: &str) -> Option<&'static str> {
+    let fits = |words: &[&str]| {
+        line.first().is_some_and(|command| command == words[0])
+            && words.iter().all(|word| position(line, word).is_some())
+    };
+    let hint = HINTS.iter().find(|(words, _)| fits(words)).map(|(_, hint)| *hint);
+    hint.or_else(|| cause.contains("unexpected argument '--context'").then_some(CONTEXT))
+}
+
+/// Returns other ways to write a line, the likeliest first.
+pub(super) fn alternatives(line: &[String]) -> Vec<Line> {
+    let line: Line = line.iter().flat_map(|word| split_flag(word)).map(str::to_owned).collect();
+    let words: Vec<_> = line.iter().map(String::as_str).collect();
+    let is_version = |word: &str| word == "latest" || word.parse::<u32>().is_ok();
+
+    let mut all = Vec::from_iter(match words[..] {
+        ["config" | "mode", ..] => Some(setting(line.clone())),
+        ["diff", subject, old, new, ..] if is_version(old) && is_version(new) => {
+            Some(replaced(&line, 1, 3, &[&format!("{subject}@{old}"), &format!("{subject}@{new}")]))
+        }
+        ["get" | "state" | "delete" | "undelete" | "referrers", _, version, ..] if is_version(version) => {
+            Some(replaced(&line, 2, 0, &["--version"]))
+        }
+        ["audit" | "watch", subject, ..] if !subject.starts_with('-') => Some(replaced(&line, 1, 0, &["--subject"])),
+        ["subjects", pattern, ..] if pattern.contains('*') => Some(replaced(&line, 1, 0, &["--subject"])),
+        ["rules", "set", ..] => value_of(&line, "--preset").map(|(_, preset)| replaced(&line, 2, 0, &[preset])),
+        ["search", ..] => ["field", "record", "doc", "tag", "owner", "subject"].iter().find_map(|term| {
+            let (at, value) = value_of(&line, &format!("--{term}"))?;
+            Some(replaced(&line, at, 2, &[&format!("{term}:{value}")]))
+        }),
+        _ => None,
+    });
+
+    all.extend(with_positional_subject(&line));
+    if let ["export" | "import" | "apply" | "rules" | "watch", ..] = words[..]
+        && let Some((at, prefix)) = value_of(&line, "--prefix")
+    {
+        all.push(replaced(&line, at, 2, &["--subject", &format!("{prefix}*")]));
+    }
+    all
+}
+
+fn split_flag(word: &str) -> Vec<&str> {
+    match word.split_once('=') {
+        Some((flag, value)) if flag.starts_with("--") && !value.starts_with('-') => vec![flag, value],
+        _ => vec![word],
+    }
+}
+
+fn position(line: &[String], word: &str) -> Option<usize> {
+    line.iter().position(|other| other == word)
+}
+
+/// Returns the position of a flag, and its value.
+fn value_of<'a>(line: &'a [String], flag: &str) -> Option<(usize, &'a str)> {
+    let at = position(line, flag)?;
+    Some((at, line.get(at + 1).filter(|value| !value.starts_with('-'))?))
+}
+
+fn replaced(line: &[String], at: usize, count: usize, words: &[&str]) -> Line {
+    let mut line = line.to_vec();
+    line.splice(at..at + count, words.iter().map(|&word| word.to_owned()));
+    line
+}
+
+/// Moves `--subject S` to the place of a command whose first argument is the subject.
+fn with_positional_subject(line: &[String]) -> Option<Line> {
+    let (at, subject) = value_of(line, "--subject")?;
+    let place = match line[0].as_str() {
+        "register" | "lookup" | "validate" | "get" | "versions" | "summary" | "locate" | "referrers" | "why"
+        | "usage" | "pull" | "tag" | "state" | "delete" | "undelete" | "config" | "mode" => 1,
+        "drafts" if at > 1 => 2,
+        _ => return None,
+    };
+    Some(replaced(&replaced(line, at, 2, &[]), place, 0, &[subject]))
+}
+
+/// Reads `config set S --level FULL`, `config S FULL` and `mode S --set mode=READONLY`.
+fn setting(mut line: Line) -> Line {
+    let is_config = line[0] == "config";
+    let verb = line.get(1).is_some_and(|word| matches!(word.as_str(), "set" | "get")).then(|| line.remove(1));
+    if let Some((at, value)) = value_of(&line, "--set")
+        && let Some(mode) = value.strip_prefix("mode=")
+    {
+        line = replaced(&line, at + 1, 1, &[mode]);
+    }
+
+    let last = line.iter().take_while(|word| !word.starts_with('-')).count() - 1;
+    let value = line[last].to_uppercase();
+    let is_value = if is_config { Level::parse(&value).is_some() } else { Mode::parse(&value).is_some() };
+    let is_set_by_flag =
+        ["--set", "--level", "--compatibility", "--mode"].iter().any(|flag| position(&line, flag).is_some());
+    if is_value && !is_set_by_flag && verb.as_deref() != Some("get") {
+        line.insert(last, "--set".to_owned());
+    }
+    with_positional_subject(&line).unwrap_or(line)
+}

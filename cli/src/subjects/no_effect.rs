@@ -1,0 +1,175 @@
+//! The lines that say that a command has succeeded without doing what was probably meant.
+//!
+//! Each takes a further look at the registry. If that fails, as without a permission, nothing is said: the command itself
+//! has done what it was told.
+
+use super::names::parse_version;
+use crate::arguments::spelling::nearest;
+use crate::output::note;
+use crate::terminal::Terminal;
+use registrar_client::{RegistryClient, Reporter, Transport, calls};
+use registrar_explain::REGISTRY_FLAGS;
+use registrar_model::{Subject, SubjectGlob};
+use registrar_text::{Command, shell_word};
+
+/// How many names a line lists.
+const MAX_NAMED: usize = 5;
+
+/// How far to look for the subject that was meant.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Search {
+    /// Only for a topic's name or `@VERSION`, which lists nothing.
+    UsualMistakes,
+    /// Also for a mistyped letter and another context.
+    TypingErrors,
+    /// Also for any similar name.
+    Thorough,
+}
+
+/// Returns a command for the same registry.
+pub(crate) fn command(name: &'static str, words: &[&str]) -> Command {
+    Command::new(name, words).flags(Terminal::Normal.given_flags(&REGISTRY_FLAGS))
+}
+
+/// Returns `None` if the registry does not tell.
+async fn has_versions(client: &RegistryClient, subject: &str) -> Option<bool> {
+    match client.typed().call(calls::versions(subject)).await {
+        Ok(versions) => Some(!versions.is_empty()),
+        Err(error) => error.is_not_found().then_some(false),
+    }
+}
+
+async fn is_soft_deleted(client: &RegistryClient, subject: &str) -> bool {
+    let all = client.call(calls::versions(subject).flag("deleted", true)).await;
+    all.is_ok_and(|all| !all.is_empty()) && has_versions(client, subject).await == Some(false)
+}
+
+/// Returns the subjects that match a pattern, among the first page of those with its prefix.
+pub(super) async fn matching(client: &RegistryClient, pattern: &str) -> Vec<String> {
+    let glob = SubjectGlob(pattern.to_owned());
+    let start = glob.qualified().map_or(pattern, |(_, name)| name).split('*').next().unwrap_or_default();
+    let mut names =
+        client.call(calls::subjects().with("subjectPrefix", format!(":*:{start}"))).await.unwrap_or_default();
+    names.retain(|name| glob.matches(&Subject::parse(name)));
+    names
+}
+
+/// Returns a clause on what a name may have meant.
+pub(super) async fn suggestion(client: &RegistryClient, subject: &str, search: Search) -> Option<String> {
+    if subject.contains('*') {
+        let list = command("subjects", &[]).flag("--subject", subject);
+        return Some(format!("a * is no pattern here, so repeat the command for each subject that `{list}` prints"));
+    }
+
+    let guess = match parse_version(subject) {
+        Ok((name, _)) if name.0 != subject => Some(name.0),
+        _ if subject.ends_with("-value") || subject.ends_with("-key") => None,
+        _ => Some(format!("{subject}-value")),
+    };
+    let meant = match guess {
+        Some(guess) if has_versions(client, &guess).await == Some(true) => guess,
+        _ if search == Search::UsualMistakes => return None,
+        _ if is_soft_deleted(client, subject).await => {
+            return Some(format!("it is soft-deleted, and `{}` brings it back", command("undelete", &[subject])));
+        }
+        _ => find_similar(client, subject, search).await?,
+    };
+    Some(format!("did you mean {meant}?"))
+}
+
+async fn find_similar(client: &RegistryClient, subject: &str, search: Search) -> Option<String> {
+    // One page is enough for a hint.
+    let names = client.call(calls::subjects()).await.ok()?;
+    let given = Subject::parse(subject);
+    if names.iter().any(|name| Subject::parse(name) == given) {
+        return None;
+    }
+
+    let is_mistyped = |name: &&String| {
+        let other = Subject::parse(name);
+        let distance = strsim::osa_distance(&other.name().to_lowercase(), &given.name().to_lowercase());
+        if other.context() == given.context() { distance <= 1 } else { distance == 0 && given.context().is_default() }
+    };
+    names.iter().find(is_mistyped).or_else(|| nearest(subject, &names).filter(|_| search == Search::Thorough)).cloned()
+}
+
+/// Speaks only if another subject was probably meant, since a new one is no mistake.
+pub(crate) async fn note_if_mistaken(client: &RegistryClient, subject: &str, consequence: &str) {
+    if has_versions(client, subject).await == Some(false)
+        && let Some(hint) = suggestion(client, subject, Search::TypingErrors).await
+    {
+        note(&format!("{subject} does not exist, so {consequence}; {hint}"));
+    }
+}
+
+/// Says that a setting reaches no schema, or not those of other contexts.
+pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) {
+    let parsed = Subject::parse(scope);
+    if !parsed.is_context() {
+        if has_versions(client, scope).await == Some(false) {
+            let context = format!(".{}", scope.trim_matches(['.', ':']));
+            let hint = if client.call(calls::contexts()).await.is_ok_and(|all| all.contains(&context)) {
+                Some(format!("did you mean the context :{context}:?"))
+            } else {
+                suggestion(client, scope, Search::Thorough).await
+            };
+            // A new registry is configured before its first schema.
+            if hint.is_none() && client.call(calls::subjects().with("limit", 1)).await.is_ok_and(|all| all.is_empty()) {
+                return;
+            }
+            let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
+            note(&format!("no subject is called {scope}, so this applies to nothing until one is{hint}"));
+        }
+        return;
+    }
+
+    let mut contexts = client.call(calls::contexts()).await.unwrap_or_default();
+    contexts.retain(|context| context != "." && context != ".__GLOBAL");
+    if scope.is_empty() && !contexts.is_empty() {
+        let rest = if contexts.len() > MAX_NAMED { " and more" } else { "" };
+        contexts.truncate(MAX_NAMED);
+        note(&format!(
+            "this is the default context, and leaves out {}{rest}; name one as :{}:, or all as :.__GLOBAL:",
+            contexts.join(", "),
+            contexts[0]
+        ));
+    } else if !parsed.context().is_default() && !parsed.context().is_global() {
+        contexts.retain(|context| context != parsed.context().as_str());
+        if let Some(meant) = nearest(parsed.context().as_str(), &contexts)
+            && matching(client, &format!("{scope}*")).await.is_empty()
+        {
+            note(&format!("the context {scope} has no subjects; did you mean :{meant}:?"));
+        }
+    }
+}
+
+/// Speaks if a pattern matches nothing, although another one would.
+pub(crate) async fn note_if_unmatched(client: &RegistryClient, pattern: &str) {
+    if !matching(client, pattern).await.is_empty() {
+        return;
+    }
+    for other in [format!("{pattern}-value"), format!(":*:{pattern}")] {
+        if let Some(example) = matching(client, &other).await.first() {
+            return note(&format!("{pattern} matches no subject; {} would match {example}", shell_word(&other)));
+        }
+    }
+}
+
+/// Says that a registration has only found an older version.
+pub(crate) async fn note_if_older(client: &RegistryClient, subject: &str, version: u32) {
+    let Ok(latest) = client.typed().call_uncounted(calls::version(subject, "latest")).await else { return };
+    if version < latest.version {
+        let delete = command("delete", &[subject]).flag("--version", &latest.version.to_string());
+        note(&format!(
+            "nothing is added: this schema is version {version} already, and version {} stays the latest; to take that one back, run: {delete}",
+            latest.version
+        ));
+    }
+}
+
+/// Says that a registration has begun a subject beside the one that was probably meant.
+pub(crate) async fn note_if_stray(client: &RegistryClient, subject: &str) {
+    if let Some(hint) = suggestion(client, subject, Search::UsualMistakes).await {
+        note(&format!("this is the first version of {subject}; {hint}"));
+    }
+}

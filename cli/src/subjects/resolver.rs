@@ -1,0 +1,208 @@
+//! Which subject and version a name on the command line means (`docs/reference/subjects.md`).
+
+use super::names::{SubjectArgument, SubjectName, VersionName, parse_version};
+use crate::failure::{Exit, Failure};
+use crate::output::note;
+use clap::Args;
+use registrar_client::{RegistryClient, Transport, calls};
+use registrar_model::{ContextName, Subject};
+use registrar_sources::Project;
+use std::path::Path;
+
+// Clap would show a doc comment as the description of a command.
+#[derive(Clone, Debug, Default, Args)]
+pub(crate) struct ProjectFlags {
+    /// Use this environment of registrar.toml, with its context
+    #[arg(long = "env", global = true, value_name = "NAME")]
+    pub(crate) environment: Option<String>,
+}
+
+/// What a command does with a subject. That decides how much the context of `registrar.toml` counts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Intent {
+    /// It reads the project's subject if that exists.
+    Read,
+    /// It refuses a name that the project's context has, because scripts rely on its acting on the default context.
+    Change,
+    /// It compares a file of the project with its subject.
+    CompareFile,
+    /// It registers a file of the project.
+    SendFile,
+}
+
+pub(crate) struct SubjectResolver<'a> {
+    client: &'a RegistryClient,
+    /// The context that `--env` or the URL names.
+    chosen: Option<ContextName>,
+    /// The context of `registrar.toml`, unless that is the default one.
+    of_project: Option<ContextName>,
+}
+
+/// Returns the context in which the URL of a registry ends.
+pub(crate) fn url_context(client: &RegistryClient) -> Option<ContextName> {
+    let RegistryClient::Remote(_) = client else { return None };
+    let urls = client.name();
+    let (_, last) = urls.split(',').next()?.trim_end_matches('/').rsplit_once("/contexts/")?;
+    if last.contains('/') { None } else { ContextName::parse_lenient(&last.replace("%3A", ":").replace("%3a", ":")) }
+}
+
+impl ProjectFlags {
+    /// Returns the resolver for the project of the working directory.
+    pub(crate) fn resolver<'a>(&self, client: &'a RegistryClient) -> Result<SubjectResolver<'a>, Failure> {
+        let project = match Project::find(None, Path::new("."), self.environment.as_deref()) {
+            // A command that needs no project must go on working beside a broken one.
+            Err(why) if self.environment.is_none() => {
+                note(&format!("warning: the project's context is not regarded: {why}"));
+                Project::default()
+            }
+            found => found?,
+        };
+        Ok(SubjectResolver::new(client, &project))
+    }
+}
+
+fn is_qualified(name: &str) -> bool {
+    name.starts_with(":.") || name.starts_with(":*:")
+}
+
+fn within(context: &ContextName, name: &str) -> String {
+    Subject::new(context.clone(), name).to_string()
+}
+
+impl<'a> SubjectResolver<'a> {
+    pub(crate) fn new(client: &'a RegistryClient, project: &Project) -> Self {
+        let of_project = Some(project.context()).filter(|context| !context.is_default());
+        let of_environment = of_project.clone().filter(|_| project.environment().is_some());
+        Self { client, chosen: of_environment.or_else(|| url_context(client)), of_project }
+    }
+
+    /// Returns the context that a command without a name means, unless that is the default one.
+    pub(crate) fn scope(&self) -> Option<SubjectName> {
+        self.chosen.as_ref().filter(|context| !context.is_default()).map(|context| SubjectName(context.qualified()))
+    }
+
+    /// Puts a pattern into the context that `--env` or the URL names.
+    pub(crate) fn pattern(&self, pattern: &str) -> String {
+        match &self.chosen {
+            Some(context) if !is_qualified(pattern) => within(context, pattern),
+            _ => pattern.to_owned(),
+        }
+    }
+
+    /// Returns the `subjectPrefix` of a list. A star at its end says the same again.
+    pub(crate) fn prefix(&self, prefix: Option<String>) -> Option<String> {
+        match prefix {
+            Some(prefix) => Some(self.pattern(prefix.strip_suffix('*').unwrap_or(&prefix))),
+            None => self.scope().map(|scope| scope.0),
+        }
+    }
+
+    /// Returns the subject of a command that takes no version.
+    pub(crate) async fn subject(&self, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
+        if matches!(intent, Intent::Read | Intent::CompareFile) {
+            match self.versioned(given, None, intent).await? {
+                (subject, None) => return Ok(subject),
+                (subject, Some(version)) if self.exists(subject.as_str()).await? => {
+                    if version != VersionName::Latest {
+                        note(&format!("@{version} is not regarded, because this command takes all of {subject}"));
+                    }
+                    return Ok(subject);
+                }
+                _ => {}
+            }
+        }
+        self.in_context(&given.0, given, intent).await
+    }
+
+    /// As [`Self::subject`]. Without a name, it returns the [`Self::scope`].
+    pub(crate) async fn subject_or_scope(
+        &self,
+        given: Option<&SubjectArgument>,
+        intent: Intent,
+    ) -> Result<Option<SubjectName>, Failure> {
+        match given {
+            Some(given) => self.subject(given, intent).await.map(Some),
+            None => Ok(self.scope()),
+        }
+    }
+
+    /// Reads `SUBJECT@VERSION`, unless a flag names the version or a subject has that whole name.
+    pub(crate) async fn versioned(
+        &self,
+        given: &SubjectArgument,
+        flag: Option<VersionName>,
+        intent: Intent,
+    ) -> Result<(SubjectName, Option<VersionName>), Failure> {
+        if flag.is_none()
+            && let Ok((name, version)) = parse_version(&given.0)
+            && name != *given
+            && !self.exists(&self.pattern(&given.0)).await?
+            && self.find_in_project(&given.0).await?.is_none()
+        {
+            return Ok((self.in_context(&name.0, given, intent).await?, Some(version)));
+        }
+        Ok((self.in_context(&given.0, given, intent).await?, flag))
+    }
+
+    async fn in_context(&self, name: &str, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
+        let Some(project) = self.of_project.as_ref().filter(|_| !is_qualified(name)) else {
+            return Ok(SubjectName(self.pattern(name)));
+        };
+        let in_project = within(project, name);
+
+        Ok(SubjectName(match (intent, &self.chosen) {
+            (Intent::SendFile, _) | (Intent::CompareFile, None) => {
+                self.warn_of_other_url_context();
+                in_project
+            }
+            (_, Some(_)) => self.pattern(name),
+            (_, None) if self.find_in_project(name).await?.is_none() => {
+                note(&format!("the project's context has no {in_project}, so {name} is taken as outside a project"));
+                name.to_owned()
+            }
+            (Intent::Read, None) => in_project,
+            (Intent::Change, None) => {
+                // Without its `@VERSION`, the advised name would mean the whole subject.
+                let (name, in_project) = (&given.0, within(project, &given.0));
+                return Err(Exit::Usage.because(format!(
+                    "nothing is changed, because {name} is ambiguous here; write {in_project} for the subject of this \
+                     project, or :.:{name} for that of the default context"
+                )));
+            }
+        }))
+    }
+
+    /// The files of a project always go to its own context.
+    pub(crate) fn warn_of_other_url_context(&self) {
+        if let Some((of_url, project)) = url_context(self.client).zip(self.of_project.as_ref())
+            && of_url != *project
+        {
+            note(&format!(
+                "warning: this writes to the context {} of registrar.toml, and not to {} of the URL",
+                project.as_str(),
+                of_url.as_str()
+            ));
+        }
+    }
+
+    async fn find_in_project(&self, name: &str) -> Result<Option<String>, Failure> {
+        let Some(project) = self.of_project.as_ref().filter(|_| self.chosen.is_none() && !is_qualified(name)) else {
+            return Ok(None);
+        };
+        let subject = within(project, name);
+        let has_drafts =
+            async || self.client.call(calls::drafts::list(&subject)).await.is_ok_and(|all| !all.is_empty());
+        let is_there = if name.contains('*') {
+            !super::no_effect::matching(self.client, &subject).await.is_empty()
+        } else {
+            self.exists(&subject).await? || has_drafts().await
+        };
+        Ok(is_there.then_some(subject))
+    }
+
+    /// A subject that the caller may not read does not count. A grant for `a` does not cover `a@1`.
+    async fn exists(&self, subject: &str) -> Result<bool, Failure> {
+        let response = self.client.respond(&calls::versions(subject).flag("deleted", true)).await?;
+        Ok(!matches!(response.status().as_u16(), 401 | 403 | 404))
+    }
+}

@@ -1,0 +1,64 @@
+//! The subjects that files get from a new configuration, and how they differ from those of a plain `push`.
+
+use crate::exclusions::name_some;
+use crate::push::graph::SchemaNode;
+use crate::search::SchemaKey;
+use crate::subjects::path_below;
+use glob::Pattern;
+use registrar_client::Reporter;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+/// The label and the subjects of each schema.
+pub(super) type Subjects = BTreeMap<SchemaKey, (String, Vec<String>)>;
+
+pub(super) fn subjects_of(units: &[SchemaNode]) -> Subjects {
+    units
+        .iter()
+        .map(|unit| (unit.schema.own.identity(), (unit.schema.own.label.clone(), unit.subjects.clone())))
+        .collect()
+}
+
+/// Names the files that the new configuration has only under `include`, and that nothing imports.
+pub(super) fn note_unimported(before: &[&SchemaNode], after: &[SchemaNode], reporter: &dyn Reporter) {
+    let pushed: BTreeSet<_> = after.iter().map(|unit| unit.schema.own.path()).collect();
+    let dropped = before.iter().map(|unit| &unit.schema.own).filter(|own| !pushed.contains(own.path()));
+    let labels: Vec<_> = dropped.map(|own| &own.label).collect();
+    if !labels.is_empty() {
+        reporter.note(&format!("pushed and checked only once a schema imports them: {}", name_some(&labels)));
+    }
+}
+
+pub(super) fn note_changes(before: &Subjects, after: &Subjects, reporter: &'static dyn Reporter) {
+    let mut changes = Vec::new();
+    for (key, (label, old)) in before {
+        if let Some((_, new)) = after.get(key).filter(|(_, new)| new != old) {
+            changes.push(format!("the subject of {label} changes from {} to {}", old.join(", "), new.join(", ")));
+        }
+    }
+    if !changes.is_empty() {
+        reporter.note(&format!("only if you have pushed this folder before: {}", name_some(&changes)));
+    }
+}
+
+pub(super) fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path) -> String {
+    let mut owners = BTreeMap::<_, Vec<_>>::new();
+    for unit in units.iter().filter(|unit| unit.settings.version.is_none() && !unit.has_listed_subjects) {
+        owners.entry(&unit.subjects[0]).or_default().push(&unit.schema.own);
+    }
+    let mut rules = BTreeMap::new();
+    for (subject, all) in owners.into_iter().filter(|(_, all)| all.len() > 1) {
+        // Of the copies of a record, one keeps the subject. The others get their own, so that each is still checked.
+        let are_copies = all[0].record_name().is_some() && all.iter().all(|own| own.is_copy_of(all[0]));
+        for own in all.into_iter().skip(are_copies.into()) {
+            let file = path_below(own.path(), top);
+            let name = if own.member.is_some() { format!("{file}-{{record}}") } else { file.clone() };
+            let files = json!(format!("/{}", Pattern::escape(&file)));
+            let name = json!(name);
+            let subject = json!(subject);
+            rules.insert(file, format!("\n# Several files would have the subject {subject}.\n[[subjects]]\nfiles = {files}\nsubject = {name}\n"));
+        }
+    }
+    rules.into_values().collect()
+}

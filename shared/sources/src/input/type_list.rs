@@ -1,0 +1,27 @@
+//! An Avro file that lists type definitions for a code generator. By the specification it is a union, but a producer sends
+//! only one of its records.
+
+use super::{Converted, json, protocol};
+use registrar_formats::review::links;
+use registrar_model::SchemaType;
+use std::collections::HashSet;
+
+/// Returns each type of such a list with the types that it uses inside; `None` for any other text.
+pub(crate) fn split(text: &str) -> Option<Vec<Converted>> {
+    let list = json::read(text).ok()?;
+    let mut items = list.root().items().peekable();
+    items.peek()?;
+    if items.all(|item| item.get("name").is_some()) { protocol::of_protocol(text).ok() } else { None }
+}
+
+/// Returns the record of a list, if it has only one that no other type uses.
+pub(crate) fn only_record(text: &str) -> Option<Converted> {
+    let mut types = split(text)?;
+    let all_links = types.iter().flat_map(|named| links(SchemaType::Avro, &named.text));
+    let used: HashSet<_> = all_links.flat_map(|links| links.defined.into_iter().skip(1)).collect();
+
+    types.retain(|named| named.member.as_ref().is_some_and(|name| !used.contains(name)));
+    let [record] = <[Converted; 1]>::try_from(types).ok()?;
+    json::read(&record.text).ok()?.root().get("fields")?;
+    Some(Converted { member: None, ..record })
+}
