@@ -1,0 +1,117 @@
+"""A command without an effect says what was probably meant, a correct one stays quiet, and a guess works or is corrected."""
+import json
+import re
+
+import pytest
+
+from schema_trees import record, said, write
+
+
+@pytest.fixture
+def orders(online, tmp_path):
+    """Runs a line against a registry in which orders-value has two versions."""
+    write(tmp_path, {"1.avsc": record("Order", id="int"), "2.avsc": record("Order", id="long"), "3.avsc": record("Order")})
+    for file in ("1.avsc", "2.avsc"):
+        said(online("register", "orders-value", file))
+    said(online("config", "orders-value", "--level", "backward"))
+    return lambda line: online(*line.split())
+
+
+@pytest.mark.parametrize(("line", "words"), [
+    ("register orders-value 1.avsc", "registrar delete orders-value --version 2"),
+    ("register orders 1.avsc", "did you mean orders-value?"),
+    ("register orders-value@3 3.avsc", "did you mean orders-value?"),
+    ("check 1.avsc --subject orders", "did you mean orders-value?"),
+    ("check 1.avsc --subject ordres-value", "did you mean orders-value?"),
+    ("lint 3.avsc --subject orders", "did you mean orders-value?"),
+    ("validate orders 1.avsc", "did you mean orders-value?"),
+    ("audit --subject orders", "did you mean orders-value?"),
+    ("config orders --level full", "did you mean orders-value?"),
+    ("config orders-* --level full", "no pattern"),
+    ("mode orders-* --set READONLY", "no pattern"),
+    ("rules add --preset evolution-lint --subject orders", "would match orders-value"),
+])
+def test_a_command_without_an_effect_says_so_in_its_last_line(orders, line, words):
+    done = orders(line)
+    assert done.returncode == 0 and words in done.stderr.splitlines()[-1], done.stderr
+
+
+def test_correct_commands_stay_quiet(orders):
+    for line in ["register orders-value 2.avsc", "register orders-key 1.avsc", "check 3.avsc --subject orders-value",
+                 "check 1.avsc --subject bills-value", "config orders-value --level full", "config --level full",
+                 "mode orders-value --set READWRITE", "rules add --preset evolution-lint --subject *-value"]:
+        done = orders(line)
+        assert (done.returncode, done.stderr) == (0, ""), line
+
+
+def test_a_setting_without_a_name_lists_the_contexts_that_it_leaves_out(orders):
+    said(orders("register :.prod:orders-value 1.avsc"))
+    for line in ("config --level full", "mode --set READONLY"):
+        assert "leaves out .prod" in said(orders(line))
+    assert "the context :.prod:?" in said(orders("mode prod --set READONLY"))
+
+
+def test_advice_keeps_the_environment(orders, tmp_path):
+    write(tmp_path, {"registrar.toml": 'roots = ["avro"]\nenvironments.live = {context = "prod", level = "BACKWARD"}'})
+    for kind in ("int", "long", "int"):
+        write(tmp_path, {"avro/a.avsc": record("A", id=kind)})
+        pushed = orders("push --env live")
+    said(orders(re.search("`registrar (pull .*?)`", said(pushed, 3))[1]))
+    assert "changes: 0" in said(orders("push --env live"))
+    assert "only `registrar push`" in said(orders("register other avro/a.avsc --env live"))
+
+    said(orders("delete other --env live"))
+    said(orders(re.search("`registrar (undelete .*?)`", said(orders("get other --env live"), 4))[1]))
+    said(orders(re.search("`registrar (mode .*?)`", said(orders("mode READONLY --env live")))[1]))
+    assert ["READONLY" in orders(line).stdout for line in ("mode :.prod:", "mode")] == [True, False]
+
+
+def test_apply_names_a_level_that_it_weakens(orders):
+    for line in ("config orders-value --level none", "export --folder out", "config orders-value --level full"):
+        said(orders(line))
+    warning = orders("apply out --dry-run").stderr
+    assert "FULL" in warning and "NONE" in warning
+
+
+def test_a_guess_does_what_the_usual_form_does(orders):
+    for guess, usual in [
+        ("diff orders-value 1 2", "diff orders-value@1 orders-value@2"),
+        ("get orders-value 1", "get orders-value@1"),
+        ("versions --subject orders-value", "versions orders-value"),
+        ("register 2.avsc --subject orders-value", "register orders-value 2.avsc"),
+        ("check orders-value 3.avsc", "check 3.avsc --subject orders-value"),
+        ("audit orders-value", "audit --subject orders-value"),
+        ("subjects orders-*", "subjects --prefix orders-"),
+        ("search --field id", "search field:id"),
+        ("config set orders-value --compatibility FULL", "config orders-value --level full"),
+        ("config orders-value --set compatibilityLevel=NONE", "config orders-value --level none"),
+        ("config orders-value FORWARD", "config orders-value --level forward"),
+        ("mode orders-value --set mode=READONLY", "mode orders-value --set READONLY"),
+    ]:
+        assert said(orders(guess)) == said(orders(usual)), guess
+
+
+@pytest.mark.parametrize(("line", "words"), [
+    ("rollback orders-value", "registrar delete"), ("promote", "registrar push"), ("register a 1.avsc --allow-loss", "--force"),
+    ("get a --context staging", ":.staging:"),
+    ("keys create --principal a --subject a", "--role"), ("keys create --principal a --role viewer", "stop the server"),
+])
+def test_a_wrong_guess_is_told_the_right_command(online, line, words):
+    done = online(*line.split())
+    assert done.returncode != 0 and words in done.stderr
+
+
+def test_undelete_reverses_only_the_last_delete_of_a_subject(orders):
+    for line in ("register orders-value 3.avsc", "delete orders-value@2", "delete orders-value", "undelete orders-value"):
+        said(orders(line))
+    assert json.loads(orders("versions orders-value --json").stdout) == [1, 3]
+
+    for line in ("delete orders-value", "register orders-value 2.avsc", "delete orders-value", "undelete orders-value"):
+        said(orders(line))
+    assert json.loads(orders("versions orders-value --json").stdout) == [4]
+
+
+@pytest.mark.parametrize("command", ["serve", "register", "config"])
+def test_the_short_help_is_short_and_points_to_the_long_one(registrar, command):
+    short, long = (registrar(command, flag).stdout for flag in ("-h", "--help"))
+    assert short.count("\n") < min(45, long.count("\n")) and "--help" in short

@@ -1,0 +1,79 @@
+"""Every command that takes a subject finds the same one, however its context is named and whatever namesakes exist."""
+import json
+import re
+import subprocess
+from urllib.parse import unquote
+
+import pytest
+
+from released.surface import commands
+from schema_trees import record, said, write
+from serve.http_client import Http
+from serve.process import binary
+from serve.stub import forward
+
+# In these lines, S stands for the subject.
+READS = ["get S", "get S@1", "versions S", "summary S", "locate S --id 1", "why S", "referrers S", "usage S", "config S", "mode S",
+         "state S@1", "pull S --to out --replace", "diff S@1 S@latest", "inspect S@1", "audit --subject S",
+         "associations list --subject S", "drafts list S", "drafts get S 1", "deks versions kek S", "deks get kek S",
+         "encode one.json --subject S", "decode one.hex --subject S", "infer one.json --extend S",
+         "auth explain --action readSubject --resource S"]
+WITH_FILES = ["register S a.avsc", "lookup S a.avsc", "validate S a.avsc", "check a.avsc --subject S", "lint a.avsc --subject S",
+              "drafts create S a.avsc"]
+CHANGES = ["config S --level full", "mode S --set READONLY", "state S@1 --set deprecated", "tag S --add A.id=PII", "delete S",
+           "delete S@1", "undelete S@1", "associations set id --topic t --namespace n --subject S",
+           "drafts approve S 1", "drafts discard S 1", "deks create kek S", "deks delete kek S", "deks undelete kek S",
+           "infer one.json --register S"]
+# Its names are those of another registry.
+EXEMPT = {"import"}
+CONTEXTS = ("", ":.dev:", ":.team:")
+
+
+def test_the_lists_have_every_command_that_takes_a_subject():
+    names = [line.split()[2:] for line in commands(binary()) if line.startswith("command ")]
+    helps = {" ".join(name): subprocess.check_output([binary(), *name, "--help"], text=True, env={}) for name in names}
+    taking = {name for name, text in helps.items() if re.search(r"[<\[](SUBJECT|SOURCE|OLD)[]>[]", text)}
+    assert {name for name in taking if not any(line.startswith(f"{name} ") for line in READS + WITH_FILES + CHANGES)} == EXEMPT
+
+
+@pytest.mark.parametrize(("prefix", "path", "flags", "project"), [
+    pytest.param(":.team:", "", [], 'context = "dev"', id="name"),
+    pytest.param("", "/contexts/.team", [], None, id="url"),
+    pytest.param("", "", ["--env", "live"], 'context = "dev"\nenvironments.live.context = "team"', id="environment"),
+    pytest.param("", "", [], 'context = "team"', id="project"),
+])
+def test_no_command_reaches_a_namesake(serve, stub, registrar, tmp_path, prefix, path, flags, project):
+    server = serve()
+    proxy = stub(lambda request: forward(server.url, request))
+    write(tmp_path, {"a.avsc": record("A", id="long"), "one.json": {"id": 1}, "one.hex": "000000000102"})
+    write(tmp_path, {"registrar.toml": project} if project else {})
+
+    wrong = []
+    for number, line in enumerate(READS + WITH_FILES + CHANGES):
+        name = f"s{number}-value"
+        for context in CONTEXTS:
+            assert Http(server.url).post(f"/subjects/{context}{name}/versions", {"schema": json.dumps(record("A", id="long"))}).status == 200
+
+        proxy.requests.clear()
+        done = registrar(*re.sub(r"\bS\b", prefix + name, line).split(), *flags, "--url", proxy.url + path)
+        sent = " ".join(unquote(request.path) + request.body.decode() for request in proxy.requests)
+        is_ambiguous = line in CHANGES and not (prefix or path or flags)
+        has_refused = done.returncode == 2 and f":.team:{name}" in done.stderr and {request.method for request in proxy.requests} == {"GET"}
+        if set(re.findall(rf"(:\.\w*:)?{name}(?!@)", sent)) != {":.team:"} or has_refused != is_ambiguous:
+            wrong.append(f"{line}: {done.stderr[:200]} {sent[:200]}")
+    assert not wrong, "\n".join(wrong)
+
+
+def test_a_name_that_the_project_lacks_means_what_it_means_outside(online, tmp_path):
+    write(tmp_path, {"a.avsc": '"int"', "registrar.toml": 'context = "team"'})
+    said(online("register", ":.:old", "a.avsc"))
+    assert "has no :.team:old" in said(online("delete", "old"))
+    assert online("subjects").stdout == ""
+
+
+def test_a_subject_with_an_at_sign_is_not_taken_for_a_version(online, tmp_path):
+    write(tmp_path, {"a.avsc": '"int"'})
+    for name in ("a", "a@1"):
+        said(online("register", name, "a.avsc"))
+    said(online("delete", "a@1"))
+    assert online("subjects").stdout == "a\n"
