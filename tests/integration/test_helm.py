@@ -161,7 +161,8 @@ def test_one_server_runs_with_the_rendered_settings(tmp_path, registrar, certifi
         for service in services:
             selects = [service["spec"]["selector"].items() <= each["metadata"]["labels"].items() for each in (template, job)]
             assert selects == [True, False]
-    assert "WARN" not in (tmp_path / "log").read_text()
+    (warning,) = [line for line in (tmp_path / "log").read_text().splitlines() if "WARN" in line]
+    assert "is a new, empty data folder" in warning
 
 
 def test_several_servers_share_the_table(tmp_path, serve, dynamodb):
