@@ -57,7 +57,7 @@ async function a_search_finds_by_each_kind(person) {
 }
 
 async function the_list_switches_state_and_context_and_has_pages(person) {
-  await person.open('')
+  await person.open('subjects?context=.')
   const orders = (await person.rows('Subjects')).find(([name]) => name === 'orders-value')
   assert.match(orders.join('|'), new RegExp(`^orders-value\\|Avro\\|BACKWARD_TRANSITIVE\\|3\\|${TIME}$`))
   await person.follow('Versions')

@@ -17,7 +17,8 @@ const query = fields => new URLSearchParams(fields).toString()
 // `download`, `mode` and `sign-out` only take forms, and have no page.
 // A stop has an address and a text that the page must show. It may have a status, the name and height of a picture, and a button to press.
 const filled = ({ guid, message }) => [
-  ['subjects', 'payments-value', { picture: 'subjects' }],
+  ['subjects', ':.sensors:hall-01-value'],
+  ['subjects?context=.', 'payments-value', { picture: 'subjects' }],
   ['subjects?q=tag:PII', 'shop.Customer.email', { picture: 'search' }],
   ['subjects?context=.sensors&sort=change', 'Next page'],
   ['subjects?q=nothing', 'No subject matches.'],
