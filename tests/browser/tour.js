@@ -53,7 +53,7 @@ const filled = ({ guid, message }) => [
   ['delete?subject=carts-value', 'This cannot be undone.', { picture: 'delete' }],
   ['delete?subject=payments-value&version=1', 'Nothing was deleted', { press: 'Soft-delete', status: 400 }],
   ['restore?subject=carts-value', 'Soft-deleted versions', { picture: 'restore' }],
-  ['restore?subject=money', 'There is nothing to restore.'],
+  ['restore?subject=money', 'There is nothing to undelete.'],
   ['settings?scope=orders-value', 'BACKWARD_TRANSITIVE', { picture: 'settings' }],
   ['settings', 'no-secrets'],
   ['contexts', 'What the next release will use', { picture: 'contexts' }],

@@ -66,7 +66,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             } @else {
                 p {
                     "Consumers can still read old records by id. "
-                    "You can restore what is soft-deleted, or then delete it permanently."
+                    "You can undelete what is soft-deleted, or then delete it permanently."
                 }
             }
             (recent_use)

@@ -32,7 +32,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         return Ok(page.show_with(
             error.as_ref(),
             &title,
-            &command::empty("There is nothing to restore.", &next, &list),
+            &command::empty("There is nothing to undelete.", &next, &list),
         ));
     }
     let form = html! {
@@ -52,7 +52,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             }
         }
         @if deleted.len() > AT_A_TIME {
-            p.muted { "The higher versions are offered once these are restored." }
+            p.muted { "The higher versions are offered once these are undeleted." }
         }
         div.actions {
             button { "Undelete" }
@@ -78,15 +78,15 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     };
     for (done, &version) in versions.iter().enumerate() {
         if let Err(error) = page.api.change(calls::undelete(name_of(&subject), version)).await {
-            let before = if done == 0 { "" } else { " The chosen versions before it are restored." };
+            let before = if done == 0 { "" } else { " The chosen versions before it are undeleted." };
             let message = if error.status.is_server_error() {
                 // The write may have taken effect. An undelete of a live version changes nothing.
                 format!(
-                    "The restore of version {version} has failed.{before} You can send the form again. {}",
+                    "Undeleting version {version} has failed.{before} You can send the form again. {}",
                     error.message
                 )
             } else {
-                format!("Version {version} is not restored.{before} {}", error.message)
+                format!("Version {version} is not undeleted.{before} {}", error.message)
             };
             return show(page, Some(PageError { message, ..error }.for_form()?)).await;
         }

@@ -49,11 +49,11 @@ async fn a_restore_that_fails_says_what_is_done_and_can_be_repeated(table: TestT
         with_two_versions(&site, &subject, true).await;
         let fields = [("subject", &*subject), ("restored", "1"), ("restored", "2")];
         let Some(said) = failing((&site, &mut browser), (call, fault), "restore", &fields).await else { break };
-        let is_halfway = said.contains("The chosen versions before it are restored.");
+        let is_halfway = said.contains("The chosen versions before it are undeleted.");
         let least = if said == "done" { 2 } else { usize::from(is_halfway) };
         let live = versions(&site, &subject, false).await.as_array().unwrap().len();
         assert!(live == least || (live == least + 1 && said.contains(UNKNOWN)), "{subject}, {live} live: {said}");
-        assert!(!said.contains("is not restored"), "{subject}: {said}");
+        assert!(!said.contains("is not undeleted"), "{subject}: {said}");
         has_ended_halfway |= is_halfway;
         assert_eq!(browser.post("restore", &fields).await.status(), 303, "{subject}");
         assert_eq!(versions(&site, &subject, false).await, json!([1, 2]), "{subject}");
