@@ -35,6 +35,12 @@ def forget_account() -> None:
                       AWS_SHARED_CREDENTIALS_FILE=os.devnull)
 
 
+def build_incrementally() -> None:
+    """Whoever runs the functions here is likely to change a line and build them again."""
+    os.environ.setdefault("CARGO_INCREMENTAL", "1")
+    os.environ.setdefault("CARGO_PROFILE_DEV_CODEGEN_UNITS", "256")
+
+
 def read_table(port: int, prefix: str, key: str, table_cure: str) -> None:
     """Sends a request that succeeds only if a function finds the key in the table."""
     function_cure = "The lines above say why. With Docker, check that it can pull Lambda's image and mount this folder."
@@ -119,6 +125,7 @@ def main() -> None:
     given = parser.parse_args()
 
     forget_account()
+    build_incrementally()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     try:
         prerequisites.check(given)

@@ -34,10 +34,6 @@ def of_run(given: Mapping[str, str], is_long: bool) -> dict[str, str]:
     env.pop("PYTHONDONTWRITEBYTECODE", None)
     # Cargo looks on the PATH for the subcommand that CARGO_LAMBDA_GLOBAL names.
     env["PATH"] = f"{given.get('PATH', os.defpath)}{os.pathsep}{ROOT / 'tests/lambda'}"
-    # CI builds from nothing, which these settings shorten. Elsewhere they would compile again what `cargo run` and `cargo test` have built.
-    if given.get("CI") == "true":
-        env.setdefault("CARGO_INCREMENTAL", "0")
-        env.setdefault("CARGO_PROFILE_DEV_CODEGEN_UNITS", "1")
     return env | ({"REGISTRAR_LONG": "1"} if is_long else {})
 
 

@@ -4,7 +4,6 @@ These are the programs of `cargo test`. They are run from here, because cargo wo
 """
 import json
 import os
-import shutil
 import subprocess
 import sys
 from collections.abc import Callable
@@ -32,10 +31,11 @@ def words_of(command: str, *arguments: str) -> list[str]:
     return ["cargo", command, "--locked", "--workspace", *arguments]
 
 
-def copy_program(path: Path) -> None:
+def link_program(path: Path) -> None:
+    """A later build replaces its file, and so leaves this one as it is."""
     PROGRAMS.mkdir(parents=True, exist_ok=True)
     (PROGRAMS / path.name).unlink(missing_ok=True)
-    shutil.copy(path, PROGRAMS)
+    (PROGRAMS / path.name).hardlink_to(path)
 
 
 def build() -> int:
@@ -47,7 +47,7 @@ def build() -> int:
             continue
         kind = made["target"]["kind"][0]
         if kind == "bin" and not made["profile"]["test"]:
-            copy_program(Path(made["executable"]))
+            link_program(Path(made["executable"]))
         else:
             package = made["package_id"].rpartition("#")[2].partition("@")[0]
             tests[f"{package}/{made['target']['name']}"] = [made["executable"], os.path.dirname(made["manifest_path"]), kind]
@@ -64,7 +64,7 @@ def install() -> int:
     tools.once(TARGET / "install/source", f"{commit()} {source}", partial(tools.run, "cargo", "clean", "--release", "--workspace", *target))
     status = subprocess.call(["cargo", "install", "--locked", "--force", *source, "--root", str(TARGET / "installed"), *target], cwd=ROOT)
     if status == 0:
-        copy_program(TARGET / "installed/bin/registrar")
+        link_program(TARGET / "installed/bin/registrar")
     return status
 
 

@@ -118,8 +118,8 @@ def test_a_stage_keeps_the_bytecode_of_what_it_imports(tmp_path):
     assert list(tmp_path.glob("__pycache__/module.*.pyc"))
 
 
-def test_a_run_outside_ci_builds_with_the_settings_of_plain_cargo():
-    assert [name for name in environment.of_run({}, is_long=False) if name.startswith(("CARGO_PROFILE", "CARGO_INCREMENTAL", "RUSTFLAGS"))] == []
+def test_a_run_builds_with_the_settings_of_plain_cargo():
+    assert [name for name in environment.of_run({"CI": "true"}, is_long=False) if name.startswith(("CARGO_PROFILE", "CARGO_INCREMENTAL", "RUSTFLAGS"))] == []
     assert "--target" not in rust.words_of("build")
 
 

@@ -1,4 +1,4 @@
-//! The embedded table by itself. `shared/store/tests/it/both_tables.rs` compares its verdicts with those of DynamoDB.
+//! The embedded table by itself. `store::both_tables` in the harness compares its verdicts with those of DynamoDB.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -19,7 +19,7 @@ impl Hit {
     pub fn all(table: TestTable) -> Vec<Self> {
         let errors = [Fault::Busy, Fault::Throttled, Fault::TimeoutBefore, Fault::TimeoutAfter, Fault::InternalError];
         let outages = errors.into_iter().chain([Fault::Unprocessed, Fault::EmptyPage]);
-        // No operation creates a table; `shared/store/tests/it/start.rs` tests the start.
+        // No operation creates a table; `store::start` in the harness tests the start.
         let once = Fault::all().filter(|fault| *fault != Fault::NotSeenYet).map(Self::Once);
         let can_happen =
             |hit: &Self| matches!(hit, Self::Once(fault) | Self::Outage(fault) if fault.can_happen_to(table));

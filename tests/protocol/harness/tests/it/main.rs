@@ -2,4 +2,6 @@
 
 #[cfg(feature = "dynamodb")]
 mod stand_in;
+#[cfg(feature = "dynamodb")]
+mod store;
 mod wrappers;
