@@ -24,6 +24,8 @@ INVOKE_VARIABLES = ROOT / ".aws-sam/local/variables.json"
 # The first request pulls Lambda's image.
 FIRST_REQUEST_SECONDS = 900
 BUILD_CURE = "Correct the error above, and run this script again."
+# Whoever runs the functions here is likely to change a line and build them again. `cargo run` keeps its own settings, and so its build.
+INCREMENTAL = ["env", "CARGO_INCREMENTAL=1", "CARGO_PROFILE_DEV_CODEGEN_UNITS=256"]
 
 
 def forget_account() -> None:
@@ -33,12 +35,6 @@ def forget_account() -> None:
     os.environ.update(AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test", AWS_REGION=table.REGION,
                       AWS_DEFAULT_REGION=table.REGION, AWS_EC2_METADATA_DISABLED="true", AWS_CONFIG_FILE=os.devnull,
                       AWS_SHARED_CREDENTIALS_FILE=os.devnull)
-
-
-def build_incrementally() -> None:
-    """Whoever runs the functions here is likely to change a line and build them again."""
-    os.environ.setdefault("CARGO_INCREMENTAL", "1")
-    os.environ.setdefault("CARGO_PROFILE_DEV_CODEGEN_UNITS", "256")
 
 
 def read_table(port: int, prefix: str, key: str, table_cure: str) -> None:
@@ -78,7 +74,7 @@ def serve_in_containers(port: int, given_address: "str | None", builds: bool) ->
         print("Building three functions. The first build is silent for many minutes.", flush=True)
         # An optimized build takes 20 minutes after each change.
         os.environ["SAM_BUILD_MODE"] = "debug"
-        run(["sam", "build", "--config-env", "local", "--parameter-overrides", ARCHITECTURE], BUILD_CURE)
+        run([*INCREMENTAL, "sam", "build", "--config-env", "local", "--parameter-overrides", ARCHITECTURE], BUILD_CURE)
 
     with table.started(address) as emulator:
         key = emulator.create_table_and_key()
@@ -101,7 +97,7 @@ def serve_in_containers(port: int, given_address: "str | None", builds: bool) ->
 
 def serve_and_watch(port: int, address: str) -> None:
     # cargo-lambda would compile during the first request, and not end if that fails.
-    run(["cargo", "build", "-p", "registrar-write"], BUILD_CURE)
+    run([*INCREMENTAL, "cargo", "build", "-p", "registrar-write"], BUILD_CURE)
 
     with table.started(address) as emulator:
         key = emulator.create_table_and_key()
@@ -110,7 +106,7 @@ def serve_and_watch(port: int, address: str) -> None:
 
         # It watches the folder that it runs in, which must contain shared/.
         prefix = "/lambda-url/registrar-write"
-        with running(["cargo", "lambda", "watch", "-p", "registrar-write", "-A", LOOPBACK, "-P", str(port)]) as watch:
+        with running([*INCREMENTAL, "cargo", "lambda", "watch", "-p", "registrar-write", "-A", LOOPBACK, "-P", str(port)]) as watch:
             wait_for_port(watch, LOOPBACK, port, "`cargo lambda watch` has not started. The lines above say why.")
             read_table(port, prefix, key, f"The function's log is above, and the emulator's is in {table.LOG}.")
             announce_and_wait(f"http://{LOOPBACK}:{port}{prefix}", key, "A change of the source rebuilds it.", watch, emulator)
@@ -125,7 +121,6 @@ def main() -> None:
     given = parser.parse_args()
 
     forget_account()
-    build_incrementally()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     try:
         prerequisites.check(given)
