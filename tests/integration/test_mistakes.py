@@ -1,10 +1,12 @@
 """A command without an effect says what was probably meant, a correct one stays quiet, and a guess works or is corrected."""
 import json
 import re
+from dataclasses import replace
 
 import pytest
 
 from schema_trees import record, said, write
+from serve.stub import forward
 
 
 @pytest.fixture
@@ -109,6 +111,15 @@ def test_undelete_reverses_only_the_last_delete_of_a_subject(orders):
     for line in ("delete orders-value", "register orders-value 2.avsc", "delete orders-value", "undelete orders-value"):
         said(orders(line))
     assert json.loads(orders("versions orders-value --json").stdout) == [4]
+
+
+def test_undelete_revives_no_rollback_on_a_server_that_ignores_its_filter(orders, online, stub):
+    older = stub(lambda request: forward(online.url, replace(request, path=request.path.replace("deletedWithSubject", "unknown"))))
+    said(orders("delete orders-value@2"))
+
+    refused = orders(f"undelete orders-value --url {older.url}")
+    assert refused.returncode == 2 and "--version" in refused.stderr
+    assert json.loads(orders("versions orders-value --json").stdout) == [1]
 
 
 @pytest.mark.parametrize("command", ["serve", "register", "config"])

@@ -8,7 +8,7 @@ use crate::review::hints;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_api::VersionState;
+use registrar_api::{SummaryDetails, VersionState};
 use registrar_client::calls;
 use registrar_client::{Call, RegistryClient, Transport};
 use registrar_sources::review::explain_undelete;
@@ -54,8 +54,13 @@ impl Undelete {
                 self.server.output.members(&state)
             }
             None => {
-                let summary = subject.or_suggest(&client, client.extension(summary).await).await?;
-                self.undelete_all(&client, &subject, &summary.deleted_versions).await
+                let details = client.extension(summary.read_as::<SummaryDetails<'static>>()).await;
+                let details = subject.or_suggest(&client, details).await?;
+                // An older server also lists the versions that were deleted one by one.
+                if details.deleted_with_subject.is_none() {
+                    return Err(Exit::Usage.because(format!("the server is older than 0.7.0, so {NEEDS_NUMBER}")));
+                }
+                self.undelete_all(&client, &subject, &details.summary.deleted_versions).await
             }
         }
     }

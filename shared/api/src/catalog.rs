@@ -11,6 +11,7 @@ macro_rules! catalog {
         pub(crate) fn add_to(generator: &mut schemars::SchemaGenerator) {
             $(generator.subschema_for::<crate::$name $(<$lifetime>)?>();)*
             generator.subschema_for::<crate::DeploymentDetails<'_>>();
+            generator.subschema_for::<crate::SummaryDetails<'_>>();
         }
     };
 }
@@ -18,6 +19,11 @@ macro_rules! catalog {
 impl crate::SchemaRegistryDeployment<'_> {
     /// The name of its schema in the OpenAPI document.
     pub const NAME: &'static str = "SchemaRegistryDeployment";
+}
+
+impl crate::SubjectSummary<'_> {
+    /// The name of its schema in the OpenAPI document.
+    pub const NAME: &'static str = "SubjectSummary";
 }
 
 catalog! {
@@ -64,7 +70,6 @@ catalog! {
     SchemaTags<'_>,
     ServerClusterId<'_>,
     Stats,
-    SubjectSummary<'_>,
     SubjectUsage<'_>,
     Refusals,
     SubjectVersion<'_>,

@@ -63,7 +63,7 @@ pub use server::{
     Clusters, Context, DeploymentDetails, Empty, Health, SchemaRegistryDeployment, SchemaRegistryServerVersion, Scope,
     ServerClusterId, Stats,
 };
-pub use states::{SubjectSummary, VersionState};
+pub use states::{SubjectSummary, SummaryDetails, VersionState};
 pub use usage::{SchemaUser, SubjectUsage, UNCOUNTED_HEADER, VersionUsage};
 pub use write::to_json;
 

@@ -66,3 +66,17 @@ pub struct SubjectSummary<'a> {
     #[cfg_attr(feature = "schemars", schemars(with = "choice::Mode"))]
     pub mode: Option<Text<'a>>,
 }
+
+/// The versions of a subject, and the settings in force for it.
+// The released type cannot get another field.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "SubjectSummary"))]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct SummaryDetails<'a> {
+    #[serde(flatten)]
+    pub summary: SubjectSummary<'a>,
+    /// True if the request had `deletedWithSubject`, which releases before 0.7.0 ignore.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub deleted_with_subject: Option<bool>,
+}

@@ -179,8 +179,9 @@ pub(crate) static SUMMARY: Route = Route::get(
 
 async fn summary(call: Call) -> HandlerResult {
     let mut summary = call.registry().subject_summary(&call.subject(), call.query.flag(&DELETED)).await?;
-    if call.query.flag(&DELETED_WITH_SUBJECT) {
+    let is_narrowed = call.query.flag(&DELETED_WITH_SUBJECT);
+    if is_narrowed {
         summary.deleted.clone_from(&summary.deleted_with_subject);
     }
-    json(&show_summary(&summary))
+    json(&api::SummaryDetails { summary: show_summary(&summary), deleted_with_subject: is_narrowed.then_some(true) })
 }
