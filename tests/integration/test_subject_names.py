@@ -77,3 +77,40 @@ def test_a_subject_with_an_at_sign_is_not_taken_for_a_version(online, tmp_path):
         said(online("register", name, "a.avsc"))
     said(online("delete", "a@1"))
     assert online("subjects").stdout == "a\n"
+
+
+@pytest.mark.parametrize("environment", ["staging", "production"])
+def test_an_environment_changes_only_its_own_rules(online, tmp_path, environment):
+    write(tmp_path, {"registrar.toml": 'environments.staging.context = "staging"\nenvironments.production.context = "."'})
+    said(online("rules", "add", "everywhere", "--preset", "evolution-lint"))
+    before = online("rules", "list", "--json").stdout
+
+    said(online("rules", "add", "own", "--preset", "evolution-lint", "--env", environment))
+    for verb, *flags in (["set", "--inactive"], ["set", "--preset", "evolution-lint"], ["delete"]):
+        assert online("rules", verb, "everywhere", *flags, "--env", environment).returncode != 0
+        said(online("rules", verb, "own", *flags, "--env", environment))
+    assert online("rules", "list", "--json").stdout == before
+
+
+def test_a_context_hides_no_audit_event_of_its_subjects(serve, registrar, tmp_path):
+    write(tmp_path, {"a.avsc": '"int"', "registrar.toml": 'environments.live.context = "team"'})
+    key = registrar("keys", "create", "--data", "data", "--principal", "admin", "--role", "administrator").stdout.strip()
+    url = serve("--data", tmp_path / "data").url
+    env = {"SCHEMA_REGISTRY_URL": url, "REGISTRAR_API_KEY": key}
+
+    said(registrar("register", ":.team:orders", "a.avsc", env=env))
+    assert ":.team:orders" in said(registrar("audit", "--env", "live", env=env))
+    assert ":.team:orders" in said(registrar("audit", env=env | {"SCHEMA_REGISTRY_URL": f"{url}/contexts/.team"}))
+
+
+def test_a_check_warns_if_a_push_would_write_to_another_context(online, tmp_path):
+    write(tmp_path, {"a.avsc": '"int"', "registrar.toml": 'context = "shop"'})
+    assert "write to :.shop:a" in said(online("check", "a.avsc", "--subject", "a", "--url", f"{online.url}/contexts/.team"))
+    assert "write to" not in said(online("check", "a.avsc", "--subject", "a", "--url", f"{online.url}/contexts/.shop"))
+
+
+def test_an_extended_schema_is_registered_in_the_subject_that_it_extends(online, tmp_path):
+    write(tmp_path, {"a.avsc": record("A", id="long"), "one.json": {"id": 1, "note": "new"}})
+    said(online("register", "a", "a.avsc"))
+    said(online("infer", "one.json", "--extend", "a@latest", "--register"))
+    assert online("subjects").stdout == "a\n" and json.loads(online("versions", "a", "--json").stdout) == [1, 2]

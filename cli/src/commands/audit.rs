@@ -31,8 +31,15 @@ pub(crate) struct Audit {
 impl Audit {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.flags.open().await?;
-        let given = self.subject.and_then(|name| name.parse().ok());
-        let subject = self.project.resolver(&client)?.subject_or_scope(given.as_ref(), Intent::Read).await?;
+        let resolver = self.project.resolver(&client)?;
+        let subject = match self.subject.and_then(|name| name.parse().ok()) {
+            Some(given) => Some(resolver.subject(&given, Intent::Read).await?),
+            None => None,
+        };
+        // A context as the filter would select only the events of its own settings.
+        if subject.is_none() && (resolver.scope().is_some() || self.project.environment.is_some()) {
+            note("without --subject, these are the events of all contexts");
+        }
 
         let call = access::audit().with_each("subject", subject.as_ref()).with_each("from", self.from);
         let call = call.flag("newestFirst", self.from.is_none());

@@ -134,7 +134,12 @@ impl Infer {
             body["references"] = made.references;
         }
         let client = if let Some(client) = client { client } else { self.server.open().await? };
-        let subject = self.project.resolver(&client)?.subject(subject, Intent::Change).await?;
+        let resolver = self.project.resolver(&client)?;
+        let subject = if self.extend.as_ref() == Some(subject) {
+            resolver.versioned(subject, None, Intent::Change).await?.0
+        } else {
+            resolver.subject(subject, Intent::Change).await?
+        };
         self.register(&client, subject.as_str(), body).await
     }
 

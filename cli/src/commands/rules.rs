@@ -107,6 +107,8 @@ impl Rules {
             rule.resolve_subjects(&client, &self.project).await?;
         }
 
+        // With it, the registry refuses to touch a rule that also holds for other environments.
+        let context = self.environment_context(&client)?;
         let output = self.server.output;
         let name = ("NAME", "name");
         let rule_type = ("TYPE", "rule_type");
@@ -121,7 +123,8 @@ impl Rules {
             }
             RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
             RulesCommand::Add { name, rule } => {
-                output.members(&client.extension(rules::add(rule.body(name.as_deref(), json!({}))?)).await?)
+                let call = rules::add(rule.body(name.as_deref(), json!({}))?);
+                output.members(&client.extension(call.with_each("context", context)).await?)
             }
             RulesCommand::Set { name, rule } => {
                 let stored =
@@ -130,13 +133,21 @@ impl Rules {
                 if body == stored {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
                 }
-                output.members(&client.extension(rules::set(&name, body)).await?)
+                output.members(&client.extension(rules::set(&name, body).with_each("context", context)).await?)
             }
             RulesCommand::Delete { name } => {
-                client.extension(rules::delete(&name)).await?;
+                client.extension(rules::delete(&name).with_each("context", context)).await?;
                 output.show(&json!({"name": name, "deleted": true}), "deleted")
             }
         }
+    }
+
+    fn environment_context(&self, client: &RegistryClient) -> Result<Option<String>, Failure> {
+        if self.project.environment.is_none() {
+            return Ok(None);
+        }
+        let scope = self.project.resolver(client)?.scope();
+        Ok(Some(scope.map_or_else(|| ".".to_owned(), |scope| scope.to_string())))
     }
 }
 

@@ -129,7 +129,7 @@ fn of_registry(status: u16, code: Option<ErrorCode>) -> &'static str {
         (404, Some(ErrorCode::NotFound)) => NO_REGISTRY,
         (404, _) => "the gateway or the region: a cache, a replica or a second registry serves some of the requests",
         (_, Some(ErrorCode::Unavailable)) => {
-            "an outage: the server cannot reach its table, or the issuer of the token; while the table is down, it answers only what it has cached"
+            "an outage: the server cannot reach its table, or the issuer of the token, and its log says which; while the table is down, it answers only what it has cached"
         }
         (500.., _) => TABLE,
         _ => "the settings of the registry: its message says what it refuses",

@@ -155,6 +155,13 @@ impl<'a> SubjectResolver<'a> {
                 self.warn_of_other_url_context();
                 in_project
             }
+            (Intent::CompareFile, Some(chosen)) if chosen != project => {
+                let in_url = self.pattern(name);
+                note(&format!(
+                    "warning: this compares with {in_url} of the URL, but push and register write to {in_project}"
+                ));
+                in_url
+            }
             (_, Some(_)) => self.pattern(name),
             (_, None) if self.find_in_project(name).await?.is_none() => {
                 note(&format!("the project's context has no {in_project}, so {name} is taken as outside a project"));
