@@ -53,6 +53,12 @@ def test_only_a_caller_who_may_force_gets_a_loss_past_the_preset_and_leaves_a_tr
     refused = run("register", "tolls", "int32.proto")
     assert refused.returncode != 0 and "register --force" in refused.stderr and "]" not in refused.stderr
     assert run("register", "tolls", "int32.proto", "--force", role="developer").returncode != 0
+
+    write(tmp_path, {"trip.proto": 'syntax = "proto3"; import "int64.proto"; message Trip { Toll toll = 1; }'})
+    assert run("register", "trips", "trip.proto", "--force", role="developer").returncode != 0
+    assert run("subjects").stdout == "tolls\n", "no import is left behind"
+    assert run("register", "trips", "trip.proto", "--force").returncode == 0
+
     assert run("register", "tolls", "int32.proto", "--force").returncode == 0
     assert run("audit", "--subject", "tolls", "--json").stdout.count("forced past the content rule evolution-lint") == 1
 

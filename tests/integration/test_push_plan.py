@@ -228,3 +228,13 @@ def test_old_versions_and_subjects_without_files_are_found(online, tmp_path):
     assert "needs --yes" in said(online("delete", "A", "--keep-last", "1"), 2)
     assert "version 1 stays" in said(online("delete", "A", "--keep-last", "1", "--yes"))
     assert json.loads(online("versions", "A", "--output=json").stdout) == [1, 3]
+
+
+def test_an_entry_counts_if_it_is_appended_to_a_rule_of_the_environment(online, tmp_path):
+    project = '[[environments.live.subjects]]\nfiles = "*.avsc"\nsubject = "orders"\n'
+    write(tmp_path, {TOML: project, "a.avsc": record("A", id="int")})
+    said(online("push", "--env", "live"))
+
+    write(tmp_path, {"a.avsc": record("A", id="string")})
+    write(tmp_path, {TOML: project + entries(said(online("push", "--env", "live"), 3))})
+    said(online("push", "--env", "live"))

@@ -109,12 +109,17 @@ impl Section {
             format!("line {}: {}{advice}", before.matches('\n').count() + 1, error.message())
         })?;
 
-        // A list that is appended to the file lands in its last rule.
-        for rule in &mut section.subjects {
-            section.accept.append(&mut rule.accept);
-        }
+        section.collect_accept_lists();
         section.environments.values().chain([&section]).try_for_each(Self::check)?;
         Ok(section)
+    }
+
+    /// A list that is appended to the file lands in its last rule.
+    fn collect_accept_lists(&mut self) {
+        for rule in &mut self.subjects {
+            self.accept.append(&mut rule.accept);
+        }
+        self.environments.values_mut().for_each(Self::collect_accept_lists);
     }
 
     /// An environment replaces single values, adds to lists and tables, and has the first say about subjects.

@@ -178,7 +178,7 @@ impl Push<'_> {
         if unit.settings.version.is_some() {
             pending["compatibility"] = Level::None.name().into();
         }
-        pending["force"] = (step.is_forced() || trial == Trial::Forced).into();
+        pending["force"] = (step.is_forced() || trial != Trial::AsPlanned).into();
         pending["permittedWriter"] = (self.options.is_dry_run || trial == Trial::Forced).into();
         body["pending"] = pending;
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())

@@ -14,6 +14,8 @@ pub(super) enum Trial {
     AsPlanned,
     /// A forced one, by someone who may force.
     Forced,
+    /// A forced one, with the caller's own permissions.
+    ForcedByCaller,
 }
 
 impl Push<'_> {

@@ -17,7 +17,9 @@ use crate::settings::Settings;
 use crate::text::{Import, LinkedSchema, SchemaText};
 use crate::tree::FileTree;
 use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validation};
-use registrar_client::{Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls};
+use registrar_client::{
+    Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls, is_unknown_route,
+};
 use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
 use registrar_formats::succession::Reach;
@@ -292,7 +294,8 @@ impl<'a> Submission<'a> {
     fn validation(&self, check: &SubjectCheck<'_>, trial: Trial) -> Call<Validation> {
         let mut body = check.settings.complete(self.pending_body());
         body["pending"] = check.pending();
-        body["pending"]["force"] = (trial == Trial::Forced).into();
+        body["pending"]["force"] = (trial != Trial::AsPlanned).into();
+        body["pending"]["permittedWriter"] = (trial != Trial::ForcedByCaller).into();
         body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
         calls::rules::validate(&self.subject, body).flag("normalize", self.is_normalized_by_push())
     }
@@ -420,10 +423,10 @@ impl<'a> Submission<'a> {
             plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
         if lines.is_empty() {
             self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
-            if force {
-                return Ok(());
-            }
             let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
+            if force {
+                return self.check_forced(&check).await;
+            }
             check.dry_run = Some(self.validation(&check, Trial::AsPlanned));
             let report = check.check_compatibility(&self.schema, None).await?;
             if report.findings.is_empty() {
@@ -433,5 +436,21 @@ impl<'a> Submission<'a> {
         }
         reporter.report(&lines);
         Err(ErrorKind::Conflict.because("nothing is written"))
+    }
+
+    /// Forcing takes a permission of its own, and does not pass every content rule.
+    async fn check_forced(&self, check: &SubjectCheck<'_>) -> Result<(), Error> {
+        let client = self.imports.client.typed();
+        let call = self.validation(check, Trial::ForcedByCaller);
+        let response = client.respond(&call).await?;
+        if is_unknown_route(&response) {
+            return Ok(());
+        }
+
+        let verdict = client.read(&call, &response)?;
+        if verdict.is_valid || verdict.used_pending.is_none() {
+            return Ok(());
+        }
+        Err(ErrorKind::Conflict.because(format!("{}; nothing is written", verdict.message.unwrap_or_default())))
     }
 }
