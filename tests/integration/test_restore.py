@@ -114,6 +114,14 @@ def test_a_table_with_a_missing_row_is_exported_in_part_then_repaired_and_restor
         assert [registry.register("a", schema(mark))["id"] for mark in (1, ids)] == [2, first]
 
 
+@pytest.mark.usefixtures("lost")
+def test_a_refused_restore_removes_only_a_folder_that_it_has_made(registrar, tmp_path):
+    (tmp_path / "mounted").mkdir()
+    for name in ("new", "mounted"):
+        assert registrar("restore", "monday", "--data", name, "--first-id", "1").returncode != 0
+    assert not (tmp_path / "new").exists() and contents(tmp_path / "mounted") == {}
+
+
 def contents(folder):
     return {path.name: path.read_bytes() for path in folder.iterdir() if not path.name.endswith("-shm")}
 

@@ -16,6 +16,9 @@ const ASSUMED_LIFETIME: Duration = Duration::from_mins(20);
 /// Credentials that seem to have expired on arrival are tried, since this machine's clock may be wrong.
 const MIN_LIFETIME: Duration = Duration::from_secs(4);
 const SOURCE_TIMEOUT: Duration = Duration::from_mins(1);
+/// A source that keeps failing, such as an ended SSO session, is asked ever less often.
+const FAILURES_PER_SECOND_OF_PAUSE: u64 = 16;
+const LONGEST_PAUSE: Duration = Duration::from_secs(10);
 const EXPIRED: &str = "the AWS credentials have expired, and their source has not renewed them yet";
 
 #[derive(Debug)]
@@ -96,6 +99,7 @@ async fn keep_renewing(source: SharedCredentialsProvider, current: watch::Sender
                 if failures.is_power_of_two() {
                     tracing::warn!(cause = root_cause(&error), failures, "the AWS credentials were not renewed");
                 }
+                sleep(Duration::from_secs(failures / FAILURES_PER_SECOND_OF_PAUSE).min(LONGEST_PAUSE)).await;
             }
         }
     }

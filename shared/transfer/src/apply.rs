@@ -190,8 +190,10 @@ impl<'a> FolderApply<'a> {
         let Some(old) = present.and_then(|config| level_of(&config::tidy(&config))) else { return Ok(()) };
 
         let checks = [Level::checks_backward, Level::checks_forward, Level::is_transitive];
+        // A caller may be allowed to configure a subject and not to list its versions. It is then warned anyway.
         if checks.iter().any(|has| has(old) && !has(new))
-            && (scope.is_context() || !self.api.numbers(live_versions(scope)).await?.is_empty())
+            && (scope.is_context()
+                || !self.api.numbers(live_versions(scope)).await.is_ok_and(|versions| versions.is_empty()))
         {
             self.api.workers.reporter.warn(&format!(
                 "the level of {} is weakened from {} to {}; to keep it, remove the level from the folder, or promote with `registrar push`",

@@ -76,7 +76,7 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
     };
     Ok([
         html! {
-            a href=(page.to(PageName::Subjects).within(context)) {
+            a href=(page.to(PageName::Subjects).with("context", context.as_str())) {
                 bdi {
                     @if context.is_default() { "Default" } @else { (name) }
                 }

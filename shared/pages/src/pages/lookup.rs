@@ -99,7 +99,7 @@ async fn by_guid(page: &Page<'_>, guid: Guid) -> Result<Markup, PageError> {
         let name = if context.is_default() { "Default" } else { context.as_str() };
         Some([
             html! {
-                a href=(page.to(PageName::Subjects).within(&context)) {
+                a href=(page.to(PageName::Subjects).with("context", context.as_str())) {
                     bdi { (name) }
                 }
             },

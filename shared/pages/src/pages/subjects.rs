@@ -111,6 +111,13 @@ async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
 
 /// As after a first sign-in. The registry would otherwise look empty.
 async fn has_no_role(page: &Page<'_>) -> Result<bool, PageError> {
+    // A policy may permit subjects that a filter hides.
+    if !page.fields.means_all_contexts()
+        || ["q", "state", "cursor"].iter().any(|name| page.fields.given(name).is_some())
+    {
+        return Ok(false);
+    }
+
     let is_signed_in = page.ui_permissions.as_ref().is_some_and(|permissions| permissions.principal().is_some());
     if !is_signed_in || page.may(Action::ReadSubject, Resource::Subject(&Subject::new(page.fields.context(), ""))) {
         return Ok(false);

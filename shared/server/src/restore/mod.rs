@@ -88,6 +88,7 @@ impl Restore {
     }
 
     async fn by_copy(&self, backup: &Path, folder: &Path, old: &OldData) -> Result<RestoreReport, RestoreError> {
+        let is_new = !folder.exists();
         let copy = RestoreCopy::make(backup, folder, matches!(self.next_ids, NextIds::From(_)))?;
         match self.prepare(store_over(Arc::new(copy.folder)).with_keys(self.keys.clone()), old).await {
             Ok(mut restored) => {
@@ -100,7 +101,12 @@ impl Restore {
                 Ok(restored)
             }
             Err(error) => Err(match RestoreCopy::discard(folder) {
-                Ok(()) => error,
+                Ok(()) => {
+                    if is_new && let Err(cause) = std::fs::remove_dir(folder) {
+                        tracing::warn!(%cause, "the folder {} is left behind", folder.display());
+                    }
+                    error
+                }
                 Err(source) => RestoreError::CopyLeft { error: Box::new(error), source },
             }),
         }
