@@ -1,5 +1,6 @@
 //! How the table is reached.
 
+use crate::headers::FewerHeaders;
 use crate::{ConnectionPool, DynamoDb};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use aws_sdk_dynamodb::Client;
@@ -48,6 +49,7 @@ impl DynamoDb {
             .retry_config(RetryConfig::disabled())
             // The SDK's cache renews credentials inside a call, so a cancelled call would cancel the renewal.
             .identity_cache(IdentityCache::no_cache())
+            .interceptor(FewerHeaders)
             .timeout_config(timeouts)
             .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
             .sleep_impl(runtime.sleep.clone())
@@ -92,12 +94,16 @@ mod tests {
     use aws_smithy_runtime_api::client::result::ConnectorError;
     use std::sync::{Arc, OnceLock};
 
-    /// Notes the address of a request, and sends nothing.
+    /// Checks the headers of a request, notes its address, and sends nothing.
     #[derive(Clone, Debug, Default)]
     struct Addressed(Arc<OnceLock<String>>);
 
     impl HttpConnector for Addressed {
         fn call(&self, request: HttpRequest) -> HttpConnectorFuture {
+            let mut names: Vec<_> = request.headers().iter().map(|(name, _)| name).collect();
+            names.sort_unstable();
+            assert_eq!(names.join(" "), "authorization content-length content-type user-agent x-amz-date x-amz-target");
+
             self.0.get_or_init(|| request.uri().to_owned());
             HttpConnectorFuture::ready(Err(ConnectorError::user("not sent".into())))
         }

@@ -6,6 +6,7 @@ mod connect;
 mod create;
 mod expression;
 mod fault;
+mod headers;
 mod item;
 mod late_roots;
 mod pool;

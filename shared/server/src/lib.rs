@@ -23,6 +23,7 @@ mod options;
 mod place;
 mod place_error;
 mod probe;
+mod read_batches;
 mod restore;
 mod serve;
 mod shutdown;

@@ -1,6 +1,7 @@
 //! Opening the data: an embedded table or one in DynamoDB.
 
 use crate::data_folder::{data_folder, warn_of_adjacent_registry};
+use crate::read_batches::BatchingTable;
 use crate::trace::traced;
 use crate::{PlaceError, dynamodb, upgrade};
 use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
@@ -175,7 +176,8 @@ impl DataLocation {
                 if *create {
                     dynamodb::create_if_missing(&table).await.map_err(|error| self.store_error(error))?;
                 }
-                let store = store_over(Arc::new(table));
+                let table = BatchingTable::new(counted(traced(Arc::new(table))));
+                let store = Store::new(Arc::new(table), Runtime::system());
                 let keys = dynamodb::data_keys(&config, &store).await?;
                 return Ok(OpenStore { store: store.with_keys(keys), is_read_only: false });
             }
