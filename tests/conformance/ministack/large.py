@@ -59,9 +59,11 @@ def a_long_answer_is_read_once():
                     engine.calls.clear()
                     engine.different.clear()
                     statuses = crowd(server, path, clients)
-                    once = calls.setdefault(path, len(engine.different))
-                    checks.equal((statuses, len(engine.calls)), ({200}, once * clients),
-                                 "%s, %d bytes, %d clients: %d calls each" % (path, length, clients, once))
+                    once, queries = calls.setdefault(path, (len(engine.different), engine.calls.count("Query")))
+                    # Clients may share a read of single items, but never a query.
+                    is_within = once <= len(engine.calls) <= once * clients
+                    checks.equal((statuses, is_within, engine.calls.count("Query")), ({200}, True, queries * clients),
+                                 "%s, %d bytes, %d clients: at most %d calls each" % (path, length, clients, once))
 
 
 def readers_that_wait_hold_bounded_memory():
