@@ -147,7 +147,7 @@ impl Restore {
 
     fn steps_by_hand(&self, paused: &[String]) -> Vec<String> {
         let mut steps = Vec::from([
-            "Repeat the revocations of keys, and the changes of permissions and settings, that were made after the backup.",
+            "Repeat the rotations and revocations of keys, and the changes of permissions and settings, that were made after the backup.",
             "If a copy has the schemas of lost ids, import them with `registrar import --from URL --only SUBJECT --keep-mode SUBJECT` before any producer writes.",
             "Restart the producers, because they cache ids.",
         ].map(str::to_owned));
