@@ -92,6 +92,21 @@ def test_an_environment_changes_only_its_own_rules(online, tmp_path, environment
     assert online("rules", "list", "--json").stdout == before
 
 
+@pytest.mark.parametrize("other", [".live", ":.:"])
+def test_rules_refuse_an_environment_that_the_url_contradicts(online, tmp_path, other):
+    write(tmp_path, {"registrar.toml": 'environments.staging.context = "staging"'})
+    url = f"{online.url}/contexts/{other}"
+    said(online("rules", "add", "lint", "--preset", "evolution-lint", "--url", url))
+    before = online("rules", "list", "--json").stdout
+
+    for words in (["add", "new", "--preset", "evolution-lint"], ["set", "lint", "--inactive"], ["delete", "lint"]):
+        refused = online("rules", *words, "--env", "staging", "--url", url)
+        assert refused.returncode == 2 and "has the context :.staging:, but the URL ends in another" in refused.stderr, refused.stderr
+    assert online("rules", "list", "--json").stdout == before
+
+    said(online("rules", "add", "new", "--preset", "evolution-lint", "--env", "staging", "--url", f"{online.url}/contexts/.staging"))
+
+
 def test_a_context_hides_no_audit_event_of_its_subjects(serve, registrar, tmp_path):
     write(tmp_path, {"a.avsc": '"int"', "registrar.toml": 'environments.live.context = "team"'})
     key = registrar("keys", "create", "--data", "data", "--principal", "admin", "--role", "administrator").stdout.strip()

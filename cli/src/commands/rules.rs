@@ -1,11 +1,11 @@
 //! `registrar rules`: the content rules.
 
 use crate::client::ServerFlags;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
 use crate::output::note;
-use crate::subjects::{ProjectFlags, no_effect};
+use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, url_context};
 use clap::{ArgGroup, Args, Subcommand};
 use registrar_client::RegistryClient;
 use registrar_client::calls::rules;
@@ -103,12 +103,8 @@ struct RuleFlags {
 impl Rules {
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        if let RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } = &mut self.command {
-            rule.resolve_subjects(&client, &self.project).await?;
-        }
+        let context = self.resolve_scope(&client).await?;
 
-        // With it, the registry refuses to touch a rule that also holds for other environments.
-        let context = self.environment_context(&client)?;
         let output = self.server.output;
         let name = ("NAME", "name");
         let rule_type = ("TYPE", "rule_type");
@@ -142,20 +138,45 @@ impl Rules {
         }
     }
 
-    fn environment_context(&self, client: &RegistryClient) -> Result<Option<String>, Failure> {
-        if self.project.environment.is_none() {
-            return Ok(None);
+    /// Returns the context of `--env`. With it, the registry refuses to touch a rule that also holds for other environments.
+    async fn resolve_scope(&mut self, client: &RegistryClient) -> Result<Option<String>, Failure> {
+        let environment = self.project.environment.as_deref();
+        let rule = match &mut self.command {
+            RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } => Some(rule),
+            _ if environment.is_some() => None,
+            _ => return Ok(None),
+        };
+
+        let resolver = self.project.resolver(client)?;
+        let context = environment.map(|name| environment_context(name, client, &resolver)).transpose()?;
+        if let Some(rule) = rule {
+            rule.resolve_subjects(client, &resolver, environment.is_some()).await;
         }
-        let scope = self.project.resolver(client)?.scope();
-        Ok(Some(scope.map_or_else(|| ".".to_owned(), |scope| scope.to_string())))
+        Ok(context)
     }
+}
+
+fn environment_context(name: &str, client: &RegistryClient, resolver: &SubjectResolver<'_>) -> Result<String, Failure> {
+    let Some(scope) = resolver.scope() else { return Ok(".".to_owned()) };
+
+    // The registry prefers the context of the URL, so it would change the rules of that one.
+    if url_context(client).is_some_and(|of_url| of_url.qualified() != scope.as_str()) {
+        return Err(Exit::Usage.because(format!(
+            "the environment {name} has the context {scope}, but the URL ends in another; name only one of them"
+        )));
+    }
+    Ok(scope.to_string())
 }
 
 impl RuleFlags {
     /// The registry itself confines a rule to the context of the URL.
-    async fn resolve_subjects(&mut self, client: &RegistryClient, project: &ProjectFlags) -> Result<(), Failure> {
-        let resolver = project.resolver(client)?;
-        if project.environment.is_some() {
+    async fn resolve_subjects(
+        &mut self,
+        client: &RegistryClient,
+        resolver: &SubjectResolver<'_>,
+        has_environment: bool,
+    ) {
+        if has_environment {
             if self.subjects.is_empty() && self.is_whole() {
                 self.subjects.push("*".to_owned());
             }
@@ -165,7 +186,6 @@ impl RuleFlags {
         for pattern in &self.subjects {
             no_effect::note_if_unmatched(client, &resolver.pattern(pattern)).await;
         }
-        Ok(())
     }
 
     /// Whether the flags describe a whole rule, and not changes of one.
