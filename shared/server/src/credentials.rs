@@ -108,3 +108,37 @@ async fn keep_renewing(source: SharedCredentialsProvider, current: watch::Sender
 pub(crate) fn root_cause(error: &dyn Error) -> String {
     std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error).to_string()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use aws_credential_types::credential_fn::provide_credentials_fn;
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicU64, Ordering};
+    use tokio::time::Instant;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_failing_source_is_asked_seldom_and_its_recovery_is_noticed_soon() {
+        let outage = Duration::from_hours(1);
+        let recovery = Instant::now() + outage;
+        let credentials = |name| Credentials::new(name, "made-up", None, None, "test");
+        let calls = Arc::new(AtomicU64::new(0));
+        let counted = Arc::clone(&calls);
+        let source = provide_credentials_fn(move || {
+            counted.fetch_add(1, Ordering::Relaxed);
+            let is_down = Instant::now() < recovery;
+            std::future::ready(if is_down {
+                Err(CredentialsError::provider_error("down"))
+            } else {
+                Ok(credentials("new"))
+            })
+        });
+
+        let (sender, current) = watch::channel(Loaded { credentials: credentials("old"), at: SystemTime::UNIX_EPOCH });
+        tokio::spawn(keep_renewing(SharedCredentialsProvider::new(source), sender));
+        sleep(outage + Duration::from_secs(12)).await;
+
+        assert_eq!(current.borrow().credentials.access_key_id(), "new");
+        assert!(calls.load(Ordering::Relaxed) < outage.as_secs() / 8);
+    }
+}
