@@ -9,6 +9,7 @@ from urllib.request import urlopen
 
 import pytest
 
+from browsing import Browser
 from schema_trees import SHOP, protoc, record, said, write
 from serve.terminal import on_terminal
 
@@ -142,3 +143,21 @@ def test_a_type_shows_its_uses_in_other_subjects_up_to_a_limit(online, tmp_path,
     assert row_behind(online, "subject?subject=money", "Order3.total").startswith("total")
     shown = page(online, "subject?subject=money")
     assert shown.count("Used by") == 10 and "More schemas may use these types" in shown
+
+
+def test_a_link_to_the_default_context_lists_no_other(orders):
+    guid = json.loads(orders("get", "orders-value", "--json").stdout)["guid"]
+    said(orders("register", ":.team:invoices", "a.avsc"))
+
+    for address in ("contexts", f"lookup?q={guid}"):
+        listed = page(orders, re.search(r'/ui/([^"]+)"><bdi>Default<', page(orders, address))[1])
+        assert "orders-value" in listed and "invoices" not in listed
+
+
+def test_only_an_unfiltered_list_blames_a_missing_role(serve, registrar, tmp_path):
+    key = registrar("keys", "create", "--data", "data", "--principal", "new").stdout.strip()
+    browser = Browser(serve("--data", tmp_path / "data").url)
+    browser.sign_in(key)
+
+    for query in ("", "?q=orders", "?context=.team"):
+        assert ("You have no role" in browser.send("GET", f"/ui/subjects{query}").html) == (not query)

@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from schema_trees import record, said, write
-from serve.stub import forward
+from serve.stub import Response, forward
 
 
 @pytest.fixture
@@ -68,11 +68,18 @@ def test_advice_keeps_the_environment(orders, tmp_path):
     assert ["READONLY" in orders(line).stdout for line in ("mode :.prod:", "mode")] == [True, False]
 
 
-def test_apply_names_a_level_that_it_weakens(orders):
+def test_apply_names_a_level_that_it_weakens(orders, online, stub, tmp_path):
     for line in ("config orders-value --level none", "export --folder out", "config orders-value --level full"):
         said(orders(line))
     warning = orders("apply out --dry-run").stderr
     assert "FULL" in warning and "NONE" in warning
+
+    # A folder with only settings needs no permission to read versions.
+    write(tmp_path, {"settings/orders-value/subject.json": {"subject": "orders-value", "settings": {"config": {"compatibilityLevel": "NONE"}}}})
+    denied = Response({"error_code": 40301, "message": "denied"}, 403)
+    proxy = stub(lambda request: denied if request.path.endswith("/versions") and request.method == "GET" else forward(online.url, request))
+    assert "from FULL to NONE" in said(orders(f"apply settings --url {proxy.url}"))
+    assert "NONE" in orders("config orders-value").stdout
 
 
 def test_a_guess_does_what_the_usual_form_does(orders):

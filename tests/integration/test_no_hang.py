@@ -3,9 +3,9 @@ import json
 import re
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
-from html.parser import HTMLParser
 from urllib.parse import parse_qsl, urlencode
 
+from browsing import Browser
 from released import archive, contents
 from serve.hostile import bombs
 from serve.http_client import Http
@@ -47,46 +47,6 @@ def test_requests_behind_a_thread_that_never_comes_free_end_at_the_time_limit(se
     assert send(("GET", "/subjects")).json == ["s"]
 
 
-class Page(HTMLParser):
-    """The links of a page, and its forms as a browser would send them untouched."""
-
-    def __init__(self, body):
-        super().__init__()
-        self.links, self.forms, self.text_area = [], [], None
-        self.feed(body.decode())
-
-    def handle_starttag(self, tag, attributes):
-        of = dict(attributes)
-        self.text_area = of.get("name") if tag == "textarea" else None
-        if tag == "a":
-            self.links.append(of.get("href", "").partition("#")[0])
-        elif tag == "form":
-            self.forms.append((of.get("method", "get").upper(), of.get("action", ""), {}))
-        elif tag in ("input", "button") and self.forms and of.get("name") and ("checked" in of or of.get("type") not in ("checkbox", "radio")):
-            self.forms[-1][2].setdefault(of["name"], of.get("value") or "")
-
-    def handle_data(self, text):
-        if self.text_area:
-            self.forms[-1][2][self.text_area] = text
-
-    def handle_endtag(self, tag):
-        self.text_area = None
-
-
-class Browser:
-    def __init__(self, url):
-        self.url, self.cookie, self.connection = url, "", Http(url, timeout=PATIENCE).connection
-
-    def send(self, method, target, fields=None):
-        headers = {"Cookie": self.cookie, "Origin": self.url, "Content-Type": "application/x-www-form-urlencoded"}
-        self.connection.request(method, target, fields and urlencode(fields), headers)
-        answer = self.connection.getresponse()
-        self.cookie = (answer.getheader("Set-Cookie") or self.cookie).partition(";")[0]
-        body = answer.read()
-        assert answer.status < 500, f"{method} {target}: {answer.status}"
-        return Page(body)
-
-
 def kind_of(target):
     """Addresses of one kind differ only in the names that they have."""
     path, _, query = target.partition("?")
@@ -100,8 +60,7 @@ def test_every_page_and_form_answers_when_all_work_counts_as_long(serve, tmp_pat
     key_file.write_text(contents.METADATA_KEY)
     key_file.chmod(0o600)
     browser = Browser(serve("--data", stored / "folder", "--key-file", key_file, env={"REGISTRAR_LONG_WORK_BYTES": "0"}).url)
-    _, action, fields = next(form for form in browser.send("GET", "/ui/sign-in").forms if form[0] == "POST")
-    browser.send("POST", action, fields | {"secret": json.loads((stored / "folder.json").read_text())["key"]})
+    browser.sign_in(json.loads((stored / "folder.json").read_text())["key"])
 
     todo, seen, kinds, forms = ["/ui/subjects", "/ui/sign-in", "/ui/authorize", "/ui/callback", "/ui/exporters"], set(), Counter(), {}
     while todo:
