@@ -9,16 +9,20 @@ use jsonschema::JsonType;
 use jsonschema::json::{Array, Json, JsonNumber, Node, NodeIdentity, Object, cmp};
 use serde_json::Value;
 use std::borrow::Cow;
-use std::cell::Cell;
-use std::collections::HashSet;
+use std::cell::{Cell, OnceCell};
+use std::collections::{HashMap, HashSet};
 use std::iter::Map;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::slice::Iter;
 
 /// Most stack of a check. At each `$ref` the library looks through all that are open, so this bounds the time of a step, too.
 pub(super) const CHECK_STACK_BYTES: usize = 2 << 20;
-/// Members are searched one by one, and a look at one counts as so many bytes of text.
+/// In a scan of an object, a look at one member counts as so many bytes of text.
 const BYTES_PER_MEMBER: usize = 2;
+/// An object with no more members than this gets no index, so that the check of a usual message builds none.
+const FEW_MEMBERS: usize = 128;
+/// So many scans have taken a step for each member, which pays for an index.
+const SCANS_BEFORE_INDEX: usize = BYTES_PER_VALUE / BYTES_PER_MEMBER;
 
 thread_local! {
     /// Not in the view, because the library also makes views from nothing but a name.
@@ -158,13 +162,13 @@ impl Json for MeteredJson {
 }
 
 impl<'a> Node<'a, MeteredJson> for Metered<&'a Tree<'a>> {
-    type Object = Metered<&'a [Member<'a>]>;
+    type Object = MeteredObject<'a>;
     type Array = Metered<&'a [Tree<'a>]>;
     type Number = &'a Number<'a>;
 
     fn as_object(&self) -> Option<Self::Object> {
         step(0);
-        if let Tree::Object(members) = self.0 { Some(Metered(members)) } else { None }
+        if let Tree::Object(members) = self.0 { Some(MeteredObject::new(members)) } else { None }
     }
 
     fn as_array(&self) -> Option<Self::Array> {
@@ -221,22 +225,51 @@ impl<'a> Node<'a, MeteredJson> for Metered<&'a Tree<'a>> {
     }
 }
 
-impl<'a> Object<'a, MeteredJson> for Metered<&'a [Member<'a>]> {
+/// `required` looks up each of its names, so scans alone would take quadratic time on a wide object.
+pub(super) struct MeteredObject<'a> {
+    members: &'a [Member<'a>],
+    scans: Cell<usize>,
+    index: OnceCell<HashMap<&'a str, &'a Tree<'a>>>,
+}
+
+impl<'a> MeteredObject<'a> {
+    fn new(members: &'a [Member<'a>]) -> Self {
+        Self { members, scans: Cell::new(0), index: OnceCell::new() }
+    }
+
+    fn scan(&self, key: &str) -> Option<&'a Tree<'a>> {
+        self.scans.set(self.scans.get() + 1);
+        step(key.len() + self.members.len() * (BYTES_PER_MEMBER + key.len() / BYTES_PER_VALUE));
+        self.members.iter().find(|(name, _)| name == key).map(|(_, value)| value)
+    }
+
+    fn look_up(&self, key: &str) -> Option<&'a Tree<'a>> {
+        let index = self.index.get_or_init(|| {
+            step(self.members.iter().map(|(name, _)| name.len()).sum());
+            self.members.iter().map(|(name, value)| (&**name, value)).collect()
+        });
+        step(key.len());
+        index.get(key).copied()
+    }
+}
+
+impl<'a> Object<'a, MeteredJson> for MeteredObject<'a> {
     type Node = Metered<&'a Tree<'a>>;
     type MemberName = &'a str;
     type MembersIter = Map<Iter<'a, Member<'a>>, fn(&'a Member<'a>) -> (&'a str, Self::Node)>;
 
     fn len(&self) -> usize {
-        self.0.len()
+        self.members.len()
     }
 
     fn get(&self, key: &String) -> Option<Self::Node> {
-        step(key.len() + self.0.len() * (BYTES_PER_MEMBER + key.len() / BYTES_PER_VALUE));
-        self.0.iter().find(|(name, _)| name == key).map(|(_, value)| Metered(value))
+        let needs_index = self.members.len() > FEW_MEMBERS && self.scans.get() >= SCANS_BEFORE_INDEX;
+        let found = if needs_index { self.look_up(key) } else { self.scan(key) };
+        found.map(Metered)
     }
 
     fn members(&self) -> Self::MembersIter {
-        self.0.iter().map(|(name, value)| {
+        self.members.iter().map(|(name, value)| {
             step(name.len().saturating_mul(NAME_WEIGHT.get()));
             (name, Metered(value))
         })

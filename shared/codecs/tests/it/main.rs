@@ -6,6 +6,7 @@ mod hostile;
 mod inference;
 mod patterns;
 mod values;
+mod wide_objects;
 
 use registrar_codecs::{Codec, CodecError, Frame, SchemaType};
 use serde_json::Value;

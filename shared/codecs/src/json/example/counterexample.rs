@@ -20,7 +20,7 @@ use std::ops::ControlFlow;
 /// How far below the place of a cause values are varied, at most.
 const MAX_LEVELS: usize = 4;
 const MAX_CANDIDATES: usize = 4_000;
-/// Most steps to check one candidate.
+/// Most steps to check one candidate, beyond what it costs to copy it.
 const CANDIDATE_STEPS: usize = 10_000;
 /// What it costs to make or copy one value, in steps of the validator.
 const STEPS_PER_VALUE: usize = 8;
@@ -68,8 +68,9 @@ impl JsonCodec {
             tried += 1;
             let copying = STEPS_PER_VALUE * count_values(&message);
             let json = Json::of(&message);
-            if self.verdict(&json) == Some(true)
-                && reader.verdict(&json) == Some(false)
+            let steps = CANDIDATE_STEPS + copying;
+            if self.verdict(&json, steps) == Some(true)
+                && reader.verdict(&json, steps) == Some(false)
                 && let Some(error) = reader.fault_for(&json, &reason)
             {
                 found = Some(Counterexample { message, payload: None, message_type: None, reading: Err(error) });
@@ -93,8 +94,8 @@ impl JsonCodec {
         found
     }
 
-    fn verdict(&self, value: &Json<'_>) -> Option<bool> {
-        metered::within(CANDIDATE_STEPS, 0, self.name_weight, || {
+    fn verdict(&self, value: &Json<'_>, steps: usize) -> Option<bool> {
+        metered::within(steps, 0, self.name_weight, || {
             self.try_names(value);
             self.validator.as_ref().is_some_and(|validator| validator.is_valid(Metered(value)))
         })
