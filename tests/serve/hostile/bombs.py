@@ -115,6 +115,9 @@ def pairs():
     def consts(order):
         return '{"oneOf":[%s]}' % ",".join('{"const":%d}' % n for n in order)
 
+    def ranges(order):
+        return '{"oneOf":[%s]}' % ",".join('{"minimum":%d,"maximum":%d}' % (n, n) for n in order)
+
     def refs(leaf):
         inner = lambda n: ",".join('{"items":{"$ref":"#/definitions/D%d"}}' % ((n * 7 + b * 13 + 1) % 300) for b in range(6))
         types = joined(300, lambda n: '"D%d":{"oneOf":[%s,{"type":"%s","description":"%d"}]}' % (n, inner(n), leaf, n))
@@ -146,6 +149,7 @@ def pairs():
         return 'syntax="proto3"; %s' % joined(60, lambda n: "message M%d { %s a = 1; %s }" % (n, leaf, fields), "")
 
     return [
+        ("JSON oneOf of 2,000 ranges, reversed", "JSON", ranges(range(2000)), ranges(range(1999, -1, -1))),
         ("JSON oneOf of 2,000 constants, reversed", "JSON", consts(range(2000)), consts(range(1999, -1, -1))),
         ("JSON $ref and oneOf, each into each", "JSON", refs("string"), refs("integer")),
         ("JSON oneOf of large objects", "JSON", objects("a"), objects("b")),

@@ -69,8 +69,8 @@ def large_answers(http, attack):
     for number in range(12):
         text = '{"title":"%s"}' % (chr(97 + number) * 4_000_000)
         answer = http.post("/subjects/answer-%d/versions" % number, {"schemaType": "JSON", "schema": text})
-        ids.append(answer.json.get("id"))
-    checks.true(all(ids), "schemas of 4 MB registered")
+        checks.true(answer.status == 200, "a schema of 4 MB is registered", repr(answer)[:300])
+        ids.append(answer.json["id"])
     gzip = [("Accept-Encoding", "gzip")]
     reads = [Bad("a schema of 4 MB", request("GET", "/schemas/ids/%d" % one, headers=headers), {200, 429})
              for one in ids for headers in ([], gzip)]
