@@ -1,14 +1,17 @@
 """Fixtures for tests of the whole program, which REGISTRAR_BIN names. Tests marked `long` run only with REGISTRAR_LONG=1."""
 import contextlib
 import os
+import socket
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.paths import ROOT  # noqa: E402
+from conformance.ministack.certificates import certificate  # noqa: E402
+from serve.paths import ROOT, SHARED  # noqa: E402
 from serve.process import Serve, binary, clean_env  # noqa: E402
 from serve.stub import Stub  # noqa: E402
 
@@ -45,6 +48,34 @@ def stub():
         yield lambda answer, tls=None: running.enter_context(Stub(answer, tls))
 
 
+@pytest.fixture(scope="module")
+def tls():
+    """The file of a certificate for 127.0.0.1, and the context of a server that shows it."""
+    return certificate("proxied")
+
+
+@pytest.fixture
+def start():
+    """Lets a server of `socketserver` serve until the test ends."""
+    with contextlib.ExitStack() as running:
+
+        def started(server):
+            running.enter_context(server)
+            threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+            running.callback(server.shutdown)
+            return server
+
+        yield started
+
+
+@pytest.fixture
+def closed():
+    """An address that refuses connections."""
+    with socket.socket() as own:
+        own.bind(("127.0.0.1", 0))
+        yield f"127.0.0.1:{own.getsockname()[1]}"
+
+
 @pytest.fixture
 def registrar(tmp_path):
     """Runs a command in the test's own folder, which is also its home, and returns the finished process. `None` unsets a variable."""
@@ -72,10 +103,9 @@ def online(serve, registrar):
 @pytest.fixture(scope="session")
 def shared():
     """The folder of reference data. A test that needs it is left out, and says so, if it is absent."""
-    folder = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared")
-    if not (folder / "real").is_dir():
-        pytest.skip(f"left out: there is no {folder}")
-    return folder
+    if not (SHARED / "real").is_dir():
+        pytest.skip(f"left out: there is no {SHARED}")
+    return SHARED
 
 
 @pytest.fixture(scope="session")

@@ -52,17 +52,22 @@ def test_credentials_are_renewed_however_long_that_takes_and_the_table_is_not_bl
     is_quick = threading.Event()
     is_quick.set()
 
+    def respond(request):
+        has_expired = float(request.headers["X-Amz-Security-Token"]) < time.time() and not is_quick.is_set()
+        return Response({"__type": "ExpiredTokenException"}, 400) if has_expired else forward(dynamodb, request)
+
     def credentials(_):
         is_quick.wait(120)
-        expiry = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 6))
-        return Response({"Version": 1, "AccessKeyId": "test", "SecretAccessKey": "test", "SessionToken": "test", "Expiration": expiry})
+        end = time.time() + 6
+        expiry = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end))
+        return Response({"Version": 1, "AccessKeyId": "test", "SecretAccessKey": "test", "SessionToken": str(end), "Expiration": expiry})
 
     source = stub(credentials)
     (tmp_path / "source.py").write_text(f"from urllib.request import urlopen\nprint(urlopen({json.dumps(source.url)}).read().decode())\n")
     (tmp_path / "config").write_text(f"[default]\ncredential_process = {sys.executable} -S {tmp_path}/source.py\n")
     env = {"AWS_ACCESS_KEY_ID": "", "AWS_SECRET_ACCESS_KEY": "", "AWS_CONFIG_FILE": str(tmp_path / "config"), "no_proxy": "127.0.0.1"}
     with (tmp_path / "log").open("w") as log:
-        registry = Registry(serve("--table", "renewing", "--endpoint", dynamodb, "--create-table", env=env, log=log).url)
+        registry = Registry(serve("--table", "renewing", "--endpoint", stub(respond).url, "--create-table", env=env, log=log).url)
 
     is_quick.clear()
     before = len(source.requests)

@@ -1,9 +1,6 @@
 """Requests of commands and of the server through a proxy. All servers are on loopback, which is no exception, as with curl."""
-import contextlib
 import json
-import os
 import socket
-import threading
 import time
 import urllib.error
 import urllib.request
@@ -23,43 +20,10 @@ STS_ANSWER = """<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityRes
 </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>"""
 
 
-@pytest.fixture(autouse=True)
-def no_inherited_proxy(monkeypatch):
-    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
-        monkeypatch.delenv(name)
-
-
-@pytest.fixture(scope="module")
-def tls():
-    """The file of a certificate for 127.0.0.1, and the context of a server that shows it."""
-    return certificate("proxied")
-
-
-@pytest.fixture
-def start():
-    with contextlib.ExitStack() as running:
-
-        def started(server):
-            running.enter_context(server)
-            threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
-            running.callback(server.shutdown)
-            return server
-
-        yield started
-
-
 @pytest.fixture
 def origin(stub, tls):
     """Starts a server that answers every request with one body."""
     return lambda body, scheme="http": stub(lambda _: Response(body), tls[1] if scheme == "https" else None)
-
-
-@pytest.fixture
-def closed():
-    """An address that refuses connections."""
-    with socket.socket() as own:
-        own.bind(("127.0.0.1", 0))
-        yield f"127.0.0.1:{own.getsockname()[1]}"
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ use registrar_store::Runtime;
 use std::time::Duration;
 
 /// One attempt at one call: a lost packet must not use up the time of the request.
-const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(5);
 pub(crate) const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Where the table is and how to get there.

@@ -1,8 +1,7 @@
 //! The meaning of a failed call.
 
-use aws_credential_types::provider::error::CredentialsError;
 use aws_sdk_dynamodb::error::{BuildError, DisplayErrorContext, ProvideErrorMetadata, SdkError};
-use registrar_net::{bad_aws_certificate, certificate_error};
+use registrar_net::{bad_aws_certificate, certificate_error, with_causes};
 use registrar_store::table::AttemptError;
 use registrar_store::{RefusalCause, StoreError};
 use std::error::Error;
@@ -14,6 +13,8 @@ const DENIED: &str = "AccessDeniedException";
 const EXPIRED: &str = "ExpiredTokenException";
 /// Other services of AWS, and so a proxy that checks credentials with them, use this spelling.
 const EXPIRED_SHORT: &str = "ExpiredToken";
+const UNKNOWN_KEY: &str = "UnrecognizedClientException";
+const WRONG_SECRET: &str = "InvalidSignatureException";
 const NO_TABLE: &str = "ResourceNotFoundException";
 
 /// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request. The last
@@ -37,11 +38,11 @@ const REFUSED: [&str; 9] = [
     EXPIRED,
     EXPIRED_SHORT,
     "IncompleteSignatureException",
-    "InvalidSignatureException",
+    WRONG_SECRET,
     "MissingAuthenticationTokenException",
     "ResourceInUseException",
     NO_TABLE,
-    "UnrecognizedClientException",
+    UNKNOWN_KEY,
 ];
 
 /// Whether the table does not exist, or is still being created.
@@ -76,13 +77,10 @@ where
     if let Some(why) = certificate_error(error).map(bad_aws_certificate) {
         return AttemptError::Permanent(StoreError::Refused(RefusalCause::Certificate, why));
     }
-    if let Some(why) = credentials_error(error) {
-        return AttemptError::Permanent(StoreError::Refused(RefusalCause::RenewingCredentials, why));
-    }
     match error {
-        SdkError::TimeoutError(_) | SdkError::DispatchFailure(_) | SdkError::ResponseError(_) => {
-            AttemptError::Lost(DisplayErrorContext(error).to_string())
-        }
+        SdkError::TimeoutError(_) | SdkError::DispatchFailure(_) => AttemptError::Lost(with_causes(error)),
+        // This form has the response, which may be the page of another server.
+        SdkError::ResponseError(_) => AttemptError::Lost(DisplayErrorContext(error).to_string()),
         SdkError::ServiceError(service) => {
             let code = service.err().code().unwrap_or_default();
             // Not the whole response: the log has one line for it.
@@ -95,6 +93,7 @@ where
                 let cause = match code {
                     NO_TABLE => RefusalCause::MissingTable,
                     EXPIRED | EXPIRED_SHORT => RefusalCause::ExpiredCredentials,
+                    UNKNOWN_KEY | WRONG_SECRET => RefusalCause::InvalidCredentials,
                     DENIED => RefusalCause::Denied,
                     _ => RefusalCause::Other,
                 };
@@ -108,11 +107,6 @@ where
         // Construction: no credentials or region, or a request that the SDK cannot build.
         _ => AttemptError::Permanent(StoreError::refused(DisplayErrorContext(error).to_string())),
     }
-}
-
-fn credentials_error(error: &(dyn Error + 'static)) -> Option<String> {
-    let mut causes = std::iter::successors(Some(error), |&error| error.source());
-    Some(causes.find(|cause| cause.is::<CredentialsError>())?.source()?.to_string())
 }
 
 /// A request that DynamoDB finds invalid. Only DynamoDB knows how large an item is after an update.

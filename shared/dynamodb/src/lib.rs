@@ -11,6 +11,7 @@ mod item;
 mod late_roots;
 mod pool;
 mod protect;
+mod proxy_fallback;
 mod read;
 mod tls;
 mod units;

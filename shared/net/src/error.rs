@@ -1,6 +1,7 @@
 //! Why a request has no response.
 
 use http::StatusCode;
+use hyper_util::client::legacy;
 use rustls::{AlertDescription, CertificateError};
 use std::error::Error;
 use std::{fmt, io};
@@ -105,6 +106,13 @@ pub fn certificate_error<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a Cer
         Some(rustls::Error::InvalidCertificate(why)) => Some(why),
         _ => None,
     })
+}
+
+/// Returns whether a request of hyper has failed before it had a connection, and so was not sent.
+#[doc(hidden)]
+pub fn is_connect_error(error: &(dyn Error + 'static)) -> bool {
+    let mut causes = std::iter::successors(Some(error), |&error| cause(error));
+    causes.any(|error| error.downcast_ref().is_some_and(legacy::Error::is_connect))
 }
 
 /// `io::Error::source` skips the error that it wraps.

@@ -62,6 +62,12 @@ impl Proxies {
         is_https(url) || self.of(url).ok().flatten().is_some_and(|proxy| is_https(proxy.address.uri()))
     }
 
+    /// Returns the words that name the proxy of this URL, or that say what is wrong with its variable.
+    #[doc(hidden)]
+    pub fn name_for(&self, url: &Uri) -> Option<String> {
+        Some(self.of(url).transpose()?.map_or_else(str::to_owned, Proxy::to_string))
+    }
+
     pub(crate) fn of(&self, url: &Uri) -> Result<Option<&Proxy>, &str> {
         if has_unreadable_port(url) {
             return Err("the port of the URL is not a number up to 65535");

@@ -1,11 +1,17 @@
-//! AWS credentials that a task renews before they expire, so that no call waits for their source or can cancel it.
+//! AWS credentials that a task renews, so that no call waits for their source or can cancel it.
+//!
+//! Each call is signed with the last credentials, also after their expiry, because AWS may still accept them while their source is
+//! down. If the table refuses them, the task renews them ahead of its schedule.
 
 use aws_credential_types::Credentials;
 use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider, future};
+use futures_util::TryFutureExt;
+use registrar_store::table::{AttemptError, Observer, Operation, TableCall};
+use registrar_store::{RefusalCause, StoreError};
 use std::error::Error;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, SystemTime};
-use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 /// The wall clock is polled, because timers stand still while a machine is suspended.
@@ -13,34 +19,34 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RENEWAL_MARGIN: Duration = Duration::from_mins(5);
 /// Credentials without an expiry may be rotated at their source.
 const ASSUMED_LIFETIME: Duration = Duration::from_mins(20);
-/// Credentials that seem to have expired on arrival are tried, since this machine's clock may be wrong.
+/// Limits the calls of a source whose credentials are refused at once, or seem to have expired by this machine's clock.
 const MIN_LIFETIME: Duration = Duration::from_secs(4);
-const SOURCE_TIMEOUT: Duration = Duration::from_mins(1);
+pub(crate) const SOURCE_TIMEOUT: Duration = Duration::from_mins(1);
 /// A source that keeps failing, such as an ended SSO session, is asked ever less often.
 const FAILURES_PER_SECOND_OF_PAUSE: u64 = 16;
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
-const EXPIRED: &str = "the AWS credentials have expired, and their source has not renewed them yet";
+const OTHER_SOURCE: &str = "the credentials file or process gives no credentials without an expiry any more; \
+                            to use another source, restart the process";
 
-#[derive(Debug)]
-pub(crate) struct RenewedCredentials(watch::Receiver<Loaded>);
+/// Clones share the credentials. The task ends when the last is dropped.
+#[derive(Clone, Debug)]
+pub(crate) struct RenewedCredentials(Arc<Mutex<Loaded>>);
 
 #[derive(Debug)]
 struct Loaded {
     credentials: Credentials,
     at: SystemTime,
+    is_refused: bool,
 }
 
 impl Loaded {
-    async fn from(source: &SharedCredentialsProvider) -> Result<Self, CredentialsError> {
-        Ok(Self { credentials: source.provide_credentials().await?, at: SystemTime::now() })
+    fn new(credentials: Credentials) -> Self {
+        Self { credentials, at: SystemTime::now(), is_refused: false }
     }
 
     fn end(&self) -> SystemTime {
-        self.credentials.expiry().unwrap_or(self.at + ASSUMED_LIFETIME).max(self.at + MIN_LIFETIME)
-    }
-
-    fn is_valid(&self) -> bool {
-        self.credentials.expiry().is_none() || SystemTime::now() < self.end()
+        let stated = self.credentials.expiry().unwrap_or(self.at + ASSUMED_LIFETIME);
+        (if self.is_refused { self.at } else { stated }).max(self.at + MIN_LIFETIME)
     }
 
     fn is_due(&self) -> bool {
@@ -50,19 +56,31 @@ impl Loaded {
 }
 
 impl RenewedCredentials {
-    /// Loads the first credentials. The task ends when the result is dropped.
+    /// Loads the first credentials.
     pub(crate) async fn start(source: SharedCredentialsProvider) -> Result<Self, CredentialsError> {
-        let (sender, receiver) = watch::channel(Loaded::from(&source).await?);
-        tokio::spawn(keep_renewing(source, sender));
-        Ok(Self(receiver))
+        let loaded = Arc::new(Mutex::new(Loaded::new(source.provide_credentials().await?)));
+        tokio::spawn(keep_renewing(source, Arc::downgrade(&loaded)));
+        Ok(Self(loaded))
     }
 
-    /// Gives up before the circuit breaker opens, so that it knows the cause.
-    async fn wait_for_renewal(&self) -> Result<Credentials, CredentialsError> {
-        match timeout(POLL_INTERVAL, self.0.clone().wait_for(Loaded::is_valid)).await {
-            Ok(Ok(loaded)) => Ok(loaded.credentials.clone()),
-            _ => Err(CredentialsError::provider_error(EXPIRED)),
+    pub(crate) fn current(&self) -> Credentials {
+        self.loaded().credentials.clone()
+    }
+
+    fn loaded(&self) -> MutexGuard<'_, Loaded> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn renew(&self, source: &SharedCredentialsProvider) -> Result<(), CredentialsError> {
+        let renewed = timeout(SOURCE_TIMEOUT, source.provide_credentials()).await;
+        let renewed = renewed.map_err(|_| CredentialsError::provider_timed_out(SOURCE_TIMEOUT))??;
+
+        // While a file is empty or missing, the chain goes on to the role of the container or instance, which is another identity.
+        if self.current().expiry().is_none() && renewed.expiry().is_some() {
+            return Err(CredentialsError::provider_error(OTHER_SOURCE));
         }
+        *self.loaded() = Loaded::new(renewed);
+        Ok(())
     }
 }
 
@@ -71,29 +89,36 @@ impl ProvideCredentials for RenewedCredentials {
     where
         Self: 'a,
     {
-        let loaded = self.0.borrow();
-        if loaded.is_valid() {
-            future::ProvideCredentials::ready(Ok(loaded.credentials.clone()))
-        } else {
-            future::ProvideCredentials::new(self.wait_for_renewal())
-        }
+        future::ProvideCredentials::ready(Ok(self.current()))
     }
 }
 
-async fn keep_renewing(source: SharedCredentialsProvider, current: watch::Sender<Loaded>) {
+impl Observer for RenewedCredentials {
+    fn around<'a, T: Send + 'a>(&'a self, _: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
+        Box::pin(call.inspect_err(|error| {
+            if refuses_credentials(error) {
+                self.loaded().is_refused = true;
+            }
+        }))
+    }
+}
+
+fn refuses_credentials(error: &AttemptError) -> bool {
+    let AttemptError::Permanent(StoreError::Refused(cause, _)) = error else { return false };
+    matches!(cause, RefusalCause::ExpiredCredentials | RefusalCause::InvalidCredentials)
+}
+
+async fn keep_renewing(source: SharedCredentialsProvider, shared: Weak<Mutex<Loaded>>) {
     let mut failures = 0_u64;
-    while !current.is_closed() {
+    loop {
         sleep(POLL_INTERVAL).await;
-        if !current.borrow().is_due() {
+        let Some(credentials) = shared.upgrade().map(RenewedCredentials) else { return };
+        if !credentials.loaded().is_due() {
             continue;
         }
 
-        let renewed = timeout(SOURCE_TIMEOUT, Loaded::from(&source)).await;
-        match renewed.unwrap_or_else(|_| Err(CredentialsError::provider_timed_out(SOURCE_TIMEOUT))) {
-            Ok(loaded) => {
-                current.send_replace(loaded);
-                failures = 0;
-            }
+        match credentials.renew(&source).await {
+            Ok(()) => failures = 0,
             Err(error) => {
                 failures += 1;
                 if failures.is_power_of_two() {
@@ -113,7 +138,6 @@ pub(crate) fn root_cause(error: &dyn Error) -> String {
 mod tests {
     use super::*;
     use aws_credential_types::credential_fn::provide_credentials_fn;
-    use std::sync::Arc;
     use std::sync::atomic::{AtomicU64, Ordering};
     use tokio::time::Instant;
 
@@ -134,11 +158,11 @@ mod tests {
             })
         });
 
-        let (sender, current) = watch::channel(Loaded { credentials: credentials("old"), at: SystemTime::UNIX_EPOCH });
-        tokio::spawn(keep_renewing(SharedCredentialsProvider::new(source), sender));
+        let old = Arc::new(Mutex::new(Loaded { at: SystemTime::UNIX_EPOCH, ..Loaded::new(credentials("old")) }));
+        tokio::spawn(keep_renewing(SharedCredentialsProvider::new(source), Arc::downgrade(&old)));
         sleep(outage + Duration::from_secs(12)).await;
 
-        assert_eq!(current.borrow().credentials.access_key_id(), "new");
+        assert_eq!(RenewedCredentials(old).current().access_key_id(), "new");
         assert!(calls.load(Ordering::Relaxed) < outage.as_secs() / 8);
     }
 }

@@ -1,73 +1,87 @@
 //! The start over DynamoDB: credentials, certificates, and the creation of the table.
 
 use crate::PlaceError;
-use crate::credentials::{RenewedCredentials, root_cause};
+use crate::credentials::{RenewedCredentials, SOURCE_TIMEOUT, root_cause};
 use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
+use aws_credential_types::Credentials;
+use aws_credential_types::credential_fn::provide_credentials_fn;
+use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, default_region, is_missing_table};
+use registrar_net::ClientOptions;
+use registrar_net::aws::sdk_client;
 use registrar_settings::declared;
 use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
-use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The time between two lines of the log while a table is being created.
 const ROUND: Duration = Duration::from_secs(15);
 
+/// A table, and what its calls are signed with.
+pub(crate) struct ConnectedTable {
+    pub(crate) table: DynamoDb,
+    pub(crate) credentials: RenewedCredentials,
+    region: String,
+}
+
 /// Returns a client with credentials, region and endpoint from the sources that the AWS command line uses.
 pub(crate) async fn connect(
     table: &str,
     endpoint: Option<String>,
     region: Option<String>,
-) -> Result<(DynamoDb, SdkConfig), PlaceError> {
+) -> Result<ConnectedTable, PlaceError> {
     let certificates =
         CaCertificates::from_environment(|name| std::env::var(name).ok()).map_err(PlaceError::CaBundle)?;
-    let http_client = certificates.client();
-    let load = |region: Option<String>| {
-        let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(http_client.clone());
-        if let Some(region) = region {
-            loader = loader.region(Region::new(region));
-        }
-        Box::pin(loader.load())
-    };
-    let mut config = load(region).await;
-    if config.region().is_none() {
-        // The sources of credentials need the region too, to assume a role.
-        config = load(Some(default_region())).await;
-    }
-    let mut credentials = None;
-    // A call without credentials is repeated until its deadline, because their source may recover. A start does not wait.
-    if let Some(source) = config.credentials_provider() {
-        let renewed = RenewedCredentials::start(source).await.map_err(|error| no_credentials(&error))?;
-        credentials = Some(SharedCredentialsProvider::new(renewed));
-    }
-    let region = config.region().map(ToString::to_string);
-    let endpoint = AwsEndpoint::from_sdk("dynamodb", &config).unless(endpoint);
+    let options = ClientOptions::new(certificates.trust(), SOURCE_TIMEOUT);
+    let config = load_config(options.clone(), region).await;
+    let region = config.region().map_or_else(default_region, ToString::to_string);
+
+    // The sources of credentials need the region too, to assume a role.
+    let of_source = region.clone();
+    let source = provide_credentials_fn(move || load_credentials(options.clone(), of_source.clone()));
+    let credentials = RenewedCredentials::start(SharedCredentialsProvider::new(source)).await;
+    let credentials = credentials.map_err(|error| PlaceError::NoCredentials { cause: root_cause(&error) })?;
+
     let connection = Connection {
         table: table.to_owned(),
-        endpoint,
-        region,
-        credentials,
-        pool: certificates.pool(),
+        endpoint: AwsEndpoint::from_sdk("dynamodb", &config).unless(endpoint),
+        region: Some(region.clone()),
+        credentials: Some(SharedCredentialsProvider::new(credentials.clone())),
+        pool: certificates.pool_with_proxy(),
         http_client: None,
     };
-    Ok((DynamoDb::connect(connection, &Runtime::system()), config))
+    Ok(ConnectedTable { table: DynamoDb::connect(connection, &Runtime::system()), credentials, region })
+}
+
+async fn load_config(options: ClientOptions, region: Option<String>) -> SdkConfig {
+    let mut loader = aws_config::defaults(BehaviorVersion::latest()).http_client(sdk_client(options));
+    if let Some(region) = region {
+        loader = loader.region(Region::new(region));
+    }
+    Box::pin(loader.load()).await
+}
+
+/// Builds the chain of sources anew, because a chain reads the profile files only once.
+async fn load_credentials(options: ClientOptions, region: String) -> Result<Credentials, CredentialsError> {
+    let chain = load_config(options, Some(region)).await.credentials_provider();
+    chain.ok_or_else(CredentialsError::not_loaded_no_source)?.provide_credentials().await
 }
 
 /// Decrypts `REGISTRAR_KMS_DATA_KEYS` as a function does, but with the credentials and the region of the table.
-pub(crate) async fn data_keys(config: &SdkConfig, store: &Store) -> Result<Keyring, PlaceError> {
+pub(crate) async fn data_keys(connected: &ConnectedTable, store: &Store) -> Result<Keyring, PlaceError> {
     let variable = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
     if variable(declared::REGISTRAR_KMS_DATA_KEYS.name()).is_none() {
         return Ok(Keyring::default());
     }
-    let source = config.credentials_provider().ok_or(PlaceError::NoCredentialsForKms)?;
-    let credentials = source.provide_credentials().await.map_err(|error| no_credentials(&error))?;
+
+    let credentials = connected.credentials.current();
     let lookup = |name: &str| match name {
         "AWS_ACCESS_KEY_ID" => Some(credentials.access_key_id().to_owned()),
         "AWS_SECRET_ACCESS_KEY" => Some(credentials.secret_access_key().to_owned()),
         "AWS_SESSION_TOKEN" => credentials.session_token().map(str::to_owned),
-        "AWS_REGION" => config.region().map(ToString::to_string),
+        "AWS_REGION" => Some(connected.region.clone()),
         _ => variable(name),
     };
     registrar_lambda::keyring(store, &lookup).await.map_err(PlaceError::DataKeys)
@@ -80,10 +94,6 @@ pub(crate) async fn keep_probing(store: Store) {
         let store = store.clone();
         tokio::spawn(async move { store.probe_if_failing().await });
     }
-}
-
-fn no_credentials(error: &dyn Error) -> PlaceError {
-    PlaceError::NoCredentials { cause: root_cause(error) }
 }
 
 /// Creates the table unless it can be read. So a process needs the right to create it only if it is missing.

@@ -7,7 +7,7 @@ use crate::{PlaceError, dynamodb, upgrade};
 use registrar_embedded::{CachedTable, FolderTable, ItemCache, Marker, MemoryTable};
 use registrar_http::ServerSettings;
 use registrar_settings::{AnySetting, Origin, Values, declared};
-use registrar_store::table::{Table, counted};
+use registrar_store::table::{ObservedTable, Table, counted};
 use registrar_store::{Concurrency, Keyring, Runtime, Store, StoreError};
 use std::fmt;
 use std::path::PathBuf;
@@ -172,13 +172,15 @@ impl DataLocation {
             }
             Self::Memory => (cached(Arc::new(MemoryTable::new()?), cache_bytes), false),
             Self::Table { name, endpoint, region, create } => {
-                let (table, config) = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
+                let connected = dynamodb::connect(name, endpoint.clone(), region.clone()).await?;
                 if *create {
-                    dynamodb::create_if_missing(&table).await.map_err(|error| self.store_error(error))?;
+                    dynamodb::create_if_missing(&connected.table).await.map_err(|error| self.store_error(error))?;
                 }
+                let table =
+                    ObservedTable { table: Arc::new(connected.table.clone()), observer: connected.credentials.clone() };
                 let table = BatchingTable::new(counted(traced(Arc::new(table))));
                 let store = Store::new(Arc::new(table), Runtime::system());
-                let keys = dynamodb::data_keys(&config, &store).await?;
+                let keys = dynamodb::data_keys(&connected, &store).await?;
                 return Ok(OpenStore { store: store.with_keys(keys), is_read_only: false });
             }
         };

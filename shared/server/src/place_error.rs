@@ -34,8 +34,6 @@ pub enum PlaceError {
         "no AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or use a role ({cause})"
     )]
     NoCredentials { cause: String },
-    #[error("no AWS credentials for KMS")]
-    NoCredentialsForKms,
     #[error(transparent)]
     DataKeys(#[from] InitError),
     #[error("{place}: {source}")]

@@ -24,7 +24,7 @@ pub struct TableSetup {
 impl TableSetup {
     /// Takes credentials, and the region and endpoint that are not given, from the AWS configuration.
     pub async fn connect(name: &str, endpoint: Option<String>, region: Option<String>) -> Result<Self, String> {
-        Ok(Self { name: name.to_owned(), table: dynamodb::connect(name, endpoint, region).await?.0 })
+        Ok(Self { name: name.to_owned(), table: dynamodb::connect(name, endpoint, region).await?.table })
     }
 
     /// Returns the ARN of the table.

@@ -39,8 +39,8 @@ pub enum RefusalCause {
     Denied,
     /// The credentials have expired. A process that serves requests treats that as an outage.
     ExpiredCredentials,
-    /// The credentials have expired, and this process is renewing them. Nothing was sent, and the call is repeated.
-    RenewingCredentials,
+    /// AWS does not know the access key, or the signature is wrong.
+    InvalidCredentials,
     /// The database of a folder is corrupt. The text is for the client.
     Damaged,
     /// The certificate of the endpoint is not accepted.

@@ -4,7 +4,7 @@
 
 mod sdk;
 
-pub use sdk::sdk_client;
+pub use sdk::{SdkConnector, sdk_client};
 
 use crate::{HttpsClient, NoResponse};
 use aws_credential_types::Credentials;

@@ -8,9 +8,13 @@ use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_runtime_api::client::result::ConnectorError;
 use aws_smithy_types::body::SdkBody;
 use bytes::Bytes;
+use std::error::Error;
+use std::fmt;
 
+/// One client as a connector of the SDK.
+#[doc(hidden)]
 #[derive(Debug)]
-struct SdkConnector(HttpsClient);
+pub struct SdkConnector(pub HttpsClient);
 
 /// Returns a client for the sources of credentials. The endpoints of an instance or a container have plain HTTP, answer only
 /// their own machine and answer with secrets, so they never get a proxy.
@@ -42,6 +46,26 @@ impl HttpConnector for SdkConnector {
 fn connector_error(NoResponse { cause, reason, .. }: NoResponse) -> ConnectorError {
     match cause {
         Cause::NotSent | Cause::Lost => ConnectorError::io(reason.into()),
+        Cause::Certificate(why) => ConnectorError::other(Box::new(BadCertificate { reason, why: why.into() }), None),
         _ => ConnectorError::other(reason.into(), None),
+    }
+}
+
+/// Has the error of TLS as its source, where `certificate_error` finds it.
+#[derive(Debug)]
+struct BadCertificate {
+    reason: String,
+    why: rustls::Error,
+}
+
+impl fmt::Display for BadCertificate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.reason)
+    }
+}
+
+impl Error for BadCertificate {
+    fn source(&self) -> Option<&(dyn Error + 'static)> {
+        Some(&self.why)
     }
 }

@@ -146,10 +146,7 @@ impl CircuitBreaker {
         if let Some(
             AttemptError::Busy(why)
             | AttemptError::Lost(why)
-            | AttemptError::Permanent(StoreError::Refused(
-                RefusalCause::ExpiredCredentials | RefusalCause::RenewingCredentials,
-                why,
-            )),
+            | AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)),
         ) = fault
         {
             state.failures = state.failures.saturating_add(1);

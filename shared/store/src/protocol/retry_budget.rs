@@ -15,6 +15,8 @@ const MAX_ATTEMPTS: u32 = 1_000;
 pub(crate) const NO_RESPONSE: &str = "no response from the table";
 const FIRST_WAIT: Duration = Duration::from_millis(4);
 const LONGEST_WAIT: Duration = Duration::from_millis(250);
+/// A command outlasts the renewal of expired credentials. If they are not renewed, the user should hear of it soon.
+const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 
 /// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here, and
 /// the budget waits a little or ends the attempts.
@@ -75,8 +77,11 @@ impl RetryBudget<'_> {
 
     fn spent(&self, why: &str) -> RetriesExhausted {
         Metric::Deadlines.count(&[]);
-        let elapsed = self.runtime.now().duration_since(self.started).unwrap_or_default();
-        RetriesExhausted(format!("{why}, after {} attempts in {elapsed:?}", self.attempts))
+        RetriesExhausted(format!("{why}, after {} attempts in {:?}", self.attempts, self.elapsed()))
+    }
+
+    fn elapsed(&self) -> Duration {
+        self.runtime.now().duration_since(self.started).unwrap_or_default()
     }
 
     /// Fails if the time or the attempts are used up.
@@ -204,10 +209,12 @@ impl Store {
             };
             let why = match outcome {
                 Ok(response) => return Ok(response),
-                Err(
-                    AttemptError::Busy(why)
-                    | AttemptError::Permanent(StoreError::Refused(RefusalCause::RenewingCredentials, why)),
-                ) => why,
+                Err(AttemptError::Busy(why)) => why,
+                Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)))
+                    if budget.elapsed() < RENEWAL_WAIT =>
+                {
+                    why
+                }
                 Err(AttemptError::Permanent(error)) => return Err(NoResponse::Failed(error)),
                 Err(AttemptError::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
                 Err(AttemptError::Lost(why)) => {

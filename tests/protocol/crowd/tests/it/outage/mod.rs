@@ -27,8 +27,7 @@ const OWNER: TestKey = TestKey::new(1, 1);
 const CLIENT: TestKey = TestKey::new(2, 2);
 const ROUND_TRIP: Duration = Duration::from_millis(5);
 const SECOND: Duration = Duration::from_secs(1);
-const OUTAGES: [Failing; 5] =
-    [Failing::Errors, Failing::Hangs, Failing::Throttles, Failing::ExpiredCredentials, Failing::RenewingCredentials];
+const OUTAGES: [Failing; 4] = [Failing::Errors, Failing::Hangs, Failing::Throttles, Failing::ExpiredCredentials];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Failing {
@@ -39,8 +38,6 @@ enum Failing {
     Hangs,
     Throttles,
     ExpiredCredentials,
-    /// The credentials have expired, and their source is slow.
-    RenewingCredentials,
     Denied,
     ThrottlesOnly(Operation),
     ThrottlesFirst(usize),
@@ -65,12 +62,6 @@ impl Network {
 impl Observer for Network {
     fn around<'a, T: Send + 'a>(&'a self, operation: Operation, call: TableCall<'a, T>) -> TableCall<'a, T> {
         Box::pin(async move {
-            // Without credentials, nothing is sent.
-            if self.0.lock().unwrap().0 == Failing::RenewingCredentials {
-                sleep(SECOND).await;
-                return Err(StoreError::Refused(RefusalCause::RenewingCredentials, "not renewed yet".to_owned()).into());
-            }
-
             self.0.lock().unwrap().1 += 1;
             let number = self.calls();
             sleep(ROUND_TRIP).await;

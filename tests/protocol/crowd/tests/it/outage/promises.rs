@@ -76,8 +76,7 @@ async fn everything_else_fails_fast() {
             assert_eq!(began.elapsed(), Duration::ZERO);
             sleep(SECOND / 10).await;
         }
-        let probes = if failing == Failing::RenewingCredentials { 0..=0 } else { 29..=31 };
-        assert!(probes.contains(&scene.network.calls()), "{failing:?}");
+        assert!((29..=31).contains(&scene.network.calls()), "{failing:?}");
         scene.network.set(Failing::Not);
         sleep(2 * SECOND).await;
         must(&process, CLIENT, &register(2)).await;
