@@ -140,7 +140,7 @@ Parameters:
     AllowedValues: [1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653]
     Description: Days the functions' logs are kept.
   Tracing: { Type: String, Default: PassThrough, AllowedValues: [Active, PassThrough],
-    Description: "X-Ray. PassThrough traces a request if its caller does; Active also samples other requests." }
+    Description: "X-Ray. Active traces a sample of the requests. With PassThrough, Lambda records no trace, and only passes the header on." }
   IdRange:
     Type: String
     Default: ""

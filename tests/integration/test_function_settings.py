@@ -29,3 +29,10 @@ def test_a_misspelled_name_is_a_warning(dynamodb, tmp_path):
         assert write.invoke("GET", "/subjects") == (200, [])
     logged = (tmp_path / "log").read_text()
     assert "the nearest one is REGISTRAR_OUTAGE_SECONDS" in logged and "hunter2" not in logged
+
+
+def test_an_endpoint_variable_takes_effect_without_a_warning():
+    env = {"REGISTRAR_TABLE": "schemas", "REGISTRAR_SETTINGS": "AWS_USE_FIPS_ENDPOINT=perhaps", "AWS_ENDPOINT_URL": "http://127.0.0.1:1",
+           "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1"}
+    done = subprocess.run([Path(binary()).with_name("registrar-read")], env=env, capture_output=True, text=True, timeout=60)
+    assert "AWS_USE_FIPS_ENDPOINT is not true or false" in done.stderr and "ignored" not in done.stdout + done.stderr, done

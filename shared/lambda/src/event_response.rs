@@ -44,8 +44,12 @@ pub(crate) fn write(source: EventSource, response: Response<Bytes>) -> EventResp
         EventSource::Rest | EventSource::HttpApi => {
             let mut answer = ApiGatewayProxyResponse::default();
             answer.status_code = status_code;
-            answer.headers = headers.clone();
-            answer.multi_value_headers = headers;
+            // A gateway may send a header twice if it is in both members. Format 2.0 of an HTTP API reads only `headers`.
+            if source == EventSource::Rest {
+                answer.multi_value_headers = headers;
+            } else {
+                answer.headers = headers;
+            }
             answer.body = Some(body);
             answer.is_base64_encoded = is_base64_encoded;
             EventResponse::Api(answer)
@@ -101,8 +105,8 @@ mod tests {
         });
         for (source, own) in [
             (EventSource::FunctionUrl, json!({"multiValueHeaders": {}, "cookies": []})),
-            (EventSource::Rest, json!({"multiValueHeaders": {"x-request-id": ["1"]}})),
-            (EventSource::HttpApi, json!({"multiValueHeaders": {"x-request-id": ["1"]}})),
+            (EventSource::Rest, json!({"headers": {}, "multiValueHeaders": {"x-request-id": ["1"]}})),
+            (EventSource::HttpApi, json!({"multiValueHeaders": {}})),
             (EventSource::Alb, json!({"multiValueHeaders": {"x-request-id": ["1"]}, "statusDescription": "200 OK"})),
         ] {
             let mut expected = common.as_object().unwrap().clone();

@@ -6,6 +6,22 @@ use registrar_settings::{SettingInfo, declared, nearest};
 use std::collections::BTreeSet;
 
 const VARIABLE: &str = declared::REGISTRAR_SETTINGS.name();
+/// The variables of others that choose the route to AWS's services. A stack has no other way to set them.
+const AWS_VARIABLES: [&str; 6] = [
+    "AWS_ACCOUNT_ID_ENDPOINT_MODE",
+    "AWS_CA_BUNDLE",
+    "AWS_ENDPOINT_URL",
+    "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS",
+    "AWS_USE_DUALSTACK_ENDPOINT",
+    "AWS_USE_FIPS_ENDPOINT",
+];
+const PROXY_VARIABLES: [&str; 4] = ["ALL_PROXY", "HTTPS_PROXY", "HTTP_PROXY", "NO_PROXY"];
+
+fn is_network_variable(name: &str) -> bool {
+    AWS_VARIABLES.contains(&name)
+        || name.starts_with("AWS_ENDPOINT_URL_")
+        || PROXY_VARIABLES.iter().any(|proxy| name == *proxy || name == proxy.to_lowercase())
+}
 
 fn entries(text: &str) -> impl Iterator<Item = &str> {
     text.split(';').map(str::trim).filter(|entry| !entry.is_empty())
@@ -13,6 +29,10 @@ fn entries(text: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the value that the list gives a setting, unless it is empty.
 pub(crate) fn get(name: &str, environment: impl Fn(&str) -> Option<String>) -> Option<String> {
+    if declared::by_name(name).is_none() && !is_network_variable(name) {
+        return None;
+    }
+
     let text = environment(VARIABLE)?;
     let value = entries(&text).find_map(|entry| entry.strip_prefix(name)?.strip_prefix('='))?;
     (!value.is_empty()).then(|| value.to_owned())
@@ -27,6 +47,14 @@ pub(crate) fn validate(environment: impl Fn(&str) -> Option<String>) -> Result<(
         let Some((name, _)) = entry.split_once('=') else {
             return Err(format!("{VARIABLE}: entry {} is not NAME=VALUE", index + 1));
         };
+        let is_first = names.insert(name);
+        if is_network_variable(name) {
+            if !is_first || environment(name).is_some() {
+                tracing::warn!("{VARIABLE}: entry {} is ignored, because {name} is set already", index + 1);
+            }
+            continue;
+        }
+
         let Some(setting) = declared::by_name(name) else {
             let hint = nearest(name, SettingInfo::is_for_functions)
                 .map(|about| format!("; the nearest one is {}", about.name));
@@ -39,9 +67,35 @@ pub(crate) fn validate(environment: impl Fn(&str) -> Option<String>) -> Result<(
         if environment(name).is_some() {
             return Err(format!("{VARIABLE}: {name} is also set as a variable; use the stack's parameter for it"));
         }
-        if !names.insert(name) {
+        if !is_first {
             return Err(format!("{VARIABLE}: {name} is set twice"));
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use registrar_net::{AwsEndpoint, Proxies, aws_bundle};
+
+    fn given(name: &str) -> Option<String> {
+        get(name, |variable| (variable == VARIABLE).then(|| format!("{name}=value")))
+    }
+
+    #[test]
+    fn each_variable_of_the_route_to_aws_takes_effect() {
+        let lookup = |name: &str| {
+            assert_eq!(given(name).as_deref(), Some("value"), "{name}");
+            None
+        };
+        AwsEndpoint::from_variables("secretsmanager", lookup).unwrap();
+        aws_bundle(lookup).unwrap();
+        Proxies::read(lookup);
+    }
+
+    #[test]
+    fn a_name_that_is_called_ignored_has_no_effect() {
+        assert_eq!([given("AWS_SAM_LOCAL"), given("AWS_SESSION_TOKEN")], [None, None]);
+    }
 }

@@ -70,7 +70,10 @@ fn response(answer: &Value) -> Response<Bytes> {
     let body = answer["body"].as_str().unwrap();
     let body = if answer["isBase64Encoded"] == true { STANDARD.decode(body).unwrap() } else { body.into() };
     let mut headers = HeaderMap::new();
-    for (name, value) in answer["headers"].as_object().unwrap() {
+    let multiple = answer["multiValueHeaders"].as_object().unwrap().iter();
+    let multiple =
+        multiple.flat_map(|(name, values)| values.as_array().unwrap().iter().map(move |value| (name, value)));
+    for (name, value) in answer["headers"].as_object().unwrap().iter().chain(multiple) {
         headers.insert(name.parse::<HeaderName>().unwrap(), HeaderValue::from_str(value.as_str().unwrap()).unwrap());
     }
     let mut response = Response::new(Bytes::from(body));
@@ -106,8 +109,11 @@ async fn check(name: &str, fixture: &Value, direct: &InMemory, behind: &InMemory
     assert_eq!(actual.headers(), expected.headers(), "{name}");
     assert_eq!(actual.body(), expected.body(), "{name}");
     assert_eq!(answer["isBase64Encoded"], fixture.get("base64").is_some(), "{name}");
-    // A function URL takes the first form only.
-    if let Some(multi) = answer.get("multiValueHeaders").filter(|_| answer.get("cookies").is_none()) {
+    // A load balancer reads one of the two forms, as its target group is set. Any other source would merge them.
+    let multi = &answer["multiValueHeaders"];
+    if answer.get("statusDescription").is_none() {
+        assert!((multi == &json!({})) != (answer["headers"] == json!({})), "{name}");
+    } else {
         let single = answer["headers"].as_object().unwrap().iter().map(|(name, value)| (name.clone(), json!([value])));
         assert_eq!(multi, &Value::Object(single.collect()), "{name}");
     }
@@ -158,7 +164,7 @@ async fn events_that_make_no_request_are_client_errors() {
         assert_eq!(answer["statusCode"], status);
         let body: Value = serde_json::from_str(answer["body"].as_str().unwrap()).unwrap();
         assert_eq!(body["error_code"], status);
-        assert!(!answer["headers"]["x-request-id"].as_str().unwrap().is_empty());
+        assert!(!response(&answer).headers()["x-request-id"].is_empty());
     }
     assert_eq!(memory.meter.take().total_calls(), 0);
 }
@@ -236,6 +242,7 @@ async fn refusals_have_the_headers_of_every_answer() {
         (json!({"httpMethod": "GET", "path": "/subjects/t/versions/1"}), 200),
     ] {
         let answer = respond(&service, &config, event).await;
-        assert_eq!((&answer["statusCode"], &answer["headers"]["x-a"]), (&json!(status), &json!("1, 2")), "{answer}");
+        assert_eq!(answer["statusCode"], status, "{answer}");
+        assert_eq!(response(&answer).headers()["x-a"], "1, 2", "{answer}");
     }
 }
