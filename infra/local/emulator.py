@@ -3,6 +3,8 @@
 It is ministack with IAM enforced, and with corrections where ministack differs from AWS. These replace private functions, so it needs
 the versions of `VERSIONS`. Functions run as processes on this machine. All data is lost when it ends.
 """
+from __future__ import annotations
+
 import argparse
 import contextvars
 import importlib.metadata

@@ -2,6 +2,8 @@
 
 SAM decodes each path, so a function could not tell /subjects/a%2Fb from /subjects/a/b. This proxy encodes the path once more.
 """
+from __future__ import annotations
+
 import contextlib
 import http.client
 import string

@@ -1,13 +1,14 @@
 """What start.py needs. All that is missing is named at once, before a build of many minutes."""
+from __future__ import annotations
+
 import argparse
 import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
 
+import interpreters
 from processes import LOOPBACK, ROOT, Failure, can_listen
 
-OLDEST_PYTHON = (3, 11)
 CURES = {
     "cargo": "Install Rust with rustup.",
     "cargo-lambda": "Run: pip install cargo-lambda",
@@ -16,16 +17,20 @@ CURES = {
 }
 
 
-def check(given: argparse.Namespace) -> None:
-    problems = [*missing_tools(given), *unusable_flags(given)]
+def check(given: argparse.Namespace) -> str:
+    """Returns the Python for the table's emulator."""
+    python, problems = "", [*missing_tools(given), *unusable_flags(given)]
+    try:
+        python = interpreters.find(interpreters.FOR_EMULATOR)
+    except interpreters.NoPython as error:
+        problems.append(str(error))
+
     if problems:
         raise Failure("\n".join([*problems, "docs/operate/aws-local.md says what this script needs."]))
+    return python
 
 
 def missing_tools(given: argparse.Namespace) -> Iterator[str]:
-    if sys.version_info < OLDEST_PYTHON:
-        yield "This Python is too old. Run the script with Python {}.{} or later.".format(*OLDEST_PYTHON)
-
     builds = given.watch or not given.no_build
     # With an address, SAM may use an engine that has no `docker` command.
     is_needed = {"cargo": builds or not shutil.which("registrar"), "cargo-lambda": builds, "sam": not given.watch,

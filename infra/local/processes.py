@@ -1,4 +1,6 @@
 """The child processes of start.py, and their ports."""
+from __future__ import annotations
+
 import contextlib
 import shlex
 import socket
@@ -24,7 +26,7 @@ def run(command: list[str], cure: str) -> None:
 
 
 @contextlib.contextmanager
-def running(command: list[str], **options: Any) -> Iterator["subprocess.Popen[bytes]"]:
+def running(command: list[str], **options: Any) -> Iterator[subprocess.Popen[bytes]]:
     process = subprocess.Popen(command, cwd=ROOT, **options)
     try:
         yield process
@@ -38,12 +40,12 @@ def running(command: list[str], **options: Any) -> Iterator["subprocess.Popen[by
         process.kill()
 
 
-def wait_for_end(process: "subprocess.Popen[bytes]") -> None:
+def wait_for_end(process: subprocess.Popen[bytes]) -> None:
     with contextlib.suppress(subprocess.TimeoutExpired):
         process.wait(STOP_SECONDS)
 
 
-def wait_for_port(process: "subprocess.Popen[bytes]", address: str, port: int, failure: str) -> None:
+def wait_for_port(process: subprocess.Popen[bytes], address: str, port: int, failure: str) -> None:
     end = time.monotonic() + START_SECONDS
     while process.poll() is None and time.monotonic() < end:
         with contextlib.suppress(OSError), socket.create_connection((address, port), timeout=1):

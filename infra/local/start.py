@@ -2,6 +2,8 @@
 
 It builds them, starts an emulator with a table and an API key, and runs `sam local start-api` until Ctrl-C. All data is lost then.
 """
+from __future__ import annotations
+
 import argparse
 import contextlib
 import http.client
@@ -24,13 +26,11 @@ INVOKE_VARIABLES = ROOT / ".aws-sam/local/variables.json"
 # The first request pulls Lambda's image.
 FIRST_REQUEST_SECONDS = 900
 BUILD_CURE = "Correct the error above, and run this script again."
-# Whoever runs the functions here is likely to change a line and build them again. `cargo run` keeps its own settings, and so its build.
-INCREMENTAL = ["env", "CARGO_INCREMENTAL=1", "CARGO_PROFILE_DEV_CODEGEN_UNITS=256"]
 
 
 def forget_account() -> None:
     """No command that starts from here can reach an account, or a registry that the environment names."""
-    for name in [name for name in os.environ if name.startswith(("AWS_", "REGISTRAR_"))]:
+    for name in [name for name in os.environ if name.startswith(("AWS_", "REGISTRAR_", "SCHEMA_REGISTRY_"))]:
         del os.environ[name]
     os.environ.update(AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test", AWS_REGION=table.REGION,
                       AWS_DEFAULT_REGION=table.REGION, AWS_EC2_METADATA_DISABLED="true", AWS_CONFIG_FILE=os.devnull,
@@ -55,7 +55,7 @@ def read_table(port: int, prefix: str, key: str, table_cure: str) -> None:
     raise Failure(f"The function does not run: {response.status} {body}\n{function_cure}")
 
 
-def announce_and_wait(url: str, key: str, note: str, gateway: "subprocess.Popen[bytes]", emulator: table.Emulator) -> None:
+def announce_and_wait(url: str, key: str, note: str, gateway: subprocess.Popen[bytes], emulator: table.Emulator) -> None:
     # The log of the first request arrives after its response.
     time.sleep(1)
     print(f"\nThe registry is ready. {note}\nCtrl-C stops it and discards its data. In another terminal, run:\n")
@@ -68,13 +68,13 @@ def announce_and_wait(url: str, key: str, note: str, gateway: "subprocess.Popen[
         raise Failure(f"The gateway has ended with status {gateway.returncode}. The lines above say why.")
 
 
-def serve_in_containers(port: int, given_address: "str | None", builds: bool) -> None:
+def serve_in_containers(port: int, given_address: str | None, builds: bool) -> None:
     address, host = (given_address, given_address) if given_address else table.docker_addresses()
     if builds:
         print("Building three functions. The first build is silent for many minutes.", flush=True)
         # An optimized build takes 20 minutes after each change.
         os.environ["SAM_BUILD_MODE"] = "debug"
-        run([*INCREMENTAL, "sam", "build", "--config-env", "local", "--parameter-overrides", ARCHITECTURE], BUILD_CURE)
+        run(["sam", "build", "--config-env", "local", "--parameter-overrides", ARCHITECTURE], BUILD_CURE)
 
     with table.started(address) as emulator:
         key = emulator.create_table_and_key()
@@ -97,7 +97,7 @@ def serve_in_containers(port: int, given_address: "str | None", builds: bool) ->
 
 def serve_and_watch(port: int, address: str) -> None:
     # cargo-lambda would compile during the first request, and not end if that fails.
-    run([*INCREMENTAL, "cargo", "build", "-p", "registrar-write"], BUILD_CURE)
+    run(["cargo", "build", "-p", "registrar-write"], BUILD_CURE)
 
     with table.started(address) as emulator:
         key = emulator.create_table_and_key()
@@ -106,7 +106,7 @@ def serve_and_watch(port: int, address: str) -> None:
 
         # It watches the folder that it runs in, which must contain shared/.
         prefix = "/lambda-url/registrar-write"
-        with running([*INCREMENTAL, "cargo", "lambda", "watch", "-p", "registrar-write", "-A", LOOPBACK, "-P", str(port)]) as watch:
+        with running(["cargo", "lambda", "watch", "-p", "registrar-write", "-A", LOOPBACK, "-P", str(port)]) as watch:
             wait_for_port(watch, LOOPBACK, port, "`cargo lambda watch` has not started. The lines above say why.")
             read_table(port, prefix, key, f"The function's log is above, and the emulator's is in {table.LOG}.")
             announce_and_wait(f"http://{LOOPBACK}:{port}{prefix}", key, "A change of the source rebuilds it.", watch, emulator)
@@ -123,8 +123,8 @@ def main() -> None:
     forget_account()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     try:
-        prerequisites.check(given)
-        table.install_emulator()
+        python = prerequisites.check(given)
+        table.install_emulator(python)
         if given.watch:
             serve_and_watch(given.port, given.address or LOOPBACK)
         else:

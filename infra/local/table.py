@@ -1,4 +1,6 @@
 """The table of start.py: DynamoDB and Secrets Manager in ministack, at an address that containers reach."""
+from __future__ import annotations
+
 import contextlib
 import http.client
 import ipaddress
@@ -7,7 +9,6 @@ import os
 import secrets
 import shutil
 import subprocess
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
 
@@ -24,14 +25,14 @@ LOG = ROOT / ".aws-sam/ministack.log"
 ENDED = f"The table's emulator does not run; {LOG} says why.\nTo install it again, delete {ENVIRONMENT}."
 
 
-def install_emulator() -> None:
+def install_emulator(python: str) -> None:
     stamp = ENVIRONMENT / "installed"
-    wanted = sys.version + REQUIREMENTS.read_text()
+    wanted = python + REQUIREMENTS.read_text()
     if stamp.exists() and stamp.read_text() == wanted:
         return
 
     print(f"Installing the table's emulator, ministack, into {ENVIRONMENT}.", flush=True)
-    run([sys.executable, "-m", "venv", "--clear", str(ENVIRONMENT)], "On Debian and Ubuntu, install python3-venv.")
+    run([python, "-m", "venv", "--clear", str(ENVIRONMENT)], "Correct the error above, and run this script again.")
     run([PYTHON, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--no-compile", "--no-deps", "--require-hashes",
          "-r", str(REQUIREMENTS)], "Check that pip reaches its package index, and run this script again.")
     stamp.write_text(wanted)
@@ -54,7 +55,7 @@ def docker_addresses() -> tuple[str, str]:
 
 @dataclass
 class Emulator:
-    process: "subprocess.Popen[bytes]"
+    process: subprocess.Popen[bytes]
     address: str
     port: int
 

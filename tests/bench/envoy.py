@@ -16,7 +16,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-SHARED = Path(os.environ.get("REGISTRAR_SHARED", Path(__file__).resolve().parents[3] / "shared"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from serve.paths import SHARED
+
 ARCHIVE = SHARED / "bench/envoy.tar.xz"
 BUF_YAML = "version: v2\nmodules:\n- path: api\n- path: deps\nbreaking:\n  use: [WIRE]\n"
 NAMESAKE = 'syntax = "proto3"; package retired; import "envoy/config/cluster/v3/cluster.proto"; message Pool { int32 size = %d; }\n'

@@ -9,11 +9,11 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.paths import ROOT
+from serve.paths import ROOT, SHARED
 from serve.process import binary
 
 BUF = ROOT / "tests/buf/node_modules/.bin/buf"
-GOOGLEAPIS = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared") / "real/googleapis"
+GOOGLEAPIS = SHARED / "real/googleapis"
 
 
 def seconds(folder: Path, program: str, words: str, status: int = 0) -> float:

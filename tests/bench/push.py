@@ -1,20 +1,18 @@
 """Pushes a tree to a new local server twice, and prints both times. The 85 files of googleapis should take less than two seconds."""
 import argparse
-import os
 import subprocess
 import sys
 import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.paths import ROOT
+from serve.paths import SHARED
 from serve.process import Serve, binary
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    shared = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared")
-    parser.add_argument("tree", nargs="?", type=Path, default=shared / "real/googleapis")
+    parser.add_argument("tree", nargs="?", type=Path, default=SHARED / "real/googleapis")
     tree = parser.parse_args().tree
     with Serve("--in-memory", "--listen", "127.0.0.1:0") as server:
         for label in ("first push", "second push"):

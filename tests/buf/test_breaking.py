@@ -11,11 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from serve.paths import ROOT
+from serve.paths import SHARED
 from serve.process import binary
 
 BUF = Path(__file__).parent / "node_modules/.bin/buf"
-TREE = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared") / "real/opentelemetry"
+TREE = SHARED / "real/opentelemetry"
 SCALARS = ["int32", "int64", "uint32", "uint64", "sint32", "sint64", "fixed32", "fixed64", "sfixed64", "bool", "string", "bytes", "double"]
 FIELD = r"[\w.]+ \w+ = \d+;"
 # A pattern for the start of a line, and what may replace it.

@@ -40,7 +40,10 @@ from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
 from google.protobuf.message import DecodeError
 from grpc_tools import protoc
 
-REAL = Path(os.environ.get("REGISTRAR_SHARED") or Path(__file__).resolve().parents[3] / "shared") / "real"
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+from serve.paths import SHARED
+
+REAL = SHARED / "real"
 MAX_BYTES = 16_000
 RECORDS = 80
 NAMES = ["surcharge", "handover", "deposit", "clearance", "allowance", "turnaround"]

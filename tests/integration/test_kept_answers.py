@@ -93,6 +93,8 @@ def old_program():
     """The program of commit f71c3dc: REGISTRAR_OLD_BIN, or a build from the history of this repository."""
     if "REGISTRAR_OLD_BIN" in os.environ:
         return os.environ["REGISTRAR_OLD_BIN"]
+    if not (ROOT / ".git").exists():
+        pytest.skip("left out: there is no Git checkout, from which the old program is built")
     place = ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "f71c3dc"
     source = ["--git", ROOT.as_uri(), "--rev", "f71c3dc"]
     subprocess.run(["cargo", "install", "--debug", "--locked", *source, "registrar", "--root", place, "--target-dir", place / "build"], check=True)

@@ -1,7 +1,6 @@
 """One registry for all tests of `encode` and `decode`. REGISTRAR_LONG=1 makes the property tests take all their cases."""
 import itertools
 import json
-import os
 import re
 import subprocess
 import sys
@@ -11,7 +10,7 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.http_client import Http  # noqa: E402
-from serve.paths import ROOT  # noqa: E402
+from serve.paths import SHARED  # noqa: E402
 from serve.process import Serve, binary, clean_env  # noqa: E402
 
 
@@ -76,7 +75,7 @@ def registry(tmp_path_factory):
 @pytest.fixture(scope="session")
 def real():
     """The schemas of other projects. A test that needs them is left out, and says so, if they are absent."""
-    folder = Path(os.environ.get("REGISTRAR_SHARED") or ROOT.parent / "shared") / "real"
+    folder = SHARED / "real"
     if not folder.is_dir():
         pytest.skip(f"left out: there is no {folder}")
     return folder

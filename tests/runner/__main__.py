@@ -1,7 +1,7 @@
 """Installs what is needed, and runs the stages. tests/README.md is a map of the tests.
 
-Without arguments it needs only Rust, a C compiler and Python 3.11 or later. --rest and --long also need Node 20 or later with npm, Go, Java
-with Maven and micromamba. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
+Without arguments it needs only Rust, a C compiler, Git and Python; CONTRIBUTING.md has the versions. --rest and --long also need Node 20 or
+later with npm, Go, Java with Maven and micromamba. A stage that lacks a tool is left out. With CI=true the tool is installed, or the stage fails.
 
   REGISTRAR_SHARED         a folder with more test data (../shared); a note says what is left out without it
   REGISTRAR_BIN            the program under test, if it is not the one that the run builds
@@ -9,6 +9,8 @@ with Maven and micromamba. A stage that lacks a tool is left out. With CI=true t
 
 Logs are in target/test-logs, where `progress` repeats the start and the end of each stage. The exit status is 1 if a stage failed.
 """
+from __future__ import annotations
+
 import argparse
 import os
 import re
@@ -18,8 +20,9 @@ from dataclasses import replace
 
 import environment
 from aliases import ALIASES
+from checkout import has_git
 from execute import Executor, Outcome, Verdict
-from places import LOGS, ROOT
+from places import LOGS, PYTHON_LINK, ROOT, interpreters
 from record import Record, narrowing
 from report import Report
 from schedule import run_all
@@ -80,30 +83,47 @@ def left_out(size: Size) -> list[str]:
     return {Size.DEFAULT: [for_ci, for_long], Size.REST: [for_long]}.get(size, [])
 
 
-def pending(record: Record, number: int = 1, parts: int = 1) -> list[str]:
-    passed = record.passed()
+def pending(record: Record | None, number: int = 1, parts: int = 1) -> list[str]:
+    passed = record.passed() if record else set()
     return [name for name in part_of([stage.name for stage in STAGES], number, parts) if name not in passed]
 
 
-def long_run_status(record: Record) -> list[str]:
+def long_run_status(record: Record | None) -> list[str]:
+    if not record:
+        return ["This run is not recorded, because that needs a Git checkout."]
     notes = [f"This run is not recorded, because {name} is set." for name in narrowing(os.environ)[:1]]
     if names := pending(record):
         return [*notes, f"{len(names)} stages of --long have not passed on tree {record.tree}: {' '.join(names)}"]
     return [*notes, f"All {len(STAGES)} stages of --long have passed on tree {record.tree}; to run them again, remove {record.folder}"]
 
 
+def link_python() -> None:
+    """Without a suitable interpreter, this one runs the Rust stages, and the others say why they are left out."""
+    try:
+        interpreter = interpreters.find(interpreters.FOR_TESTS)
+    except interpreters.NoPython:
+        interpreter = os.path.realpath(sys.executable)
+
+    # Another run may be using the link.
+    new = PYTHON_LINK.with_name(f"python3.{os.getpid()}.new")
+    new.parent.mkdir(parents=True, exist_ok=True)
+    new.symlink_to(interpreter)
+    new.replace(PYTHON_LINK)
+
+
 def main() -> int:
     given = arguments()
     is_long = given.size in (Size.LONG, Size.LONG_ONLY)
-    record = Record(ROOT, LOGS) if given.size is Size.LONG else None
-    names = pending(record, *(given.part or ())) if record and not given.stages else given.stages
-    stages = [] if record and not names else plan(table(is_long), given.size, names)
+    record = Record(ROOT, LOGS) if given.size is Size.LONG and has_git() else None
+    is_whole_long_run = given.size is Size.LONG and not given.stages
+    names = pending(record, *(given.part or ())) if is_whole_long_run else given.stages
+    stages = [] if is_whole_long_run and not names else plan(table(is_long), given.size, names)
     if given.list:
         print(*(stage.name for stage in (STAGES if given.size is Size.DEFAULT and not given.stages else stages)), sep="\n")
         return 0
     limit = float(os.environ.get("REGISTRAR_STAGE_SECONDS") or (0 if given.stages else 7200 if is_long else 1800)) or None
     executor = Executor(LOGS, limit, is_ci=os.environ.get("CI") == "true")
-    env = environment.of_run(os.environ, is_long)
+    link_python()
     LOGS.mkdir(parents=True, exist_ok=True)
     for stage in stages:
         (LOGS / f"{stage.name}.log").unlink(missing_ok=True)
@@ -111,7 +131,8 @@ def main() -> int:
 
     def run(stage: Stage) -> Outcome:
         report.print_start(stage)
-        outcome = executor.run(stage, environment.of_stage(env, stage.needs))
+        with environment.of_test(os.environ, stage.needs, is_long) as of_tests:
+            outcome = executor.run(stage, of_tests, environment.of_installer(os.environ, stage.needs, is_long))
         report.print_end(stage, outcome)
         if record and not narrowing(os.environ):
             record.note(stage.name, outcome.verdict is Verdict.PASSED)
@@ -121,7 +142,7 @@ def main() -> int:
         signal.signal(number, lambda received, _: sys.exit(128 + received))
     # One more than there are processors, because many stages mostly wait.
     outcomes = run_all(stages, min((os.cpu_count() or 1) + 1, MOST_SLOTS), run, executor.stop)
-    notes = long_run_status(record) if record else [] if given.stages else left_out(given.size)
+    notes = long_run_status(record) if given.size is Size.LONG else [] if given.stages else left_out(given.size)
     report.print_summary(outcomes, notes)
     return int(any(outcome.verdict is Verdict.FAILED for outcome in outcomes.values()))
 

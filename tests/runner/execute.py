@@ -1,4 +1,6 @@
 """Runs the steps of one stage, with a log and a time limit."""
+from __future__ import annotations
+
 import contextlib
 import enum
 import os
@@ -66,7 +68,7 @@ class Executor:
         for pid in running:
             end(pid, signal.SIGTERM)
 
-    def run(self, stage: Stage, env: Mapping[str, str]) -> Outcome:
+    def run(self, stage: Stage, of_tests: Mapping[str, str], of_installers: Mapping[str, str]) -> Outcome:
         path, began, outcome = self.logs / f"{stage.name}.log", time.monotonic(), Outcome(Verdict.PASSED)
         # A compilation cannot hang in a test, and takes long on a slow machine.
         deadline = None if self.limit is None or stage.compiles else began + self.limit
@@ -74,6 +76,7 @@ class Executor:
         with path.open("w") as log:
             for command in [*setup, *stage.steps]:
                 start = log.tell()
+                env = of_installers if command in setup or stage.downloads or stage.compiles else of_tests
                 status = self.step(command, stage, env, log, deadline, outcome)
                 is_late = deadline is not None and time.monotonic() > deadline
                 self.judge(outcome, command, status, lines_from(path, start), is_late)
@@ -90,7 +93,7 @@ class Executor:
         with self.lock:
             if self.is_stopped:
                 return 1
-            process = subprocess.Popen(words, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0)
+            process = subprocess.Popen(words, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
             self.running.add(process.pid)
         # On SIGABRT Python prints its stack, which names the test that hangs.
         watch = threading.Timer((deadline or 0) - time.monotonic(), end, (process.pid, signal.SIGABRT))

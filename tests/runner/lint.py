@@ -6,6 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+from checkout import listed_files
 from places import ROOT, TARGET, VENV
 
 SUFFIXES = {".py": "python", ".sh": "shell", ".js": "javascript", ".mjs": "javascript", ".cjs": "javascript"}
@@ -23,8 +24,7 @@ def language(path: Path) -> str | None:
 
 def files(wanted: str) -> list[str]:
     exempt = set((ROOT / "tests/lint/exempt.txt").read_text().splitlines())
-    listed = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"], cwd=ROOT, text=True)
-    names = (name for name in set(listed.split("\0")) - exempt if (ROOT / name).is_file() and not name.startswith("tests/fuzz/corpus/"))
+    names = (name for name in listed_files() if name not in exempt and not name.startswith("tests/fuzz/corpus/"))
     return sorted(name for name in names if language(ROOT / name) == wanted)
 
 

@@ -1,28 +1,23 @@
 """Remembers which stages of the long run have passed on a tree, so that the run can be made in parts."""
 import hashlib
 import os
-import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 
-# Any other variable of ours may choose a part of a stage, or another program.
-HARMLESS = ("REGISTRAR_SHARED", "REGISTRAR_STAGE_SECONDS", "REGISTRAR_LONG")
+from checkout import listed_files
+from environment import switches
 
 
 def tree_hash(root: Path) -> str:
-    """Covers every file that Git does not ignore, committed or not."""
-    listed = subprocess.check_output(["git", "ls-files", "--cached", "--others", "--exclude-standard", "-z"], cwd=root)
     digest = hashlib.sha256()
-    for name in sorted(set(listed.split(b"\0"))):
-        path = root / os.fsdecode(name)
-        if path.is_file():
-            digest.update(name + b"\0" + hashlib.sha256(path.read_bytes()).digest())
+    for name in listed_files(root):
+        digest.update(os.fsencode(name) + b"\0" + hashlib.sha256((root / name).read_bytes()).digest())
     return digest.hexdigest()[:16]
 
 
 def narrowing(env: Mapping[str, str]) -> list[str]:
     """Returns the variables with which a stage that passes may not have passed whole."""
-    return sorted(name for name in env if name.startswith("REGISTRAR_") and name not in HARMLESS)
+    return sorted(switches(env).keys() - {"REGISTRAR_LONG"})
 
 
 class Record:

@@ -40,12 +40,20 @@ class Report:
         lines = [line for log in logs if log.exists() for line in lines_from(log) if line.startswith("proof: ")]
         (self.logs / "coverage").write_text("".join(line.removeprefix("proof: ") + "\n" for line in lines))
 
+    def print_left_out(self, outcomes: Mapping[str, Outcome]) -> None:
+        """One missing tool can leave out many stages, so each reason is printed once."""
+        left_out = {name: outcome.reason for name, outcome in outcomes.items() if outcome.verdict is Verdict.LEFT_OUT}
+        for reason in dict.fromkeys(left_out.values()):
+            print(f"\n== {', '.join(name for name in left_out if left_out[name] == reason)}: {Verdict.LEFT_OUT.value}\n{reason}")
+
     def print_summary(self, outcomes: Mapping[str, Outcome], notes: Sequence[str]) -> None:
         self.write_coverage(outcomes)
         # A CI log may be cut to its end, so the failures are printed last.
         for name, outcome in outcomes.items():
-            if outcome.reason:
+            if outcome.reason and outcome.verdict is not Verdict.LEFT_OUT:
                 print(f"\n== {name}: {outcome.verdict.value} ({self.logs / name}.log)\n{outcome.reason}")
+        self.print_left_out(outcomes)
+
         processor_seconds = sum(outcome.processor_seconds for outcome in outcomes.values())
         print(f"\nThe run took {self.elapsed()} minutes, and {processor_seconds:.0f} s of CPU time. Its logs are in {self.logs}.")
         for note in notes:

@@ -11,7 +11,7 @@ from functools import partial
 from pathlib import Path
 
 import tools
-from environment import commit
+from checkout import commit, is_committed
 from places import PROGRAMS, ROOT, TARGET
 
 # The integration tests of these packages have stages of their own. All other tests belong to the stage `unit`.
@@ -35,7 +35,7 @@ def link_program(path: Path) -> None:
     """A later build replaces its file, and so leaves this one as it is."""
     PROGRAMS.mkdir(parents=True, exist_ok=True)
     (PROGRAMS / path.name).unlink(missing_ok=True)
-    (PROGRAMS / path.name).hardlink_to(path)
+    os.link(path, PROGRAMS / path.name)
 
 
 def build() -> int:
@@ -57,8 +57,7 @@ def build() -> int:
 
 def install() -> int:
     """Replaces the program under test by the one that a user installs: from Git, unless the tree has changes that Git lacks."""
-    has_changes = bool(subprocess.check_output(["git", "status", "--porcelain"], cwd=ROOT))
-    source = ["--path", "cli"] if has_changes else ["--git", ROOT.as_uri(), "registrar"]
+    source = ["--git", ROOT.as_uri(), "registrar"] if is_committed() else ["--path", "cli"]
     target = ["--target-dir", str(TARGET / "install")]
     # Cargo assumes that the files of its Git checkouts never change, so it would link crates that were built from another commit.
     tools.once(TARGET / "install/source", f"{commit()} {source}", partial(tools.run, "cargo", "clean", "--release", "--workspace", *target))

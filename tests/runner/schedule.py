@@ -1,5 +1,7 @@
 """Decides which stages run at the same time."""
-from collections.abc import Callable, Collection, Sequence
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 
 from execute import Outcome, Verdict
@@ -21,6 +23,14 @@ def next_stage(waiting: Sequence[Stage], running: Collection[Stage], ended: Coll
     return untimed or (None if running else next(iter(ready), None))
 
 
+def not_run(needs: Mapping[str, Outcome]) -> Outcome:
+    """Returns the outcome of a stage whose needs have not passed. What is left out passes on its reason, which has the cure."""
+    for name, outcome in needs.items():
+        if outcome.verdict is Verdict.FAILED:
+            return Outcome(Verdict.FAILED, reason=f"not run, since stage {name} has not passed")
+    return Outcome(Verdict.LEFT_OUT, reason=next(iter(needs.values())).reason)
+
+
 def run_all(stages: Sequence[Stage], slots: int, run: Callable[[Stage], Outcome], stop: Callable[[], None]) -> dict[str, Outcome]:
     """Runs every stage whose needs have passed. Calls `stop` if it is interrupted."""
     waiting = list(stages)
@@ -32,7 +42,7 @@ def run_all(stages: Sequence[Stage], slots: int, run: Callable[[Stage], Outcome]
                 while stage := next_stage(waiting, running.values(), ended, slots):
                     waiting.remove(stage)
                     if broken := [need for need in stage.needs if ended[need].verdict is not Verdict.PASSED]:
-                        ended[stage.name] = Outcome(Verdict.FAILED, reason=f"not run, since stage {broken[0]} has not passed")
+                        ended[stage.name] = not_run({need: ended[need] for need in broken})
                     else:
                         running[threads.submit(run, stage)] = stage
                 for done in wait(running, return_when=FIRST_COMPLETED).done:

@@ -35,6 +35,8 @@ class Stage:
     needs: Sequence[str] = ()
     # It holds the lock of cargo's target folder, or all processors. Such stages run in the order of the table, one at a time.
     compiles: bool = False
+    # Its steps fetch packages, so they get the environment of installers, as those of a compilation do.
+    downloads: bool = False
     # Its long steps judge times, so nothing runs beside them.
     timed: bool = False
     # It is a part of `--quick`.

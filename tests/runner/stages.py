@@ -39,15 +39,17 @@ def proof(package: str, filters: str = "") -> str:
 def without_program() -> list[Stage]:
     """These run beside the first build."""
     return [
-        Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], quick=True, core=True),
-        Stage("python", ["python3 tests/runner/tools.py python"]),
-        Stage("repository-rules", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py"],
+        Stage("fmt", ["cargo fmt --all --check", "cargo fmt --check --manifest-path tests/clients/rust/Cargo.toml"], tools=["rustfmt"],
               quick=True, core=True),
-        Stage("python-lint", [f"{LINT} python"], tools=["python-lint"], needs=["python"], quick=True),
-        Stage("shellcheck", [f"{LINT} shell"], tools=["shellcheck"], quick=True),
-        Stage("eslint", [f"{LINT} javascript"], tools=["node-lint"], quick=True),
-        Stage("test-runner", [f"{PYTEST} tests/runner"], needs=["python"]),
-        Stage("licences", ["cargo-deny --locked --log-level warn check --hide-inclusion-graph licenses bans sources"], needs=["python"]),
+        Stage("python", ["python3 tests/runner/tools.py python"], downloads=True),
+        Stage("repository-rules", ["python3 -m unittest discover --quiet -s tests/tidy", "python3 tests/tidy/tidy.py"],
+              tools=["python-interpreter", "git-checkout"], downloads=True, quick=True, core=True),
+        Stage("python-lint", [f"{LINT} python"], tools=["git-checkout", "python-lint"], needs=["python"], quick=True),
+        Stage("python-pins", ["python tests/runner/pins.py"], tools=["python-lint"], needs=["python"], downloads=True),
+        Stage("shellcheck", [f"{LINT} shell"], tools=["python-interpreter", "git-checkout", "shellcheck"], quick=True),
+        Stage("eslint", [f"{LINT} javascript"], tools=["python-interpreter", "git-checkout", "node-lint"], quick=True),
+        Stage("licences", ["cargo-deny --locked --log-level warn check --hide-inclusion-graph licenses bans sources"], needs=["python"],
+              downloads=True),
         Stage("aws-templates", ["cfn-lint template.yaml infra/*.yaml infra/local/template.yaml"], sample=["python tests/deploy/run.py --first-variant"], needs=["python"],
               long=["python tests/deploy/run.py", *(f"sam validate --lint --region us-east-1 --template {name}" for name in TEMPLATES)], core=True),
         # A check that is skipped has its reason in the resource. A template that checkov cannot parse is a failure, too.
@@ -58,30 +60,32 @@ def without_program() -> list[Stage]:
                                  f"-plugin-dir={target('terraform/plugins')}"], tools=["terraform"], needs=["python"]),
         Stage("kubernetes", long=[f"{PYTEST} tests/kubernetes"], tools=["helm", "kubernetes"], needs=["python"]),
         Stage("workflows", ["CGO_ENABLED=0 go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12 .github/workflows/*.yml "
-                            "infra/release/*.yml"], tools=["go"]),
+                            "infra/release/*.yml"], tools=["go"], downloads=True),
         # The libraries for others, without the features that the rest of the workspace gives their dependencies.
         Stage("libraries", [f"cargo check {LIBRARIES}", f"RUSTDOCFLAGS='-D warnings' cargo doc --no-deps {LIBRARIES}",
-                            f"cd tests && python3 -m released.surface library {target('doc')}"]),
+                            f"cd tests && python3 -m released.surface library {target('doc')}"], tools=["python-interpreter"], downloads=True),
         Stage("semver", long=[f"PATH={target('semver-checks/bin')}:$PATH python3 tests/released/semver.py {target('semver')}"],
-              tools=["cargo-semver-checks"]),
+              tools=["python-interpreter", "git-checkout", "cargo-semver-checks"], downloads=True),
         # What libFuzzer runs is not linked, which would take a C++ compiler.
         Stage("libfuzzer", [f"cargo metadata --locked --format-version 1 --manifest-path tests/fuzz/libfuzzer_{name}/Cargo.toml >/dev/null"
                             for name in ("formats", "server")],
-              long=["cargo check --locked --quiet --bins --no-default-features --manifest-path tests/fuzz/libfuzzer_formats/Cargo.toml"]),
+              long=["cargo check --locked --quiet --bins --no-default-features --manifest-path tests/fuzz/libfuzzer_formats/Cargo.toml"],
+              downloads=True),
     ]
 
 
 def compilations() -> list[Stage]:
-    """`cargo-run`, `programs`, `sam-build` and the doctests share one build."""
+    """`cargo-run`, `programs`, `sam-build` and `doctests` share one build."""
     return [
         # As in the README, without the flags that select a package or a program.
         Stage("cargo-run", long=["cargo run -- serve --help | grep 'registrar serve'"], compiles=True),
         Stage("programs", [f"{RUST} build"], compiles=True),
-        Stage("sam-build", needs=PROGRAM, compiles=True, core=True, steps=[
+        Stage("sam-build", tools=["linux"], needs=PROGRAM, compiles=True, core=True, steps=[
             f"SAM_BUILD_MODE=debug sam build --template template.yaml --build-dir {target('sam')} "
             "--parameter-overrides Architecture=x86_64"]),
+        Stage("doctests", [f"{RUST} cargo test --doc --no-fail-fast"], needs=PROOFS, compiles=True, quick=True, core=True),
         # Lints are warnings in the workspace, so that a build never stops on one.
-        Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], compiles=True, quick=True),
+        Stage("clippy", [f"{RUST} cargo clippy --lib --bins --tests --examples -- -D warnings"], tools=["clippy"], compiles=True, quick=True),
         Stage("cargo-install", long=[f"{RUST} install"], needs=["programs"], compiles=True),
         # As a user builds it: optimized for size, with zig as the C compiler. It shares nothing with the other builds.
         Stage("arm64", compiles=True, tools=["arm64"], needs=PROGRAM, long=[
@@ -95,14 +99,15 @@ def compilations() -> list[Stage]:
 def with_program() -> list[Stage]:
     """These drive the program from outside."""
     # In one stage, these would reach its time limit on a slow machine.
-    halves = [f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[{others}]*.py'" for others in ("p-z", "a-o")]
+    halves = {name: f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[{others}]*.py'"
+              for name, others in (("integration", "p-z"), ("integration-2", "a-o"))}
     messages = f"{PYTEST} tests/messages --ignore tests/messages/test_kcat.py"
     transfer = f"{PYTEST} -s tests/transfer"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
         Stage("server-process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
         *(Stage(name, sample=[f"{half} -m 'not long'"], long=[half], tools=["curl"], needs=PROGRAM)
-          for name, half in zip(("integration", "integration-2"), halves, strict=True)),
+          for name, half in halves.items()),
         Stage("encode-decode", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
         Stage("protobuf-suite", long=[f"{PYTEST} -s tests/codecs/test_protobuf_suite.py"], tools=["node-codecs", "glibc"], needs=PROGRAM),
         Stage("avro-java", long=[f"{PYTEST} -s tests/codecs/test_avro_resolution.py"], tools=["java-avro-7.9.5"], needs=PROGRAM),
@@ -111,7 +116,8 @@ def with_program() -> list[Stage]:
         Stage("access-control", scripts("serve/access", "tls credentials commands audit pages"), tools=["curl"], needs=PROGRAM),
         Stage("doc-examples", ["python tests/clients/readme.py", "python tests/docs/sessions.py", "python tests/docs/mentions.py"],
               tools=["curl"], needs=PROGRAM),
-        Stage("cli", scripts("cli", "connections schemas"), needs=PROGRAM, core=True),
+        Stage("cli", scripts("cli", "connections schemas"), tools=["git"], needs=PROGRAM, core=True),
+        Stage("test-runner", [f"{PYTEST} tests/runner"], tools=["git"], needs=PROGRAM),
         Stage("import-export", sample=[f"{unless_set('REGISTRAR_IMPORT_HISTORIES', '1')} {unless_set('REGISTRAR_IMPORT_SUBJECTS', '1200')} {transfer}"],
               long=[transfer], needs=PROGRAM),
         Stage("aws-restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
@@ -176,17 +182,17 @@ def test_programs() -> list[Stage]:
     ministack = venv("ministack")
     return [
         Stage("rust-serializers", [f"{PYTEST} tests/clients/serializers"], tools=["java-avro-7.9.5"], needs=PROGRAM),
-        Stage("unit", [f"{RUST} unit", f"{RUST} cargo test --doc --no-fail-fast"], needs=PROOFS, quick=True, core=True),
+        Stage("unit", [f"{RUST} unit"], needs=PROOFS, quick=True, core=True),
         Stage("dynamodb-emulator", [*scripts("conformance/ministack", "races large start kills", ministack),
                             f"{ministack} tests/lambda/functions.py"],
-              sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["python-ministack"], needs=PROGRAM,
+              sample=[f"{ministack} tests/conformance/ministack/run.py --sample"], tools=["linux", "python-ministack"], needs=PROGRAM,
               long=scripts("conformance/ministack", "run access_matrix", ministack), core=True),
         Stage("conformance", [proof("registrar", "--skip transcripts::")], needs=PROOFS, quick=True, core=True),
         Stage("confluent-replay", [proof("registrar", "transcripts::")], needs=PROOFS, core=True),
         Stage("contention", [proof("registrar-crowd", '${REGISTRAR_CROWD:+"$REGISTRAR_CROWD"}')], needs=PROOFS, core=True,
               long=[f"REGISTRAR_CROWD_{size} {proof('registrar-crowd', 'a_fleet')}" for size in ("START_SECONDS=60", "FLEETS=10")]),
         # Prints the tables of docs/reference/cost.md, and fails if that page has others.
-        Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], needs=PROOFS,
+        Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], tools=["python-interpreter"], needs=PROOFS,
               sample=[f"REGISTRAR_LONG=1 {proof('registrar-faults', 'access_budget::')}"]),
         Stage("fuzz", [proof("registrar-fuzzing")], needs=PROOFS, core=True),
         Stage("races", [proof("registrar-races")], needs=PROOFS, core=True),

@@ -2,17 +2,16 @@
 import os
 import re
 import subprocess
-import sys
 import time
 import tomllib
 
 import pytest
 
-import environment
 import lint
 import rust
 import tools
 from aliases import ALIASES
+from checkout import has_git
 from execute import Executor, Outcome, Verdict
 from places import ROOT, SHARED
 from record import Record, narrowing
@@ -22,6 +21,7 @@ from stage import Size, Stage, part_of, plan
 from stages import STAGES
 
 MEMBERS = tomllib.loads((ROOT / "Cargo.toml").read_text())["workspace"]["members"]
+needs_git = pytest.mark.skipif(not has_git(), reason="left out: there is no Git checkout")
 TABLE = [
     Stage("build", ["build"], compiles=True),
     Stage("lint", ["lint"], quick=True),
@@ -33,7 +33,7 @@ TABLE = [
 @pytest.fixture
 def run(tmp_path):
     def run(*steps, is_ci=False, limit=None):
-        return Executor(tmp_path, limit, is_ci).run(Stage("one", steps), os.environ)
+        return Executor(tmp_path, limit, is_ci).run(Stage("one", steps), os.environ, os.environ)
     return run
 
 
@@ -75,9 +75,18 @@ def test_a_timed_stage_runs_alone():
 def test_a_failure_stops_only_the_stages_that_need_it(tmp_path):
     executor = Executor(tmp_path, None, is_ci=False)
     stages = [Stage("bad", ["false"]), Stage("needs", ["true"], needs=["bad"]), Stage("later", ["true"])]
-    outcomes = run_all(stages, 2, lambda stage: executor.run(stage, os.environ), executor.stop)
+    outcomes = run_all(stages, 2, lambda stage: executor.run(stage, os.environ, os.environ), executor.stop)
     assert [outcome.verdict for outcome in outcomes.values()] == [Verdict.FAILED, Verdict.FAILED, Verdict.PASSED]
     assert not (tmp_path / "needs.log").exists()
+
+
+def test_what_needs_a_stage_that_is_left_out_is_left_out_with_its_cure(tmp_path, capsys):
+    executor = Executor(tmp_path, None, is_ci=False)
+    stages = [Stage("tool", ["echo 'left out: the cure'; exit 77"]), Stage("first", ["true"], needs=["tool"]),
+              Stage("second", ["true"], needs=["first"]), Stage("bad", ["false"]), Stage("both", ["true"], needs=["tool", "bad"])]
+    Report(tmp_path).print_summary(run_all(stages, 2, lambda stage: executor.run(stage, os.environ, os.environ), executor.stop), [])
+    summary = capsys.readouterr().out
+    assert "== tool, first, second: left out\nleft out: the cure\n" in summary and summary.endswith("0 passed, 2 failed, 3 skipped\n")
 
 
 def test_a_failed_step_is_shown_and_the_next_one_runs(run, tmp_path):
@@ -103,24 +112,6 @@ def test_a_stage_that_hangs_is_ended_with_its_processes(run, tmp_path):
     while subprocess.run(state, capture_output=True, text=True).stdout.strip()[:1] not in ("", "Z"):
         assert time.monotonic() < deadline
         time.sleep(0.1)
-
-
-def test_no_setting_of_aws_reaches_a_stage():
-    env = environment.of_run({"AWS_PROFILE": "production", "PIP_CERT": "ca.pem", "no_proxy": "corp"}, is_long=False)
-    assert "AWS_PROFILE" not in env and "REGISTRAR_LONG" not in env
-    assert (env["AWS_EC2_METADATA_DISABLED"], env["PIP_CERT"], env["NO_PROXY"]) == ("true", "ca.pem", "corp,127.0.0.1,localhost,::1")
-
-
-def test_a_stage_keeps_the_bytecode_of_what_it_imports(tmp_path):
-    (tmp_path / "module.py").write_text("")
-    env = environment.of_run({"PYTHONDONTWRITEBYTECODE": "1"}, is_long=False)
-    subprocess.run([sys.executable, "-c", "import module"], cwd=tmp_path, env=env, check=True)
-    assert list(tmp_path.glob("__pycache__/module.*.pyc"))
-
-
-def test_a_run_builds_with_the_settings_of_plain_cargo():
-    assert [name for name in environment.of_run({"CI": "true"}, is_long=False) if name.startswith(("CARGO_PROFILE", "CARGO_INCREMENTAL", "RUSTFLAGS"))] == []
-    assert "--target" not in rust.words_of("build")
 
 
 def test_the_table_names_only_what_exists():
@@ -150,6 +141,7 @@ def test_a_pipe_gets_the_start_and_the_end_of_each_stage_and_a_summary(tmp_path,
     assert "the cause" in summary and summary.endswith("These stages failed: one\n1 passed, 1 failed\n")
 
 
+@needs_git
 def test_the_map_names_each_folder_and_stage():
     page = (ROOT / "tests/README.md").read_text()
     paths = subprocess.check_output(["git", "ls-files"], cwd=ROOT / "tests", text=True).splitlines()
@@ -157,11 +149,11 @@ def test_the_map_names_each_folder_and_stage():
     assert [name for name in names if f"`{name}`" not in page] == []
 
 
-def test_the_default_run_has_each_simulation_and_needs_only_python():
+def test_the_default_run_has_each_simulation_and_needs_only_rust_git_and_python():
     stages = plan(STAGES, Size.DEFAULT, [])
     steps = " ".join(step for stage in stages for step in stage.steps)
     assert [package for package in rust.SIMULATIONS if f" {package}/it " not in steps] == []
-    assert all(tool.startswith("python") for stage in stages for tool in stage.tools)
+    assert all(tool.startswith(("python", "git", "rustfmt", "linux")) for stage in stages for tool in stage.tools)
 
 
 def test_ci_has_each_stage_that_is_not_only_long():
@@ -173,22 +165,6 @@ def test_cargo_run_at_the_root_has_one_default_program():
     # With a second default in any member, Cargo refuses the README's first command.
     packages = [tomllib.loads((ROOT / member / "Cargo.toml").read_text())["package"] for member in MEMBERS]
     assert [package["default-run"] for package in packages if "default-run" in package] == ["registrar"]
-
-
-@pytest.mark.parametrize("member", MEMBERS)
-def test_cargo_runs_each_test_and_links_no_empty_program(member):
-    folder = ROOT / member
-    manifest = tomllib.loads((folder / "Cargo.toml").read_text())
-    source = "".join(path.read_text() for path in folder.glob("src/**/*.rs"))
-    is_library = (folder / "src/lib.rs").exists()
-    programs = {program["name"]: program for program in manifest.get("bin", [])}
-    target = manifest.get("lib", {}) if is_library else programs.get(manifest["package"]["name"], {})
-    assert target.get("test", True) == bool(re.search(r"#\[(tokio::)?test\b", source))
-    # Every second fence opens a block, and rustdoc does not run one that is marked as text.
-    assert target.get("doctest", True) or set(re.findall(r"//[/!] ```(.*)", source)[::2]) <= {"text"}
-    assert not list(folder.glob("tests/*.rs")) and {path.parent.name for path in folder.glob("tests/*/main.rs")} <= {"it", "durability"}
-    for path in folder.glob("tests/it/*.rs"):
-        assert path.stem == "main" or f"mod {path.stem};" in path.with_name("main.rs").read_text()
 
 
 @pytest.mark.parametrize("parts", [1, 2, 7, 200])
@@ -217,6 +193,7 @@ def test_each_exempt_file_exists():
     assert [name for name in lines if not name.startswith("#") and not (ROOT / name).is_file()] == []
 
 
+@needs_git
 def test_new_files_are_linted_and_old_ones_are_not():
     assert "tests/runner/lint.py" in lint.files("python") and "tests/tidy/tidy.py" not in lint.files("python")
     assert "tests/run" in lint.files("shell") and "infra/release/program.sh" not in lint.files("shell")

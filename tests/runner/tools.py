@@ -1,4 +1,6 @@
 """Installs what a stage needs, unless it is there: `tools.py NAME...`. The exit status is 77 if a tool is missing."""
+from __future__ import annotations
+
 import fcntl
 import hashlib
 import os
@@ -9,7 +11,8 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from places import LOGS, ROOT, TARGET, VENV
+from checkout import has_git
+from places import LOGS, ROOT, TARGET, VENV, interpreters
 from stage import LEFT_OUT
 
 TERRAFORM = ["terraform=1.15.5", "terraform-provider-aws=6.46.0", "terraform-provider-random=3.9.0"]
@@ -54,17 +57,49 @@ def once(folder: Path, version: str, install: Callable[[], None]) -> None:
         stamp.write_text(wanted + "\n")
 
 
-def python(name: str, *options: str) -> None:
+def suitable_python() -> str:
+    """The runner has started this script with a suitable interpreter, if it has found one."""
+    try:
+        return interpreters.find(interpreters.FOR_TESTS)
+    except interpreters.NoPython as error:
+        raise Missing(f"suitable Python. {error}") from error
+
+
+def pip_options(is_macos: bool) -> list[str]:
+    """hkdf is one file of Python, and has no wheel. SAM pins a watchdog that has none for macOS and a recent Python."""
+    from_source = ["--no-binary", "hkdf", *(["--no-binary", "watchdog"] if is_macos else [])]
+    return ["--no-deps", "--require-hashes", "--only-binary", ":all:", *from_source]
+
+
+def python(name: str) -> None:
     """The environment of tests/requirements/NAME.txt. The others are folders of the main one."""
     folder, requirements = VENV if name == "main" else VENV / name, ROOT / f"tests/requirements/{name}.txt"
+    interpreter = suitable_python()
 
     def install() -> None:
-        run(sys.executable, "-m", "venv", folder)
-        pinned = ["--no-deps", "--require-hashes", "--only-binary", ":all:"]
+        run(interpreter, "-m", "venv", folder)
         # Most modules are never imported, so compiling all of them would be wasted.
-        run(folder / "bin/pip", "install", "--quiet", "--no-compile", *pinned, "-r", requirements, *options)
+        options = ["--quiet", "--no-compile", *pip_options(sys.platform == "darwin")]
+        run(folder / "bin/python", "-m", "pip", "install", *options, "-r", requirements)
 
-    once(folder, requirements.read_text(), install)
+    # An environment has the paths of its interpreter and of itself.
+    once(folder, f"{interpreter} {folder} {requirements.read_text()}", install)
+
+
+def git_checkout() -> None:
+    if not has_git():
+        raise Missing("Git checkout. These checks need `git` and a clone, and cannot read an archive.")
+
+
+def linux() -> None:
+    if sys.platform != "linux":
+        raise Missing("Linux, whose programs and /proc this stage needs")
+
+
+def rust_component(command: str, name: str) -> None:
+    """The minimal profile of rustup, which Rust's container images have, lacks these."""
+    if subprocess.run(["cargo", command, "--version"], cwd=ROOT, capture_output=True).returncode != 0:
+        raise Missing(f"{name}. Run: rustup component add {name}")
 
 
 def node(folder: str) -> None:
@@ -173,9 +208,14 @@ def go_confluent() -> None:
     run("go", "-C", "tests/clients/go-confluent", "build", "-mod=readonly", "-buildvcs=false", "-o", TARGET / "clients-go-confluent", ".")
 
 
-TOOLS: dict[str, Callable[[], None]] = {
-    # hkdf is one file of Python, and has no wheel.
-    "python": partial(python, "main", "--no-binary", "hkdf"),
+TOOLS: dict[str, Callable[[], object]] = {
+    "clippy": partial(rust_component, "clippy", "clippy"),
+    "git": partial(require, "git"),
+    "git-checkout": git_checkout,
+    "linux": linux,
+    "rustfmt": partial(rust_component, "fmt", "rustfmt"),
+    "python": partial(python, "main"),
+    "python-interpreter": suitable_python,
     "python-awscli": partial(python, "awscli"),
     "python-checkov": partial(python, "checkov"),
     "python-clickhouse": partial(python, "clickhouse"),

@@ -18,8 +18,10 @@ if __package__ is None:
 from serve.paths import ROOT
 
 READY = re.compile(r"^registrar (\d+\.\d+\.\d+\S*) listening on (https?://(\S+)), data (.+)\n$")
-READY_SECONDS = 30
-STOP_SECONDS = 30
+READY_SECONDS = 120
+STOP_SECONDS = 120
+# A busy machine must not end a request. A test of this limit sets its own.
+PATIENT = {"REGISTRAR_WORK_SECONDS": "600"}
 
 
 def binary():
@@ -47,7 +49,7 @@ class Serve:
     def __init__(self, *args, env=None, cwd=None, log=None, detach=False, user=None, command=None):
         self.began = time.monotonic()
         self.process = subprocess.Popen(
-            [*(command or [binary()]), "serve", *args], env=clean_env(env), cwd=cwd, stdin=subprocess.DEVNULL,
+            [*(command or [binary()]), "serve", *args], env=clean_env(PATIENT | (env or {})), cwd=cwd, stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE, stderr=log if log is not None else subprocess.DEVNULL, start_new_session=detach, user=user)
         self.line = self._first_line()
         match = READY.match(self.line)

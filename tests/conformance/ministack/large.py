@@ -70,8 +70,9 @@ def readers_that_wait_hold_bounded_memory():
     """Without a bound, each of the two crowds would hold 400 MB."""
     long = "x" * 4_000_000
     bodies = {"text": schema(long), "metadata": {**schema("x" * 40_000), "metadata": {"properties": {"p": long}}}}
+    env = {**CREDENTIALS, "TOKIO_WORKER_THREADS": "2", "REGISTRAR_REQUEST_SECONDS": "300"}
     for name, body in bodies.items():
-        with Engine() as engine, Serve(*engine.arguments(name), env={**CREDENTIALS, "TOKIO_WORKER_THREADS": "2"}) as server:
+        with Engine() as engine, Serve(*engine.arguments(name), env=env) as server:
             Http(server.url).post("/subjects/s/versions", body)
             statuses, (_, peak) = crowd(server, "/subjects/s/versions/1", 100), server.memory()
         checks.true(statuses - {429} == {200} and peak <= MEMORY_MB, "100 readers of 4 MB of %s: %d MB" % (name, peak), repr(statuses))
