@@ -1,8 +1,10 @@
-# The test command on each pull request, and its long form once a week: docs/internals/testing.md.
+# The test command on each pull request and on main, and its long form and the advisories once a week: docs/internals/testing.md.
 name: test
 
 on:
   pull_request:
+  push:
+    branches: [main]
   schedule:
     - cron: "17 3 * * 1"
   workflow_dispatch:
@@ -14,7 +16,7 @@ permissions:
 
 concurrency:
   group: test-${{ github.event_name }}-${{ github.ref }}
-  cancel-in-progress: true
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 env:
   RUSTUP_TOOLCHAIN: 1.95.0
@@ -28,13 +30,16 @@ jobs:
         # `cargo install --git` cannot fetch from a shallow clone.
         with: { persist-credentials: false, fetch-depth: 0 }
       - uses: actions/setup-python@v6
-        with: { python-version: "3.11" }
+        with: { python-version: "3.11", cache: pip, cache-dependency-path: tests/requirements/*.txt }
       - uses: actions/setup-node@v6
         with: { node-version: "20", package-manager-cache: false }
       - uses: actions/setup-go@v6
-        with: { go-version: "1.26", cache: false }
+        with: { go-version: "1.26", cache-dependency-path: tests/clients/*/go.sum }
       - uses: mamba-org/setup-micromamba@v3
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
+      # Only main writes the cache, which pull requests read.
+      - uses: Swatinem/rust-cache@v2
+        with: { save-if: "${{ github.ref == 'refs/heads/main' }}" }
       - name: The fonts of the web UI, and user namespaces for the stages disk and image
         run: |
           sudo apt-get -qq update
@@ -44,3 +49,36 @@ jobs:
       - if: failure()
         uses: actions/upload-artifact@v6
         with: { name: test-logs, path: target/test-logs }
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      # The job above has the oldest Python that the tests support, and this one the newest.
+      - uses: actions/setup-python@v6
+        with: { python-version: "3.14", cache: pip, cache-dependency-path: tests/requirements/*.txt }
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component rustfmt
+      - uses: Swatinem/rust-cache@v2
+        with: { save-if: "${{ github.ref == 'refs/heads/main' }}" }
+      - run: tests/run python
+      # With CI=true, the stages that need Linux would fail instead of being left out.
+      - run: CI=false tests/run
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with: { name: test-logs-macos, path: target/test-logs }
+
+  # A new advisory says nothing about a pull request, so it fails none.
+  advisories:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with: { persist-credentials: false }
+      - uses: actions/setup-python@v6
+        with: { python-version: "3.11", cache: pip, cache-dependency-path: tests/requirements/*.txt }
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: tests/run python
+      - run: tests/.venv/bin/cargo-deny --locked check advisories
