@@ -71,7 +71,7 @@ def test_a_command_outlasts_a_rotation_and_ends_without_one(registrar, table, fi
 
     table.on_refusal = lambda: file.rotate("noon")
     done = registrar("keys", "create", "--principal", "admin", *table.flags, env=file.env)
-    assert done.returncode == 0 and table.tokens[-1] == "noon", done
+    assert done.returncode == 0 and table.tokens[-1] == "noon" and "aws_config" not in done.stderr, done
 
 
 def test_a_missing_file_does_not_change_the_identity(serve, stub, table, file, tmp_path):
@@ -100,6 +100,7 @@ def test_the_last_credentials_are_used_while_their_source_is_down(serve, stub, t
     until(lambda: status(registry) == 503)
     source.answer = lambda _: role("next", 3600)
     until(lambda: status(registry) == 200)
+    assert "aws_smithy" not in (tmp_path / "log").read_text()
 
 
 def test_credentials_that_are_always_refused_do_not_flood_their_source(serve, stub, table):

@@ -83,6 +83,13 @@ def test_the_error_names_both_routes(network, registrar, closed, setting, cause)
     done = registrar("table", "create", *network.flags(closed), env=env)
     error = done.stderr.splitlines()[-1]
     assert done.returncode != 0 and "directly: " in error and cause in error and "wrong" not in error and "{" not in error, done
+    assert len(network.proxy.seen) <= 1
+
+
+def test_a_wrong_password_is_named_at_once_and_at_the_end(network, registrar, silent):
+    done = registrar("keys", "list", *network.flags(silent), env=network.env | {"HTTPS_PROXY": f"http://ann:wrong@{network.proxy.address}"})
+    warning, error = done.stderr.splitlines()
+    assert all(silent in line and "returned 407" in line for line in (warning, error)) and len(network.proxy.seen) == 1, done
 
 
 def test_the_certificate_is_checked_behind_the_proxy(network, registrar, closed):

@@ -9,7 +9,8 @@ use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
 use aws_smithy_runtime_api::client::result::ConnectorError;
 use registrar_net::aws::SdkConnector;
 use registrar_net::{ClientOptions, HttpsClient, Proxies, certificate_error, is_connect_error, with_causes};
-use std::sync::{Arc, OnceLock};
+use std::error::Error;
+use std::sync::{Arc, Once, OnceLock};
 
 #[derive(Debug)]
 enum Route {
@@ -23,6 +24,9 @@ pub(crate) struct ProxyFallback {
     proxies: Proxies,
     proxied: SdkConnector,
     route: OnceLock<Route>,
+    /// Why the proxy cannot be used. It is not asked again, since a wrong password that is repeated may lock the account.
+    refusal: OnceLock<String>,
+    first_failure: Once,
 }
 
 #[derive(Clone, Debug)]
@@ -36,7 +40,13 @@ impl ProxyFallback {
     pub(crate) fn new(options: ClientOptions) -> Arc<Self> {
         let proxies = options.proxies.only_for_https();
         let proxied = SdkConnector(HttpsClient::new(ClientOptions { proxies: proxies.clone(), ..options }));
-        Arc::new(Self { proxies, proxied, route: OnceLock::new() })
+        Arc::new(Self {
+            proxies,
+            proxied,
+            route: OnceLock::new(),
+            refusal: OnceLock::new(),
+            first_failure: Once::new(),
+        })
     }
 
     /// Returns a connector without open connections, whose first choice is `direct`.
@@ -49,16 +59,40 @@ impl ProxyFallback {
         let Some(proxy) = request.uri().parse().ok().and_then(|url| self.proxies.name_for(&url)) else {
             return Err(direct);
         };
-        let response = match self.proxied.call(request).await {
+        let url = request.uri().to_owned();
+        let response = match self.send_through_proxy(request).await {
             Ok(response) => response,
-            Err(proxied) => return Err(both_failed(direct, proxied)),
+            Err(proxied) => return Err(self.both_failed(&url, direct, proxied)),
         };
 
         if self.route.set(Route::Proxy).is_ok() {
-            let cause = with_causes(&direct);
+            let cause = cause_of(&direct);
             tracing::warn!(cause, "the table cannot be reached directly, so this process uses {proxy}");
         }
         Ok(response)
+    }
+
+    async fn send_through_proxy(&self, request: HttpRequest) -> Result<HttpResponse, ConnectorError> {
+        if let Some(refusal) = self.refusal.get() {
+            return Err(ConnectorError::user(refusal.clone().into()));
+        }
+        self.proxied.call(request).await.inspect_err(|error| {
+            if error.is_user() {
+                self.refusal.get_or_init(|| cause_of(error));
+            }
+        })
+    }
+
+    /// A certificate that is not accepted keeps its type, since no further attempt can help. Otherwise the call is repeated,
+    /// because the direct route may come up, and the user hears of the cause at once.
+    fn both_failed(&self, url: &str, direct: ConnectorError, proxied: ConnectorError) -> ConnectorError {
+        let text = format!("no connection to {url}; directly: {}; {}", cause_of(&direct), cause_of(&proxied));
+        if let Some(refused) = [proxied, direct].into_iter().find(|error| certificate_error(error).is_some()) {
+            return refused;
+        }
+
+        self.first_failure.call_once(|| tracing::warn!("waiting for the table: {text}"));
+        ConnectorError::io(text.into())
     }
 }
 
@@ -87,9 +121,7 @@ impl HttpConnector for DirectOrProxy {
     }
 }
 
-/// A certificate that is not accepted keeps its type, since no further attempt can help.
-fn both_failed(direct: ConnectorError, proxied: ConnectorError) -> ConnectorError {
-    let text = format!("directly: {}; {}", with_causes(&direct), with_causes(&proxied));
-    let refused = [proxied, direct].into_iter().find(|error| certificate_error(error).is_some());
-    refused.unwrap_or_else(|| ConnectorError::io(text.into()))
+/// The error's own text is only its kind, such as "io error".
+fn cause_of(error: &ConnectorError) -> String {
+    with_causes(error.source().unwrap_or(error))
 }

@@ -25,8 +25,8 @@ pub(crate) const SOURCE_TIMEOUT: Duration = Duration::from_mins(1);
 /// A source that keeps failing, such as an ended SSO session, is asked ever less often.
 const FAILURES_PER_SECOND_OF_PAUSE: u64 = 16;
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
-const OTHER_SOURCE: &str = "the credentials file or process gives no credentials without an expiry any more; \
-                            to use another source, restart the process";
+const OTHER_SOURCE: &str = "the credentials file is missing or empty, or the profile now names a role; \
+                            restore the file, or restart the process to use the role";
 
 /// Clones share the credentials. The task ends when the last is dropped.
 #[derive(Clone, Debug)]

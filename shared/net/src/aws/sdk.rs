@@ -47,7 +47,8 @@ fn connector_error(NoResponse { cause, reason, .. }: NoResponse) -> ConnectorErr
     match cause {
         Cause::NotSent | Cause::Lost => ConnectorError::io(reason.into()),
         Cause::Certificate(why) => ConnectorError::other(Box::new(BadCertificate { reason, why: why.into() }), None),
-        _ => ConnectorError::other(reason.into(), None),
+        Cause::ProxySetting => ConnectorError::user(reason.into()),
+        Cause::TooLong(_) => ConnectorError::other(reason.into(), None),
     }
 }
 

@@ -20,7 +20,12 @@ pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, S
 /// Starts the log. It goes to stderr, because stdout has the ready line.
 pub fn start_log(values: &Values) {
     let lines = tracing_subscriber::fmt::layer().with_writer(|| stderr::PrintableStderr);
-    let levels = values.get(&declared::RUST_LOG);
+    let mut levels = values.get(&declared::RUST_LOG);
+    // The SDK describes the profile at each renewal of the credentials, and complains that it cannot close our client's connections.
+    if levels == declared::RUST_LOG.kind.default {
+        levels.push_str(",aws_config=warn,aws_smithy_runtime::client::http::connection_poisoning=off");
+    }
+
     if values.get(&declared::REGISTRAR_LOG_FORMAT) == "json" {
         registrar_http::start_log(lines.json().with_span_list(false), Some(&levels));
     } else {

@@ -188,10 +188,9 @@ impl Store {
             let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);
             let attempt = pin!(call(state));
             let (outcome, left) = match &self.shared.outage_watch {
-                None => budget
-                    .cut_off(NO_RESPONSE, attempt)
-                    .await
-                    .map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?,
+                None => {
+                    budget.cut_off(cause, attempt).await.map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?
+                }
                 Some(watch) => {
                     let mut watched =
                         Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost.counted(), attempt));
