@@ -92,13 +92,19 @@ def expected(step):
     return "…listening…" if step[1].endswith(" &") else "…"
 
 
-def check(page, update, before=()):
-    """Returns the number of commands, and of those with another output. The commands `before` run first, and are not compared."""
+def steps_of(page):
     text = page.read_text()
     shown = [step for block in BLOCK.finditer(text) for step in STEP.finditer(text, *block.span(1))]
     hidden = list(HIDDEN.finditer(text))
     assert len(hidden) == text.count("<!-- test"), "%s: a hidden command must have a line of its own" % page
-    steps = sorted(shown + hidden, key=re.Match.start)
+    return sorted(shown + hidden, key=re.Match.start)
+
+
+def check(page, update, before=()):
+    """Returns the number of commands, and of those with another output. The commands `before` run first, and are not compared.
+    The page does not start a server that they have started."""
+    text = page.read_text()
+    steps = [step for step in steps_of(page) if not (command_of(step).endswith(" &") and command_of(step) in before)]
     outputs = play([*before, *map(command_of, steps)], Path(__file__).parent / "files" / page.stem)[len(before):]
     wrong = [(step, real) for step, real in zip(steps, outputs) if not fits(expected(step), real)]
     for step, real in wrong:
