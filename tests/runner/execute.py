@@ -6,15 +6,19 @@ import enum
 import os
 import signal
 import subprocess
+import sys
 import threading
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TextIO
+from typing import Any, TextIO
 
 from places import ROOT, SHARED
 from stage import LEFT_OUT, Stage
+
+# A session is only the second choice, because Linux may share the processors between sessions regardless of `nice`.
+OWN_GROUP: dict[str, Any] = {"process_group": 0} if sys.version_info >= (3, 11) else {"start_new_session": True}
 
 
 class Verdict(enum.Enum):
@@ -93,7 +97,7 @@ class Executor:
         with self.lock:
             if self.is_stopped:
                 return 1
-            process = subprocess.Popen(words, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+            process = subprocess.Popen(words, cwd=ROOT, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log, **OWN_GROUP)
             self.running.add(process.pid)
         # On SIGABRT Python prints its stack, which names the test that hangs.
         watch = threading.Timer((deadline or 0) - time.monotonic(), end, (process.pid, signal.SIGABRT))
