@@ -69,6 +69,13 @@ def start():
 
 
 @pytest.fixture
+def no_inherited_proxy(monkeypatch):
+    """The runner exempts loopback from proxies, which a test of proxies must undo."""
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        monkeypatch.delenv(name)
+
+
+@pytest.fixture
 def closed():
     """An address that refuses connections."""
     with socket.socket() as own:

@@ -13,6 +13,7 @@ from conformance.ministack.certificates import certificate
 from loopback_proxy import Proxy
 from serve.stub import Response
 
+pytestmark = pytest.mark.usefixtures("no_inherited_proxy")
 LOGIN, ESCAPED_LOGIN = "ann:se/cr@et", "ann:se%2Fcr%40et"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 STS_ANSWER = """<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>ASSUMED</AccessKeyId>

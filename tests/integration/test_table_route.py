@@ -11,6 +11,7 @@ from serve.stub import Response, forward
 from tables import Tables
 from test_proxies import ESCAPED_LOGIN, LOGIN, STS_ANSWER
 
+pytestmark = pytest.mark.usefixtures("no_inherited_proxy")
 NOTICE = "the table cannot be reached directly, so this process uses the proxy"
 
 
