@@ -67,18 +67,25 @@ def test_the_functions_and_a_server_reach_a_healthy_table(serve, dynamodb, tmp_p
 
 
 def test_one_silent_call_is_repeated_and_costs_no_other_connection(serve, stub, dynamodb):
-    threads, has_ended = [], threading.Event()
+    threads, responses, has_ended = [], {}, threading.Event()
 
     def respond(request):
         # Each connection has a thread of its own.
         threads.append(threading.current_thread())
         if b"silent" in request.body and next(silent_calls) == 0:
             has_ended.wait(60)
-        return replace(forward(dynamodb, request), headers={})
+        # On a busy machine the emulator can stall, and a table that is silent as a whole rightly loses its connections.
+        if request.body not in responses:
+            responses[request.body] = replace(forward(dynamodb, request), headers={})
+        return responses[request.body]
 
+    name = Tables(dynamodb).new()
+    serve(*Tables(dynamodb).flags(name)).stop()
     silent_calls, table = itertools.count(), stub(respond)
     table.RequestHandlerClass = type("KeepAlive", (table.RequestHandlerClass,), {"protocol_version": "HTTP/1.1"})
-    registry = Registry(serve("--table", Tables(dynamodb).new(), "--endpoint", table.url).url)
+    registry = Registry(serve("--table", name, "--endpoint", table.url).url)
+    registry.get("/subjects")
+    threads.clear()
     with ThreadPoolExecutor() as pool:
         silent = pool.submit(registry.ask, "GET", "/subjects/silent/versions")
         while not silent.done():
