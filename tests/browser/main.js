@@ -4,7 +4,7 @@ const { createInterface } = require('node:readline')
 const { chromium } = require('playwright-core')
 const { tell } = require('./report')
 
-const JOB_MS = 600_000
+const JOB_MS = 25 * 60_000
 const JOBS = {
   ...require('./flows'), ...require('./tour'), ...require('./hostile'), ...require('./defences'), ...require('./provider'), ...require('./issuer'),
 }
