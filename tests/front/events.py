@@ -1,4 +1,4 @@
-"""The event that each front makes of a request (docs/internals/spec/lambda-events.md), and the headers that it takes from an answer.
+"""The event that each front makes of a request (tests/spec/lambda-events.md), and the headers that it takes from an answer.
 
 The events of a log subscription and of a schedule are here, too.
 """

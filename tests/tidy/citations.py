@@ -1,4 +1,4 @@
-"""Citations of the specification: each leads to a section of a file in docs/internals/spec.
+"""Citations of the specification: each leads to a section of a file in tests/spec.
 
 A citation is a file's name with what follows it: `rest-api.md §6.1 C4c`, `rest-api.md appendix A`, `rest-api.md §5 "42201 texts"`,
 `avro-canonical.md, stored`. A `§` without a name belongs to the file that was cited last above it, and to rest-api.md where
@@ -7,7 +7,7 @@ page of docs.
 """
 import re
 
-FOLDER = "docs/internals/spec"
+FOLDER = "tests/spec"
 DEFAULT = "rest-api.md"
 SUFFIXES = (".rs", ".py", ".tsv", ".toml", ".yaml", ".md")
 
@@ -17,14 +17,14 @@ STEP = r"(?: (?P<step>[A-Z]\d*[a-z]?)\b| step (?P<plain>\d+))?"
 QUOTE = r"(?:,? \"(?P<quote>[^\"]+)\")?"
 WORDS = r"(?:, (?P<words>[A-Za-z][^);:.\"§]*))?"
 CITATION = re.compile(
-    r"(?<![\w/.-])(?<!\]\()(?:docs/internals/spec/)?" + NAME + r"(?:(?: (?P<first>(?=§|appendix ))|" + WORDS + r"))"
+    r"(?<![\w/.-])(?<!\]\()(?:tests/spec/)?" + NAME + r"(?:(?: (?P<first>(?=§|appendix ))|" + WORDS + r"))"
     r"|(?<!RFC \d{4} )" + NUMBER + STEP + QUOTE + r"(?:, (?P<part>(?:old|new) model))?"
     r"|appendix (?P<letter>[A-Z])\b" + QUOTE.replace("quote", "in_appendix"),
     re.S)
 
 
 class Specification:
-    """The files of docs/internals/spec, with their sections."""
+    """The files of tests/spec, with their sections."""
 
     def __init__(self, root):
         self.texts = {path.name: path.read_text(encoding="utf-8") for path in sorted((root / FOLDER).iterdir())}
@@ -148,6 +148,6 @@ def check(root, files, text_of):
             text = text_of(name)
             count += sum(1 for _ in CITATION.finditer(text))
             problems += check_text(specification, name, text)
-    print("docs/internals/spec: %d citations" % count)
+    print("tests/spec: %d citations" % count)
     return problems
 

@@ -1,9 +1,9 @@
-"""Compares docs/internals/spec and tests/vectors with the folder of shared test data.
+"""Compares tests/spec and tests/vectors with the folder of shared test data.
 
     python3 tests/tidy/shared_data.py            prints what differs
     python3 tests/tidy/shared_data.py --write    writes tests/vectors anew
 
-Both are the project's own text, and docs/internals/spec is the source of the behaviour, so a difference is printed and fails nothing. Of
+Both are the project's own text, and tests/spec is the source of the behaviour, so a difference is printed and fails nothing. Of
 the vectors only the rows with inputs of our own are copied: their `source` begins with `hand` or `reference-run`.
 """
 import json
@@ -13,10 +13,10 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.paths import ROOT, SHARED
 
-SPECIFICATION = ROOT / "docs" / "internals" / "spec"
+SPECIFICATION = ROOT / "tests" / "spec"
 VECTORS = ROOT / "tests" / "vectors"
 OWN_SOURCES = ("hand", "reference-run")
-# Files of ../shared/spec that say nothing about behaviour, and files of docs/internals/spec that keep the behaviour from them.
+# Files of ../shared/spec that say nothing about behaviour, and files of tests/spec that keep the behaviour from them.
 NOT_BEHAVIOUR = {"platform.md": "lambda-events.md", "jsonschema-crate.md": "json-validity.md"}
 ONLY_HERE = {"README.md"} | set(NOT_BEHAVIOUR.values())
 
@@ -45,10 +45,10 @@ def compare(what, ours, theirs):
 
 def check():
     if not SHARED.is_dir():
-        print("docs/internals/spec, tests/vectors: not compared, there is no ../shared")
+        print("tests/spec, tests/vectors: not compared, there is no ../shared")
         return
     specification = {name: text for name, text in texts(SPECIFICATION).items() if name not in ONLY_HERE}
-    compare("docs/internals/spec", specification, {name: text for name, text in texts(SHARED / "spec").items() if name not in NOT_BEHAVIOUR})
+    compare("tests/spec", specification, {name: text for name, text in texts(SHARED / "spec").items() if name not in NOT_BEHAVIOUR})
     compare("tests/vectors", texts(VECTORS), {name: own_rows(text) for name, text in texts(SHARED / "vectors").items()})
 
 

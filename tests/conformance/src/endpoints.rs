@@ -1,7 +1,7 @@
 //! The list of all calls (`endpoints.tsv`), each with the cases that show it.
 //!
 //! The columns: method, path, query parameters, status, ids of cases. The first three are those of
-//! `docs/internals/spec/endpoints.tsv`. The status is `yes`, or that of the refusal if the call is not supported.
+//! `tests/spec/endpoints.tsv`. The status is `yes`, or that of the refusal if the call is not supported.
 //! In a call of the specification, parameters of our own come last, each with a `+`.
 
 use crate::Result;

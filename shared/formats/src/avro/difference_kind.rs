@@ -6,7 +6,7 @@
 //! 1. Add a variant, and an arm in [`AvroDifferenceKind::description`].
 //! 2. Report the difference where it is found, in `compat.rs`.
 //! 3. Add a row to `tests/data/avro_compat.tsv` and one to `avro_messages.tsv`.
-//! 4. Describe it in `docs/internals/spec/avro-canonical.md`, Avro compatibility.
+//! 4. Describe it in `tests/spec/avro-canonical.md`, Avro compatibility.
 //! 5. `cargo test -p registrar-formats avro::` compares with the reference, too. If Confluent lacks the kind, name the rows
 //!    that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
 

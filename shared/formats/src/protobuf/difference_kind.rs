@@ -9,7 +9,7 @@
 //!    files take the old schema before the new one.
 //! 3. Add a row to `tests/data/protobuf_compat.tsv`, and for an incompatible kind one to `protobuf_messages.tsv`. In both tables
 //!    the new schema (`reader`) comes before the old one (`writer`).
-//! 4. Add a row to `docs/internals/spec/protobuf-diff-rules.md`.
+//! 4. Add a row to `tests/spec/protobuf-diff-rules.md`.
 //! 5. `cargo test -p registrar-formats protobuf::` compares with the reference, too. If Confluent lacks the kind, name the
 //!    rows that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
 

@@ -8,7 +8,7 @@
 //! 3. If the registry needs the value, add a field to the options in `shared/registry/src/request.rs`, and use it in the
 //!    operation. An operation without options, such as `Registry::subjects`, takes another argument instead. Lists are filtered in
 //!    `shared/registry/src/reading/`.
-//! 4. Describe it in `docs/internals/spec/rest-api.md`, and name it in the row of the call in `docs/internals/spec/endpoints.tsv` and in
+//! 4. Describe it in `tests/spec/rest-api.md`, and name it in the row of the call in `tests/spec/endpoints.tsv` and in
 //!    `tests/conformance/endpoints.tsv`. A list has `[]` after its name.
 //! 5. Add a case to `tests/conformance/cases/` that sends it.
 //! 6. `REGISTRAR_WRITE_DOCS=1 cargo test -p registrar-http openapi` writes `docs/reference/openapi.json`.

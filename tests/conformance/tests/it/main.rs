@@ -13,7 +13,7 @@ fn each_route_and_parameter_has_a_case() -> ExitCode {
 
 fn run() -> Result<()> {
     let suite = Suite::load(None)?;
-    let list = read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/internals/spec/endpoints.tsv"))?;
+    let list = read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../spec/endpoints.tsv"))?;
     let endpoints = ours()?;
     let (table, problems) =
         report(&endpoints, &list, &registrar_http::document(serde_json::Map::new())?, suite.cases());

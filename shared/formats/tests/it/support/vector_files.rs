@@ -31,7 +31,7 @@ pub(crate) fn vectors(file: &str) -> Vec<Value> {
 /// A file of the specification.
 #[allow(dead_code, reason = "only JSON Schema has such a file")]
 pub(crate) fn specification(file: &str) -> Value {
-    serde_json::from_str(&text_of(&root().join("docs/internals/spec").join(file))).unwrap()
+    serde_json::from_str(&text_of(&root().join("tests/spec").join(file))).unwrap()
 }
 
 fn text_of(path: &Path) -> String {
