@@ -50,7 +50,7 @@ def test_the_error_has_the_cure(tmp_path, find, minor, has_venv, cure):
 
 def test_the_docs_name_the_versions():
     for page, versions in [("CONTRIBUTING.md", interpreters.FOR_TESTS), ("docs/internals/testing.md", interpreters.FOR_TESTS),
-                           ("docs/reference/aws-local.md", interpreters.FOR_EMULATOR)]:
+                           ("docs/operate/aws-local.md", interpreters.FOR_EMULATOR)]:
         assert f"3.{versions[0]} to 3.{versions[-1]}" in (ROOT / page).read_text(), page
 
 
