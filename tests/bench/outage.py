@@ -1,4 +1,4 @@
-"""Measures `registrar serve --table` under load during an outage of its table: `docs/operate/outages.md`.
+"""Measures `registrar serve --table` under load during an outage of its table: `docs/operate/run-books.md#outages`.
 
 Nine of ten requests ask for a schema that the server has sent before, and the tenth for one that it has not.
 """

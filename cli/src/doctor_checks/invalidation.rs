@@ -11,7 +11,7 @@ use registrar_client::{Call, calls};
 use serde::de::IgnoredAny;
 use std::time::Duration;
 
-/// A process caches a response only 2 seconds after it has first seen the subject's epoch (`docs/internals/response-cache.md`).
+/// A process caches a response only 2 seconds after it has first seen the subject's epoch (`docs/internals/storage.md#the-response-cache`).
 const UNTIL_CACHED: Duration = Duration::from_millis(2_200);
 /// Several instances may take turns.
 const READS: usize = 3;

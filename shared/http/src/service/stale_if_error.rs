@@ -1,4 +1,4 @@
-//! When a cached response may be sent without a confirmation, because the table is down (`docs/operate/outages.md`).
+//! When a cached response may be sent without a confirmation, because the table is down (`docs/operate/run-books.md#outages`).
 
 use super::RoutedRequest;
 use registrar_store::ReadSet;

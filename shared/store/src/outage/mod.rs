@@ -1,4 +1,4 @@
-//! Keeps a process useful while its table is down or slow (`docs/internals/table-calls.md`).
+//! Keeps a process useful while its table is down or slow (`docs/internals/storage.md#calls-of-the-table`).
 //!
 //! A circuit breaker makes calls fail fast, and `http` then sends cached responses (stale-if-error) unless they were invalidated.
 //!

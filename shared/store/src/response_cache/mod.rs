@@ -1,4 +1,4 @@
-//! What lets a process cache responses, and prove them with one small read (`docs/internals/response-cache.md`).
+//! What lets a process cache responses, and prove them with one small read (`docs/internals/storage.md#the-response-cache`).
 //!
 //! Writers raise the `epochs`. A process notes what it has seen of them in its `observed_epochs`. The `trace` of a request turns its reads
 //! into the `dependencies` of its response, which a `shared_read` confirms for later requests.

@@ -1,4 +1,4 @@
-//! A table that fails, hangs or throttles, in simulated time (`docs/operate/outages.md`).
+//! A table that fails, hangs or throttles, in simulated time (`docs/operate/run-books.md#outages`).
 
 #![cfg(test)]
 

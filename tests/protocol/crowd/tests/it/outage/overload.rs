@@ -1,4 +1,4 @@
-//! Overload slows a server down, and does nothing else (`docs/internals/table-calls.md`).
+//! Overload slows a server down, and does nothing else (`docs/internals/storage.md#calls-of-the-table`).
 
 use super::*;
 use futures_util::FutureExt;
