@@ -1,4 +1,4 @@
-"""The commands of README.md by the real cargo-lambda, and what a function says that lacks something."""
+"""The commands of docs/operate/aws-variants.md by the real cargo-lambda, and what a function says that lacks something."""
 import json
 import re
 import shutil
@@ -28,7 +28,8 @@ def url_of(cloud, function):
 
 
 def test_four_commands_lead_to_a_url_that_needs_a_key(cloud, built):
-    commands = re.search(r"^cd functions/write && cargo lambda build .*?\n(.*?)^```", (ROOT / "README.md").read_text(), re.S | re.M)[1]
+    page = (ROOT / "docs/operate/aws-variants.md").read_text()
+    commands = re.search(r"^cd functions/write && cargo lambda build .*?\n(.*?)^```", page, re.S | re.M)[1]
     *commands, doctor = commands.splitlines()
     assert len(commands) == 4
     key = cloud.run("bash", "-ec", "\n".join([*commands, "printenv REGISTRAR_API_KEY"]), env=built, cwd=FOLDER).split()[-1]
