@@ -1,8 +1,7 @@
 //! From an event to the request the client sent, its path and query still encoded.
 //!
-//! `lambda_http` has such a step, from its `LambdaRequest` to its `Request`, and it is not used: it puts the stage in
-//! front of the path, resolves `..` in it, decodes and encodes the query again, and panics on a query or a body that it
-//! does not expect (lambda-events.md §3).
+//! The conversion of `lambda_http` is not used, because it drops parts of an event that our checks need, and panics on
+//! input that it does not expect (`docs/internals/architecture.md#lambda_http-and-aws-config`).
 
 use crate::EventConfig;
 use crate::event::{Error, Event, EventSource, Query};

@@ -48,9 +48,9 @@ impl std::error::Error for InitError {}
 /// Runs a function until Lambda ends it.
 ///
 /// `docs/reference/settings.md` lists its settings.
-/// Credentials are read from the environment only: they do not change while an instance lives, and other
-/// sources would cost start-up time. `AWS_CA_BUNDLE` holds for every service of AWS. `docs/operate/aws-access.md` has the settings of
-/// the fronts.
+/// Credentials are read from the environment only: they do not change while an instance lives, and `aws-config`
+/// would add its client for STS to every function. `AWS_CA_BUNDLE` holds for every service of AWS.
+/// `docs/operate/aws-access.md` has the settings of the fronts.
 pub fn run(access: RouteSet, codecs: CodecOptions) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
     Box::pin(async move { run_with(access, codecs, None).await })
 }
