@@ -135,10 +135,8 @@ impl<'a> AnnotatedType<'a> {
             "ZonedTime" | "IsoTime" => Meaning::Text("an ISO time"),
             "IsoDate" => Meaning::Text("an ISO date"),
             "Interval" => Meaning::Text("an ISO duration"),
-            "Uuid" => Meaning::Text("a UUID"),
-            "Json" => Meaning::Text("JSON"),
-            "Xml" => Meaning::Text("XML"),
-            "Enum" | "EnumSet" => return None,
+            // Connect hands these on as the strings that they are.
+            "Enum" | "EnumSet" | "Json" | "Uuid" | "Xml" => return None,
             _ => Meaning::Custom(name),
         })
     }

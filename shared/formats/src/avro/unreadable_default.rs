@@ -6,7 +6,7 @@ use super::model::{Graph, NodeId, SchemaKind};
 use super::outline::prop;
 use super::primitive::Primitive;
 use crate::cause::brief;
-use crate::json_text::{JsonKind, Value};
+use crate::json_text::{JsonKind, KeyOrder, Value};
 use crate::{Budget, Exceeded};
 
 const FAILS: &str = "so Java fails on every record without the field";
@@ -33,8 +33,11 @@ pub(super) fn find_fault(
             SchemaKind::Map(entry) => waiting.extend(value.members().map(|(_, part)| (*entry, part))),
             SchemaKind::Record(record) => waiting.extend(members(record, value).into_iter().flatten()),
             SchemaKind::Union(branches) => {
-                let first = branches.iter().find(|&&branch| has_json_type(graph.kind(branch), value));
-                waiting.extend(first.map(|&branch| (branch, value)));
+                match branches.iter().position(|&branch| has_json_type(graph.kind(branch), value)) {
+                    Some(0) => waiting.push((branches[0], value)),
+                    Some(later) => return Ok(Some(describe_later_branch(graph, branches[later], value))),
+                    None => {}
+                }
             }
             _ => {
                 if let Some(text) = value.as_str()
@@ -46,6 +49,15 @@ pub(super) fn find_fault(
         }
     }
     Ok(None)
+}
+
+/// Before Avro 1.12, a default had to be a value of the first branch.
+fn describe_later_branch(graph: &Graph, branch: NodeId, value: Value<'_>) -> String {
+    let name = graph.named(branch).map_or(graph.kind(branch).type_name(), |named| named.name.full());
+    format!(
+        "{} is no value of the union's first branch, so Java before Avro 1.12 fails on every record without the field; put \"{name}\" first",
+        brief(&value.to_text(KeyOrder::Kept))
+    )
 }
 
 fn has_json_type(kind: &SchemaKind, value: Value<'_>) -> bool {

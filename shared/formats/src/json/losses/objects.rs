@@ -94,8 +94,8 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(witness))
     }
 
-    /// The policy LENIENT assumes that producers write only the properties that their schema declares. In a tagged
-    /// union, only the branch of the record counts, and in another union any branch does.
+    /// The policy LENIENT assumes that producers write only the properties that their schema declares. In a union,
+    /// only the branch of the record counts.
     fn is_declared_by_writer(&mut self, branch: &Branch<'a>, name: &'a str) -> Result<bool, Exceeded> {
         let formulas = self.formulas;
         let mut waiting: Vec<_> =

@@ -98,6 +98,16 @@ impl<'s, 'a> Solver<'s, 'a> {
             return Ok(vec![unmet]);
         }
 
+        // Once the search has chosen the record's branch, no tag is needed to tell it.
+        if matches!(term.keyword.name, "anyOf" | "oneOf") {
+            let is_chosen = |operand: &TermId| branch.literals.contains(&Literal::holding(*operand));
+            self.budget.spend(term.operands.len() / MIN_WIDE_BRANCHES)?;
+            let chosen: Vec<_> = term.operands.iter().copied().filter(is_chosen).collect();
+            if !chosen.is_empty() {
+                return Ok(chosen);
+            }
+        }
+
         let index = self.union_index(union)?;
         Ok(index.operands_for(&self.demands_of(branch)?).unwrap_or_else(|| term.operands.clone()))
     }
