@@ -88,6 +88,13 @@ pub struct Links {
     pub needed: Vec<String>,
 }
 
+impl Outline {
+    /// Returns the full name of a Protobuf type of this file.
+    pub(crate) fn in_package(&self, name: &str) -> String {
+        self.namespace.as_ref().map_or_else(|| name.to_owned(), |package| format!("{package}.{name}"))
+    }
+}
+
 impl TypeOutline {
     pub(crate) fn new(head: Declaration, fields: Vec<Declaration>) -> Self {
         Self { head, fields, ..Self::default() }

@@ -1,5 +1,7 @@
 //! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where it is used.
 
+mod draft_7;
+
 use crate::input::{self, EXTENSIONS, ReadReason, Syntax};
 use crate::input::{Converted, type_list};
 use crate::invalid::InvalidText;
@@ -135,7 +137,8 @@ impl<'a> Reader<'a> {
     }
 
     pub(crate) fn link(&mut self, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {
-        let imports = self.all_imports(&own)?;
+        let mut imports = self.all_imports(&own)?;
+        imports.extend(self.missing_references(&own, &imports)?);
         let schema = LinkedSchema::new(Rc::clone(&own), imports);
         if !schema.fails_with_repeated_id() {
             return Ok(schema);

@@ -43,7 +43,7 @@ mod subschemas;
 mod tags;
 mod text;
 mod tolerance;
-mod uri;
+pub(crate) mod uri;
 mod wide_matching;
 mod written;
 

@@ -59,7 +59,7 @@ pub(super) fn scheme(text: &str) -> Option<&str> {
 }
 
 /// `given` resolved against `base`; an empty base changes nothing.
-pub(super) fn resolve(base: &str, given: &str) -> String {
+pub(crate) fn resolve(base: &str, given: &str) -> String {
     let from = cut(base);
     let to = cut(given);
     let opaque =

@@ -51,7 +51,7 @@ mod text;
 mod to_descriptor;
 mod to_options;
 mod type_kind;
-mod type_name;
+pub(crate) mod type_name;
 mod wire;
 mod without_extensions;
 

@@ -311,6 +311,12 @@ impl ProtobufSchema {
         super::outline::of(&self.inner.file)
     }
 
+    /// The outline of the file, and then those of its imports.
+    pub(crate) fn outlines(&self) -> Vec<Outline> {
+        let imports = self.inner.references.iter().map(|import| super::outline::of(&import.file));
+        std::iter::once(self.outline()).chain(imports).collect()
+    }
+
     /// The stored text.
     pub fn text(&self) -> &str {
         &self.inner.text

@@ -16,7 +16,7 @@ pub(super) enum TypeExpression<'a> {
     Name(&'a str),
 }
 
-pub(super) fn is_scalar(name: &str) -> bool {
+pub(crate) fn is_scalar(name: &str) -> bool {
     SCALARS.binary_search(&name).is_ok()
 }
 

@@ -69,11 +69,8 @@ impl ChangeFindings {
     }
 }
 
-/// The references of the stored version that was shown last. Most versions have those of the next one.
-struct KnownReferences {
-    texts: Arc<[NamedText]>,
-    are_in_scope: bool,
-}
+/// What reading a stored text costs besides its bytes.
+const STEPS_PER_TEXT: usize = 50;
 
 /// Compares a new version with earlier ones. Findings name a version by the `id` that the caller gives it.
 pub struct ChangeReview<'a> {
@@ -85,7 +82,6 @@ pub struct ChangeReview<'a> {
     lints: Option<LintSearch>,
     /// `None` until the latest version is known.
     losses: Option<LossSearch<'a>>,
-    references: Option<KnownReferences>,
     /// The stored version that was parsed last, with its references.
     parsed: Option<(Schema, Arc<[NamedText]>)>,
     result: ChangeFindings,
@@ -101,7 +97,7 @@ impl<'a> ChangeReview<'a> {
         };
         let result = ChangeFindings { unchecked: lints.as_ref().err().cloned(), ..ChangeFindings::default() };
         let lints = lints.unwrap_or_default();
-        Self { new, level, policy, checks, budget, lints, losses: None, references: None, parsed: None, result }
+        Self { new, level, policy, checks, budget, lints, losses: None, parsed: None, result }
     }
 
     /// Whether a further version could add a finding.
@@ -118,19 +114,28 @@ impl<'a> ChangeReview<'a> {
         }
     }
 
-    /// As [`Self::add`], for a version of the same language that is parsed only if the change can affect it. Give the
-    /// same `references` to successive versions that have equal ones.
+    /// Whether the version `id` must be compared because it has this stored text, or refers to it. The answer holds for
+    /// all older versions too. Ask only after the latest version has been added.
+    pub fn may_affect(&mut self, id: usize, text: &str) -> bool {
+        let Some(search) = &mut self.losses else { return true };
+        let budget = &mut self.budget;
+
+        // Fetching and searching a text takes about a quarter as long as parsing it.
+        let spent = budget.spend(STEPS_PER_TEXT).and_then(|()| budget.spend_reading(text.len() / 4));
+        spent.and_then(|()| search.scope(budget).includes(text, budget)).unwrap_or_else(|exceeded| {
+            self.result.left_over.get_or_insert((id, exceeded.into()));
+            true
+        })
+    }
+
+    /// As [`Self::add`], for the stored text of a version of the same language.
     pub fn add_stored(&mut self, id: usize, text: &str, references: &Arc<[NamedText]>) {
-        if !self.needs_more() {
-            return;
-        }
-        self.attempt(id, |review| {
-            if review.may_affect(text, references)? {
+        if self.needs_more() {
+            self.attempt(id, |review| {
                 let old = review.parse(text, references)?;
-                review.compare(id, &old)?;
-            }
-            Ok(())
-        });
+                review.compare(id, &old)
+            });
+        }
     }
 
     fn attempt(&mut self, id: usize, comparison: impl FnOnce(&mut Self) -> Result<(), ReviewError>) {
@@ -140,24 +145,6 @@ impl<'a> ChangeReview<'a> {
             Err(error) if is_latest => self.result.unchecked = Some(error),
             Err(error) => self.result.left_over = Some((id, error)),
         }
-    }
-
-    fn may_affect(&mut self, text: &str, references: &Arc<[NamedText]>) -> Result<bool, ReviewError> {
-        let Some(search) = &mut self.losses else { return Ok(true) };
-        let changes_imports = search.changes_imports();
-        let scope = search.scope(&mut self.budget);
-
-        // Fetching and searching a text takes about half as long as parsing it.
-        self.budget.spend_reading(text.len() / 2)?;
-        if self.references.as_ref().is_none_or(|known| !Arc::ptr_eq(&known.texts, references)) {
-            self.budget.spend_reading(bytes_of(references) / 4)?;
-            // The types of a Protobuf file that both versions import are not compared.
-            let shared = if self.new.0.schema_type() == SchemaType::Protobuf { self.new.1 } else { &[] };
-            let mut others = references.iter().filter(|reference| !shared.contains(reference));
-            let are_in_scope = others.any(|reference| changes_imports || scope.includes(&reference.text));
-            self.references = Some(KnownReferences { texts: Arc::clone(references), are_in_scope });
-        }
-        Ok(self.references.as_ref().is_some_and(|known| known.are_in_scope) || scope.includes(text))
     }
 
     fn parse(&mut self, text: &str, references: &Arc<[NamedText]>) -> Result<Schema, ReviewError> {
@@ -178,7 +165,7 @@ impl<'a> ChangeReview<'a> {
         let Some(search) = &mut self.losses else { return self.compare_with_latest(id, old) };
         if let (Schema::Protobuf(new), Schema::Protobuf(file)) = (self.new.0, old)
             && new.has_imports_of(file)
-            && !search.scope(&mut self.budget).includes(file.text())
+            && !search.scope(&mut self.budget).includes(file.text(), &mut self.budget)?
         {
             return Ok(());
         }

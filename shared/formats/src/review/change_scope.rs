@@ -4,12 +4,12 @@
 //! misread only the versions whose text has that name or number, and a search of the text is far cheaper than parsing
 //! it. The scope only saves work: comparing a version outside of it would find nothing.
 
+use super::protobuf_scope::ProtobufScope;
 use super::{outline, pairing};
 use crate::cause::{Direction, Step};
-use crate::declared_type::TypeCategory;
 use crate::json::JsonSchema;
 use crate::outline::{Declaration, Outline, TypeOutline};
-use crate::{Budget, Policy, Schema, SchemaType};
+use crate::{Budget, Exceeded, Policy, Schema};
 use std::collections::{BTreeSet, HashSet};
 
 /// Searching a text for more snippets than this takes as long as parsing it.
@@ -20,31 +20,64 @@ const UNNAMED_PROPERTIES: [&str; 3] =
 
 type Snippets = BTreeSet<String>;
 
-/// The older versions that one step can affect. The imports of a Protobuf file are not regarded.
+/// The older versions that one step can affect.
 #[derive(Debug)]
-pub struct ChangeScope {
-    /// An affected version has one of these in its stored text. `None` if any version may be affected.
-    snippets: Option<Snippets>,
+pub struct ChangeScope(AffectedTexts);
+
+#[derive(Debug)]
+enum AffectedTexts {
+    All,
+    /// Those that have one of these.
+    WithSnippet(Snippets),
+    Protobuf(ProtobufScope),
 }
 
 impl ChangeScope {
-    /// Returns the scope of the step from `latest` to `new`.
+    /// Returns the scope of the step from `latest` to `new`. The imports of a Protobuf file are not regarded.
     pub fn of(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         let snippets = match (new, latest) {
             _ if new.schema_type() != latest.schema_type() => None,
+            (Schema::Protobuf(new), Schema::Protobuf(latest)) => {
+                return Self::of_files(&[new.outline()], &[latest.outline()]);
+            }
             (Schema::Json(new), Schema::Json(latest)) => narrowed_properties(new, latest, budget),
             _ => outline(new).ok().zip(outline(latest).ok()).and_then(|(new, latest)| additions(&new, &latest)),
         };
-        Self { snippets: snippets.filter(|snippets| snippets.len() <= MAX_SNIPPETS) }
+        Self(
+            snippets
+                .filter(|snippets| snippets.len() <= MAX_SNIPPETS)
+                .map_or(AffectedTexts::All, AffectedTexts::WithSnippet),
+        )
+    }
+
+    /// The same with the changes of imports.
+    pub(super) fn with_imports(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
+        match (new, latest) {
+            (Schema::Protobuf(new), Schema::Protobuf(latest)) => Self::of_files(&new.outlines(), &latest.outlines()),
+            _ => Self::of(new, latest, budget),
+        }
+    }
+
+    fn of_files(new: &[Outline], latest: &[Outline]) -> Self {
+        Self(ProtobufScope::of(new, latest).map_or(AffectedTexts::All, AffectedTexts::Protobuf))
     }
 
     /// Whether the step can affect no older version.
     pub fn is_empty(&self) -> bool {
-        self.snippets.as_ref().is_some_and(BTreeSet::is_empty)
+        match &self.0 {
+            AffectedTexts::All => false,
+            AffectedTexts::WithSnippet(snippets) => snippets.is_empty(),
+            AffectedTexts::Protobuf(scope) => scope.is_empty(),
+        }
     }
 
-    pub(super) fn includes(&self, stored_text: &str) -> bool {
-        self.snippets.as_ref().is_none_or(|snippets| snippets.iter().any(|snippet| stored_text.contains(snippet)))
+    /// Whether it can affect a version that has this text, or refers to it.
+    pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
+        match &mut self.0 {
+            AffectedTexts::All => Ok(true),
+            AffectedTexts::WithSnippet(snippets) => Ok(snippets.iter().any(|snippet| stored_text.contains(snippet))),
+            AffectedTexts::Protobuf(scope) => scope.includes(stored_text, budget),
+        }
     }
 }
 
@@ -73,20 +106,13 @@ fn narrowed_properties(new: &JsonSchema, latest: &JsonSchema, budget: &mut Budge
     Some(snippets)
 }
 
-/// Returns the names and numbers that Avro or Protobuf has gained; `None` if something that stays has changed.
+/// Returns the names that an Avro schema has gained; `None` if something that stays has changed.
 fn additions(new: &Outline, latest: &Outline) -> Option<Snippets> {
     let mut snippets = Snippets::new();
-    let types = pairing::types(latest, new);
-    if new.schema_type == SchemaType::Protobuf {
-        // A type that is removed here may have moved.
-        let names = types.added.iter().chain(&types.removed).filter_map(|named| named.head.name.rsplit('.').next());
-        snippets.extend(names.map(|name| format!(" {name} ")));
-    }
-
-    for (before, after) in types.kept.into_iter().filter(|(_, after)| after.category() != TypeCategory::Service) {
+    for (before, after) in pairing::types(latest, new).kept {
         let fields = pairing::fields(before, after);
         let keeps_fields = fields.kept.iter().all(|(old, new)| reads_alike(old, new));
-        if !keeps_fields || !reads_alike(&before.head, &after.head) || !keeps_reservations(before, after) {
+        if !keeps_fields || !reads_alike(&before.head, &after.head) {
             return None;
         }
 
@@ -94,17 +120,12 @@ fn additions(new: &Outline, latest: &Outline) -> Option<Snippets> {
             for name in field.aliases.iter().chain([&field.name]) {
                 snippets.insert(quoted(name)?);
             }
-            if let Some(number) = field.number {
-                snippets.extend([";", ",", " "].map(|end| format!(" {number}{end}")));
-                // A reserved range can cover the number without naming it.
-                snippets.extend([format!(" {}", field.name), " to ".to_owned()]);
-            }
         }
     }
     Some(snippets)
 }
 
-fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
+pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
     let matters = |(name, _): &(&String, &String)| !matches!(name.as_str(), "doc" | "reserved" | "imports");
     old.name == new.name
         && old.number == new.number
@@ -113,7 +134,7 @@ fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
         && old.attributes.iter().filter(matters).eq(new.attributes.iter().filter(matters))
 }
 
-fn keeps_reservations(old: &TypeOutline, new: &TypeOutline) -> bool {
+pub(super) fn keeps_reservations(old: &TypeOutline, new: &TypeOutline) -> bool {
     let reserved: HashSet<_> = new.reserved_numbers.iter().collect();
     old.reserved_numbers.iter().all(|range| reserved.contains(range))
 }

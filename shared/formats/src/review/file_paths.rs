@@ -39,6 +39,11 @@ pub fn relative_to(base: &str, written: &str) -> String {
     }
 }
 
+/// Returns the URI that the parser of drafts 4 to 7 makes of a `$ref`, of an `$id` or of the name of a reference.
+pub fn resolve_uri(base: &str, written: &str) -> String {
+    crate::json::uri::resolve(base, written)
+}
+
 fn without_dots(path: &str) -> String {
     let mut parts = Vec::new();
     for part in path.split('/').filter(|part| !matches!(*part, "" | ".")) {

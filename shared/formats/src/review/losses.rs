@@ -173,17 +173,12 @@ impl<'s> LossSearch<'s> {
     }
 
     /// It is found at the first need, since most searches have no older version.
-    pub(super) fn scope(&mut self, budget: &mut Budget) -> &ChangeScope {
-        self.scope.get_or_insert_with(|| ChangeScope::of(self.new.0, &self.latest, budget))
-    }
-
-    /// Whether the step changes an import of a Protobuf file, which its scope does not show.
-    pub(super) fn changes_imports(&self) -> bool {
-        matches!((self.new.0, &self.latest), (Schema::Protobuf(new), Schema::Protobuf(latest)) if !new.has_imports_of(latest))
+    pub(super) fn scope(&mut self, budget: &mut Budget) -> &mut ChangeScope {
+        self.scope.get_or_insert_with(|| ChangeScope::with_imports(self.new.0, &self.latest, budget))
     }
 
     pub(super) fn needs_older(&mut self, budget: &mut Budget) -> bool {
-        self.changes_imports() || !self.scope(budget).is_empty()
+        !self.scope(budget).is_empty()
     }
 
     pub(super) fn compare_with_latest(&mut self, id: usize, budget: &mut Budget) -> Result<(), Exceeded> {

@@ -26,6 +26,7 @@ mod losses;
 mod mismatch;
 mod normal_form;
 mod pairing;
+mod protobuf_scope;
 mod remedy;
 mod review_error;
 mod spelling;
@@ -53,6 +54,7 @@ pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, ro
 pub use {
     change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION},
     change_scope::ChangeScope,
+    file_paths::resolve_uri,
     review_error::ReviewError,
 };
 

@@ -1,16 +1,17 @@
 //! Reads a subject's versions for the review that `Lint` rules select from.
 
+use super::affected_imports::AffectedImports;
 use crate::Registry;
 use crate::checking::availability_of;
 use crate::protocol::SubjectState;
 use crate::reading::AT_A_TIME;
 use crate::retry::Abort;
-use crate::schema::{Candidate, ReferenceCache};
+use crate::schema::{Candidate, ReferenceCache, pointers};
 use registrar_content_rules::ReviewedChange;
 use registrar_formats::review::{ChangeReview, Checks};
 use registrar_formats::succession::{Reach, Role};
 use registrar_formats::{Budget, NamedText};
-use registrar_model::Reference;
+use registrar_model::{Reference, SchemaContent};
 use registrar_store::VersionRow;
 use std::sync::Arc;
 
@@ -65,30 +66,82 @@ impl StoredHistory<'_> {
         let new = (candidate.schema()?, candidate.form.referenced());
         let mut review = ChangeReview::new(new, config.level, config.policy, checks, Budget::new(steps));
 
+        let mut imports = AffectedImports::default();
+        let mut has_latest = false;
+
         // A few at a time: contents may be large.
-        for rows in self.rows.rchunks(AT_A_TIME) {
+        for end in (1..=self.rows.len()).rev().step_by(AT_A_TIME) {
             if !review.needs_more() {
                 break;
             }
-            let mut rows = rows.to_vec();
-            self.registry.prefetch_references(&rows, &mut self.cache).await?;
+            let mut rows = self.rows[end.saturating_sub(AT_A_TIME)..end].to_vec();
             self.registry.fill_contents(rows.iter_mut().map(|row| (context.clone(), row))).await?;
 
-            for row in rows.iter().rev() {
-                let content = row.content.as_ref().ok_or(Abort::Conflict)?;
-                let role = selector.select(availability_of(row), content.metadata.as_ref());
+            let mut older = Vec::new();
+            for row in rows.into_iter().rev() {
+                let content = content_of(&row)?;
+                let role = selector.select(availability_of(&row), content.metadata.as_ref());
                 if matches!(role, Role::Skipped(_)) || content.schema_type != candidate.content.schema_type {
                     continue;
                 }
-                if content.references != self.references {
-                    let stored = self.registry.stored_with(context, content, &mut self.cache).await?;
-                    self.is_hidden |= !stored.is_readable;
-                    self.references.clone_from(&content.references);
-                    self.texts = stored.form.referenced().into();
+                if has_latest {
+                    older.push(row);
+                } else {
+                    self.compare(&row, &mut review).await?;
+                    has_latest = true;
                 }
-                review.add_stored(row.version.get() as usize, &content.text, &self.texts);
             }
+            self.compare_affected(older, &mut imports, &mut review).await?;
         }
         Ok(ReviewedChange { findings: review.finish(), is_hidden: self.is_hidden })
     }
+
+    /// Compares those of some older versions that the change can affect. The newest comes first.
+    async fn compare_affected(
+        &mut self,
+        rows: Vec<VersionRow>,
+        imports: &mut AffectedImports,
+        review: &mut ChangeReview<'_>,
+    ) -> Result<(), Abort> {
+        let Some(newest) = rows.first().map(|row| row.version.get() as usize) else { return Ok(()) };
+        let context = self.state.subject.context();
+        let contents = rows.iter().flat_map(|row| &row.content);
+        let targets = contents.flat_map(|content| pointers(context, &content.references)).collect();
+        imports.search(self.registry, targets, review, newest).await?;
+
+        let mut affected = Vec::new();
+        for row in rows {
+            let SchemaContent { text, references, .. } = content_of(&row)?;
+            if review.needs_more()
+                && (imports.has_any(&pointers(context, references)) || review.may_affect(newest, text))
+            {
+                affected.push(row);
+            }
+        }
+
+        if review.needs_more() {
+            self.registry.prefetch_references(&affected, &mut self.cache).await?;
+        }
+        for row in &affected {
+            self.compare(row, review).await?;
+        }
+        Ok(())
+    }
+
+    async fn compare(&mut self, row: &VersionRow, review: &mut ChangeReview<'_>) -> Result<(), Abort> {
+        let content = content_of(row)?;
+        if review.needs_more() && content.references != self.references {
+            let stored = self.registry.stored_with(self.state.subject.context(), content, &mut self.cache).await?;
+            self.is_hidden |= !stored.is_readable;
+            self.references.clone_from(&content.references);
+            self.texts = stored.form.referenced().into();
+        }
+        review.add_stored(row.version.get() as usize, &content.text, &self.texts);
+        Ok(())
+    }
+}
+
+/// A row has no content if another writer has deleted it permanently.
+fn content_of(row: &VersionRow) -> Result<&SchemaContent, Abort> {
+    row.content.as_ref().ok_or(Abort::Conflict)
 }

@@ -21,4 +21,5 @@ pub(crate) use find::{FoundVersion, VersionFilter, VersionScope};
 pub(crate) use incoming_schema::IncomingSchema;
 pub(crate) use reference_cache::ReferenceCache;
 pub(crate) use references::ResolvedReferences;
+pub(crate) use references::pointers;
 pub(crate) use stored::broken;

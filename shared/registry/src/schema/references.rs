@@ -437,7 +437,7 @@ fn pointer(referrer: &ContextName, reference: &Reference) -> Option<(Subject, Ve
     Version::new(i64::from(reference.version)).map(|version| (reference.target(referrer), version))
 }
 
-pub(super) fn pointers(referrer: &ContextName, references: &[Reference]) -> BTreeSet<(Subject, Version)> {
+pub(crate) fn pointers(referrer: &ContextName, references: &[Reference]) -> BTreeSet<(Subject, Version)> {
     references.iter().filter_map(|reference| pointer(referrer, reference)).collect()
 }
 

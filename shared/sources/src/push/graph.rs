@@ -409,5 +409,6 @@ pub(super) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Re
             }
         }
     }
+    direct.extend(reader.missing_references(own, &all)?);
     Ok(direct)
 }

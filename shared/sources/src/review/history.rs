@@ -16,7 +16,8 @@ use registrar_client::{Error, Reporter};
 use registrar_formats::Budget;
 use registrar_formats::review::ChangeScope;
 use registrar_model::{Level, SchemaType};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::rc::Rc;
 
 /// A schema with what it is compared with.
@@ -137,6 +138,14 @@ impl History {
         !ChangeScope::of(&new, &latest, &mut Budget::default()).is_empty()
     }
 
+    /// Returns whether the change adds a Protobuf field under a number that had another type in `old`.
+    pub(super) fn reuses_number_of(&self, old: &LinkedSchema) -> bool {
+        let [new, old] = [&self.new, old].map(types_by_number);
+        let latest = LazyCell::new(|| self.earlier.back().map(types_by_number).unwrap_or_default());
+        new.iter()
+            .any(|(number, kind)| old.get(number).is_some_and(|before| before != kind) && !latest.contains_key(number))
+    }
+
     fn of_entry(entry: &Entry) -> Self {
         let of_folder = entry.version.iter().map(|version| &version.subject);
         let subjects = entry.subjects.iter().chain(of_folder).cloned().collect();
@@ -168,6 +177,15 @@ impl History {
             self.add(&new.entries[key].schema, needs_all || age == 0);
         }
     }
+}
+
+/// Returns the type of each field, by its message and number. An invalid file has none.
+fn types_by_number(schema: &LinkedSchema) -> HashMap<(String, Option<i32>), String> {
+    let mut types = HashMap::new();
+    for owner in schema.outline().into_iter().flat_map(|outline| outline.types) {
+        types.extend(owner.fields.into_iter().map(|field| ((owner.head.name.clone(), field.number), field.kind)));
+    }
+    types
 }
 
 /// Returns the files in the folder of a subject, by their version numbers.

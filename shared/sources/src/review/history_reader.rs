@@ -187,7 +187,9 @@ impl HistoryReader<'_> {
         let has_base = |key: &SchemaKey| has_valid_version(&comparison.histories[key]);
         let old = match self.read_alone(commit, &changed)? {
             Some(old)
-                if changed.iter().all(|file| self.needs_no_imports(file)) && concerned.entries.keys().all(has_base) =>
+                if changed.iter().all(|file| self.needs_no_imports(file))
+                    && concerned.entries.keys().all(has_base)
+                    && !has_reused_number(&old, &concerned, comparison) =>
             {
                 old
             }
@@ -276,6 +278,15 @@ fn match_versions<'a>(
         matches.push((key, old_keys));
     }
     matches
+}
+
+/// Returns whether an old Protobuf file has a field whose number returns with another type. Its own may be an imported one.
+fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
+    match_versions(old, concerned, comparison).into_iter().any(|(key, old_keys)| {
+        let history = &comparison.histories[key];
+        let mut versions = old_keys.into_iter().map(|old_key| &old.entries[old_key].schema);
+        versions.any(|version| !version.own.links.needed.is_empty() && history.reuses_number_of(version))
+    })
 }
 
 /// Returns whether texts without their imports already show that they are no versions of the concerned schemas. They cannot

@@ -1,0 +1,238 @@
+//! Which old Protobuf texts a change can harm, be it in a file or in its imports.
+//!
+//! A new field `weight = 7` of the imported `Parcel` can misread only a `Parcel` that has had this name or number. So each
+//! changed type is *watched*: its definition is cut out of an old text and parsed alone, and that once for all the texts
+//! which share it. The versions of an importer are compared only if they contain such a definition.
+
+use super::change_scope::{keeps_reservations, reads_alike};
+use super::pairing;
+use crate::declared_type::TypeCategory;
+use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::protobuf::ProtobufSchema;
+use crate::protobuf::type_name::is_scalar;
+use crate::{Budget, Exceeded};
+use sha2::{Digest, Sha256};
+use std::collections::{HashMap, HashSet};
+
+/// The messages and enums of some files, by their full names, each with its file.
+type Types<'a> = HashMap<String, (&'a TypeOutline, &'a Outline)>;
+
+/// What matters in the old definitions of one type.
+#[derive(Debug, Default)]
+struct WatchedType {
+    /// Whether any old definition does.
+    is_whole: bool,
+    numbers: HashSet<i32>,
+    names: HashSet<String>,
+    /// The changed fields as the latest version has them. The step from that version shows what happens to them.
+    compared: HashMap<String, Declaration>,
+    /// The types of the fields that lead to a changed type. An old field with another type is read as the changed one.
+    field_types: HashMap<i32, String>,
+}
+
+impl WatchedType {
+    fn of_change(before: &TypeOutline, after: &TypeOutline) -> Self {
+        let is_whole = !reads_alike(&before.head, &after.head) || !keeps_reservations(before, after);
+        let mut watched = Self { is_whole, ..Self::default() };
+
+        let fields = pairing::fields(before, after);
+        for field in fields.added {
+            watched.add_field(field);
+        }
+        for (old, new) in fields.kept.into_iter().filter(|(old, new)| !reads_alike(old, new)) {
+            watched.add_field(old);
+            watched.add_field(new);
+            watched.is_whole |= old.attributes.get("oneof") != new.attributes.get("oneof");
+            // A named type may have had other members in an older version.
+            if old.kind == new.kind || is_scalar(old.unlabelled_type()) {
+                watched.compared.insert(old.name.clone(), old.clone());
+            }
+        }
+        watched
+    }
+
+    fn add_field(&mut self, field: &Declaration) {
+        self.numbers.extend(field.number);
+        self.names.insert(field.name.clone());
+    }
+
+    fn concerns(&self, old: &TypeOutline) -> bool {
+        self.is_whole
+            || old.fields.iter().any(|field| self.concerns_field(field))
+            || self.numbers.iter().any(|&number| old.reserves(number))
+            || old.reserved_names.iter().any(|name| self.names.contains(name))
+    }
+
+    fn concerns_field(&self, old: &Declaration) -> bool {
+        let number = old.number.unwrap_or_default();
+        if self.numbers.contains(&number) || self.names.contains(&old.name) {
+            return self.compared.get(&old.name).is_none_or(|compared| !reads_alike(old, compared));
+        }
+        self.field_types.get(&number).is_some_and(|name| name != old.unlabelled_type())
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct ProtobufScope {
+    /// By the simple name, and then by the full name.
+    watched: HashMap<String, HashMap<String, WatchedType>>,
+    /// The full names of the new version. Any other type may have become a watched one of its simple name.
+    present: HashSet<String>,
+    /// The result for each definition that has been parsed, by its hash.
+    results: HashMap<[u8; 32], bool>,
+}
+
+impl ProtobufScope {
+    /// Takes the outlines of each version's file and then of its imports. Returns `None` if any text may be affected.
+    pub(super) fn of(new: &[Outline], latest: &[Outline]) -> Option<Self> {
+        let [new_types, old_types] = [new, latest].map(types_of);
+        if new.first()?.namespace != latest.first()?.namespace || may_resolve_anew(&new_types, &old_types) {
+            return None;
+        }
+
+        let mut scope = Self { present: new_types.keys().cloned().collect(), ..Self::default() };
+        let mut changed = Vec::new();
+        for (name, &(after, file)) in &new_types {
+            let Some(&(before, old_file)) = old_types.get(name) else {
+                scope.watch(name).is_whole = true;
+                continue;
+            };
+            let mut watched = WatchedType::of_change(before, after);
+            watched.is_whole |= dialect(file) != dialect(old_file);
+            if watched.is_whole || !watched.names.is_empty() {
+                *scope.watch(name) = watched;
+                changed.push(name.as_str());
+            }
+        }
+
+        scope.watch_users(changed, &new_types);
+        Some(scope)
+    }
+
+    fn watch(&mut self, full_name: &str) -> &mut WatchedType {
+        self.watched.entry(simple_name(full_name).to_owned()).or_default().entry(full_name.to_owned()).or_default()
+    }
+
+    /// A field can have gone from any enum to another, and from a message to one with the same simple name.
+    fn watch_users<'a>(&mut self, mut changed: Vec<&'a str>, types: &'a Types<'_>) {
+        let mut namesakes = HashMap::<_, usize>::new();
+        let mut users = HashMap::<_, Vec<_>>::new();
+        for (name, (owner, _)) in types {
+            *namesakes.entry(simple_name(name)).or_default() += 1;
+            for field in &owner.fields {
+                users.entry(simple_name(value_type(field))).or_default().push((name, field));
+            }
+        }
+
+        while let Some(name) = changed.pop() {
+            if types[name].0.category() != TypeCategory::Enum && namesakes[simple_name(name)] == 1 {
+                continue;
+            }
+            for (owner, field) in users.remove(simple_name(name)).unwrap_or_default() {
+                let number = field.number.unwrap_or_default();
+                self.watch(owner).field_types.insert(number, field.unlabelled_type().to_owned());
+                changed.push(owner);
+            }
+        }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.watched.is_empty()
+    }
+
+    /// In a stored text, each statement at the top begins a line, and all that is inside it is indented.
+    pub(super) fn includes(&mut self, stored_text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
+        let mut header = String::new();
+        let mut start = 0;
+        let mut end = 0;
+        let mut is_watched = false;
+        for line in stored_text.split_inclusive('\n').chain([""]) {
+            if !line.starts_with([' ', '}', '\n']) {
+                if is_watched && self.includes_definition(&[&header, &stored_text[start..end]].concat(), budget)? {
+                    return Ok(true);
+                }
+                if ["syntax ", "edition ", "package "].iter().any(|keyword| line.starts_with(keyword)) {
+                    header.push_str(line);
+                }
+                start = end;
+                is_watched = false;
+            }
+
+            end += line.len();
+            is_watched = is_watched || defined_name(line).is_some_and(|name| self.watched.contains_key(name));
+        }
+        Ok(false)
+    }
+
+    fn includes_definition(&mut self, text: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
+        let hash = Sha256::digest(text).into();
+        if let Some(&known) = self.results.get(&hash) {
+            return Ok(known);
+        }
+
+        budget.spend_reading(text.len())?;
+        // What cannot be read alone is left to the comparison of the whole version.
+        let Ok(file) = ProtobufSchema::parse(text, &[]) else { return Ok(true) };
+        let is_included = types_of(&[file.outline()]).iter().any(|(name, (old, _))| self.concerns(name, old));
+        self.results.insert(hash, is_included);
+        Ok(is_included)
+    }
+
+    fn concerns(&self, full_name: &str, old: &TypeOutline) -> bool {
+        let Some(namesakes) = self.watched.get(simple_name(full_name)) else { return false };
+        if self.present.contains(full_name) {
+            return namesakes.get(full_name).is_some_and(|watched| watched.concerns(old));
+        }
+        namesakes.values().any(|watched| watched.concerns(old))
+    }
+}
+
+fn types_of(files: &[Outline]) -> Types<'_> {
+    let mut types = Types::new();
+    // A file's own definition hides that of an import.
+    for file in files.iter().rev() {
+        for named in &file.types {
+            if matches!(named.category(), TypeCategory::Message | TypeCategory::Enum | TypeCategory::Group) {
+                types.insert(file.in_package(&named.head.name), (named, file));
+            }
+        }
+    }
+    types
+}
+
+fn simple_name(name: &str) -> &str {
+    name.rsplit('.').next().unwrap_or(name)
+}
+
+fn value_type(field: &Declaration) -> &str {
+    field.type_names().next_back().unwrap_or_default()
+}
+
+/// Returns the name of the message, enum or group that begins in a line.
+fn defined_name(line: &str) -> Option<&str> {
+    if line.ends_with(";\n") {
+        return None;
+    }
+    line.split_ascii_whitespace().skip_while(|word| !matches!(*word, "message" | "enum" | "group")).nth(1)
+}
+
+/// What a file says about the encoding of all its types.
+fn dialect(file: &Outline) -> Option<[Option<&String>; 2]> {
+    let attributes = &file.types.first()?.head.attributes;
+    Some([attributes.get("syntax"), attributes.get("options").filter(|options| options.contains("features"))])
+}
+
+/// Whether a type comes or goes whose name an unchanged field has, which may then mean another type.
+fn may_resolve_anew(new: &Types<'_>, old: &Types<'_>) -> bool {
+    let in_one = new.keys().chain(old.keys()).filter(|name| !new.contains_key(*name) || !old.contains_key(*name));
+    let names: HashSet<_> = in_one.map(|name| simple_name(name)).collect();
+    if names.is_empty() {
+        return false;
+    }
+
+    let pairs = new.iter().filter_map(|(name, (after, _))| Some(pairing::fields(old.get(name)?.0, after)));
+    pairs.flat_map(|fields| fields.kept).any(|(before, after)| {
+        let name = value_type(after);
+        before.kind == after.kind && !name.starts_with('.') && names.contains(simple_name(name))
+    })
+}
