@@ -5,6 +5,7 @@ use crate::flags::Submission;
 use crate::help::online;
 use crate::subjects::Intent;
 use clap::Args;
+use registrar_sources::review::SchemaReport;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar lookup orders-value order.avsc"]))]
@@ -15,6 +16,10 @@ pub(crate) struct Lookup {
 
 impl Lookup {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        self.submission.send(Intent::CompareFile, async |schema, normalize| schema.look_up(normalize).await).await
+        self.submission
+            .send(Intent::CompareFile, async |schema, normalize| {
+                Ok((schema.look_up(normalize).await?, SchemaReport::default()))
+            })
+            .await
     }
 }

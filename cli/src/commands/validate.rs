@@ -12,7 +12,7 @@ use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::SchemaResult;
+use registrar_sources::review::SchemaReport;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -36,19 +36,21 @@ impl Validate {
         let (subject, body, mut schema) =
             self.schema.request(&client, &self.project, &self.subject, Intent::CompareFile).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
-        let report = if result.is_compatible == Some(false) {
-            hints::compatibility_report(&client, &subject, schema.linked().await).await
-        } else {
+        let report = if result.is_valid {
             None
+        } else {
+            hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await)
         };
-        let report = report.filter(|report| report.verdict == SchemaResult::Incompatible);
         let makes_version = result.is_valid && result.is_new != Some(false);
         let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
         // A refusal for the mode or the name has only a message.
         let errors = result.errors.iter().chain(result.message.as_ref().filter(|_| result.errors.is_empty()));
-        let errors = errors.filter(|error| !error.starts_with(if report.is_some() { "{" } else { "{oldSchema:" }));
+        let errors = errors.filter(|error| report.is_none() && !error.starts_with("{oldSchema:"));
         let errors = errors.map(|error| cause_first(error.clone()).message);
-        let warnings = result.warnings.iter().map(|warning| format!("warning: {warning}"));
+        let of_risks = SchemaReport { warnings: risks.clone(), ..SchemaReport::default() };
+        let warnings =
+            result.warnings.iter().filter(|warning| !report.as_ref().unwrap_or(&of_risks).is_repeated_by(warning));
+        let warnings = warnings.map(|warning| format!("warning: {warning}"));
         let warnings = warnings.chain(hints::warning_lines(&risks));
         let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
         let causes = report.iter().flat_map(|report| report.lines(style_within(self.server.output)));

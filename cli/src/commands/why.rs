@@ -4,12 +4,12 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{date_time, lines, note};
-use crate::review::hints;
 use crate::review::report::style_within;
+use crate::review::{hints, unblock};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_api::RefusedRequest;
+use registrar_api::{ErrorCode, RefusedRequest};
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::missing::{FailedLookup, refused_imports};
 use registrar_model::Subject;
@@ -90,6 +90,10 @@ async fn explained(
     };
     if refused.is_miss() {
         return (hints::advice_lines(client, "a cause", lookup.explain(&client.typed()).await).await, None);
+    }
+    if refused.error_code == ErrorCode::ContentRuleBroken.number() {
+        let explained = Box::pin(unblock::explain(client, subject, refused, review, style)).await.map(Some);
+        return hints::or_noted("the causes", explained).unwrap_or_else(|| (vec![refused.message.clone()], None));
     }
     let mistake = hints::or_noted("a cause", lookup.usual_mistake(&client.typed()).await);
     let report = async {

@@ -9,6 +9,7 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::Error;
 use registrar_sources::push::{self, GivenReference};
+use registrar_sources::review::SchemaReport;
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -37,11 +38,12 @@ pub(crate) struct Submission {
 }
 
 impl Submission {
-    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response.
+    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response. `send` also returns
+    /// what it has printed, so that the warnings of the response do not repeat that.
     pub(crate) async fn send(
         self,
         intent: Intent,
-        send: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<Value, Error>,
+        send: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<(Value, SchemaReport), Error>,
     ) -> Result<(), Failure> {
         let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
         let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
@@ -50,11 +52,10 @@ impl Submission {
         let subject = SubjectResolver::new(&client, &search.project).subject(&subject, intent).await?.to_string();
         let mut schema =
             push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
-        let answer = match send(&mut schema, self.normalize).await {
+        let (answer, printed) = match send(&mut schema, self.normalize).await {
             Ok(answer) => answer,
-            Err(error) if hints::is_incompatible(&error) => {
-                let linked = schema.linked().await;
-                let report = hints::compatibility_report(&client.uncounted(), &subject, linked).await;
+            Err(error) if hints::has_findings(&error) => {
+                let report = hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await);
                 if let (Some(report), Output::Json) = (&report, self.sources.server.output) {
                     Output::Json.show(&serde_json::json!(report), "")?;
                 }
@@ -73,7 +74,9 @@ impl Submission {
             }
         };
         for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-            note(&format!("warning: {warning}"));
+            if !printed.is_repeated_by(warning) {
+                note(&format!("warning: {warning}"));
+            }
         }
         if intent == Intent::SendFile
             && let Some(version) = answer["version"].as_u64().and_then(|version| version.try_into().ok())

@@ -5,7 +5,7 @@ use crate::output::note;
 use crate::terminal::Terminal;
 use registrar_api::{ErrorCode, SchemaString};
 use registrar_client::{Error, ErrorKind, RegistryClient, Reporter};
-use registrar_explain::{Advice, Explanation, REGISTRY_FLAGS, affected, for_caller, missing};
+use registrar_explain::{Advice, REGISTRY_FLAGS, affected, for_caller, missing};
 use registrar_model::Subject;
 use registrar_sources::review::{Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck};
 use registrar_sources::{LinkedSchema, registered};
@@ -29,8 +29,10 @@ pub(crate) async fn advice_lines(
     advice.iter().map(Advice::line).collect()
 }
 
-pub(crate) fn is_incompatible(error: &Error) -> bool {
-    matches!(error.kind, ErrorKind::Refused { code: Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible), .. })
+/// Whether a level or a content rule has refused a schema.
+pub(crate) fn has_findings(error: &Error) -> bool {
+    use ErrorCode::{ContentRuleBroken, Incompatible, LegacyIncompatible};
+    matches!(error.kind, ErrorKind::Refused { code: Some(Incompatible | LegacyIncompatible | ContentRuleBroken), .. })
 }
 
 /// Returns a schema that a registry holds outside the versions of `subject`, with its references.
@@ -56,9 +58,7 @@ pub(crate) async fn compatibility_report(
 
 /// Returns one line for each loss and hazard of a write.
 pub(crate) fn warning_lines(warnings: &[Finding]) -> Vec<String> {
-    let sentence =
-        |finding: &Finding| finding.explanation.as_ref().map_or_else(|| finding.message.clone(), Explanation::sentence);
-    warnings.iter().map(|finding| format!("warning: {}", sentence(finding))).collect()
+    warnings.iter().map(|finding| format!("warning: {}", finding.summary())).collect()
 }
 
 /// Returns what the search for losses and hazards has found. Call it once the registry has accepted the schema, since a refusal would only
@@ -79,11 +79,16 @@ pub(crate) fn note_report(report: &SchemaReport) {
     Terminal::Normal.report(&report.lines(Style::of(&Terminal::Normal)));
 }
 
-/// Prints the causes of an incompatibility, and returns the failure without the registry's own list of them.
+/// Prints the findings of a refusal, and returns the failure without the registry's own list of them.
 pub(crate) fn refused(report: Option<&SchemaReport>, refusal: Failure) -> Failure {
-    let Some(report) = report.filter(|report| report.verdict == SchemaResult::Incompatible) else { return refusal };
+    let Some(report) = report else { return refusal };
+    let why = match report.verdict {
+        SchemaResult::Incompatible => "the schema is incompatible with an earlier version (409)",
+        SchemaResult::Refused => "the schema breaks content rules (42261)",
+        _ => return refusal,
+    };
     note_report(report);
-    refusal.exit.because("the schema is incompatible with an earlier version (409)")
+    refusal.exit.because(why)
 }
 
 pub(crate) async fn affected_by(client: &RegistryClient, subject: &str, schema: &LinkedSchema) -> Vec<String> {

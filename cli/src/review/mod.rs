@@ -3,3 +3,4 @@
 pub(crate) mod hints;
 pub(crate) mod history;
 pub(crate) mod report;
+pub(crate) mod unblock;

@@ -94,8 +94,7 @@ impl ReportFlags {
 
     /// Prints the reports, and fails if one has a finding.
     pub(crate) fn conclude(&self, reports: &[SchemaReport], output: Output) -> Result<(), Failure> {
-        let shown =
-            reports.iter().filter(|report| !self.quiet || !report.findings.is_empty() || !report.warnings.is_empty());
+        let shown = reports.iter().filter(|report| !self.quiet || report.all_findings().next().is_some());
         match output {
             Output::Json => output.show(&shown.map(|report| json!(report)).collect::<Value>(), "")?,
             Output::Table if reports.len() > 1 => {

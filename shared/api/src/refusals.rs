@@ -42,7 +42,7 @@ pub struct RefusedRequest {
     /// The schema language, if the text is kept.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema_type: Option<String>,
-    /// The text; absent if permissions or a content rule refused it, or if the request had more than 100 KB.
+    /// The text; absent if permissions or a content rule of another type than `Lint` refused it, or if the request had more than 100 KB.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schema: Option<String>,
     /// The references of the text.

@@ -88,7 +88,14 @@ pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> Rule
 }
 
 fn violation(rule: &ContentRule, Finding { path, message }: Finding) -> Violation {
-    Violation { rule: rule.name.clone(), severity: rule.severity, path, message, is_overridden: false }
+    Violation {
+        rule: rule.name.clone(),
+        rule_type: rule.rule_type,
+        severity: rule.severity,
+        path,
+        message,
+        is_overridden: false,
+    }
 }
 
 /// Lets a forced version pass if the rule allows that, and otherwise says how an intended change can pass.

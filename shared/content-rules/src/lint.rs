@@ -58,9 +58,9 @@ impl LintSelection {
     /// Returns the step that lets an intended change pass.
     pub(crate) fn way_forward(&self) -> &'static str {
         if self.allows_force {
-            "if this is intended, force it with `register --force`, an `accept` entry for `push`, or force=true"
+            "if this is intended, force it with `register --force`, an `accept` entry for `push`, or force=true; that also skips the compatibility check"
         } else {
-            "if this is intended, an operator can set allow_force in the rule's config, which lets a forced version pass"
+            "if this is intended, an operator can set allow_force in the rule's config, which lets a forced version pass; forcing also skips the compatibility check"
         }
     }
 

@@ -1,7 +1,7 @@
 //! What rules find.
 
 use registrar_formats::Exceeded;
-use registrar_model::{ContentRuleName, Severity};
+use registrar_model::{ContentRuleName, ContentRuleType, Severity};
 use std::fmt;
 
 /// Most characters of a name, path or pattern in a message.
@@ -12,6 +12,8 @@ const SHOWN_CHARACTERS: usize = 200;
 pub struct Violation {
     /// The rule.
     pub rule: ContentRuleName,
+    /// Its type.
+    pub rule_type: ContentRuleType,
     /// The severity of the rule, or WARN for a violation that refuses nothing.
     pub severity: Severity,
     /// The field or type; `None` for the schema as a whole.
@@ -27,14 +29,16 @@ impl Violation {
     pub fn is_error(&self) -> bool {
         self.severity == Severity::Error
     }
+
+    /// The place and the message.
+    pub fn without_rule(&self) -> String {
+        self.path.as_ref().map_or_else(|| self.message.clone(), |path| format!("{path}: {}", self.message))
+    }
 }
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.path {
-            Some(path) => write!(f, "{}: {path}: {}", self.rule.as_str(), self.message),
-            None => write!(f, "{}: {}", self.rule.as_str(), self.message),
-        }
+        write!(f, "{}: {}", self.rule.as_str(), self.without_rule())
     }
 }
 

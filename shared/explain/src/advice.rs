@@ -115,7 +115,9 @@ pub struct Suggestions {
     pub is_fixed_by_lenient: bool,
     /// The JSON properties that seem to be renamed. The first way out is about them.
     pub renamed_properties: Vec<Rename>,
-    /// The entry for `accept` in `registrar.toml` that lets exactly this change pass.
+    /// How an intended change gets past a content rule, if no entry is offered.
+    pub way_past_rules: Option<String>,
+    /// The entries for `accept` in `registrar.toml` that let exactly these findings pass.
     pub accept_entry: Option<String>,
     /// The check that applies the best edit once it gets `--fix`.
     pub check_command: Option<Command>,
@@ -296,6 +298,7 @@ impl Serialize for Suggestions {
             members.serialize_entry("accept", entry)?;
             steps.push(Self::acceptance_line(std::slice::from_ref(entry)));
         }
+        steps.extend(self.way_past_rules.clone());
         steps.extend(self.fallbacks());
         if !steps.is_empty() {
             members.serialize_entry("steps", &steps)?;

@@ -1,9 +1,12 @@
 //! A cause with a message that shows it.
 
 use crate::example_text::Focus;
+use crate::order::UpgradeSafety;
 use registrar_codecs::{Codec, Counterexample, hex};
 use registrar_formats::review::{Cause, Direction, PairAnalysis};
-use registrar_formats::{Budget, Difference, NamedText, Policy, Schema, SchemaType, Strictness, parse};
+use registrar_formats::{
+    Budget, Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, NamedText, Policy, Schema, SchemaType, Strictness, parse,
+};
 use registrar_text::shorten;
 use serde::Serialize;
 use serde_json::Value;
@@ -173,6 +176,8 @@ pub struct Explanations {
     pub breaks: Vec<Explanation>,
     /// Those of the compatible changes that lose values.
     pub losses: Vec<Explanation>,
+    /// Whether the check has stopped at its limit, so that there may be more breaks.
+    pub is_cut: bool,
     /// Whether old records are unharmed in spite of the breaks; `None` if that is undecided.
     pub(crate) are_breaks_harmless: Option<bool>,
 }
@@ -256,6 +261,8 @@ impl ExampleSearch {
 pub struct Explainer {
     causes: Budget,
     policy: Option<Policy>,
+    /// What the comparisons so far mean for the order of upgrades.
+    pub safety: UpgradeSafety,
     /// The search of the whole command or page.
     pub examples: ExampleSearch,
 }
@@ -263,12 +270,30 @@ pub struct Explainer {
 impl Explainer {
     /// Shares the budget for examples with the other schemas of a command or page.
     pub fn new(examples: &ExampleSearch) -> Self {
-        Self { causes: Budget::default(), policy: None, examples: examples.clone() }
+        Self { examples: examples.clone(), ..Self::default() }
     }
 
     /// Sets the policy of the comparisons that follow, which is STRICT otherwise.
     pub fn set_policy(&mut self, policy: Policy) {
         self.policy = Some(policy);
+    }
+
+    /// Takes one comparison of a verdict, for the commands and the web UI alike. A version before the latest has only
+    /// breaks, since its losses are those of earlier changes, or drift.
+    pub fn add(
+        &mut self,
+        new: &Version,
+        old: &Version,
+        direction: Direction,
+        differences: &[Difference],
+        is_latest: bool,
+    ) -> Explanations {
+        let mut found = self.explain(new, old, direction, differences);
+        if !is_latest {
+            found.losses.clear();
+        }
+        self.safety.regard(direction, &found);
+        found
     }
 
     /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to [`ExampleSearch`].
@@ -293,6 +318,8 @@ impl Explainer {
         };
         let [breaks, losses] = [found.breaks, found.losses]
             .map(|all| all.into_iter().map(|cause| Explanation { cause, direction, example: None }).collect());
-        Explanations { breaks, losses, are_breaks_harmless }
+        let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
+        let is_cut = differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES;
+        Explanations { breaks, losses, is_cut, are_breaks_harmless }
     }
 }

@@ -24,6 +24,7 @@ mod renamed_properties;
 mod request;
 mod safe_steps;
 mod tokens;
+pub mod violations;
 
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
 pub use check_config::CheckConfig;

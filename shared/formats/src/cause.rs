@@ -5,6 +5,7 @@ use crate::avro::difference_kind::AvroDifferenceKind;
 use crate::difference::AnyDifferenceKind;
 use crate::json::difference_kind::JsonDifferenceKind;
 use crate::loss_kind::LossKind;
+use registrar_model::Level;
 
 /// Which of two versions is the reader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -19,6 +20,18 @@ impl Direction {
     /// Turns `(new, old)` into `(reader, writer)`, or the reverse. It keeps the order for `Backward`, and swaps it for `Forward`.
     pub fn arrange<T>(self, first: T, second: T) -> (T, T) {
         if self == Self::Backward { (first, second) } else { (second, first) }
+    }
+
+    /// The directions in which a level compares.
+    #[doc(hidden)]
+    pub fn checked_by(level: Level) -> impl Iterator<Item = Self> {
+        [Self::Backward, Self::Forward].into_iter().filter(move |direction| direction.is_checked_by(level))
+    }
+
+    /// Whether a level compares in this direction.
+    #[doc(hidden)]
+    pub fn is_checked_by(self, level: Level) -> bool {
+        self.arrange(level.checks_backward(), level.checks_forward()).0
     }
 
     /// The name in reports.
@@ -99,6 +112,16 @@ pub enum Edit {
 }
 
 impl Cause {
+    /// The type or field as a lint names it.
+    #[doc(hidden)]
+    pub fn path(&self) -> String {
+        match &self.site.member {
+            Some(member) => format!("{}.{member}", self.site.owner),
+            None if self.name.is_empty() => "(schema)".to_owned(),
+            None => self.name.clone(),
+        }
+    }
+
     /// The kind of a loss; `None` for a difference.
     pub fn loss_kind(&self) -> Option<LossKind> {
         if self.difference.is_some() { None } else { self.kind.parse().ok() }

@@ -70,6 +70,7 @@ mod extent;
 #[doc(hidden)]
 pub mod field_graph;
 mod fingerprint;
+mod harm;
 mod input;
 pub mod json;
 mod json_tags;

@@ -5,10 +5,10 @@ use crate::api::{Api, ReadAhead};
 use crate::error::PageError;
 use crate::html::cut;
 use crate::page::Page;
-use registrar_explain::{CheckConfig, Explainer, Explanation, Suggestions, UpgradeOrder, UpgradeSafety, Version};
+use registrar_explain::{CheckConfig, Explainer, Explanation, Suggestions, UpgradeOrder, Version};
 use registrar_formats::review::{Cause, ChangeFindings, ChangeReview, Checks, Direction, LossKind};
 use registrar_formats::succession::{Availability, Reach, Role, SkipReason, VersionSelector, reserved_fields};
-use registrar_formats::{Budget, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, compatibility_within};
+use registrar_formats::{Budget, compatibility_within};
 use registrar_model::{Level, Metadata};
 use std::collections::HashMap;
 
@@ -79,7 +79,6 @@ pub(crate) struct Comparison {
     losses: Vec<Explanation>,
     /// Whether the search for losses against older versions has run out of steps.
     pub(crate) is_drift_incomplete: bool,
-    safety: UpgradeSafety,
     explainer: Explainer,
     /// Why the comparison ended before it had a verdict.
     cut: Option<String>,
@@ -175,7 +174,7 @@ impl Comparison {
     fn add_drift(&mut self, findings: ChangeFindings) {
         self.is_drift_incomplete = findings.left_over.is_some();
         for loss in findings.found.into_iter().filter_map(|finding| finding.loss) {
-            self.safety.regard_loss(&loss.cause, loss.direction);
+            self.explainer.safety.regard_loss(&loss.cause, loss.direction);
             if self.losses.len() < MOST_DESCRIBED && self.losses.iter().all(|known| known.cause.name != loss.cause.name)
             {
                 self.losses.push(Explanation { cause: loss.cause, direction: loss.direction, example: None });
@@ -193,7 +192,7 @@ impl Comparison {
         self.losses.iter().find(|loss| match loss.cause.loss_kind() {
             Some(LossKind::NumberNotReserved) => false,
             Some(LossKind::RenamedWithoutAlias) => level != Level::None,
-            _ => loss.direction.arrange(level.checks_backward(), level.checks_forward()).0,
+            _ => loss.direction.is_checked_by(level),
         })
     }
 
@@ -211,15 +210,12 @@ impl Comparison {
         if self.cut.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
             None
         } else {
-            self.safety.order()
+            self.explainer.safety.order()
         }
     }
 
     pub(crate) fn verdict(&self, level: Level) -> LevelResult<'_> {
-        let counts = |incompatibility: &&Incompatibilities| match incompatibility.direction {
-            Direction::Backward => level.checks_backward(),
-            Direction::Forward => level.checks_forward(),
-        };
+        let counts = |incompatibility: &&Incompatibilities| incompatibility.direction.is_checked_by(level);
         let counted: Vec<_> = self.incompatibilities.iter().filter(counts).collect();
         match &self.cut {
             _ if !counted.is_empty() || !self.reserved.is_empty() => LevelResult::Incompatible(counted),
@@ -246,7 +242,7 @@ async fn incompatibilities(
     let against = stored.version;
     if stored.content.schema_type != new.schema.schema_type() {
         for &direction in directions {
-            comparison.safety.harm(direction);
+            comparison.explainer.safety.harm(direction);
         }
         let other_language = || Incompatibility {
             kind: "SCHEMA_TYPE_CHANGED",
@@ -271,24 +267,20 @@ async fn incompatibilities(
         let differences =
             compatibility_within(budget, rules.config.policy, api.ui_request.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
-        let mut explained = comparison.explainer.explain(new, &old, direction, &differences);
-        if !comparison.compared.is_empty() {
-            explained.losses.clear();
-        }
-        comparison.safety.regard(direction, &explained);
+        let mut explained =
+            comparison.explainer.add(new, &old, direction, &differences, comparison.compared.is_empty());
         let count = explained.breaks.len();
         for shown in [&mut explained.breaks, &mut explained.losses] {
             shown.truncate(MOST_DESCRIBED);
             comparison.explainer.examples.illustrate(new, &old, shown);
         }
         comparison.losses.append(&mut explained.losses);
-        let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
         found.extend((!differences.is_empty()).then(|| Incompatibilities {
             against,
             direction,
             first: explained.breaks.iter().map(described).collect(),
             count,
-            may_be_more: differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES,
+            may_be_more: explained.is_cut,
         }));
     }
     review.add(against as usize, &old.schema);

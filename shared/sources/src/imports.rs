@@ -109,11 +109,18 @@ impl<'a> Reader<'a> {
         let told = if let ReadReason::Named(told) = reason { told } else { None };
         let unknown = || ErrorKind::Usage.because(format!("{} is not an {EXTENSIONS} file; give --type", file.label));
         let syntax = Syntax::of(&file.path).or(told.map(Syntax::of_language)).ok_or_else(unknown)?;
-        let converted =
-            input::convert(&file.path, syntax, &file.text, reason, &|user, name| self.idl_import(user, name));
+        let included = RefCell::new(Vec::new());
+        let import = |user: &Path, name: &str| {
+            self.idl_import(user, name).inspect(|found| included.borrow_mut().push(found.clone()))
+        };
+        let converted = input::convert(&file.path, syntax, &file.text, reason, &import);
+
         let file = Rc::new(file);
+        let included = Rc::from(included.into_inner());
+        let schema =
+            |one| SchemaText { included: Rc::clone(&included), ..SchemaText::of_file(&file, self.unwrapped(one)) };
         Ok(match converted {
-            Ok(all) => all.into_iter().map(|one| Rc::new(SchemaText::of_file(&file, self.unwrapped(one)))).collect(),
+            Ok(all) => all.into_iter().map(schema).map(Rc::new).collect(),
             Err(why) => {
                 let whole = Converted { member: None, schema_type: syntax.language(), text: file.text.clone() };
                 vec![Rc::new(SchemaText { fault: Some(why), ..SchemaText::of_file(&file, whole) })]

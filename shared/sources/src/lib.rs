@@ -6,6 +6,7 @@
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
+mod accept;
 mod build_files;
 mod bundle;
 mod exclusions;

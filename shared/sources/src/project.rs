@@ -6,7 +6,8 @@ mod rule;
 
 pub use globs::Glob;
 
-use crate::settings::{Acceptance, LintExemptions, PolicyName, Settings};
+use crate::accept::{AcceptList, Acceptance};
+use crate::settings::{LintExemptions, PolicyName, Settings};
 use crate::tree::{FileTree, real_path, relative, unreadable, with_slashes, without_dots};
 use crate::versions::FileVersion;
 use globs::{GlobIndex, RelativePath};
@@ -20,7 +21,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 use toml::Spanned;
 
 /// The name of the configuration file.
@@ -70,6 +71,7 @@ pub struct Project {
     file: Option<PathBuf>,
     text: String,
     environment: Option<String>,
+    accept_list: OnceLock<Arc<AcceptList>>,
     /// The exclusions of the command line.
     excluded: Vec<Glob>,
     /// The exclusions of the file, followed by those of the command line.
@@ -443,7 +445,9 @@ impl Project {
             policy_place: self.place_of(policy),
             lint: all.lint.and(rule.map(|rule| &rule.lint)),
             exposed_fields: BTreeSet::new(),
-            accepted: all.accept.iter().filter(|one| Some(&one.file) == name.as_ref()).cloned().collect(),
+            accepted: Arc::clone(
+                self.accept_list.get_or_init(|| AcceptList::new(self.folder.as_deref(), &all.accept).into()),
+            ),
             name,
             normalize: rule.and_then(|rule| rule.normalize).or(all.normalize),
             inline: rule.and_then(|rule| rule.inline).or(all.inline),

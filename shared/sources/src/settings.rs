@@ -1,17 +1,16 @@
 //! What `registrar.toml` says about one schema.
 
+use crate::accept::{AcceptList, digest, entry};
 use crate::text::LinkedSchema;
 use crate::versions::FileVersion;
 use registrar_explain::SettingPlace;
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
-use registrar_model::{Level, Policy, SchemaType, Sha256Hash};
+use registrar_model::{Level, Policy, SchemaType};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use strum::VariantNames;
-
-const DIGEST_DIGITS: usize = 12;
 
 /// What the configuration says about one schema.
 #[derive(Clone, Default)]
@@ -30,26 +29,12 @@ pub struct Settings {
     pub(crate) metadata: Option<Map<String, Value>>,
     pub(crate) rules: Option<Map<String, Value>>,
     pub(crate) lint: LintExemptions,
-    pub(crate) accepted: Vec<Acceptance>,
-    /// The fields whose encryption the change ends. An entry in `accept` covers exactly these.
+    pub(crate) accepted: Arc<AcceptList>,
+    /// The fields whose encryption the change ends. They are part of its digest.
     pub(crate) exposed_fields: BTreeSet<String>,
     /// The path of the file from the folder of the configuration, if there is one.
     pub(crate) name: Option<String>,
 }
-
-/// One intended break or revert.
-#[derive(Clone, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct Acceptance {
-    pub(crate) file: String,
-    /// The digest of the old text and of the new one with its imports, so that any other edit is checked again.
-    change: String,
-    reason: Reason,
-}
-
-#[derive(Clone, Deserialize)]
-#[serde(try_from = "String")]
-struct Reason(String);
 
 #[derive(Clone, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -69,14 +54,6 @@ pub(crate) struct PolicyName(pub(crate) Policy);
 #[derive(Clone, Copy, Deserialize)]
 #[serde(try_from = "String")]
 pub(crate) struct LanguageName(pub(crate) SchemaType);
-
-impl TryFrom<String> for Reason {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<Self, String> {
-        if text.trim().is_empty() { Err("an accepted change needs a reason".to_owned()) } else { Ok(Self(text)) }
-    }
-}
 
 impl TryFrom<String> for RuleName {
     type Error = String;
@@ -115,25 +92,6 @@ impl LintExemptions {
     }
 }
 
-/// Returns a text that a file shares with the version that was made of it.
-fn normal_text(schema: &LinkedSchema) -> String {
-    let Ok(parsed) = schema.parsed() else { return schema.own.text.clone() };
-    parsed.normalized().unwrap_or(parsed).text().to_owned()
-}
-
-fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema, exposed_fields: &BTreeSet<String>) -> String {
-    let imports: BTreeSet<_> = new.imports.iter().map(|one| &one.schema.text).collect();
-    let mut hash = Sha256::new();
-    for text in
-        [&old.map(normal_text).unwrap_or_default(), &new.own.text].into_iter().chain(imports).chain(exposed_fields)
-    {
-        // The documentation of IDL has the line ends of the checkout, escaped.
-        hash.update(text.replace("\\r\\n", "\\n"));
-        hash.update([0]);
-    }
-    Sha256Hash(hash.finalize().into()).to_string()[..DIGEST_DIGITS].to_owned()
-}
-
 impl Settings {
     /// Returns the metadata and rules in the body of a registration or of a draft.
     pub fn of_request(body: &Value) -> Self {
@@ -145,7 +103,7 @@ impl Settings {
     }
 
     /// `check` takes `old` from Git and `push` from the registry, and both must get the same digest.
-    fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
+    pub(crate) fn digest(&self, old: Option<&LinkedSchema>, new: &LinkedSchema) -> String {
         if self.version.is_some() {
             // The file's name already says which step is meant.
             return digest(None, new, &self.exposed_fields);
@@ -156,7 +114,8 @@ impl Settings {
 
     /// Returns the reason if the configuration accepts exactly this text after `old`.
     pub fn acceptance(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<&str> {
-        self.accepted.iter().find(|one| one.change == self.digest(old, schema)).map(|one| one.reason.0.as_str())
+        let file = self.name.as_ref().filter(|file| self.accepted.has_file(file))?;
+        self.accepted.reason(file, &self.digest(old, schema))
     }
 
     /// Returns how a project accepts this text; `None` without a configuration.
@@ -175,8 +134,7 @@ impl Settings {
         schema: &LinkedSchema,
         reason: &str,
     ) -> Option<String> {
-        let file = json!(self.name.as_ref()?);
-        Some(format!("{{file = {file}, change = \"{}\", reason = {}}}", self.digest(old, schema), json!(reason)))
+        Some(entry(self.name.as_ref()?, &self.digest(old, schema), reason))
     }
 
     /// Returns whether `lint` leaves out what a rule finds at a path.

@@ -37,6 +37,8 @@ pub struct SchemaText {
     pub(crate) located: RefCell<Located>,
     /// `None` for a registered schema.
     pub(crate) file: Option<Rc<SourceFile>>,
+    /// The paths and texts of the files that IDL has imported into it.
+    pub(crate) included: Rc<[(PathBuf, String)]>,
     /// The full name of the type, in a file that has several.
     pub(crate) member: Option<String>,
     /// Why the file gives no text.
@@ -81,8 +83,18 @@ impl PartialEq for Import {
 impl SchemaText {
     pub(crate) fn new(label: String, schema_type: SchemaType, text: String) -> Self {
         let (links, protobuf, located) = Default::default();
-        let mut schema =
-            Self { label, schema_type, text, links, protobuf, located, file: None, member: None, fault: None };
+        let mut schema = Self {
+            label,
+            schema_type,
+            text,
+            links,
+            protobuf,
+            located,
+            file: None,
+            included: Rc::default(),
+            member: None,
+            fault: None,
+        };
         let found = match schema_type {
             SchemaType::Protobuf => schema.protobuf().map(|file| file.links()),
             SchemaType::Avro | SchemaType::Json => self::links(schema_type, &schema.text),

@@ -103,7 +103,7 @@ pub(super) fn of(
     Ok(walk.found)
 }
 
-fn partner<'a>(field: &Field, writer: &'a Record) -> Option<&'a Field> {
+pub(super) fn partner<'a>(field: &Field, writer: &'a Record) -> Option<&'a Field> {
     writer.fields.get(*std::iter::once(&field.name).chain(&field.aliases).find_map(|name| writer.places.get(name))?)
 }
 

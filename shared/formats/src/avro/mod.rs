@@ -11,6 +11,7 @@ mod equality;
 mod errors;
 pub(crate) mod field_graph;
 mod findings;
+pub(crate) mod harms;
 pub(crate) mod links;
 mod logical;
 mod meaning;

@@ -177,7 +177,7 @@ impl AvroSchema {
         self.inner.graph.name_bytes
     }
 
-    fn side(&self) -> compat::Side<'_> {
+    pub(super) fn side(&self) -> compat::Side<'_> {
         compat::Side { graph: &self.inner.graph, root: self.inner.root }
     }
 }

@@ -13,7 +13,7 @@ const MAX_HOPS: usize = 16;
 const MAX_CHANGES: usize = 200;
 const STEPS_PER_MEMBER: usize = 64;
 /// The keywords that allow or forbid no value.
-const NOTES: [&str; 10] = [
+pub(super) const NOTES: [&str; 10] = [
     "title",
     "description",
     "$comment",
@@ -25,7 +25,7 @@ const NOTES: [&str; 10] = [
     "default",
     "connect.index",
 ];
-const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
+pub(super) const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
 
 /// The same place in both versions.
 #[derive(Clone)]

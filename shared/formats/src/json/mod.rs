@@ -19,6 +19,7 @@ mod draft_04_to_07;
 mod draft_2019_on;
 mod field_graph;
 mod findings;
+pub(crate) mod harms;
 mod ids;
 mod keyword_merge;
 mod loader;

@@ -205,6 +205,28 @@ impl JsonSchema {
         causes::of(new, old, direction, differences, budget)
     }
 
+    /// Returns a loss for each keyword that refuses a value of a declared property.
+    pub(crate) fn find_all_losses(
+        &self,
+        old: &Self,
+        direction: Direction,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        let mut found = Vec::new();
+        if let (Ok(new), Ok(old)) = (self.graph(), old.graph()) {
+            let search = losses::LossSearch {
+                new,
+                old,
+                former_reader: None,
+                direction,
+                policy: Policy::Lenient,
+                is_per_keyword: true,
+            };
+            losses::find(search, budget, &mut found)?;
+        }
+        Ok(found)
+    }
+
     /// Adds the changes since `old` after which a validator refuses records. If there is a `former_reader`, only the
     /// records that it accepts count.
     pub(crate) fn find_losses(
@@ -218,7 +240,10 @@ impl JsonSchema {
     ) -> Result<(), Exceeded> {
         let former_reader = former_reader.and_then(|schema| schema.graph().ok());
         match (self.graph(), old.graph()) {
-            (Ok(new), Ok(old)) => losses::find(new, old, former_reader, direction, policy, budget, found)?,
+            (Ok(new), Ok(old)) => {
+                let search = losses::LossSearch { new, old, former_reader, direction, policy, is_per_keyword: false };
+                losses::find(search, budget, found)?;
+            }
             (Err(error), _) | (_, Err(error)) => {
                 found.push(Cause::undecided(&format!("a version is not valid: {error}")));
             }
@@ -267,7 +292,7 @@ impl JsonSchema {
         })
     }
 
-    fn graph(&self) -> Result<&Graph, SchemaError> {
+    pub(super) fn graph(&self) -> Result<&Graph, SchemaError> {
         self.model().graph.as_ref().map_err(SchemaError::clone)
     }
 

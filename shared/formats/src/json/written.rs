@@ -21,6 +21,14 @@ impl<'a> Node<'a> {
         Self::at(graph, 0, graph.documents[0].root())
     }
 
+    /// The top of the schema or of a reference. It has no value if there is no such reference.
+    pub(super) fn of_document(graph: &'a Graph, reference: Option<&str>) -> Self {
+        match graph.document_headers.iter().position(|header| *header.name == *reference.unwrap_or_default()) {
+            Some(document) => Self::at(graph, document, graph.documents[document].root()),
+            None => Self { value: None, ..Self::root(graph) },
+        }
+    }
+
     pub(super) fn at(graph: &'a Graph, document: usize, value: Value<'a>) -> Self {
         let pointer = format!("#{}", graph.documents[document].root().pointer_to(value.id()));
         Self { graph, document, pointer, value: Some(value) }

@@ -18,6 +18,7 @@ mod findings;
 mod from_descriptor;
 mod from_options;
 mod groups;
+pub(crate) mod harms;
 mod lex;
 mod limits;
 mod link;

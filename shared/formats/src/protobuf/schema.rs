@@ -489,7 +489,7 @@ impl ProtobufSchema {
         compat::Side { file: &self.inner.file, linker: self.linker(), targets }
     }
 
-    fn linker(&self) -> Linker<'_> {
+    pub(super) fn linker(&self) -> Linker<'_> {
         let Inner { file, references, .. } = &*self.inner;
         Linker::new(file, references.iter().map(|import| (import.name.as_str(), &**import.file)))
     }

@@ -20,6 +20,11 @@ pub(crate) fn is_scalar(name: &str) -> bool {
     SCALARS.binary_search(&name).is_ok()
 }
 
+/// Returns a name without its package and the messages around it.
+pub(crate) fn simple_name(name: &str) -> &str {
+    name.rsplit('.').next().unwrap_or(name)
+}
+
 /// Reads a written type.
 ///
 /// # Errors

@@ -90,6 +90,25 @@ impl PairAnalysis<'_> {
         Causes { breaks, losses, has_unknown_symbols }
     }
 
+    /// Returns the losses that the `reported` causes hide. In JSON Schema, a break hides all of them, and a loss hides the
+    /// others of its property. That keeps a report short, but whoever overrides it must see them.
+    pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
+        let (Schema::Json(new), Schema::Json(old)) = (self.new.0, self.old.0) else { return Vec::new() };
+        let is_within = |loss: &Cause, known: &Cause| {
+            let rest = loss.site.owner.strip_prefix(&known.site.owner);
+            // One `required` or `additionalProperties` is about many properties.
+            let is_shared = known.difference.is_none() && loss.name != known.name;
+            loss.site.reference == known.site.reference
+                && !is_shared
+                && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        };
+
+        let found = new.find_all_losses(old, self.direction, budget);
+        let mut losses = found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))]);
+        losses.retain(|loss| !reported.iter().any(|known| is_within(loss, known)));
+        losses
+    }
+
     /// Whether the reader reads every record, although the check has found these differences. `None` if that is undecided.
     pub fn reads_every_record(self, differences: &[Difference], budget: &mut Budget) -> Option<bool> {
         use ProtobufDifferenceKind::{FieldNumericLabelChanged, OneofFieldRemoved, RequiredFieldRemoved};
@@ -144,7 +163,7 @@ impl PairAnalysis<'_> {
 }
 
 /// A field that has become optional or wider under its new name counts as renamed, too.
-fn old_names(old: &AvroSchema, new: &AvroSchema) -> OldNames {
+pub(super) fn old_names(old: &AvroSchema, new: &AvroSchema) -> OldNames {
     let (Ok(old), Ok(new)) = (old.outline(), new.outline()) else { return OldNames::new() };
     let entry = |one: pairing::Rename<'_>| {
         let old =

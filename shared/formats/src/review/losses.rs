@@ -32,12 +32,7 @@ pub struct Loss {
 impl Loss {
     /// The type or field as a lint names it. For JSON Schema it is the dotted name of the property.
     pub fn path(&self) -> String {
-        let Cause { name, site, .. } = &self.cause;
-        match &site.member {
-            Some(member) => format!("{}.{member}", site.owner),
-            None if name.is_empty() => "(schema)".to_owned(),
-            None => name.clone(),
-        }
+        self.cause.path()
     }
 
     /// Whether the analysis has neither shown nor ruled out the harm.

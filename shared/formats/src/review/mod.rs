@@ -17,6 +17,7 @@ mod change_scope;
 mod changes;
 mod field_tree;
 mod file_paths;
+mod finding_ids;
 mod ineffective;
 mod inspect;
 mod lint;
@@ -52,9 +53,11 @@ pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
 #[doc(hidden)]
 pub use {
+    crate::harm::FindingId,
     change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION},
     change_scope::ChangeScope,
     file_paths::resolve_uri,
+    finding_ids::FindingIds,
     review_error::ReviewError,
 };
 

@@ -9,7 +9,7 @@ use super::pairing;
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::protobuf::ProtobufSchema;
-use crate::protobuf::type_name::is_scalar;
+use crate::protobuf::type_name::{is_scalar, simple_name};
 use crate::{Budget, Exceeded};
 use sha2::{Digest, Sha256};
 use std::collections::{HashMap, HashSet};
@@ -198,10 +198,6 @@ fn types_of(files: &[Outline]) -> Types<'_> {
         }
     }
     types
-}
-
-fn simple_name(name: &str) -> &str {
-    name.rsplit('.').next().unwrap_or(name)
 }
 
 fn value_type(field: &Declaration) -> &str {

@@ -1,4 +1,4 @@
-//! The conditions that a copier puts on its writes. They are query parameters, which other registries ignore.
+//! The conditions that a copier or a forcing command puts on its writes. They are query parameters, which other registries ignore.
 
 use super::parameters::{Parameter, text};
 use super::query::Query;
@@ -15,6 +15,10 @@ pub(crate) static IF_MODE: Parameter =
 pub(crate) static IF_ID: Parameter = text(
     "ifId",
     "Write only if the version has this id; otherwise the response is 412. With `none`, the version must not exist, or for a mode, no version of the subject.",
+);
+pub(crate) static IF_LATEST: Parameter = text(
+    "ifLatest",
+    "Make a new version only if this one is the latest; otherwise the response is 412. With 0, the subject must have none.",
 );
 pub(crate) static IF_TAG: Parameter = text("ifMatch", "As the header `If-Match`. With `none`, nothing may be set yet.");
 
@@ -33,7 +37,12 @@ pub(crate) fn applied(mut registry: Registry, query: &Query) -> Result<Registry,
     if let Some(header) = read(query, &IF_TAG, header)? {
         registry = registry.with_precondition(super::caching::precondition(&HeaderMap::from_iter([header])));
     }
-    Ok(registry.expecting(Expectation { mode: read(query, &IF_MODE, Mode::parse)?, id: read(query, &IF_ID, id)? }))
+    let latest = read(query, &IF_LATEST, |text| text.parse().ok())?;
+    Ok(registry.expecting(Expectation {
+        mode: read(query, &IF_MODE, Mode::parse)?,
+        id: read(query, &IF_ID, id)?,
+        latest,
+    }))
 }
 
 fn read<T>(

@@ -233,8 +233,10 @@ impl HttpService {
         let refused = match (outcome, &routed, sender.get()) {
             (Ok(reply), ..) => return reply,
             (Err(failure @ RequestError::Registry(_)), Ok(routed), Some(sender)) => {
+                let lint_rules = refusals::only_lint_rules(&failure);
                 let refusal = self.refusal(failure, route);
-                self.note_refusal(routed, parts, &body, sender.as_ref().map(|sender| &sender.principal), &refusal);
+                let sender = sender.as_ref().map(|sender| &sender.principal);
+                self.note_refusal(routed, parts, &body, sender, &refusal, lint_rules);
                 Reply::error(parts, refusal)
             }
             (Err(failure), ..) => self.refuse(parts, failure, route),

@@ -3,30 +3,43 @@
 use super::RoutedRequest;
 use crate::auth::KEY_USE;
 use crate::protocol::error_response::ErrorResponse;
+use crate::protocol::request_error::RequestError;
 use crate::{HttpService, UiUser};
 use http::request::Parts;
 use registrar_access::{AuthMethod, Principal};
 use registrar_api::{ErrorCode as Code, RefusedRequest, SchemaReference, UNCOUNTED_HEADER};
 use registrar_model::{SchemaType, Subject};
+use registrar_registry::RegistryError;
 use serde::de::IgnoredAny;
 use std::hash::{Hash, Hasher};
 use xxhash_rust::xxh3::Xxh3Default;
 
 const MAX_BODY_BYTES: usize = 100_000;
 
+/// Returns the names of the content rules that have refused a schema, if they only judge its evolution.
+pub(super) fn only_lint_rules(failure: &RequestError) -> Option<String> {
+    let RequestError::Registry(RegistryError::ContentRule(error)) = failure else { return None };
+    Some(Vec::from_iter(error.only_lint_rules()?).join(", "))
+}
+
 /// The configuration can make any property sensitive, so no metadata are kept, and no message that may quote them.
-fn described(body: &[u8], refusal: &ErrorResponse) -> (RefusedRequest, usize) {
+fn described(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -> (RefusedRequest, usize) {
     let code = refusal.code;
-    let keeps_text = matches!(
-        code,
-        Code::SubjectNotFound
-            | Code::SchemaNotFound
-            | Code::Incompatible
-            | Code::LegacyIncompatible
-            | Code::InvalidSchema
-    );
+    let keeps_text = lint_rules.is_some()
+        || matches!(
+            code,
+            Code::SubjectNotFound
+                | Code::SchemaNotFound
+                | Code::Incompatible
+                | Code::LegacyIncompatible
+                | Code::InvalidSchema
+        );
     let keeps_message = matches!(code, Code::Denied | Code::Disabled | Code::SchemaTooLarge);
-    let message = if keeps_message { refusal.message.clone() } else { code.meaning() };
+    let message = match lint_rules {
+        Some(names) => format!("{}: {names}", code.meaning()),
+        None if keeps_message => refusal.message.clone(),
+        None => code.meaning(),
+    };
     let mut request = RefusedRequest { error_code: code.number(), message, ..RefusedRequest::default() };
     let mut bytes = request.message.len();
     if keeps_text
@@ -60,6 +73,7 @@ impl HttpService {
         body: &[u8],
         sender: Option<&Principal>,
         refusal: &ErrorResponse,
+        lint_rules: Option<String>,
     ) {
         let (operation, subject) = match (routed.route.about.id, routed.params.first()) {
             ("registerSchema", Some((_, subject))) => ("registration", subject),
@@ -78,7 +92,7 @@ impl HttpService {
         let principal = sender.map_or(anonymous, Principal::name);
         let normalize =
             parts.uri.query().unwrap_or_default().split('&').any(|pair| pair.eq_ignore_ascii_case("normalize=true"));
-        let (mut request, bytes) = described(body, refusal);
+        let (mut request, bytes) = described(body, refusal, lint_rules);
         (request.operation, request.principal, request.normalize) =
             (operation.to_owned(), principal.to_owned(), normalize);
         // Only what is kept is hashed, so that the id tells nothing about the rest.

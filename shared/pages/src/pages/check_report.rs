@@ -15,6 +15,7 @@ use crate::page::Page;
 use crate::type_names::Imported;
 use maud::{Markup, html};
 use registrar_client::calls;
+use registrar_explain::violations::{other_errors, refusing, split_way_forward};
 use registrar_formats::Strictness;
 use registrar_http::ErrorCode;
 use registrar_model::Subject;
@@ -26,17 +27,23 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
     let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
     let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
+    let mut unshown = validation.violations.clone();
     let Details { causes, changes } = match &summary {
-        Some(summary) if !is_unparsed(&validation) => match details(page, posted, summary, &validation).await {
-            Ok(details) => details,
-            Err(error) => Details { changes: part(Err(error))?, ..Details::default() },
-        },
+        Some(summary) if !is_unparsed(&validation) => {
+            match details(page, posted, summary, &validation, &mut unshown).await {
+                Ok(details) => details,
+                Err(error) => {
+                    unshown.clone_from(&validation.violations);
+                    Details { changes: part(Err(error))?, ..Details::default() }
+                }
+            }
+        }
         _ => Details::default(),
     };
     Ok(html! {
         @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation, loss.as_deref())) }
         @if !causes.0.is_empty() { (causes) h2 { "Steps of the check" } }
-        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation)))
+        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation, &unshown)))
         (changes)
     })
 }
@@ -89,7 +96,8 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Op
     }
 }
 
-fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
+/// `unshown` has the violations that do not stand above the steps as losses.
+fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec<[Markup; 3]> {
     let Validation { violations, is_compatible, .. } = validation;
     let message = html! {
         samp { (cut::line(validation.message.as_deref().unwrap_or_default())) }
@@ -103,7 +111,7 @@ fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
             details,
         ]
     };
-    let breaks_rule = violations.iter().any(|one| one.level == "ERROR");
+    let breaks_rule = refusing(validation).next().is_some();
     if is_unparsed(validation) {
         let skipped = |name| step(name, "not checked", Markup::default());
         return vec![step("Parse", "failed", message), skipped("Rules"), skipped("Compatibility")];
@@ -119,7 +127,7 @@ fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
                 " "
                 code { (one.rule) }
                 " "
-                samp { (cut::line(&one.message)) }
+                samp { (cut::line(split_way_forward(&one.message).0)) }
                 @if let Some(path) = &one.path {
                     " at "
                     code { (cut::line(path)) }
@@ -127,17 +135,18 @@ fn steps(page: &Page<'_>, validation: &Validation) -> Vec<[Markup; 3]> {
             }
         }
     };
-    let rules = TruncatedList::of(page, violations.len(), violations.iter().map(violation));
+    let rules = TruncatedList::of(page, unshown.len(), unshown.iter().map(violation));
+    let way_forward = violations.iter().find_map(|one| split_way_forward(&one.message).1);
     let rules = html! {
+        @if unshown.len() < violations.len() { p { "See the lost values above." } }
         (rules)
         (rules.note("violations", "Use the API for the full list."))
+        @if let Some(way) = way_forward { p { "If this is intended, " samp { (cut::line(way)) } } }
     };
-    // The errors of the rules come first.
-    let messages = validation.errors.get(violations.iter().filter(|one| one.level == "ERROR").count()..);
     let messages = html! {
         details {
             summary { "The registry's messages" }
-            (verdicts::messages(page, messages.unwrap_or_default()))
+            (verdicts::messages(page, other_errors(validation)))
         }
     };
     vec![
@@ -166,13 +175,14 @@ async fn details(
     posted: &SchemaForm,
     summary: &Summary,
     validation: &Validation,
+    unshown: &mut Vec<Violation>,
 ) -> Result<Details, PageError> {
     let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Details::default()) };
     let content = posted.content(page)?;
     let schema = page.api.comparable(subject.context(), &content).await?;
     let (causes, affected) = if validation.is_compatible.is_some() && validation.is_new != Some(false) {
         (
-            explained::changes(page, summary, &content, &schema).await?,
+            explained::changes(page, summary, &content, &schema, unshown).await?,
             part(explained::affected(page, subject, &schema).await)?,
         )
     } else {

@@ -202,6 +202,6 @@ async fn by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Ma
                 "Content rules are applied only on the Check page."
             }
         }
-        (explained::losses(page, of_level(shown_level), shown_level))
+        (explained::losses(page, of_level(shown_level), shown_level, &mut Vec::new()))
     })
 }

@@ -211,7 +211,7 @@ async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
     let schema = page.api.comparable(subject.context(), content).await?;
     let changes = difference::by_field(page, &page.api.version(subject, latest).await?, &schema.schema).await?;
     Ok(html! {
-        (part(explained::changes(page, &summary, content, &schema).await)?)
+        (part(explained::changes(page, &summary, content, &schema, &mut Vec::new()).await)?)
         (part(explained::affected(page, subject, &schema).await)?)
         h2 { "Changes since " (links::version(page, subject, latest)) }
         (changes)

@@ -2,7 +2,7 @@
 
 use super::difference;
 use super::posted::SchemaForm;
-use crate::api::answers::{Content, Summary};
+use crate::api::answers::{Content, Summary, Violation};
 use crate::api::name_of;
 use crate::comparison::{CheckRules, Comparison, ComparisonRequest, LevelResult};
 use crate::error::PageError;
@@ -13,9 +13,10 @@ use maud::{Markup, html};
 use registrar_api::SchemaReference;
 use registrar_client::calls;
 use registrar_explain::hazards::{Contract, Rules, find_hazards};
+use registrar_explain::violations::has_check_for;
 use registrar_explain::{
-    Advice, Explanation, Fix, FixCaveat, Rename, SettingPlace, SettingSources, Suggestions, Version, affected,
-    for_caller, with_line_breaks,
+    Advice, Fix, FixCaveat, Rename, SettingPlace, SettingSources, Suggestions, Version, affected, for_caller,
+    with_line_breaks,
 };
 use registrar_formats::Budget;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
@@ -26,12 +27,14 @@ use serde_json::{Value, json};
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
-/// Explains the verdict on a new version. Reserved fields are left to the registry's messages.
+/// Explains the verdict on a new version. Reserved fields are left to the registry's messages. It takes the `violations`
+/// that it shows as losses.
 pub(super) async fn changes(
     page: &Page<'_>,
     summary: &Summary,
     content: &Content,
     schema: &Version,
+    violations: &mut Vec<Violation>,
 ) -> Result<Markup, PageError> {
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
@@ -55,7 +58,7 @@ pub(super) async fn changes(
             h2 { "Why " (level.name()) " refuses it" }
             (changes::incompatibilities(page, &summary.subject, &incompatibilities))
         }
-        (losses(page, &comparison, level))
+        (losses(page, &comparison, level, violations))
         (hazards)
         @if let Some(fix) = advice.fix() { (suggested(page, content, fix)) }
         @if !others.is_empty() {
@@ -86,8 +89,20 @@ fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
     }
 }
 
-pub(super) fn losses(page: &Page<'_>, comparison: &Comparison, level: Level) -> Markup {
-    let mut lines: Vec<_> = comparison.losses(level).flat_map(Explanation::lines).collect();
+pub(super) fn losses(
+    page: &Page<'_>,
+    comparison: &Comparison,
+    level: Level,
+    violations: &mut Vec<Violation>,
+) -> Markup {
+    let mut lines = Vec::new();
+    for loss in comparison.losses(level) {
+        lines.extend(loss.lines());
+        let path = Some(loss.cause.path());
+        for violation in violations.extract_if(.., |one| one.path == path && has_check_for(&one.message, &loss.cause)) {
+            lines.push(format!("This breaks the content rule {}, of level {}.", violation.rule, violation.level));
+        }
+    }
     if comparison.is_drift_incomplete {
         lines.push("This page cannot search all older versions for losses; run registrar check.".to_owned());
     }

@@ -63,7 +63,8 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
             return Ok(verdicts::messages(page, &advice.iter().map(Advice::line).collect::<Vec<_>>()));
         }
         let schema = page.api.comparable(subject.context(), &content).await?;
-        explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema).await
+        explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema, &mut Vec::new())
+            .await
     };
     Ok(html! {
         (head)

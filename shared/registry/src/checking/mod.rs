@@ -8,5 +8,5 @@ mod objections;
 mod selection;
 
 pub(crate) use check::count_verdict;
-pub(crate) use compare::ComparedVersion;
+pub(crate) use compare::{ComparedVersion, Conflict};
 pub(crate) use selection::availability_of;

@@ -2,7 +2,8 @@
 
 use crate::RegistryError;
 use registrar_content_rules::Violation;
-use registrar_model::Subject;
+use registrar_model::{ContentRuleType, Subject};
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// Why a call about a content rule fails, or a schema is refused by one: the inside of [`RegistryError::ContentRule`].
@@ -21,6 +22,12 @@ pub enum ContentRuleError {
 }
 
 impl ContentRuleError {
+    /// The rules that have refused a schema, if all are of the type `Lint`. Any other may have found a secret in the text.
+    pub fn only_lint_rules(&self) -> Option<BTreeSet<&str>> {
+        let Self::Broken(_, violations) = self else { return None };
+        violations.iter().map(|one| (one.rule_type == ContentRuleType::Lint).then_some(one.rule.as_str())).collect()
+    }
+
     /// The refusal of a schema, if one of the violations is an error.
     pub(crate) fn of(subject: &Subject, violations: &[Violation]) -> Option<RegistryError> {
         let errors: Vec<_> = violations.iter().filter(|one| one.is_error()).cloned().collect();

@@ -1,11 +1,11 @@
-//! Writes that hold only if their subject is as a copier has read it.
+//! Writes that hold only if their subject is as the client has read it.
 //!
 //! The check reads after the operation has made its plan. That plan has the revisions of head and settings as conditions, so it commits
 //! only if nothing has changed from its own reads until after these.
 
 use super::SubjectState;
 use crate::{Registry, RegistryError};
-use registrar_model::{ChangeKind, Mode, SchemaId};
+use registrar_model::{ChangeKind, Mode, SchemaId, Version};
 use registrar_store::{Effect, Key};
 
 /// What a version must be before a write.
@@ -24,6 +24,8 @@ pub struct Expectation {
     pub mode: Option<Mode>,
     /// The version that is written.
     pub id: Option<ExpectedId>,
+    /// The number of the latest version, or 0 for none.
+    pub latest: Option<u32>,
 }
 
 impl Registry {
@@ -49,7 +51,9 @@ impl Registry {
                         || (ChangeKind::parse(outcome) == Some(ChangeKind::Imported) && found == ExpectedId::Is(*id))
                 }
             };
-            if !has_id || self.expectation.mode.is_some_and(|mode| mode != state.mode()) {
+            let latest = state.head.latest.filter(|_| state.head.live > 0).map_or(0, Version::get);
+            let is_overtaken = self.expectation.latest.is_some_and(|expected| expected != latest);
+            if !has_id || is_overtaken || self.expectation.mode.is_some_and(|mode| mode != state.mode()) {
                 return Err(RegistryError::SubjectChanged(subject.clone()));
             }
         }

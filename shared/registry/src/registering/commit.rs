@@ -67,7 +67,7 @@ impl Registry {
             pins_per_commit: self.store.pins_per_commit(),
         })?;
         let replaced_versions = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
-        let details = replaced_versions.into_iter().chain(registration.describe_overridden_rules());
+        let details = replaced_versions.into_iter().chain(registration.forced_past.iter().cloned());
         let detail = details.reduce(|first, second| format!("{first}; {second}"));
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
         effects.extend(reservations.approval().map(|approval| approval.join(&mut plan, *version, id)));
@@ -223,11 +223,6 @@ impl Registration<'_> {
         if self.compares {
             count_verdict(self.config.level, true);
         }
-    }
-
-    fn describe_overridden_rules(&self) -> Option<String> {
-        let names = self.overridden_rules.join(", ");
-        (!names.is_empty()).then(|| format!("forced past the content rule {names}"))
     }
 
     fn effect(&self, id: SchemaId) -> Effect {

@@ -9,6 +9,7 @@
 mod approve;
 mod commit;
 mod existing_version;
+mod forced;
 mod losses;
 mod pending;
 mod prepared_schema;

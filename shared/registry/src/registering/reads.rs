@@ -125,7 +125,7 @@ impl Registry {
             let live = all.unwrap_or_default().iter().filter(|row| row.is_live(head)).cloned().collect();
             return self.snapshot(head, live, false);
         }
-        let compares = registration.compares && (config.level != Level::None || config.validate_fields);
+        let compares = registration.reads_earlier_versions() && (config.level != Level::None || config.validate_fields);
         match registration.latest().filter(|_| compares) {
             Some(latest) => Ok(vec![fetched.version(&state.subject, latest)?.ok_or(Abort::Conflict)?]),
             None => Ok(Vec::new()),
@@ -135,7 +135,7 @@ impl Registry {
 
 impl Registration<'_> {
     fn compares_all(&self) -> bool {
-        self.compares && self.config.compares_all()
+        self.reads_earlier_versions() && self.config.compares_all()
     }
 
     fn reads_all(&self) -> bool {

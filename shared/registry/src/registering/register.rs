@@ -208,7 +208,7 @@ impl Registry {
         // Step 5: content rules and compatibility can refuse. A loss of data only warns.
         let warnings = Box::pin(self.check_content_rules(&mut registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
-        let compared = self.check_compatible(&registration, std::mem::take(&mut reads.earlier_versions)).await?;
+        let compared = self.check_compatible(&mut registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
         let losses = compared.and_then(|earlier| self.find_losses(&registration, &earlier));
@@ -237,13 +237,17 @@ impl Registry {
     /// Refuses an incompatible schema. Otherwise returns the newest version that was compared, which `find_losses` needs.
     async fn check_compatible(
         &self,
-        registration: &Registration<'_>,
+        registration: &mut Registration<'_>,
         earlier_versions: Vec<VersionRow>,
     ) -> Result<Option<Box<ComparedVersion>>, Abort> {
         if !registration.compares {
+            if !earlier_versions.is_empty() {
+                let skipped = Box::pin(self.describe_skipped_check(registration, earlier_versions)).await?;
+                registration.forced_past.splice(..0, skipped);
+            }
             return Ok(None);
         }
-        let Registration { state, candidate, config, incoming, .. } = registration;
+        let Registration { state, candidate, config, incoming, .. } = &*registration;
         let conflict = self.incompatibilities(&state.subject, candidate, earlier_versions, config).await?;
         if conflict.messages.is_empty() {
             return Ok(conflict.compared);

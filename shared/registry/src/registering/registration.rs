@@ -56,13 +56,18 @@ pub(super) struct Registration<'a> {
     wrong_version: Option<InvalidSchema>,
     /// Whether the schema is compared with earlier versions.
     pub(super) compares: bool,
-    /// The content rules that would have refused it, had it not been forced.
-    pub(super) overridden_rules: Vec<String>,
+    /// What would have refused it, had it not been forced.
+    pub(super) forced_past: Vec<String>,
     /// The explicit id of an import.
     pub(super) import: Option<SchemaId>,
 }
 
 impl Registration<'_> {
+    /// Whether the versions that the level names are read: for the verdict, or for the audit event of a forced version.
+    pub(super) fn reads_earlier_versions(&self) -> bool {
+        self.compares || (!self.state.mode().takes_ids() && self.options.purpose.commits())
+    }
+
     /// Whether metadata or rules may come from the latest version.
     pub(super) fn needs_latest(&self) -> bool {
         let content = &self.candidate.content;
@@ -166,7 +171,7 @@ impl Registry {
             version,
             wrong_version,
             compares: !imports && !options.force,
-            overridden_rules: Vec::new(),
+            forced_past: Vec::new(),
             import: request.id.filter(|_| imports),
         })
     }

@@ -79,11 +79,9 @@ impl Registry {
 
     /// Refuses a schema that breaks a rule of severity ERROR. Returns the warnings.
     pub(super) async fn check_content_rules(&self, registration: &mut Registration<'_>) -> Result<Vec<String>, Abort> {
-        let Registration { state, candidate, incoming, options, overridden_rules, .. } = registration;
+        let Registration { state, candidate, incoming, options, forced_past, .. } = registration;
         let violations = self.violations(state, candidate, options.force).await?;
-        let overridden = violations.iter().filter(|violation| violation.is_overridden);
-        overridden_rules.extend(overridden.map(|violation| violation.rule.as_str().to_owned()));
-        overridden_rules.dedup();
+        forced_past.extend(super::forced::describe_overridden(&violations));
 
         let refusal = ContentRuleError::of(&state.subject, &violations);
         if refusal.is_some() {

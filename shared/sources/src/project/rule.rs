@@ -36,7 +36,7 @@ pub(crate) struct SubjectRule {
     pub(super) lint: LintExemptions,
     pub(super) normalize: Option<bool>,
     #[serde(default)]
-    pub(super) accept: Vec<crate::settings::Acceptance>,
+    pub(super) accept: Vec<crate::accept::Acceptance>,
     #[serde(default, deserialize_with = "super::contract::read_metadata")]
     pub(super) metadata: Option<Map<String, Value>>,
     #[serde(default, deserialize_with = "super::contract::read_rules")]

@@ -2,17 +2,16 @@
 
 use super::defaults::changed_defaults;
 use super::forcing::Trial;
-use super::step::ForcedPast;
 use super::{Action, FoundVersion, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, is_incompatible};
+use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, breaks_rules};
 use crate::settings::Settings;
 use http::StatusCode;
 use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
 use registrar_client::calls::{self, Setting, rules};
 use registrar_client::{Call, Error, Transport, is_unknown_route};
-use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions};
+use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS};
 use registrar_model::{Level, Mode};
 use registrar_text::Command;
 use serde::de::DeserializeOwned;
@@ -80,8 +79,11 @@ impl Push<'_> {
         {
             self.keep_equivalent(step, found, &cause);
         }
-        if step.adds_version() {
+        if step.adds_version() || (step.action == Action::Refused && step.is_compared) {
             Box::pin(self.add_warnings(step)).await?;
+        }
+        if self.options.is_dry_run {
+            step.pass_on(step.expected_warnings.iter().map(String::as_str), self.options.reporter);
         }
         Ok(())
     }
@@ -94,23 +96,20 @@ impl Push<'_> {
             return Ok(());
         }
 
+        let mut report = self.check_in_series(step, &self.review).await?;
         if verdict.as_ref().is_some_and(|verdict| !verdict.is_valid) {
-            let node = &self.graph.units[step.unit];
-            let can_force = self.can_force(step, verdict.as_ref()).await?;
-            step.accepted = node.settings.acceptance(None, &node.schema).filter(|_| can_force).map(str::to_owned);
-            step.forced_past = ForcedPast::ContentRule;
-            if step.accepted.is_none() {
-                let mut report = self.check_compatibility(step, verdict).await?;
-                if can_force {
-                    report.offer_acceptance(&node.settings, None, &node.schema);
-                }
-                step.refuse(report);
-                return Ok(());
+            let is_compatible = report.verdict != SchemaResult::Accepted;
+            let of_registry = self.check_compatibility(step, verdict.as_ref()).await?;
+            report.add_refusal(of_registry, &self.graph.units[step.unit].schema);
+            if self.can_force(step, verdict.as_ref()).await? {
+                self.approve(step, &mut report, is_compatible).await?;
             }
         }
 
-        let report = self.check_in_series(step, &self.review).await?;
         step.refuse(report);
+        if step.action == Action::Refused {
+            return Ok(());
+        }
         if step.is_forced() && verdict.is_some() {
             // This fails without the permission to force.
             self.ask(step, requests).await?;
@@ -147,25 +146,47 @@ impl Push<'_> {
             verdict = self.ask(step, requests).await?;
         }
 
-        let can_force = self.can_force(step, verdict.as_ref()).await?;
-        if let Some(refusal) = verdict.as_ref().filter(|_| can_force)
-            && let Some(reason) = Box::pin(self.find_acceptance(step, refusal)).await?
-        {
-            step.accepted = Some(reason);
-            step.forced_past = if is_incompatible(refusal) { ForcedPast::Level } else { ForcedPast::ContentRule };
-            verdict = self.ask(step, requests).await?;
-        }
-        if let Some(Validation { is_valid: true, used_pending: Some(_), version, .. }) = verdict {
+        if let Some(Validation { is_valid: true, used_pending: Some(_), version, warnings, .. }) = verdict {
+            step.expected_warnings = warnings;
             self.check_version_property(step, version);
             return Ok(());
         }
         self.check_mode(step, requests).await?;
-        if step.action != Action::Refused {
-            let mut report = self.check_compatibility(step, verdict).await?;
-            if report.verdict == SchemaResult::Incompatible || (can_force && !step.is_forced()) {
-                self.name_way_out(step, &mut report).await?;
-            }
+        if step.action == Action::Refused {
+            return Ok(());
+        }
+        Box::pin(self.judge(step, verdict.as_ref(), requests)).await
+    }
+
+    /// Reports on a version that the registry refuses, or has not tried. It is forced if all its findings are approved.
+    async fn judge(&self, step: &mut Step, verdict: Option<&Validation>, requests: &Requests) -> Result<(), Error> {
+        let mut report = self.check_compatibility(step, verdict).await?;
+        let can_force = self.can_force(step, verdict).await?;
+        if !can_force && report.verdict != SchemaResult::Incompatible {
             step.refuse(report);
+            return Ok(());
+        }
+
+        step.is_compared = true;
+        self.approve(step, &mut report, verdict.is_some_and(|verdict| verdict.is_compatible == Some(true))).await?;
+        if step.is_forced() && !can_force {
+            let breaks = report.accepted.extract_if(.., |finding| !finding.is_warning);
+            report.findings.extend(breaks.map(|finding| Finding { reason: None, ..finding }));
+            report.advice.ways_out = self.forcing_commands(step, report.level.unwrap_or("LEVEL"));
+            step.is_compared = false;
+        }
+        step.refuse(report);
+
+        if step.is_forced()
+            && let Some(forced) = self.ask(step, requests).await?
+        {
+            if forced.is_valid {
+                self.check_version_property(step, forced.version);
+                step.expected_warnings = forced.warnings;
+            } else {
+                step.is_compared = false;
+                step.refuse(self.check_compatibility(step, Some(&forced)).await?);
+            }
         }
         Ok(())
     }
@@ -195,8 +216,10 @@ impl Push<'_> {
             requests.dry_runs.send(self, "content rules", call).await?
         };
         // Releases before 0.4.0 ignore what is pending, but know their content rules.
-        let verdict = verdict
-            .filter(|one| one.used_pending.is_some() || (self.are_registered(&unit.imports) && !is_incompatible(one)));
+        let verdict = verdict.filter(|one| {
+            one.used_pending.is_some()
+                || (self.are_registered(&unit.imports) && (one.is_compatible != Some(false) || breaks_rules(one)))
+        });
         requests.untried.update(|count| count + usize::from(verdict.is_none()));
         Ok(verdict)
     }
@@ -215,11 +238,15 @@ impl Push<'_> {
         Ok(())
     }
 
-    async fn check_compatibility(&self, step: &Step, verdict: Option<Validation>) -> Result<SchemaReport, Error> {
+    async fn check_compatibility(&self, step: &Step, verdict: Option<&Validation>) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
         // Where the subject has the settings already, the registry can give the verdict.
         let settings = Settings {
-            level: step.level.and(unit.settings.level),
+            level: if unit.settings.version.is_some() {
+                Some(Level::None)
+            } else {
+                step.level.and(unit.settings.level)
+            },
             policy: step.policy.and(unit.settings.policy),
             ..unit.settings.clone()
         };
@@ -242,20 +269,6 @@ impl Push<'_> {
             return Ok(SchemaReport::default());
         }
         check.check_compatibility(&unit.schema, self.are_registered(&unit.imports).then(|| self.body(step))).await
-    }
-
-    async fn name_way_out(&self, step: &Step, report: &mut SchemaReport) -> Result<(), Error> {
-        let unit = &self.graph.units[step.unit];
-        let old = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
-        if unit.settings.acceptance(old.as_ref(), &unit.schema).is_some() {
-            report.advice = Suggestions {
-                ways_out: self.forcing_commands(step, report.level.unwrap_or("LEVEL")),
-                ..Suggestions::default()
-            };
-        } else {
-            report.offer_acceptance(&unit.settings, old.as_ref(), &unit.schema);
-        }
-        Ok(())
     }
 
     fn forcing_commands(&self, Step { unit, subject, file, .. }: &Step, level: &str) -> Vec<Advice> {

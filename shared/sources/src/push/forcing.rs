@@ -1,11 +1,12 @@
 //! Whether an `accept` entry covers a version that the registry refuses, so that `push` forces it.
 
+use super::step::ForcedPast;
 use super::{Push, Step};
-use crate::review::{breaks_rules, is_incompatible};
+use crate::registered;
+use crate::review::{Approval, SchemaReport, SchemaResult, breaks_rules};
 use crate::text::LinkedSchema;
 use registrar_api::Validation;
-use registrar_client::{Error, Transport};
-use registrar_formats::succession::Reach;
+use registrar_client::{Error, ErrorKind, Transport};
 use std::rc::Rc;
 
 /// Which registration a dry run tries.
@@ -25,45 +26,53 @@ impl Push<'_> {
             Some(verdict) if breaks_rules(verdict) => {
                 Ok(self.client.typed().call(self.validation(step, Trial::Forced)).await?.is_valid)
             }
-            _ => Ok(verdict.is_some_and(is_incompatible)),
+            _ => Ok(verdict.is_some_and(|verdict| verdict.is_compatible == Some(false))),
         }
     }
 
-    /// Returns the reason of the entry that covers a refused version.
-    pub(super) async fn find_acceptance(&self, step: &Step, verdict: &Validation) -> Result<Option<String>, Error> {
+    /// Applies the project's entries to a refusal, and marks the step as forced if they approve all of it.
+    pub(super) async fn approve(
+        &self,
+        step: &mut Step,
+        report: &mut SchemaReport,
+        is_compatible: bool,
+    ) -> Result<(), Error> {
         let node = &self.graph.units[step.unit];
         let old = self.predecessor(&step.subject, &node.settings, &node.schema).await?;
-        if let Some(reason) = node.settings.acceptance(old.as_ref(), &node.schema) {
-            return Ok(Some(reason.to_owned()));
-        }
-        match old {
-            Some(old) if verdict.is_compatible == Some(true) && old.imports != node.schema.imports => {
-                self.find_acceptance_of_imports(step, verdict, &old).await
+        if let Some(old) = &old
+            && is_compatible
+        {
+            for finding in &mut report.findings {
+                let import = finding.site().and_then(|site| site.reference.as_ref());
+                finding.reason =
+                    import.and_then(|name| self.acceptance_of_import(name, &node.schema, old)).map(str::to_owned);
             }
-            _ => Ok(None),
         }
+
+        Approval::new(&node.settings, old.as_ref(), &node.schema).apply(report, SchemaResult::Accepted);
+        step.accepted = report.reason().map(str::to_owned);
+        step.forced_past = if is_compatible { ForcedPast::ContentRule } else { ForcedPast::Level };
+        Ok(())
     }
 
-    /// `lint` asks for one entry in the file that has a loss. It covers the importers that are refused for nothing else.
-    async fn find_acceptance_of_imports(
-        &self,
-        step: &Step,
-        verdict: &Validation,
-        old: &LinkedSchema,
-    ) -> Result<Option<String>, Error> {
-        let node = &self.graph.units[step.unit];
-        let losses = self.find_subject_losses(&step.subject, &node.schema, &node.settings, Reach::Records).await?;
-        let mut refusals = verdict.violations.iter().filter(|violation| violation.level == "ERROR");
-        if !refusals.all(|refusal| refusal.path.is_some() && losses.iter().any(|loss| loss.path == refusal.path)) {
+    /// Returns the version on top of which a step may be forced, or 0 for none. It is an earlier file's if this push has
+    /// written that. Servers before 0.8.0 ignore the condition, so it is tested here too.
+    pub(super) async fn compared_version(&self, step: &Step) -> Result<Option<u32>, Error> {
+        if !step.is_forced() {
             return Ok(None);
         }
+        let earlier_files = self.graph.earlier_versions(&self.graph.units[step.unit]);
+        let compared =
+            earlier_files.filter_map(|place| self.registered_version(place, &step.subject)).max().max(step.latest);
 
-        let sites = losses.iter().filter(|loss| loss.explanation.is_some()).map(|loss| loss.site());
-        let reasons: Option<Vec<_>> =
-            sites.map(|site| self.acceptance_of_import(site?.reference.as_ref()?, &node.schema, old)).collect();
-        Ok(reasons.and_then(|mut reasons| reasons.pop()).map(str::to_owned))
+        if registered::latest(self.client, &step.subject).await?.map(|latest| latest.version) != compared {
+            return Err(ErrorKind::Conflict
+                .because("another writer has changed the subject since it was compared, so it is not forced"));
+        }
+        Ok(Some(compared.unwrap_or_default()))
     }
 
+    /// An entry that is bound to the texts of an import covers the losses that its importers have in it.
     fn acceptance_of_import(&self, name: &str, new: &LinkedSchema, old: &LinkedSchema) -> Option<&str> {
         let file = new.file_of(name)?.identity();
         let node = self.graph.units.iter().find(|node| node.schema.own.identity() == file)?;

@@ -328,6 +328,7 @@ impl<'a> Push<'a> {
         }
         let call = calls::register(&step.subject, self.body(step))
             .flag("force", step.is_forced())
+            .with_each("ifLatest", self.compared_version(step).await?)
             .flag("normalize", unit.is_normalized());
         let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {
             (Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }), Some(found)) => {
@@ -348,9 +349,10 @@ impl<'a> Push<'a> {
             return Ok(());
         }
         step.is_written = true;
-        for warning in response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-            self.options.reporter.warn(&format!("{}: {warning}", step.file));
-        }
+        step.pass_on(
+            response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str),
+            self.options.reporter,
+        );
         let number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
         let found = match number("version").zip(number("id")) {

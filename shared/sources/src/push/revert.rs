@@ -3,7 +3,7 @@
 use super::status::{FoundVersion, VERSION_PROPERTY};
 use super::{Action, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport, SchemaResult};
+use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck};
 use registrar_client::{Error, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::{Command, date_time};
@@ -52,7 +52,12 @@ impl Push<'_> {
                 remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
                 ..Finding::new("OLDER_VERSION", why)
             };
-            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Older, finding));
+            let check = SubjectCheck {
+                settings: unit.settings.clone(),
+                ..SubjectCheck::new(self.client, &step.subject, &self.review)
+            };
+            let report = Box::pin(check.report_revert(&unit.schema, finding)).await?;
+            step.refuse(report);
         }
         Ok(())
     }

@@ -172,7 +172,7 @@ impl Push<'_> {
         let report = review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier) })?;
         let mut compared = stored.iter().map(|(_, version)| &version.schema).chain(pending);
         if report.verdict == SchemaResult::Accepted {
-            step.accepted = unit.settings.acceptance(None, &unit.schema).map(str::to_owned);
+            step.accepted = report.reason().map(str::to_owned);
         } else if report.findings.is_empty() && !compared.all(|old| is_compatible(&unit.schema, old, level, policy)) {
             step.permitted_break = is_first_of_major;
             step.skips_earlier_majors = !is_first_of_major;

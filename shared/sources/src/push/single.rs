@@ -10,7 +10,7 @@ use super::warnings::first_references_warning;
 use super::{Push, PushOptions};
 use crate::registered::{self, cause_first};
 use crate::review::{
-    Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, find_subject_hazards,
+    Approval, Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, find_subject_hazards,
 };
 use crate::search::{FileSearch, Listing, outermost};
 use crate::settings::Settings;
@@ -208,11 +208,7 @@ impl<'a> Submission<'a> {
         if schema.parsed().is_err() {
             return Ok(Vec::new());
         }
-        // The registration plans its imports again, and reports on them then.
-        let reporter = std::mem::replace(&mut self.imports.options.reporter, &Silent);
-        let planned = self.imports.plan().await;
-        self.imports.options.reporter = reporter;
-        planned?;
+        self.plan_silently().await?;
         let settings = self.settings_of_registration();
         if self.lookup(&schema, &settings).find().await?.is_some() {
             return Ok(Vec::new());
@@ -222,6 +218,32 @@ impl<'a> Submission<'a> {
         warnings.extend(find_subject_hazards(self.imports.client, &self.subject, &schema, &settings).await?);
         self.has_found_losses = true;
         Ok(warnings)
+    }
+
+    /// The registration plans its imports again, and reports on them then.
+    async fn plan_silently(&mut self) -> Result<(), Error> {
+        let reporter = std::mem::replace(&mut self.imports.options.reporter, &Silent);
+        let planned = self.imports.plan().await;
+        self.imports.options.reporter = reporter;
+        planned.map(drop)
+    }
+
+    /// Returns all that a level or a content rule has against a registration without `force`.
+    pub async fn refusal(&mut self, normalize: bool) -> Result<Option<SchemaReport>, Error> {
+        self.plan_silently().await?;
+        let schema = self.linked().await?;
+        let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
+        let call = calls::rules::validate(&self.subject, self.trial_body(&check, Trial::AsPlanned))
+            .flag("normalize", normalize);
+        let verdict = self.dry_run(&call).await?;
+        check.dry_run = Some(call);
+
+        let report = match verdict {
+            Some(verdict) if verdict.is_compatible != Some(false) && !breaks_rules(&verdict) => return Ok(None),
+            Some(verdict) => check.explain_dry_run(&schema, &verdict).await,
+            None => check.check_compatibility(&schema, None).await?,
+        };
+        Ok(matches!(report.verdict, SchemaResult::Incompatible | SchemaResult::Refused).then_some(report))
     }
 
     async fn warn_of_first_references(&self) {
@@ -275,29 +297,36 @@ impl<'a> Submission<'a> {
             );
             let finding =
                 Finding { remedy: settings.how_to_accept(old.as_ref(), &schema), ..Finding::new("OLDER_VERSION", why) };
-            return Ok(SchemaReport::failed(&schema.own.label, SchemaResult::Older, finding));
+            return check.report_revert(&schema, finding).await;
         }
 
         let can_force = verdict.as_ref().is_some_and(breaks_rules)
             && self.dry_run(&self.validation(&check, Trial::Forced)).await?.is_some_and(|forced| forced.is_valid);
         // The dry run of a known version compares nothing.
-        let report = match verdict {
-            Some(verdict) if known.is_none() => check.explain_dry_run(&schema, verdict).await,
+        let mut report = match verdict {
+            Some(verdict) if known.is_none() => check.explain_dry_run(&schema, &verdict).await,
             _ => check.check_compatibility(&schema, self.body_for_reading().await?).await?,
         };
-        if can_force {
-            return Ok(report.accept_refusal(&settings, old.as_ref(), &schema, review.reporter));
+        let refusal = report.verdict;
+        if can_force || matches!(refusal, SchemaResult::Incompatible | SchemaResult::Compatible) {
+            Approval::new(&settings, old.as_ref(), &schema).apply(&mut report, SchemaResult::Accepted);
+            report.note_acceptance(refusal, review.reporter);
         }
-        Ok(report.apply_acceptance(&settings, old.as_ref(), &schema, review.reporter))
+        Ok(report)
     }
 
     fn validation(&self, check: &SubjectCheck<'_>, trial: Trial) -> Call<Validation> {
+        calls::rules::validate(&self.subject, self.trial_body(check, trial))
+            .flag("normalize", self.is_normalized_by_push())
+    }
+
+    fn trial_body(&self, check: &SubjectCheck<'_>, trial: Trial) -> Value {
         let mut body = check.settings.complete(self.pending_body());
         body["pending"] = check.pending();
         body["pending"]["force"] = (trial != Trial::AsPlanned).into();
         body["pending"]["permittedWriter"] = (trial != Trial::ForcedByCaller).into();
         body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
-        calls::rules::validate(&self.subject, body).flag("normalize", self.is_normalized_by_push())
+        body
     }
 
     /// Returns `None` if the registry has no dry run, or if that says nothing about compatibility, as in a read-only copy.
@@ -389,7 +418,7 @@ impl<'a> Submission<'a> {
         let mut plan = self.imports.plan().await?;
         self.imports.dry_run(&mut plan).await?;
         if plan.iter().any(Step::is_change) || plan.iter().any(|step| step.action == Action::Refused) {
-            self.check_before_imports(&plan, force).await?;
+            self.check_before_imports(&plan, normalize, force).await?;
             let written = self.imports.write(&mut plan).await;
             plan.iter().filter_map(Step::written).for_each(|line| reporter.note(&line));
             written?;
@@ -416,22 +445,19 @@ impl<'a> Submission<'a> {
     }
 
     /// Keeps imports from being registered for a schema that is then refused.
-    async fn check_before_imports(&self, plan: &[Step], force: bool) -> Result<(), Error> {
+    async fn check_before_imports(&mut self, plan: &[Step], normalize: bool, force: bool) -> Result<(), Error> {
         let reporter = self.imports.options.reporter;
         let style = Style::of(reporter);
         let mut lines: Vec<_> =
             plan.iter().filter(|step| step.action == Action::Refused).flat_map(|step| step.planned(style)).collect();
         if lines.is_empty() {
             self.schema.validated().map_err(|why| self.schema.invalid(&why))?;
-            let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
             if force {
-                return self.check_forced(&check).await;
+                return self
+                    .check_forced(&SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review))
+                    .await;
             }
-            check.dry_run = Some(self.validation(&check, Trial::AsPlanned));
-            let report = check.check_compatibility(&self.schema, None).await?;
-            if report.findings.is_empty() {
-                return Ok(());
-            }
+            let Some(report) = Box::pin(self.refusal(normalize)).await? else { return Ok(()) };
             lines = report.lines(style);
         }
         reporter.report(&lines);

@@ -1,7 +1,8 @@
 //! One line of the plan of a push.
 
 use super::status::FoundVersion;
-use crate::review::{Finding, SchemaReport, Style, explained_lines, merge_causes};
+use crate::review::{Finding, SchemaReport, Style, explained_lines, is_repeated, merge_causes};
+use registrar_client::Reporter;
 use registrar_explain::Suggestions;
 use registrar_model::Subject;
 use registrar_text::printable_line;
@@ -72,6 +73,12 @@ pub struct Step {
     /// Whether the latest version has rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
+    /// Whether its findings and warnings come from a comparison with the subject.
+    #[serde(skip)]
+    pub(super) is_compared: bool,
+    /// The warnings of the registry's dry run.
+    #[serde(skip)]
+    pub(super) expected_warnings: Vec<String>,
     /// The latest version before the push.
     pub(super) latest: Option<u32>,
     pub(super) version: Option<u32>,
@@ -83,6 +90,11 @@ pub struct Step {
     pub(super) findings: Vec<Finding>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) warnings: Vec<Finding>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    accepted_findings: Vec<Finding>,
+    /// The registry's messages that the findings stand for.
+    #[serde(skip)]
+    violations: Vec<String>,
     #[serde(flatten)]
     advice: Suggestions,
 }
@@ -116,6 +128,8 @@ impl Step {
             is_unnormalized: false,
             had_references: false,
             had_rules: false,
+            is_compared: false,
+            expected_warnings: Vec::new(),
             latest: None,
             version: None,
             id: None,
@@ -123,20 +137,22 @@ impl Step {
             is_level_written: false,
             findings: Vec::new(),
             warnings: Vec::new(),
+            accepted_findings: Vec::new(),
+            violations: Vec::new(),
             advice: Suggestions::default(),
         }
     }
 
     /// Makes the steps print each cause once.
     pub fn merge_causes(steps: &mut [Self]) {
-        merge_causes(steps.iter_mut().flat_map(|Self { file, findings, warnings, .. }| {
-            std::iter::repeat(file.as_str()).zip(findings.iter_mut().chain(warnings))
+        merge_causes(steps.iter_mut().flat_map(|Self { file, findings, warnings, accepted_findings, .. }| {
+            std::iter::repeat(file.as_str()).zip(findings.iter_mut().chain(warnings).chain(accepted_findings))
         }));
     }
 
     /// Returns whether a plan shows it even if that has only findings and warnings.
     pub fn needs_attention(&self) -> bool {
-        matches!(self.action, Action::Refused | Action::Older) || !self.warnings.is_empty()
+        matches!(self.action, Action::Refused | Action::Older) || self.all_findings().next().is_some()
     }
 
     /// Returns whether it neither forces a version nor brings back an older text.
@@ -170,18 +186,44 @@ impl Step {
     /// Refuses the step if the report has findings.
     pub(super) fn refuse(&mut self, report: SchemaReport) {
         (self.warnings, self.advice) = (report.warnings, report.advice);
+        self.accepted_findings.extend(report.accepted);
+        self.violations.extend(report.violations);
         if !report.findings.is_empty() {
+            self.accepted = None;
             (self.action, self.findings) = (Action::Refused, report.findings);
             self.restores = None;
         }
     }
 
+    fn all_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().chain(&self.warnings).chain(&self.accepted_findings)
+    }
+
+    /// Takes back all that it has been told, as one report.
+    pub(super) fn take_report(&mut self) -> SchemaReport {
+        SchemaReport {
+            source: self.file.clone(),
+            findings: std::mem::take(&mut self.findings),
+            warnings: std::mem::take(&mut self.warnings),
+            accepted: std::mem::take(&mut self.accepted_findings),
+            violations: std::mem::take(&mut self.violations),
+            advice: std::mem::take(&mut self.advice),
+            ..SchemaReport::default()
+        }
+    }
+
     /// Returns the first cause of a refusal, and forgets the refusal's report.
     pub(super) fn take_refusal(&mut self) -> Option<String> {
-        let cause = std::mem::take(&mut self.findings).into_iter().next()?;
-        self.warnings.clear();
-        self.advice = Suggestions::default();
-        Some(cause.message)
+        let cause = self.findings.first()?.message.clone();
+        self.take_report();
+        Some(cause)
+    }
+
+    /// Prints those warnings of a registry that its own lines do not have.
+    pub(super) fn pass_on<'w>(&self, warnings: impl Iterator<Item = &'w str>, reporter: &dyn Reporter) {
+        for warning in warnings.filter(|warning| !is_repeated(warning, &self.violations, self.all_findings())) {
+            reporter.warn(&format!("{}: {warning}", self.file));
+        }
     }
 
     fn settings(&self) -> impl Iterator<Item = String> {
@@ -226,7 +268,7 @@ impl Step {
             .chain(restores)
             .chain(accepted)
             .map(|line| printable_line(&format!("{start}{subject}: {line}")).into_owned());
-        heads.chain(explained_lines(file, self.findings.iter().chain(&self.warnings), &self.advice, style)).collect()
+        heads.chain(explained_lines(file, self.all_findings(), &self.advice, style)).collect()
     }
 
     /// Returns a line about what was written.

@@ -4,9 +4,7 @@ use super::{Push, Step};
 use crate::exclusions::name_some;
 use crate::input::type_list;
 use crate::registered::is_denied_or_missing;
-use crate::review::{
-    ConfiguredSubject, Finding, SchemaReport, SchemaResult, find_losses, find_subject_hazards, with_exposed_fields,
-};
+use crate::review::{Approval, ConfiguredSubject, Finding, SchemaResult, find_losses, find_subject_hazards};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::Error;
@@ -42,7 +40,7 @@ impl Push<'_> {
             self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
         // A version of a series has been compared with the files before it.
-        if step.latest.is_some() && unit.settings.version.is_none() {
+        if step.latest.is_some() && unit.settings.version.is_none() && !step.is_compared {
             match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
                 Err(why) if is_denied_or_missing(&why) => unchecked("lost values", &why),
                 losses => step.warnings = losses?,
@@ -55,28 +53,19 @@ impl Push<'_> {
             }
             hazards => hazards?,
         };
-        let (mut ended, others): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
+        let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
+        let (ended, others): (Vec<_>, Vec<_>) = hazards.into_iter().partition(is_refusal);
         step.warnings.extend(others);
-        if ended.is_empty() {
+        if ended.is_empty() && (step.is_compared || step.warnings.is_empty()) {
             return Ok(());
         }
-        let settings = with_exposed_fields(&unit.settings, &ended);
+
+        let exposed_fields = ended.iter().filter_map(|hazard| hazard.path.clone()).collect();
+        let settings = Settings { exposed_fields, ..unit.settings.clone() };
         let old = self.predecessor(&step.subject, &settings, &unit.schema).await?;
-        if !self.is_push_command || settings.acceptance(old.as_ref(), &unit.schema).is_some() {
-            step.warnings.extend(ended);
-            return Ok(());
-        }
-        for finding in &mut ended {
-            finding.is_warning = false;
-        }
-        let mut report = SchemaReport {
-            source: step.file.clone(),
-            verdict: SchemaResult::Refused,
-            findings: ended,
-            warnings: std::mem::take(&mut step.warnings),
-            ..SchemaReport::default()
-        };
-        report.offer_acceptance(&settings, old.as_ref(), &unit.schema);
+        let mut report = step.take_report();
+        report.findings.extend(ended.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
+        Approval::new(&unit.settings, old.as_ref(), &unit.schema).apply(&mut report, SchemaResult::Accepted);
         step.refuse(report);
         Ok(())
     }

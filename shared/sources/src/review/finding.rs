@@ -1,20 +1,24 @@
 //! One finding or warning, and how those with one cause are merged.
 
+use crate::accept::OfferedEntries;
 use crate::text::SourceFile;
 use registrar_explain::Explanation;
-use registrar_explain::hazards::Hazard;
-use registrar_formats::review::{Cause, Site};
+use registrar_explain::hazards::{Hazard, HazardKind};
+use registrar_explain::violations::has_check_for;
+use registrar_formats::review::{Cause, FindingId, FindingIds, Site};
 use registrar_text::shorten;
 use serde::Serialize;
 use std::collections::{BTreeSet, HashMap};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The characters of a source line that are shown. A generated schema is often one line.
 const MAX_EXCERPT: usize = 160;
 pub(super) const INVALID_SCHEMA: &str = "INVALID_SCHEMA";
+pub(super) const REFUSED: &str = "REFUSED_BY_REGISTRY";
 
 /// One reason why a schema fails, or loses values.
-#[derive(Default, Serialize)]
+#[derive(Clone, Default, Serialize)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Finding {
     /// The kind of the difference or loss, or the lint rule.
     pub kind: &'static str,
@@ -57,9 +61,27 @@ pub struct Finding {
     /// The hazard of tags, rules or Kafka that it reports.
     #[serde(skip)]
     pub hazard: Option<Hazard>,
-    /// The entries for `accept` of its schema, and of those whose findings it stands for.
+    /// The level or the content rules that refuse it, where its kind does not say so.
+    #[serde(rename = "refusedBy", skip_serializing_if = "BTreeSet::is_empty")]
+    pub refused_by: BTreeSet<String>,
+    /// The reason of the entry that approves it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// What entries must approve. Without ids, only the texts of the change can be approved.
     #[serde(skip)]
-    pub accept_entries: Vec<String>,
+    pub(crate) ids: Vec<FindingId>,
+    /// The ids of what its sentence says besides, such as the rename behind a missing default.
+    #[serde(skip)]
+    pub(crate) implied_ids: Vec<FindingId>,
+    /// Whether this warning must be approved together with the findings, which hide it from the other commands.
+    #[serde(skip)]
+    pub(crate) needs_approval: bool,
+    /// Whether it is never intended, and quicker to mend than to approve.
+    #[serde(skip)]
+    pub(crate) needs_edit: bool,
+    /// The entries that would approve it, and the findings that it stands for.
+    #[serde(skip)]
+    pub(crate) offered: OfferedEntries,
 }
 
 /// A line of a file.
@@ -88,7 +110,7 @@ impl Finding {
         Self { kind, message: message.into(), ..Self::default() }
     }
 
-    pub(super) fn explained(explanation: Explanation) -> Self {
+    pub(super) fn explained(explanation: Explanation, ids: &mut FindingIds<'_>) -> Self {
         let Explanation { cause, direction, .. } = &explanation;
         let (reader, writer) = direction.arrange("new", "old");
         let difference = cause.difference.as_ref();
@@ -97,6 +119,9 @@ impl Finding {
             path: difference.map(|one| one.path.clone()),
             field: cause.field.clone(),
             message: difference.map_or_else(|| cause.sentence.clone(), |one| one.description(reader, writer)),
+            direction: Some(direction.name()),
+            ids: ids.of_cause(cause, *direction),
+            implied_ids: Vec::from_iter(FindingId::of_guessed_rename(cause)),
             is_warning: difference.is_none(),
             explanation: Some(explanation),
             ..Self::default()
@@ -110,6 +135,9 @@ impl Finding {
             path: (!hazard.name.is_empty()).then(|| hazard.name.clone()),
             message: hazard.message.clone(),
             is_warning: true,
+            ids: Vec::from_iter(
+                (hazard.kind == HazardKind::EncryptionEnds).then(|| FindingId::of_ended_encryption(&hazard.name)),
+            ),
             hazard: Some(hazard),
             ..Self::default()
         }
@@ -118,6 +146,40 @@ impl Finding {
     /// Returns whether it is a hazard that `push` and `lint` refuse.
     pub fn is_refused_hazard(&self) -> bool {
         self.hazard.as_ref().is_some_and(|hazard| hazard.kind.is_refusal())
+    }
+
+    /// Returns what is wrong in one line, with the name of the field.
+    pub fn summary(&self) -> String {
+        match (&self.explanation, &self.path) {
+            (Some(explanation), _) => explanation.sentence(),
+            (None, Some(path)) if self.hazard.is_none() => format!("{path}: {}", self.message),
+            (None, _) => self.message.clone(),
+        }
+    }
+
+    /// Takes in another report of the same harm.
+    pub(super) fn absorb(&mut self, other: Self) {
+        self.refused_by.extend(other.refused_by);
+        if other.is_warning {
+            // A break is worth an entry, even if its lint alone is not.
+            self.needs_edit &= other.needs_edit;
+            return;
+        }
+        if self.is_warning {
+            self.is_warning = false;
+            self.kind = other.kind;
+            self.path = other.path;
+            self.message = other.message;
+        }
+        if !self.ids.is_empty() {
+            self.ids.extend(other.ids);
+            self.ids.dedup();
+        }
+    }
+
+    /// Returns the file that it is in, if that is an import.
+    pub(super) fn import(&self) -> Option<&Path> {
+        self.place.as_ref().filter(|place| place.is_in_import).map(|place| place.path.as_path())
     }
 
     pub(super) fn cause(&self) -> Option<&Cause> {
@@ -131,20 +193,19 @@ impl Finding {
     }
 
     /// What the findings of one cause share. A definition of JSON Schema has another sentence at each use.
-    fn identity(&self, source: &str) -> Option<(PathBuf, String, bool)> {
+    fn identity(&self, source: &str) -> Option<(PathBuf, String, Option<bool>)> {
         let what = match self.cause() {
-            Some(cause) if cause.site.owner.starts_with('#') => &cause.site.owner,
-            Some(cause) => &cause.sentence,
-            None => &self.message,
+            // These keywords are about several properties.
+            Some(cause) if ["/required", "/additionalProperties"].iter().any(|end| cause.site.owner.ends_with(end)) => {
+                format!("{} {:?}", cause.site.owner, self.ids)
+            }
+            Some(cause) if cause.site.owner.starts_with('#') => cause.site.owner.clone(),
+            Some(cause) => cause.sentence.clone(),
+            None if self.hazard.is_some() || !self.ids.is_empty() || self.kind == INVALID_SCHEMA => self.summary(),
+            None => return None,
         };
-        if self.explanation.is_none() && self.hazard.is_none() && self.kind != INVALID_SCHEMA {
-            return None;
-        }
-        Some((
-            self.place.as_ref().map_or_else(|| source.into(), |place| place.path.clone()),
-            what.clone(),
-            self.is_warning,
-        ))
+        let file = self.place.as_ref().map_or_else(|| source.into(), |place| place.path.clone());
+        Some((file, what, self.reason.is_none().then_some(self.is_warning)))
     }
 
     fn comparison(&self) -> String {
@@ -167,6 +228,25 @@ impl Finding {
     }
 }
 
+/// Returns whether a registry's warning, of the form `RULE: PATH: MESSAGE`, is one of some violations or losses.
+pub(crate) fn is_repeated<'a>(
+    warning: &str,
+    violations: &[String],
+    findings: impl Iterator<Item = &'a Finding>,
+) -> bool {
+    let is_about = |cause: &Cause| warning.contains(&format!(": {}: ", cause.path())) && has_check_for(warning, cause);
+    violations.iter().any(|message| warning.ends_with(message)) || findings.filter_map(Finding::cause).any(is_about)
+}
+
+/// Returns the entries that would approve some findings, one for each file.
+pub(super) fn offered_entries<'a>(findings: impl Iterator<Item = &'a Finding>) -> Vec<String> {
+    let mut entries = OfferedEntries::default();
+    for finding in findings {
+        entries.append(finding.offered.clone());
+    }
+    entries.texts()
+}
+
 /// Leaves one finding of each cause to be printed, if possible that of the changed file. Each comes with the label of its schema.
 pub(crate) fn merge_causes<'a>(findings: impl Iterator<Item = (&'a str, &'a mut Finding)>) {
     let mut causes = HashMap::<_, Vec<_>>::new();
@@ -186,7 +266,7 @@ pub(crate) fn merge_causes<'a>(findings: impl Iterator<Item = (&'a str, &'a mut 
         let Some(((own, first), others)) = group.split_first_mut() else { continue };
         for (source, other) in others {
             other.is_repeat = true;
-            first.accept_entries.append(&mut other.accept_entries);
+            first.offered.append(std::mem::take(&mut other.offered));
             if source != own {
                 first.reaches.insert((*source).to_owned());
             } else if other.comparison() != first.comparison() {

@@ -45,15 +45,6 @@ pub(super) fn find_file_hazards(history: &History) -> Result<Vec<Finding>, Error
     Ok(into_warnings(hazards, new))
 }
 
-/// Returns the settings under which only an `accept` entry for exactly these ends of encryption counts. The texts do not
-/// identify such a change, since an edit of the rules alone can make it.
-pub(crate) fn with_exposed_fields(settings: &Settings, refusals: &[Finding]) -> Settings {
-    Settings {
-        exposed_fields: refusals.iter().filter_map(|refusal| refusal.path.clone()).collect(),
-        ..settings.clone()
-    }
-}
-
 /// A version inherits what `registrar.toml` no longer names, so encryption goes on where the files no longer show it.
 fn check_dropped_settings(old: &Rules, new: &Settings) -> Option<Hazard> {
     let had_tags = old.metadata.as_ref().is_some_and(|metadata| !metadata.tags.is_empty());

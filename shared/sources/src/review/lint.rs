@@ -1,12 +1,13 @@
 //! `lint`: the changes that pass the compatibility check and still do harm.
 //!
 //! A schema fails for a lint rule of `formats`, for a loss of values (the rule `data-loss`), and for the end of a field's
-//! encryption. An entry in `accept` lets the whole change pass. Other hazards are warnings.
+//! encryption. Other hazards are warnings.
 
+use super::approval::Approval;
 use super::finding::Finding;
-use super::hazards::{find_file_hazards, find_subject_hazards, with_exposed_fields};
+use super::hazards::{find_file_hazards, find_subject_hazards};
 use super::history::{Histories, History};
-use super::losses::review_change;
+use super::losses::{ReviewedField, review_change};
 use super::moved_types::{TypeMove, find_type_moves};
 use super::report::{SchemaReport, SchemaResult};
 use super::subject_history::ConfiguredSubject;
@@ -14,7 +15,7 @@ use super::verdict::Review;
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
-use registrar_formats::review::{Checks, DATA_LOSS_RULE, Lint, LintRule, LossKind};
+use registrar_formats::review::{Checks, DATA_LOSS_RULE, LintRule, LossKind};
 use registrar_formats::succession::Reach;
 use registrar_text::shell_word;
 use std::collections::{HashMap, HashSet};
@@ -45,7 +46,12 @@ struct Neighbours<'a> {
     has_outside_change: bool,
 }
 
-impl Linter<'_> {
+impl<'a> Linter<'a> {
+    /// Reports only what a change introduces, as `lint --git` does.
+    pub(super) fn of_change(review: &'a Review) -> Self {
+        Self { review, allowed_rules: &[], ignored_paths: &[], has_revision: true, reports_only_new: true }
+    }
+
     /// Returns a report for each file.
     pub fn lint_files(&self, histories: Histories) -> Result<Vec<SchemaReport>, Error> {
         let is_uncompared = |history: &History| history.settings.version.is_some() && history.earlier.is_empty();
@@ -64,7 +70,10 @@ impl Linter<'_> {
                 moved_out: moves.iter().filter(|moved| moved.from == Some(position)).collect(),
                 has_outside_change: has_changed_import(history, |file| !linted.contains(file.as_os_str())),
             };
-            reports.push(self.lint(history, &neighbours, find_file_hazards(history)?)?);
+            // A version that is committed already is not its own predecessor.
+            let mut earlier = history.versions();
+            earlier.pop_if(|last| last.has_texts_of(&history.new));
+            reports.push(self.lint(history, &earlier, &neighbours, find_file_hazards(history)?)?);
         }
         reports.extend(histories.unchecked);
         Ok(reports)
@@ -82,19 +91,22 @@ impl Linter<'_> {
         let configured = ConfiguredSubject::read(client, subject, &settings).await?;
         let history = configured.history(&new, Reach::WithdrawnRecords).await?;
         let hazards = find_subject_hazards(client, subject, &new, &settings).await?;
-        self.lint(&history, &Neighbours::default(), hazards)
+
+        // The latest version is to the file what the base revision is with `--git`.
+        let has_version = !history.earlier.is_empty();
+        let linter = Self { has_revision: has_version, reports_only_new: has_version, ..*self };
+        linter.lint(&history, &history.versions(), &Neighbours::default(), hazards)
     }
 
     fn lint(
         &self,
         history: &History,
+        earlier: &[LinkedSchema],
         neighbours: &Neighbours<'_>,
         hazards: Vec<Finding>,
     ) -> Result<SchemaReport, Error> {
         let History { new, settings, .. } = history;
-        let mut earlier = history.versions();
-        // A version that is registered or committed already is not its own predecessor.
-        let is_known = earlier.pop_if(|last| last.has_texts_of(new)).is_some();
+        let is_known = history.earlier.back().is_some_and(|last| last.has_texts_of(new));
         // Even in an unchanged file, a changed import may have taken a type away.
         if !(history.is_unchanged && is_known)
             && let Err(error) = new.validated()
@@ -104,18 +116,14 @@ impl Linter<'_> {
 
         let mut findings = Vec::new();
         if !history.is_unchanged || neighbours.has_outside_change {
-            findings = self.compare_with_moves(history, &earlier, neighbours)?;
+            findings = self.compare_with_moves(history, earlier, neighbours)?;
         }
 
         let (refusals, mut warnings): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
         warnings.extend(findings.extract_if(.., |finding| finding.is_warning));
         // Only the rules have changed if a known text ends an encryption.
         let old = if refusals.is_empty() { earlier.last() } else { history.earlier.back() };
-        let settings = &with_exposed_fields(settings, &refusals);
         findings.extend(refusals.into_iter().map(|refusal| Finding { is_warning: false, ..refusal }));
-        if !findings.is_empty() && settings.acceptance(old, new).is_some() {
-            findings.clear();
-        }
 
         let mut report = SchemaReport {
             source: new.own.label.clone(),
@@ -124,17 +132,18 @@ impl Linter<'_> {
             warnings,
             is_unedited: history.is_unchanged,
             ..SchemaReport::default()
-        };
+        }
+        .located_in(new);
         report.advice.is_verbose = self.review.reporter.is_verbose();
 
-        // A missing reservation or default is never intended, and is quicker to add than an entry.
-        let not_reserved: &str = LintRule::NumberNotReserved.into();
-        let may_be_intended =
-            |finding: &Finding| finding.hazard.is_some() || (finding.against.is_some() && finding.kind != not_reserved);
-        if report.findings.iter().any(may_be_intended) {
-            report.offer_acceptance(settings, old, new);
+        if let Some(latest) = earlier.last()
+            && !report.findings.is_empty()
+        {
+            let step = History { settings: settings.clone(), ..History::new(new.clone(), vec![latest.clone()]) };
+            report.add_breaks_and_hidden_losses(&step, self)?;
         }
-        Ok(report.located_in(new))
+        Approval::new(settings, old, new).apply(&mut report, SchemaResult::Clean);
+        Ok(report)
     }
 
     /// A type that has moved is reported in its new file, against the versions of its old one.
@@ -160,31 +169,31 @@ impl Linter<'_> {
     }
 
     /// Selects the broken rules and the losses that the user has not exempted.
-    fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
+    pub(super) fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
         let reviewed = review_change(history, earlier, Checks::AllResolved, self.review)?;
         // Only a revision shows which records are new to a project. A file that equals its only version has none.
         let knows_new_records = self.has_revision && (history.earlier.is_empty() || !earlier.is_empty());
 
         let mut findings = Vec::new();
         let mut losses = Vec::new();
-        for (finding, loss) in reviewed.found {
-            match finding.lint {
+        for ReviewedField { facts, lint, loss } in reviewed.found {
+            match facts.lint.zip(lint) {
                 None => losses.extend(loss),
                 // Teams allow the rules on reuse for the sake of renames, which must not hide a real reuse.
-                Some(lint) if self.is_exempt(history, lint.rule.into(), &lint.path) => {
+                Some((lint, _)) if self.is_exempt(history, lint.rule.into(), &lint.path) => {
                     losses.extend(loss.filter(|_| lint.rule.is_reuse()));
                 }
                 // An id or a time has no sensible default.
-                Some(_) if finding.needs_no_default && knows_new_records => {}
-                Some(lint) if finding.is_new || !self.reports_only_new => {
-                    findings.push(describe_lint(lint, loss, history, earlier));
+                Some(_) if facts.needs_no_default && knows_new_records => {}
+                Some((lint, finding)) if facts.is_new || !self.reports_only_new => {
+                    findings.push(join_lint_and_loss(lint.rule, finding, loss, history));
                 }
                 Some(_) => {}
             }
         }
 
         losses.extend(reviewed.unchecked);
-        losses.retain(|loss| !self.is_exempt(history, DATA_LOSS_RULE, loss.path.as_deref().unwrap_or_default()));
+        losses.retain(|loss| !self.is_exempt_loss(history, loss.path.as_deref().unwrap_or_default()));
         for loss in losses {
             let remedy = loss.path.as_ref().and_then(|path| how_to_ignore(history, path));
             findings.push(Finding { kind: DATA_LOSS_RULE, is_warning: false, remedy, ..loss });
@@ -195,6 +204,10 @@ impl Linter<'_> {
         Ok(findings)
     }
 
+    pub(super) fn is_exempt_loss(&self, history: &History, path: &str) -> bool {
+        self.is_exempt(history, DATA_LOSS_RULE, path)
+    }
+
     fn is_exempt(&self, history: &History, rule: &str, path: &str) -> bool {
         self.allowed_rules.iter().any(|allowed| allowed == rule)
             || self.ignored_paths.iter().any(|ignored| ignored == path)
@@ -203,22 +216,18 @@ impl Linter<'_> {
 }
 
 /// A loss that the rule has found too becomes the explanation of its finding.
-fn describe_lint(lint: Lint, loss: Option<Finding>, history: &History, earlier: &[LinkedSchema]) -> Finding {
-    let remedy = match (lint.rule, &loss) {
+fn join_lint_and_loss(rule: LintRule, mut lint: Finding, loss: Option<Finding>, history: &History) -> Finding {
+    lint.remedy = match (rule, &loss, &lint.path) {
         // The sentence of a loss takes the place of the message, which has the remedy.
-        (LintRule::RenameWithoutAlias, Some(_)) => Some(ADD_ALIAS.to_owned()),
-        (LintRule::NumberReused, None) => how_to_ignore(history, &lint.path),
+        (LintRule::RenameWithoutAlias, Some(_), _) => Some(ADD_ALIAS.to_owned()),
+        (LintRule::NumberReused, None, Some(path)) => how_to_ignore(history, path),
         _ => None,
     };
-    Finding {
-        kind: lint.rule.into(),
-        path: Some(lint.path),
-        against: lint.earlier.map(|index| earlier[index].own.label.clone()),
-        message: lint.message,
-        explanation: loss.and_then(|loss| loss.explanation),
-        remedy,
-        ..Finding::default()
-    }
+    let Some(loss) = loss else { return lint };
+
+    let mut ids = if lint.ids.is_empty() || loss.ids.is_empty() { Vec::new() } else { [lint.ids, loss.ids].concat() };
+    ids.dedup();
+    Finding { ids, explanation: loss.explanation, ..lint }
 }
 
 /// Returns `None` in a project with a `registrar.toml`, which is offered an `accept` entry instead.

@@ -7,10 +7,11 @@ use super::verdict::Review;
 use crate::text::LinkedSchema;
 use registrar_client::Error;
 use registrar_explain::{Explanation, Version};
-use registrar_formats::review::{ChangeFinding, ChangeReview, Checks, Loss, ReviewError};
+use registrar_formats::review::{
+    ChangeFinding, ChangeReview, Checks, FindingIds, Lint, LintRule, Loss, NO_VERSION, ReviewError,
+};
 use registrar_formats::{Budget, DEFAULT_STEPS};
-use std::collections::HashMap;
-use std::collections::hash_map::Entry;
+use std::collections::{HashMap, HashSet};
 
 /// A command has no deadline, so it gets further back in a history than a server does.
 const STEPS: u64 = 2 * DEFAULT_STEPS;
@@ -18,16 +19,23 @@ const STEPS: u64 = 2 * DEFAULT_STEPS;
 /// Returns a warning for each loss that a new version introduces, with its line.
 pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) -> Result<Vec<Finding>, Error> {
     let reviewed = review_change(history, &history.versions(), checks, review)?;
-    let losses = reviewed.found.into_iter().filter_map(|(_, loss)| loss);
+    let losses = reviewed.found.into_iter().filter_map(|found| found.loss);
     let mut warnings: Vec<_> = losses.chain(reviewed.unchecked).chain(reviewed.left_over).collect();
     locate(warnings.iter_mut(), &history.new);
     Ok(warnings)
 }
 
-/// The result of a review. Each [`Finding`] in it is a warning.
+/// What a review has found about one field, with the reports of its lint and of its loss.
+pub(super) struct ReviewedField {
+    pub(super) facts: ChangeFinding,
+    pub(super) lint: Option<Finding>,
+    /// A warning.
+    pub(super) loss: Option<Finding>,
+}
+
+/// The result of a review.
 pub(super) struct ReviewedChange {
-    /// Each with the report of its loss.
-    pub(super) found: Vec<(ChangeFinding, Option<Finding>)>,
+    pub(super) found: Vec<ReviewedField>,
     /// Says that the step from the latest version is not checked.
     pub(super) unchecked: Option<Finding>,
     /// Names the older versions that are not compared.
@@ -51,12 +59,9 @@ pub(super) fn review_change(
     }
     let findings = change.finish_as_written(&history.new.own.text, earlier.last().map(|old| &*old.own.text));
 
-    let mut illustrator = Illustrator { review, new: &new, earlier, parsed: HashMap::new() };
-    let mut found = Vec::new();
-    for mut finding in findings.found {
-        let warning = finding.loss.take().map(|loss| illustrator.warning(loss)).transpose()?;
-        found.push((finding, warning));
-    }
+    let versions = parse_named(&findings.found, earlier)?;
+    let mut describer = Describer { review, new: &new, earlier, versions: &versions, ids: HashMap::new() };
+    let found = findings.found.into_iter().map(|facts| describer.field(facts)).collect();
 
     let not_checked = |message| Finding { is_warning: true, ..Finding::new("NOT_CHECKED", message) };
     let unchecked = match findings.unchecked {
@@ -73,34 +78,60 @@ pub(super) fn review_change(
     Ok(ReviewedChange { found, unchecked, left_over })
 }
 
-/// Keeps the earlier versions that examples are made with, since each has a codec.
-struct Illustrator<'a> {
+/// Parses the earlier versions that findings name.
+fn parse_named(found: &[ChangeFinding], earlier: &[LinkedSchema]) -> Result<HashMap<usize, Version>, Error> {
+    let of_lints = found.iter().filter_map(|finding| finding.lint.as_ref()?.earlier);
+    let of_losses = found.iter().filter_map(|finding| Some(finding.loss.as_ref()?.earlier));
+    let indexes: HashSet<_> = of_lints.chain(of_losses).filter(|index| *index != NO_VERSION).collect();
+    indexes.into_iter().map(|index| Ok((index, earlier[index].version(earlier[index].parsed()?)))).collect()
+}
+
+struct Describer<'a> {
     review: &'a Review,
     new: &'a Version,
     earlier: &'a [LinkedSchema],
-    parsed: HashMap<usize, Version>,
+    versions: &'a HashMap<usize, Version>,
+    ids: HashMap<usize, FindingIds<'a>>,
 }
 
-impl Illustrator<'_> {
-    fn warning(&mut self, loss: Loss) -> Result<Finding, Error> {
+impl<'a> Describer<'a> {
+    fn field(&mut self, mut facts: ChangeFinding) -> ReviewedField {
+        ReviewedField {
+            lint: facts.lint.as_ref().map(|lint| self.lint(lint)),
+            loss: facts.loss.take().map(|loss| self.loss(loss)),
+            facts,
+        }
+    }
+
+    fn ids(&mut self, index: usize) -> &mut FindingIds<'a> {
+        let old = self.versions.get(&index).unwrap_or(self.new);
+        self.ids.entry(index).or_insert_with(|| FindingIds::new(&self.new.schema, &old.schema))
+    }
+
+    fn lint(&mut self, lint: &Lint) -> Finding {
+        Finding {
+            path: Some(lint.path.clone()),
+            against: lint.earlier.map(|index| self.earlier[index].own.label.clone()),
+            ids: self.ids(lint.earlier.unwrap_or(NO_VERSION)).of_lint(lint),
+            needs_edit: lint.earlier.is_none() || lint.rule == LintRule::NumberNotReserved,
+            ..Finding::new(lint.rule.into(), &lint.message)
+        }
+    }
+
+    fn loss(&mut self, loss: Loss) -> Finding {
         let path = loss.path();
         let mut explanation = Explanation { cause: loss.cause, direction: loss.direction, example: None };
-        let old = self.earlier.get(loss.earlier);
-        if let Some(old) = old {
-            let version = match self.parsed.entry(loss.earlier) {
-                Entry::Occupied(known) => known.into_mut(),
-                Entry::Vacant(slot) => slot.insert(old.version(old.parsed()?)),
-            };
-            self.review.examples.illustrate(self.new, version, std::slice::from_mut(&mut explanation));
+        if let Some(old) = self.versions.get(&loss.earlier) {
+            self.review.examples.illustrate(self.new, old, std::slice::from_mut(&mut explanation));
         }
 
-        Ok(Finding {
+        Finding {
             path: Some(path),
-            against: old.map(|old| old.own.label.clone()),
-            direction: Some(loss.direction.name()),
+            against: self.earlier.get(loss.earlier).map(|old| old.own.label.clone()),
             is_against_older: loss.earlier < self.earlier.len().saturating_sub(1),
             is_warning: true,
-            ..Finding::explained(explanation)
-        })
+            needs_edit: loss.earlier == NO_VERSION,
+            ..Finding::explained(explanation, self.ids(loss.earlier))
+        }
     }
 }

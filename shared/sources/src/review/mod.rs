@@ -1,5 +1,7 @@
 //! What `check`, `lint` and `push` share: earlier versions, verdicts, and findings with their places.
 
+mod approval;
+mod completion;
 mod finding;
 mod fix;
 mod hazards;
@@ -21,12 +23,13 @@ mod subject_match;
 mod successive;
 mod undelete;
 mod verdict;
+mod violations;
 
-pub(crate) use finding::merge_causes;
+pub(crate) use approval::Approval;
 pub use finding::{Finding, Place};
+pub(crate) use finding::{is_repeated, merge_causes};
 pub use fix::FixError;
 pub use hazards::find_subject_hazards;
-pub(crate) use hazards::with_exposed_fields;
 pub use history::{Histories, History, Purpose, against_sets};
 pub use lint::Linter;
 pub(crate) use locate::place_of_import;
@@ -37,7 +40,7 @@ pub use refusals::refusals;
 pub use report::{SchemaReport, SchemaResult};
 pub use revision::Revision;
 pub use subject::SubjectCheck;
-pub(crate) use subject::{breaks_rules, is_incompatible};
+pub(crate) use subject::breaks_rules;
 pub(crate) use subject_history::ConfiguredSubject;
 pub use successive::SuccessiveVersions;
 pub use undelete::explain_undelete;

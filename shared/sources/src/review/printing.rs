@@ -4,7 +4,7 @@
 //! that follow from one mistake are printed as one, and so are three or more breaks of one kind. Only the first
 //! finding of each kind has an example and the safe steps.
 
-use super::finding::{Finding, Place};
+use super::finding::{Finding, Place, REFUSED, offered_entries};
 use registrar_client::Reporter;
 use registrar_explain::Suggestions;
 use registrar_formats::review::{Cause, Direction, Edit, LossKind};
@@ -13,7 +13,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// How many fields a line lists.
 const MAX_FIELDS: usize = 8;
-/// How many files, or their entries for `accept`, a line lists.
+/// How many files a line lists.
 const MAX_FILES: usize = 3;
 /// So many breaks of one kind are printed as one.
 const MIN_SIMILAR: usize = 3;
@@ -81,6 +81,9 @@ impl<'a> Paragraph<'a> {
                 details.extend(explanation.example_lines());
             }
         }
+        if finding.kind != REFUSED || finding.explanation.is_some() {
+            details.extend(finding.refused_by.iter().map(|refuser| format!("It is refused by {refuser}.")));
+        }
         if advice.edits.is_empty() && (has_example || advice.is_verbose || !is_break(finding)) {
             details.extend(finding.remedy.clone());
         }
@@ -94,7 +97,7 @@ impl<'a> Paragraph<'a> {
     /// A person needs the code for the name of a lint rule, or to see which comparison has found it.
     fn needs_code(&self) -> bool {
         let Some(explanation) = &self.finding.explanation else { return true };
-        self.finding.kind != explanation.cause.kind
+        ![explanation.cause.kind, REFUSED].contains(&self.finding.kind)
             || self.finding.is_against_older
             || (explanation.direction == Direction::Forward && explanation.example.is_none())
     }
@@ -180,7 +183,8 @@ impl<'a> CommonCause<'a> {
         if let Some(name) = &finding.renumbered_type {
             return Some(Self::Renumbering(name));
         }
-        (advice.is_fixed_by_lenient && !finding.is_warning).then_some(Self::StrictPolicy(finding.kind))
+        (advice.is_fixed_by_lenient && !finding.is_warning && finding.kind != REFUSED)
+            .then_some(Self::StrictPolicy(finding.kind))
     }
 
     fn of_edit(finding: &'a Finding) -> Option<Self> {
@@ -229,28 +233,35 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
     // A field that has moved shows a renumbering best, unless that would turn an error into a warning.
     let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
     let mut paragraph = Paragraph::new(shown.unwrap_or(group[0]), has_example, advice);
+    // Whoever can override a refusal sees every field that it is about.
+    let is_overridable = advice.accept_entry.is_some() || advice.way_past_rules.is_some();
+    let limit = if is_overridable { usize::MAX } else { MAX_FIELDS };
     if group.len() > 1 && CommonCause::of(group[0], advice).is_none() {
-        paragraph.details.push(describe_similar(&group[1..]));
+        paragraph.details.push(describe_similar(&group[1..], limit));
         return paragraph;
     }
     let causes = group.iter().filter_map(|finding| finding.cause());
     let mut names: Vec<&str> = causes.map(|cause| cause.site.member.as_deref().unwrap_or(&cause.name)).collect();
+    if is_overridable {
+        let lints = group.iter().filter(|finding| finding.cause().is_none());
+        names.extend(lints.filter_map(|lint| lint.path.as_ref()?.rsplit('.').next()));
+    }
     let mut seen = HashSet::new();
     names.retain(|name| seen.insert(*name));
     if names.len() < 2 {
         return paragraph;
     }
     if let Some(name) = &group[0].renumbered_type {
-        let names = list(&names, MAX_FIELDS);
+        let names = list(&names, limit);
         paragraph.sentence =
             format!("{name} is numbered anew, so old values are lost or misread. This affects {names}.");
     } else {
-        paragraph.details.push(format!("The same applies to {}.", list(&names[1..], MAX_FIELDS)));
+        paragraph.details.push(format!("The same applies to {}.", list(&names[1..], limit)));
     }
     paragraph
 }
 
-fn describe_similar(findings: &[&Finding]) -> String {
+fn describe_similar(findings: &[&Finding], limit: usize) -> String {
     let mut fields = Vec::new();
     for finding in findings {
         if let Some((cause, place)) = finding.cause().zip(finding.place.as_ref()) {
@@ -258,7 +269,7 @@ fn describe_similar(findings: &[&Finding]) -> String {
         }
     }
     let fields: Vec<_> = fields.iter().map(String::as_str).collect();
-    format!("The same kind of change is in {}.", list(&fields, MAX_FIELDS))
+    format!("The same kind of change is in {}.", list(&fields, limit))
 }
 
 fn paragraphs<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Style) -> Vec<Paragraph<'a>> {
@@ -283,14 +294,11 @@ fn paragraphs<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Style) 
 
 fn advice_lines(findings: &[&Finding], advice: &Suggestions) -> Vec<String> {
     let mut lines = advice.lines();
-    let entries: Vec<_> = findings.iter().flat_map(|finding| finding.accept_entries.clone()).collect();
-    let shown = if advice.is_verbose || entries.len() <= MAX_FILES { entries.len() } else { 1 };
-    if shown > 0 {
-        lines.push(Suggestions::acceptance_line(&entries[..shown]));
+    let entries = offered_entries(findings.iter().copied());
+    if !entries.is_empty() {
+        lines.push(Suggestions::acceptance_line(&entries));
     }
-    if shown < entries.len() {
-        lines.push(format!("{} files that import it need an entry too; --verbose prints them.", entries.len() - shown));
-    }
+    lines.extend(advice.way_past_rules.clone());
     lines.extend(advice.further_lines());
     lines
 }
@@ -302,10 +310,19 @@ pub(crate) fn explained_lines<'a>(
     advice: &Suggestions,
     style: Style,
 ) -> Vec<String> {
-    let findings: Vec<_> = findings.filter(|finding| !finding.is_repeat).collect();
-    let mut paragraphs = paragraphs(&findings, advice, style);
+    let (accepted, open): (Vec<_>, Vec<_>) =
+        findings.filter(|finding| !finding.is_repeat).partition(|finding| finding.reason.is_some());
+    let accepted = accepted.into_iter().map(|finding| {
+        let reason = finding.reason.as_deref().unwrap_or_default();
+        format!("  {}", printable_line(&format!("accepted ({reason}): {}", finding.summary())))
+    });
+    accepted.chain(open_lines(source, &open, advice, style)).collect()
+}
+
+fn open_lines(source: &str, findings: &[&Finding], advice: &Suggestions, style: Style) -> Vec<String> {
+    let mut paragraphs = paragraphs(findings, advice, style);
     let Some(first) = paragraphs.first_mut() else { return Vec::new() };
-    let advice_lines = advice_lines(&findings, advice);
+    let advice_lines = advice_lines(findings, advice);
     if style == Style::Github {
         first.details.extend(advice_lines);
         return paragraphs.iter().map(|paragraph| paragraph.annotation(source)).collect();

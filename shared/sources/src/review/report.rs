@@ -1,9 +1,9 @@
 //! What `check` and `lint` found in one schema.
 
-use super::finding::{Finding, INVALID_SCHEMA, merge_causes};
+use super::finding::{Finding, INVALID_SCHEMA, is_repeated, merge_causes};
 use super::locate::{locate, place_of_fault};
 use super::printing::{GREEN, RED, Style, explained_lines};
-use crate::{InvalidText, LinkedSchema, SchemaText, Settings};
+use crate::{InvalidText, LinkedSchema, SchemaText};
 use registrar_client::Reporter;
 use registrar_explain::{Suggestions, UpgradeOrder};
 use registrar_formats::review::links;
@@ -11,7 +11,7 @@ use registrar_model::Level;
 use registrar_text::printable_line;
 use serde::Serialize;
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 /// The verdict on one schema.
@@ -30,6 +30,12 @@ pub struct SchemaReport {
     /// The changes that pass although they lose values.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Finding>,
+    /// What `registrar.toml` approves.
+    #[serde(rename = "acceptedFindings", skip_serializing_if = "Vec::is_empty")]
+    pub accepted: Vec<Finding>,
+    /// The registry's messages that the findings stand for. Its response to a forced version repeats them.
+    #[serde(skip)]
+    pub violations: Vec<String>,
     /// A fix, or other steps.
     #[serde(flatten)]
     pub advice: Suggestions,
@@ -141,62 +147,92 @@ impl SchemaReport {
         }
     }
 
-    /// Adds the entry for `accept` that lets exactly this change pass. Only a project with a `registrar.toml` has one.
-    pub(crate) fn offer_acceptance(&mut self, settings: &Settings, old: Option<&LinkedSchema>, new: &LinkedSchema) {
-        self.advice.accept_entry = settings.accept_entry(old, new);
-        if let Some(finding) = self.findings.iter_mut().find(|finding| !finding.is_repeat) {
-            finding.accept_entries = Vec::from_iter(self.advice.accept_entry.clone());
+    /// Adds findings and warnings, except for the harms that it reports already. A finding takes the place of a warning.
+    pub(super) fn add_unreported(&mut self, more: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
+        let mut all = std::mem::take(&mut self.findings);
+        all.append(&mut self.warnings);
+        let mut positions = HashMap::new();
+        for (position, known) in all.iter().enumerate().rev() {
+            positions.extend(known.ids.iter().chain(&known.implied_ids).map(|id| (*id, position)));
         }
+
+        for finding in more {
+            let known: Option<Vec<_>> = finding.ids.iter().map(|id| positions.get(id).copied()).collect();
+            let same_sentence =
+                || all.iter().position(|known| known.cause().is_some() && known.summary() == finding.summary());
+            let position =
+                if finding.ids.is_empty() { same_sentence() } else { known.and_then(|mut known| known.pop()) };
+            if let Some(position) = position {
+                all[position].absorb(finding);
+                continue;
+            }
+            if finding.explanation.is_some() {
+                positions.extend(finding.ids.iter().map(|id| (*id, all.len())));
+            }
+            all.push(finding);
+        }
+
+        locate(all.iter_mut().filter(|finding| finding.place.is_none()), schema);
+        (self.warnings, self.findings) = all.into_iter().partition(|finding| finding.is_warning);
+        self.merge_own_causes();
     }
 
-    /// Lets an incompatible schema pass if the project accepts it, and otherwise says how to accept it.
-    pub(crate) fn apply_acceptance(
-        self,
-        settings: &Settings,
-        old: Option<&LinkedSchema>,
-        new: &LinkedSchema,
-        reporter: &dyn Reporter,
-    ) -> Self {
-        if self.verdict == SchemaResult::Incompatible {
-            self.accept_refusal(settings, old, new, reporter)
-        } else {
-            self
-        }
+    /// Adds the findings of another report on the same schema.
+    pub(crate) fn add_refusal(&mut self, other: Self, schema: &LinkedSchema) {
+        self.add_unreported(other.findings, schema);
+        self.verdict = other.verdict;
+        self.violations.extend(other.violations);
+        self.advice.way_past_rules = other.advice.way_past_rules;
     }
 
-    /// The same for any refusal that `force` overcomes.
-    pub(crate) fn accept_refusal(
-        mut self,
-        settings: &Settings,
-        old: Option<&LinkedSchema>,
-        new: &LinkedSchema,
-        reporter: &dyn Reporter,
-    ) -> Self {
-        let Some(reason) = settings.acceptance(old, new) else {
-            self.offer_acceptance(settings, old, new);
-            return self;
-        };
-        reporter.warn(&format!("{} is {}, which is accepted: {reason}", self.source, self.verdict));
-        Self { verdict: SchemaResult::Accepted, findings: Vec::new(), advice: Suggestions::default(), ..self }
+    /// Returns its findings, its warnings and what is accepted.
+    pub fn all_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().chain(&self.warnings).chain(&self.accepted)
+    }
+
+    /// Returns whether a warning in a registry's response only says what this report does.
+    pub fn is_repeated_by(&self, warning: &str) -> bool {
+        is_repeated(warning, &self.violations, self.all_findings())
+    }
+
+    /// Returns the reason for which a refusal is accepted.
+    pub(crate) fn reason(&self) -> Option<&str> {
+        if self.verdict == SchemaResult::Accepted { self.accepted.first()?.reason.as_deref() } else { None }
+    }
+
+    /// Warns that a refusal is accepted.
+    pub(crate) fn note_acceptance(&self, refusal: SchemaResult, reporter: &dyn Reporter) {
+        if let Some(reason) = self.reason() {
+            reporter.warn(&format!("{} is {refusal}, which is accepted: {reason}", self.source));
+        }
     }
 
     /// Makes the reports print each cause once.
     pub fn merge_causes(reports: &mut [Self]) {
-        merge_causes(reports.iter_mut().flat_map(|Self { source, findings, warnings, .. }| {
-            std::iter::repeat(source.as_str()).zip(findings.iter_mut().chain(warnings))
+        merge_causes(reports.iter_mut().flat_map(|Self { source, findings, warnings, accepted, .. }| {
+            std::iter::repeat(source.as_str()).zip(findings.iter_mut().chain(warnings).chain(accepted))
         }));
+    }
+
+    /// Merges anew, since the finding that stood for others may have changed sides.
+    pub(super) fn merge_own_causes(&mut self) {
+        for finding in self.findings.iter_mut().chain(&mut self.warnings).chain(&mut self.accepted) {
+            finding.is_repeat = false;
+            finding.also.clear();
+        }
+        Self::merge_causes(std::slice::from_mut(self));
     }
 
     /// Returns whether nobody has edited the schema, and no import has changed anything that matters to it.
     pub fn is_unaffected(&self) -> bool {
         self.is_unedited
             && matches!(self.verdict, SchemaResult::Compatible | SchemaResult::Clean)
-            && self.warnings.is_empty()
+            && self.all_findings().next().is_none()
             && self.upgrade.is_none_or(|order| order == UpgradeOrder::Any)
     }
 
     fn has_own_cause(&self) -> bool {
-        self.findings.iter().chain(&self.warnings).any(|finding| !finding.is_repeat)
+        self.all_findings().any(|finding| !finding.is_repeat)
     }
 
     /// Returns its lines in the report on a tree, where a file that nobody has edited takes one line at most.
@@ -218,13 +254,13 @@ impl SchemaReport {
         let start = if style == Style::Github { "checked " } else { "" };
         let verdict = style.paint(if self.findings.is_empty() { GREEN } else { RED }, self.verdict.into());
         let mut all = vec![format!("{start}{}: {verdict}{level}", printable_line(&self.source))];
-        all.extend(explained_lines(&self.source, self.findings.iter().chain(&self.warnings), &self.advice, style));
+        all.extend(explained_lines(&self.source, self.all_findings(), &self.advice, style));
         // Nobody upgrades to a schema that is refused.
         if (self.findings.is_empty() || (self.advice.is_verbose && self.has_own_cause()))
             && (!self.is_unaffected() || self.advice.is_verbose)
             && let Some(order) = self.upgrade
             && (order != UpgradeOrder::None || self.advice.edits.is_empty() || self.advice.is_verbose)
-            && (self.warnings.is_empty() || order != UpgradeOrder::Any)
+            && (self.all_findings().next().is_none() || order != UpgradeOrder::Any)
         {
             all.push(format!("  {}", order.sentence()));
         }

@@ -1,22 +1,26 @@
 //! A new schema against a subject. The registry gives the verdict, since it may have rules of its own. It stops at the first
 //! incompatible version, so the explanation is made here.
 
+use super::finding::REFUSED;
 use super::subject_history::ConfiguredSubject;
 use super::verdict::{CheckRules, Review};
-use super::{Finding, SchemaReport, SchemaResult};
+use super::violations::{as_violation, explain_violations};
+use super::{Finding, Linter, SchemaReport, SchemaResult};
 use crate::registered::{self, cause_first};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use http::StatusCode;
-use registrar_api::{ErrorCode, SchemaString, Validation};
+use registrar_api::{ErrorCode, SchemaString, Validation, Violation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
 use registrar_explain::missing::FailedLookup;
+use registrar_explain::violations::{other_errors, refusing, split_way_forward};
 use registrar_explain::{CheckConfig, REGISTRY_FLAGS, Suggestions, for_caller};
 use registrar_formats::succession::Reach;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::{Value, json};
 
-const REFUSED: &str = "REFUSED_BY_REGISTRY";
+/// How Confluent's messages for `validateFields` begin. The comparison here does not make them.
+const OF_RESERVED_FIELD: &str = "The new schema has ";
 
 /// A check against the versions of one subject.
 pub struct SubjectCheck<'a> {
@@ -30,11 +34,7 @@ pub struct SubjectCheck<'a> {
 }
 
 pub(crate) fn breaks_rules(verdict: &Validation) -> bool {
-    verdict.violations.iter().any(|violation| violation.level == "ERROR")
-}
-
-pub(crate) fn is_incompatible(verdict: &Validation) -> bool {
-    verdict.is_compatible == Some(false) && !breaks_rules(verdict)
+    refusing(verdict).next().is_some()
 }
 
 impl<'a> SubjectCheck<'a> {
@@ -56,35 +56,52 @@ impl<'a> SubjectCheck<'a> {
         json!({"compatibility": self.level().map(Level::name), "compatibilityPolicy": self.policy().map(Policy::name), "permittedWriter": true})
     }
 
-    pub(crate) async fn explain_dry_run(&self, new: &LinkedSchema, verdict: Validation) -> SchemaReport {
-        if verdict.is_valid || is_incompatible(&verdict) {
-            return self.explain(new, verdict.is_valid, &verdict.errors).await;
+    /// Returns the one report on a registry's dry run: the breaks, the violated rules and the losses.
+    pub async fn explain_dry_run(&self, new: &LinkedSchema, verdict: &Validation) -> SchemaReport {
+        let violations: Vec<_> = refusing(verdict).collect();
+        let errors = other_errors(verdict);
+        if !verdict.is_valid && verdict.is_compatible != Some(false) && violations.is_empty() {
+            if verdict.error_code == Some(ErrorCode::InvalidSchema.number())
+                && let Err(why) = new.validated()
+            {
+                return SchemaReport::invalid_with_imports(new, &why);
+            }
+            let why = cause_first(verdict.message.clone().unwrap_or_else(|| errors.join(", "))).message;
+            return SchemaReport::failed(&new.own.label, SchemaResult::Refused, Finding::new(REFUSED, why))
+                .located_in(new);
         }
-        if verdict.error_code == Some(ErrorCode::InvalidSchema.number())
-            && let Err(why) = new.validated()
-        {
-            return SchemaReport::invalid_with_imports(new, &why);
+
+        let mut report = self.explain(new, verdict.is_compatible != Some(false), errors, &violations).await;
+        if verdict.is_compatible.is_none() {
+            report.add_unreported(
+                errors.iter().map(|error| Finding::new(REFUSED, cause_first(error.clone()).message)),
+                new,
+            );
         }
-        let broken = verdict.violations.into_iter().filter(|one| one.level == "ERROR");
-        let mut findings: Vec<_> = broken
-            .map(|one| Finding {
-                path: one.path,
-                ..Finding::new(REFUSED, format!("content rule {}: {}", one.rule, one.message))
-            })
-            .collect();
-        if findings.is_empty() {
-            findings.push(Finding::new(
-                REFUSED,
-                cause_first(verdict.message.unwrap_or_else(|| verdict.errors.join(", "))).message,
-            ));
+        for violation in violations {
+            let (message, way_forward) = split_way_forward(&violation.message);
+            report.verdict = SchemaResult::Refused;
+            report.level = None;
+            report.violations.push(message.to_owned());
+            if let Some(way) = way_forward {
+                report.advice.way_past_rules = Some(format!("If all of this is intended, {way}."));
+            }
         }
-        SchemaReport {
-            source: new.own.label.clone(),
-            verdict: SchemaResult::Refused,
-            findings,
-            ..SchemaReport::default()
+        report
+    }
+
+    /// The entry for a revert also forces it, so its report warns of all that this step does to the newer records.
+    pub(crate) async fn report_revert(&self, new: &LinkedSchema, refusal: Finding) -> Result<SchemaReport, Error> {
+        let mut report = SchemaReport::failed(&new.own.label, SchemaResult::Older, refusal);
+        if self.settings.name.is_some() {
+            let history = ConfiguredSubject::read(self.client, self.subject, &self.settings)
+                .await?
+                .history(new, Reach::Records)
+                .await?;
+            report.add_breaks_and_hidden_losses(&history, &Linter::of_change(self.review))?;
+            report.add_lints_and_hidden_losses(&history, self.review)?;
         }
-        .located_in(new)
+        Ok(report)
     }
 
     /// Judges a schema. Without the `body` of a request, or with a level or policy, the verdict is made here.
@@ -116,12 +133,22 @@ impl<'a> SubjectCheck<'a> {
             return self.check_locally(new).await;
         }
         let messages: Vec<_> = answer.messages.iter().flatten().map(ToString::to_string).collect();
-        Ok(self.explain(new, answer.is_compatible, &messages).await)
+        Ok(self.explain(new, answer.is_compatible, &messages, &[]).await)
     }
 
-    async fn explain(&self, new: &LinkedSchema, is_compatible: bool, messages: &[String]) -> SchemaReport {
-        match self.check_locally(new).await {
-            Ok(own) if own.findings.is_empty() == is_compatible => return own,
+    async fn explain(
+        &self,
+        new: &LinkedSchema,
+        is_compatible: bool,
+        messages: &[String],
+        violations: &[&Violation],
+    ) -> SchemaReport {
+        match self.compare(new, violations).await {
+            Ok(mut own) if matches!(own.verdict, SchemaResult::Compatible | SchemaResult::New) == is_compatible => {
+                let reserved = messages.iter().filter(|message| message.starts_with(OF_RESERVED_FIELD));
+                own.add_unreported(reserved.map(|message| Finding::new(REFUSED, message)), new);
+                return own;
+            }
             Ok(own) => {
                 self.review
                     .reporter
@@ -129,33 +156,48 @@ impl<'a> SubjectCheck<'a> {
             }
             Err(failure) => self.review.reporter.note(&format!("the verdict cannot be explained: {failure}")),
         }
-        if is_compatible {
-            return SchemaReport {
-                source: new.own.label.clone(),
-                verdict: SchemaResult::Compatible,
-                ..SchemaReport::default()
-            };
+
+        let mut findings: Vec<_> =
+            violations.iter().map(|violation| as_violation(violation, Finding::default())).collect();
+        if !is_compatible {
+            let causes = messages.iter().filter(|message| !message.starts_with("{oldSchema:"));
+            let causes: Vec<_> = causes.map(|message| cause_first(message.clone()).message).collect();
+            findings.push(Finding::new(REFUSED, causes.join(", ")));
         }
-        let causes = messages.iter().filter(|message| !message.starts_with("{oldSchema:"));
-        let causes: Vec<_> = causes.map(|message| cause_first(message.clone()).message).collect();
-        let finding = Finding::new(REFUSED, causes.join(", "));
-        SchemaReport::failed(&new.own.label, SchemaResult::Incompatible, finding).located_in(new)
+        let verdict = if is_compatible { SchemaResult::Compatible } else { SchemaResult::Incompatible };
+        SchemaReport { source: new.own.label.clone(), verdict, findings, ..SchemaReport::default() }.located_in(new)
     }
 
     async fn check_locally(&self, new: &LinkedSchema) -> Result<SchemaReport, Error> {
+        self.compare(new, &[]).await
+    }
+
+    /// The verdict of the report is that of the level alone.
+    async fn compare(&self, new: &LinkedSchema, violations: &[&Violation]) -> Result<SchemaReport, Error> {
         let settings = Settings { level: self.level(), policy: self.policy(), ..self.settings.clone() };
         let subject = ConfiguredSubject::read(self.client, self.subject, &settings).await?;
         let level = subject.known_level().ok_or("the registry names no known level; give --level")?;
         let rules = CheckRules { level, policy: subject.policy(), subject: Some(&subject.name), review: self.review };
 
         let reach = if self.review.reads_all_versions { Reach::Records } else { Reach::Verdict };
-        let history = subject.history(new, reach).await?;
+        let mut history = subject.history(new, reach).await?;
         let mut report = rules.check_compatibility(&history)?;
+        if report.verdict == SchemaResult::Invalid {
+            return Ok(report);
+        }
         if let Err(failure) = self.confirm_advice(new, &mut report).await {
             self.review.reporter.note(&format!("no advice is given, since it could not be confirmed: {failure}"));
             report.advice = Suggestions::default();
             report.name_remedies();
         }
+
+        let (mut broken, needs_older) = explain_violations(violations, &history, self.review)?;
+        if needs_older && reach == Reach::Verdict {
+            history = subject.history(new, Reach::Records).await?;
+            broken = explain_violations(violations, &history, self.review)?.0;
+        }
+        report.add_unreported(broken, new);
+        report.add_lints_and_hidden_losses(&history, self.review)?;
         Ok(report)
     }
 

@@ -81,7 +81,7 @@ impl<'a> ConfiguredSubject<'a> {
             }
         }
 
-        // They come last, so that a file which is registered already is compared with a version that is in use.
+        // They are searched last, so that the budget goes to the versions that are in use.
         for version in withdrawn {
             history.older.push_front(version);
         }

@@ -1,5 +1,6 @@
 //! The compatibility of a new schema with its earlier versions, by the code that the registry uses.
 
+use super::approval::Approval;
 use super::hazards::find_file_hazards;
 use super::history::History;
 use super::losses::find_losses;
@@ -10,10 +11,10 @@ use std::path::Path;
 use registrar_client::{Error, Reporter};
 use registrar_explain::{
     AdviceRequest, ExampleSearch, Explainer, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace, SettingSources,
-    UpgradeOrder, UpgradeSafety, Version,
+    UpgradeOrder, Version,
 };
-use registrar_formats::review::{Checks, Direction};
-use registrar_formats::{Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, ProtobufRules, compatibility_with};
+use registrar_formats::review::{Checks, Direction, FindingIds};
+use registrar_formats::{ProtobufRules, compatibility_with};
 use registrar_model::{Level, Policy};
 use registrar_text::Command;
 use std::rc::Rc;
@@ -60,18 +61,23 @@ impl Review {
 
     /// Judges a schema without a registry.
     pub fn check_compatibility(&self, history: &History) -> Result<SchemaReport, Error> {
-        let rules = CheckRules {
-            level: self.level_for(history),
-            policy: self.policy_for(history),
-            subject: None,
-            review: self,
-        };
-        let mut report = rules.check_compatibility(history)?;
+        let mut report = CheckRules::of(history, self).check_compatibility(history)?;
+        if report.verdict == SchemaResult::Incompatible && history.settings.name.is_some() {
+            report.add_lints_and_hidden_losses(history, self)?;
+        }
         report.warnings.extend(find_file_hazards(history)?);
         report.is_unedited = history.earlier.back().is_some_and(|old| {
             old.own.text == history.new.own.text && old.own.path().file_name() == history.new.own.path().file_name()
         });
-        Ok(report.apply_acceptance(&history.settings, history.earlier.back(), &history.new, self.reporter))
+
+        if report.verdict != SchemaResult::Invalid {
+            let series = if history.settings.version.is_some() { history.versions() } else { Vec::new() };
+            let approval =
+                Approval { series: &series, ..Approval::new(&history.settings, history.earlier.back(), &history.new) };
+            approval.apply(&mut report, SchemaResult::Accepted);
+            report.note_acceptance(SchemaResult::Incompatible, self.reporter);
+        }
+        Ok(report)
     }
 }
 
@@ -85,8 +91,35 @@ pub(super) struct CheckRules<'a> {
     pub(super) review: &'a Review,
 }
 
-impl CheckRules<'_> {
+impl<'a> CheckRules<'a> {
+    pub(super) fn of(history: &History, review: &'a Review) -> Self {
+        Self { level: review.level_for(history), policy: review.policy_for(history), subject: None, review }
+    }
+
+    /// Returns the findings of the level, without advice.
+    pub(super) fn find_breaks(self, history: &History) -> Result<Vec<Finding>, Error> {
+        let new = history.new.version(history.new.parsed()?);
+        Ok(self.compare(history, &new, &parse_earlier(history)?).report.findings)
+    }
+
     /// Compares in both directions at every level, since the order of upgrades depends on both.
+    fn compare<'v>(self, history: &History, new: &'v Version, earlier: &[Version]) -> Comparer<'v>
+    where
+        'a: 'v,
+    {
+        let explainer = Explainer::new(&self.review.examples);
+        let mut comparer = Comparer { rules: self, new, explainer, report: SchemaReport::default() };
+        comparer.explainer.set_policy(self.policy);
+        for direction in [Direction::Backward, Direction::Forward] {
+            for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
+                if !linked.has_texts_of(&history.new) {
+                    comparer.compare(old, &linked.own.label, direction, age == 0);
+                }
+            }
+        }
+        comparer
+    }
+
     pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
         let own = &history.new.own;
         let source = own.label.clone();
@@ -111,26 +144,13 @@ impl CheckRules<'_> {
             return Ok(SchemaReport { source, verdict: SchemaResult::New, warnings, ..SchemaReport::default() });
         }
         let new = history.new.version(new);
-        let version = |old: &LinkedSchema| Ok(old.version(old.parsed()?));
-        let earlier = history.earlier.iter().rev().map(version).collect::<Result<Vec<_>, Error>>()?;
-        let report = SchemaReport { source, level, schema: Some(Rc::clone(own)), ..SchemaReport::default() };
-        let mut comparer = Comparer {
-            rules: self,
-            new: &new,
-            explainer: Explainer::new(&self.review.examples),
-            safety: UpgradeSafety::default(),
-            report,
-        };
-        comparer.explainer.set_policy(self.policy);
-        for direction in [Direction::Backward, Direction::Forward] {
-            for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
-                if !linked.has_texts_of(&history.new) {
-                    comparer.compare(old, &linked.own.label, direction, age == 0);
-                }
-            }
-        }
+        let earlier = parse_earlier(history)?;
+        let mut comparer = self.compare(history, &new, &earlier);
         comparer.add_drift(history)?;
-        let mut report = SchemaReport { upgrade: comparer.safety.order(), ..comparer.report }.located_in(&history.new);
+
+        let upgrade = comparer.explainer.safety.order();
+        let mut report = SchemaReport { source, level, upgrade, schema: Some(Rc::clone(own)), ..comparer.report }
+            .located_in(&history.new);
         report.verdict = if report.findings.is_empty() { SchemaResult::Compatible } else { SchemaResult::Incompatible };
         let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
         if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
@@ -139,7 +159,7 @@ impl CheckRules<'_> {
             report.name_remedies();
         }
         report.advice.is_verbose = self.review.reporter.is_verbose();
-        SchemaReport::merge_causes(std::slice::from_mut(&mut report));
+        report.merge_own_causes();
         Ok(report)
     }
 
@@ -201,6 +221,11 @@ impl CheckRules<'_> {
     }
 }
 
+/// Returns the newest version first.
+fn parse_earlier(history: &History) -> Result<Vec<Version>, Error> {
+    history.earlier.iter().rev().map(|old| Ok(old.version(old.parsed()?))).collect()
+}
+
 fn is_on_disk(schema: &LinkedSchema) -> bool {
     schema.own.file.as_ref().is_some_and(|file| Path::new(&file.label).is_file())
 }
@@ -210,13 +235,12 @@ struct Comparer<'a> {
     rules: CheckRules<'a>,
     new: &'a Version,
     explainer: Explainer,
-    safety: UpgradeSafety,
     report: SchemaReport,
 }
 
 impl Comparer<'_> {
     fn compare(&mut self, old: &Version, label: &str, direction: Direction, is_latest: bool) {
-        let counts = direction.arrange(self.rules.level.checks_backward(), self.rules.level.checks_forward()).0;
+        let counts = direction.is_checked_by(self.rules.level);
         let against = |finding| Finding {
             against: Some(label.to_owned()),
             direction: Some(direction.name()),
@@ -227,28 +251,34 @@ impl Comparer<'_> {
             let finding =
                 Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
             self.report.findings.extend(counts.then(|| against(finding)));
-            return self.safety.harm(direction);
+            return self.explainer.safety.harm(direction);
         }
-        let differences = self.differences(old, direction, label);
+
+        let (reader, writer) = direction.arrange(&self.new.schema, &old.schema);
+        let differences = compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer);
         // Old data stay in a topic at any level, so their losses always count.
         let warns = is_latest && (counts || direction == Direction::Backward);
-        if !warns && (!counts || differences.is_empty()) && self.safety.is_harmed(direction) {
+        if !warns && (!counts || differences.is_empty()) && self.explainer.safety.is_harmed(direction) {
             return;
         }
-        let mut found = self.explainer.explain(self.new, old, direction, &differences);
-        if !is_latest {
-            // Only drift is new there; the rest was lost by earlier changes.
-            found.losses.clear();
+        let found = self.explainer.add(self.new, old, direction, &differences, is_latest);
+        if found.is_cut {
+            let name = direction.name();
+            self.rules
+                .review
+                .reporter
+                .warn(&format!("the {name} comparison with {label} stops after {} differences", differences.len()));
         }
-        self.safety.regard(direction, &found);
-        if !counts {
-            found.breaks.clear();
-        }
-        self.explainer.examples.illustrate(self.new, old, &mut found.breaks);
-        self.report.findings.extend(found.breaks.into_iter().map(Finding::explained).map(against));
-        if warns {
-            self.explainer.examples.illustrate(self.new, old, &mut found.losses);
-            self.report.warnings.extend(found.losses.into_iter().map(Finding::explained).map(against));
+
+        let lists =
+            [(counts, found.breaks, &mut self.report.findings), (warns, found.losses, &mut self.report.warnings)];
+        for (is_reported, mut explanations, list) in lists {
+            if is_reported && !explanations.is_empty() {
+                self.explainer.examples.illustrate(self.new, old, &mut explanations);
+                let mut ids =
+                    if found.is_cut { FindingIds::none() } else { FindingIds::new(&self.new.schema, &old.schema) };
+                list.extend(explanations.into_iter().map(|one| against(Finding::explained(one, &mut ids))));
+            }
         }
     }
 
@@ -259,7 +289,7 @@ impl Comparer<'_> {
         }
         for warning in find_losses(history, Checks::Drift, self.rules.review)? {
             if let Some(explanation) = &warning.explanation {
-                self.safety.regard_loss(&explanation.cause, explanation.direction);
+                self.explainer.safety.regard_loss(&explanation.cause, explanation.direction);
             }
             let mut reported = self.report.findings.iter().chain(&self.report.warnings);
             if warning.site().is_none() || reported.all(|finding| finding.site() != warning.site()) {
@@ -267,19 +297,5 @@ impl Comparer<'_> {
             }
         }
         Ok(())
-    }
-
-    fn differences(&self, old: &Version, direction: Direction, label: &str) -> Vec<Difference> {
-        let (reader, writer) = direction.arrange(&self.new.schema, &old.schema);
-        let differences = compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer);
-        let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
-        if differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES {
-            self.rules.review.reporter.warn(&format!(
-                "the {} comparison with {label} stops after {} differences",
-                direction.name(),
-                differences.len()
-            ));
-        }
-        differences
     }
 }

@@ -32,16 +32,20 @@ use std::collections::HashSet;
 
 const MAX_SEARCHES: usize = 200;
 
-/// Adds one loss for each property to `losses`. The records that a `former_reader` refuses too do not count.
-pub(super) fn find(
-    new: &Graph,
-    old: &Graph,
-    former_reader: Option<&Graph>,
-    direction: Direction,
-    policy: Policy,
-    budget: &mut Budget,
-    losses: &mut Vec<Cause>,
-) -> Result<(), Exceeded> {
+#[derive(Clone, Copy)]
+pub(super) struct LossSearch<'a> {
+    pub(super) new: &'a Graph,
+    pub(super) old: &'a Graph,
+    /// The records that this version refuses too do not count.
+    pub(super) former_reader: Option<&'a Graph>,
+    pub(super) direction: Direction,
+    pub(super) policy: Policy,
+    /// Whether a property gets a loss for each of its keywords, and not only for the first.
+    pub(super) is_per_keyword: bool,
+}
+
+pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec<Cause>) -> Result<(), Exceeded> {
+    let LossSearch { new, old, former_reader, direction, policy, is_per_keyword } = search;
     let (reader, writer) = direction.arrange(new, old);
     let mut formulas = Formulas::default();
     let mut problem = vec![Literal::holding(translate::translate(writer, &mut formulas, budget)?)];
@@ -70,7 +74,7 @@ pub(super) fn find(
         solver.exclude(violation.term);
         let name = dotted(&violation.route);
         solver.budget.spend_reading(name.len())?;
-        if names.insert(name) {
+        if names.insert(name) || is_per_keyword {
             let loss = describer.describe(violation, witness.is_uncertain);
             let kept_bytes = loss.name.len() + loss.site.owner.len();
             losses.push(loss);

@@ -73,7 +73,7 @@ impl<'a> Solver<'_, 'a> {
         for &name in &demands.present {
             let terms = || demands.by_name[name].iter().map(|atom| atom.term);
             let is_of_writer = demands.by_name[name].iter().any(|atom| atom.holds && !formulas.is_of_reader(atom.term));
-            if self.policy == Policy::Lenient && !is_of_writer && !self.is_declared_by_writer(branch, name)? {
+            if self.policy == Policy::Lenient && !is_of_writer && !self.may_be_written(branch, &demands, name)? {
                 return Ok(None);
             }
             let Some(member) = self.find_member(&demands, name, Vec::new())? else { return Ok(None) };
@@ -96,7 +96,43 @@ impl<'a> Solver<'_, 'a> {
 
     /// The policy LENIENT assumes that producers write only the properties that their schema declares. In a union,
     /// only the branch of the record counts.
-    fn is_declared_by_writer(&mut self, branch: &Branch<'a>, name: &'a str) -> Result<bool, Exceeded> {
+    ///
+    /// Without tags, a letter that its own branch now refuses would pass as a phone call without any of that branch's
+    /// properties. It is misread all the same, so a property of calls may serve to rule out the reader's branch for calls.
+    fn may_be_written(
+        &mut self,
+        branch: &Branch<'a>,
+        demands: &ObjectDemands<'a>,
+        name: &'a str,
+    ) -> Result<bool, Exceeded> {
+        let Some(declaration) = self.find_declaration(branch, name, Self::operands_of_kind)? else { return Ok(false) };
+        if self.find_declaration(branch, name, Self::chosen_operands)?.is_some() {
+            return Ok(true);
+        }
+
+        let formulas = self.formulas;
+        let names_beside =
+            |term: TermId| formulas.terms[term].keyword.value.members().map(|(name, _)| name).collect::<HashSet<_>>();
+        let of_other_branch = names_beside(declaration);
+        self.budget.spend(demands.by_name.len() + of_other_branch.len())?;
+        let is_own = |atom: &Literal| atom.holds && !formulas.is_of_reader(atom.term);
+        let own =
+            demands.by_name.iter().filter(|(name, atoms)| atoms.iter().any(is_own) && !of_other_branch.contains(*name));
+        let own: HashSet<_> = own.map(|(name, _)| *name).collect();
+
+        let of_reader = demands.by_name[name].iter().filter(|atom| formulas.is_of_reader(atom.term));
+        let mut readers = of_reader.map(|atom| names_beside(atom.term));
+        Ok(!own.is_empty()
+            && readers.all(|read| read.contains(name) && read.is_superset(&of_other_branch) && read.is_disjoint(&own)))
+    }
+
+    /// Returns a term of the writer that declares a name. `narrow` chooses among the operands of a union.
+    fn find_declaration(
+        &mut self,
+        branch: &Branch<'a>,
+        name: &'a str,
+        narrow: impl Fn(&mut Self, &Branch<'a>, TermId) -> Result<Vec<TermId>, Exceeded>,
+    ) -> Result<Option<TermId>, Exceeded> {
         let formulas = self.formulas;
         let mut waiting: Vec<_> =
             branch.given.iter().map(|literal| literal.term).filter(|&term| !formulas.is_of_reader(term)).collect();
@@ -105,14 +141,16 @@ impl<'a> Solver<'_, 'a> {
             self.budget.spend(1)?;
             let term = &formulas.terms[id];
             match term.constraint {
-                Constraint::Property(declared) | Constraint::Required(declared) if declared == name => return Ok(true),
-                Constraint::Members if self.selects(term.operands[0], name)? => return Ok(true),
+                Constraint::Property(declared) | Constraint::Required(declared) if declared == name => {
+                    return Ok(Some(id));
+                }
+                Constraint::Members if self.selects(term.operands[0], name)? => return Ok(Some(id)),
                 _ if !term.constraint.is_connective() || !seen.insert(id) => {}
-                Constraint::Any | Constraint::AtMostOne => waiting.extend(self.operands_of_kind(branch, id)?),
+                Constraint::Any | Constraint::AtMostOne => waiting.extend(narrow(self, branch, id)?),
                 _ => waiting.extend(&term.operands),
             }
         }
-        Ok(false)
+        Ok(None)
     }
 
     /// Whether a name certainly satisfies a term.

@@ -84,6 +84,18 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(vec![self.formulas.terms[union].operands.clone()])
     }
 
+    /// Returns the branches of an `anyOf` or `oneOf` that the search has chosen for the record. They need no tag.
+    pub(super) fn chosen_operands(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Vec<TermId>, Exceeded> {
+        let operands = self.operands_of_kind(branch, union)?;
+        let is_chosen = |operand: &TermId| branch.literals.contains(&Literal::holding(*operand));
+        let is_written_union = matches!(self.formulas.terms[union].keyword.name, "anyOf" | "oneOf");
+        Ok(if is_written_union && operands.iter().any(is_chosen) {
+            operands.into_iter().filter(is_chosen).collect()
+        } else {
+            operands
+        })
+    }
+
     /// Returns the operands of a union that describe the same kind of record as a branch does.
     pub(super) fn operands_of_kind(&mut self, branch: &Branch<'a>, union: TermId) -> Result<Vec<TermId>, Exceeded> {
         let formulas = self.formulas;
@@ -96,16 +108,6 @@ impl<'s, 'a> Solver<'s, 'a> {
             && !Demands::of(formulas, conjuncts(formulas, condition, self.budget)?).tags.is_empty()
         {
             return Ok(vec![unmet]);
-        }
-
-        // Once the search has chosen the record's branch, no tag is needed to tell it.
-        if matches!(term.keyword.name, "anyOf" | "oneOf") {
-            let is_chosen = |operand: &TermId| branch.literals.contains(&Literal::holding(*operand));
-            self.budget.spend(term.operands.len() / MIN_WIDE_BRANCHES)?;
-            let chosen: Vec<_> = term.operands.iter().copied().filter(is_chosen).collect();
-            if !chosen.is_empty() {
-                return Ok(chosen);
-            }
         }
 
         let index = self.union_index(union)?;

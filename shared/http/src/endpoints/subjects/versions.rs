@@ -6,7 +6,7 @@ use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST, T
 use crate::endpoints::common::tags;
 use crate::endpoints::common::timeout::{DELETE_VERSION, REGISTER as REGISTER_TIMEOUT};
 use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
-use crate::protocol::conditions::{IF_ID, IF_MODE};
+use crate::protocol::conditions::{IF_ID, IF_LATEST, IF_MODE};
 use crate::protocol::parameters::{
     CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT, REFERENCE_FORMAT,
 };
@@ -70,7 +70,7 @@ pub(crate) static REGISTER: Route = Route::post(
 .details("If the subject already has the schema, its version is returned and nothing is written. For that, `readSubject` is enough.")
 .writes()
 .timeout(REGISTER_TIMEOUT)
-.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN, &IF_ID, &IF_MODE])
+.query(&[&NORMALIZE, &FORMAT, &FORCE_REGISTER, &NO_DRY_RUN, &IF_ID, &IF_LATEST, &IF_MODE])
 .body(&SCHEMA_REQUEST, SCHEMA_EXAMPLE)
 .with_state_headers()
 .errors(&[

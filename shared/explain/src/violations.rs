@@ -1,0 +1,47 @@
+//! Tells which finding a registry's violation of a `Lint` rule stands for, so that a report has it once.
+//!
+//! A released [`Violation`] can gain no member, and older servers would not send one. So this is the one place that reads
+//! its message, which has the form `SENTENCE (CHECK[, compared with version N])[; if this is intended, WAY FORWARD]`.
+
+use registrar_api::{Validation, Violation};
+use registrar_formats::review::{Cause, DATA_LOSS_RULE, LintRule, LossKind};
+use strum::VariantNames;
+
+const WAY_FORWARD: &str = "; if this is intended, ";
+
+/// Returns the violations that refuse a schema.
+pub fn refusing(verdict: &Validation) -> impl Iterator<Item = &Violation> {
+    verdict.violations.iter().filter(|violation| violation.level == "ERROR")
+}
+
+/// Returns the errors of the checks after the content rules.
+pub fn other_errors(verdict: &Validation) -> &[String] {
+    verdict.errors.get(refusing(verdict).count()..).unwrap_or_default()
+}
+
+/// Splits a message into what is wrong, and how an intended change can pass.
+pub fn split_way_forward(message: &str) -> (&str, Option<&str>) {
+    message.rsplit_once(WAY_FORWARD).map_or((message, None), |(finding, way)| (finding, Some(way)))
+}
+
+/// Returns the lint rule that a message names.
+pub fn check_in(message: &str) -> Option<&'static str> {
+    let name = split_way_forward(message).0.rsplit_once(" (")?.1.split([',', ')']).next()?;
+    LintRule::VARIANTS.iter().copied().chain([DATA_LOSS_RULE]).find(|known| *known == name)
+}
+
+/// Returns the number in a violation that only counts those which its rule has not listed.
+pub fn count_of_others(violation: &Violation) -> Option<usize> {
+    split_way_forward(&violation.message).0.strip_prefix("and ")?.strip_suffix(" more")?.parse().ok()
+}
+
+/// Returns whether a message has the check that would find a loss. The caller compares their paths.
+pub fn has_check_for(message: &str, loss: &Cause) -> bool {
+    let lint: &str = match loss.loss_kind() {
+        None => return false,
+        Some(LossKind::NumberNotReserved) => LintRule::NumberNotReserved.into(),
+        Some(LossKind::RenamedWithoutAlias) => LintRule::RenameWithoutAlias.into(),
+        Some(_) => DATA_LOSS_RULE,
+    };
+    check_in(message).is_some_and(|check| check == lint || check == DATA_LOSS_RULE)
+}

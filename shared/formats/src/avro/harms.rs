@@ -1,0 +1,185 @@
+//! The [`Harm`]s behind the findings of Avro. A type is spelled without documentation and without Java's annotations.
+
+use super::causes::{OldNames, partner};
+use super::compat::Side;
+use super::model::{Field, Graph, NodeId, SchemaKind};
+use super::outline::prop;
+use super::schema::AvroSchema;
+use crate::cause::{Cause, Direction};
+use crate::harm::{Harm, HarmKind};
+use crate::json_text::KeyOrder;
+use crate::loss_kind::LossKind;
+use std::collections::{BTreeMap, HashMap, HashSet};
+
+/// The properties that decide what the bytes of a value mean.
+const MEANINGS: [&str; 6] = ["logicalType", "precision", "scale", "connect.name", "connect.type", "connect.parameters"];
+
+pub(crate) struct AvroHarms<'a> {
+    new: Side<'a>,
+    old: Side<'a>,
+    old_names: OldNames,
+    /// The old type that each named type continues.
+    predecessors: HashMap<NodeId, NodeId>,
+}
+
+impl<'a> AvroHarms<'a> {
+    pub(crate) fn new(new: &'a AvroSchema, old: &'a AvroSchema, old_names: OldNames) -> Self {
+        let mut harms = Self { new: new.side(), old: old.side(), old_names, predecessors: HashMap::new() };
+        harms.pair_types();
+        harms
+    }
+
+    /// Follows the fields of both versions, since a type may have any other name.
+    fn pair_types(&mut self) {
+        let mut waiting = vec![(self.new.root, self.old.root)];
+        while let Some((new, old)) = waiting.pop() {
+            let candidates = named_types(self.old.graph, old);
+            for id in named_types(self.new.graph, new) {
+                let Some(before) = self.find_predecessor(id, &candidates) else { continue };
+                if self.predecessors.contains_key(&id) {
+                    continue;
+                }
+                self.predecessors.insert(id, before);
+                if let (SchemaKind::Record(after), SchemaKind::Record(before)) =
+                    (self.new.graph.kind(id), self.old.graph.kind(before))
+                {
+                    waiting.extend(
+                        after.fields.iter().filter_map(|field| Some((field.schema, partner(field, before)?.schema))),
+                    );
+                }
+            }
+        }
+    }
+
+    fn find_predecessor(&self, id: NodeId, candidates: &[NodeId]) -> Option<NodeId> {
+        let named = self.new.graph.named(id)?;
+        let guess = self.old_names.get(&(named.name.full().to_owned(), None)).map(|old| old.name.as_str());
+        let names = std::iter::once(&named.name).chain(&named.aliases).map(super::name::Name::full);
+        if let Some(&known) = names.chain(guess).find_map(|name| self.old.graph.names.get(name)) {
+            return Some(known);
+        }
+        let is_namesake =
+            |old: NodeId| self.old.graph.named(old).is_some_and(|old| old.name.simple() == named.name.simple());
+        candidates.iter().copied().find(|&old| candidates.len() == 1 || is_namesake(old))
+    }
+
+    /// Returns the new and the old type.
+    fn types(&self, name: &str) -> Option<(&'a SchemaKind, &'a SchemaKind)> {
+        let new = self.new.graph.names.get(name)?;
+        let old = self.predecessors.get(new).or(self.old.graph.names.get(name))?;
+        Some((self.new.graph.kind(*new), self.old.graph.kind(*old)))
+    }
+
+    /// Returns the new and the old field.
+    fn fields(&self, path: &str) -> Option<(Option<&'a Field>, Option<&'a Field>)> {
+        let (owner, name) = path.rsplit_once('.')?;
+        let (SchemaKind::Record(new), SchemaKind::Record(old)) = self.types(owner)? else { return None };
+        let [after, before] = [new, old].map(|record| record.places.get(name).map(|&place| &record.fields[place]));
+        Some((after, before.or_else(|| partner(after?, old))))
+    }
+
+    pub(crate) fn of_cause(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
+        let name = &cause.name;
+        if name.is_empty() {
+            return Some(self.type_change("", self.new.root, self.old.root, direction));
+        }
+        if cause.site.member.is_none() {
+            return self.of_named_type(cause, direction);
+        }
+
+        let (new, old) = self.fields(name)?;
+        let harm = match (cause.loss_kind(), new, old) {
+            (Some(LossKind::RenamedWithoutAlias), ..) => Harm::of_guessed_rename(cause)?,
+            (Some(LossKind::AliasUnknownToReader), ..) => HarmKind::Rename.change(name, &old?.name, ""),
+            (Some(LossKind::AliasTakesField), ..) => {
+                let mut aliases = direction.arrange(new, old).0?.aliases.clone();
+                aliases.sort();
+                HarmKind::Alias.change(name, "", aliases.join(" "))
+            }
+            (Some(LossKind::DefaultUnreadable), ..) => {
+                let default = direction.arrange(new, old).0?.default.as_ref()?;
+                HarmKind::Default.change(name, "", default.root().to_text(KeyOrder::Sorted))
+            }
+            (_, Some(new), Some(old)) => return Some(self.type_change(name, new.schema, old.schema, direction)),
+            _ => HarmKind::Required.at(name),
+        };
+        Some(vec![harm])
+    }
+
+    fn of_named_type(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
+        let name = &cause.name;
+        if let Some(rename) = Harm::of_guessed_rename(cause) {
+            return Some(vec![rename]);
+        }
+
+        Some(match self.types(name)? {
+            // Only a missing symbol has a value that shows it.
+            (SchemaKind::Enum(new), SchemaKind::Enum(old)) if cause.probe.value.is_some() => {
+                let (reader, writer) = direction.arrange(new, old);
+                let known: HashSet<_> = reader.symbols.iter().collect();
+                let read_as = reader.default.as_deref().unwrap_or_default();
+                let missing = writer.symbols.iter().filter(|symbol| !known.contains(symbol));
+                missing.map(|symbol| HarmKind::MissingValue.change(name, symbol, read_as)).collect()
+            }
+            (SchemaKind::Fixed(new), SchemaKind::Fixed(old)) if new.size != old.size => {
+                vec![HarmKind::Size.change(name, old.size, new.size)]
+            }
+            (_, old) => vec![HarmKind::Rename.change(name, old.named()?.name.full(), "")],
+        })
+    }
+
+    pub(crate) fn rename_at(&self, path: &str) -> Harm {
+        let as_field = path.rsplit_once('.').map(|(owner, field)| (owner.to_owned(), Some(field.to_owned())));
+        let old = as_field.into_iter().chain([(path.to_owned(), None)]).find_map(|key| self.old_names.get(&key));
+        HarmKind::Rename.change(path, old.map_or("", |old| &old.name), "")
+    }
+
+    pub(crate) fn type_change_at(&self, path: &str) -> Option<Vec<Harm>> {
+        let (new, old) = self.fields(path)?;
+        Some(self.type_change(path, new?.schema, old?.schema, Direction::Backward))
+    }
+
+    /// Each written branch that the reader lacks is a harm, so that a union of events may gain and lose others.
+    fn type_change(&self, element: &str, new: NodeId, old: NodeId, direction: Direction) -> Vec<Harm> {
+        let (read, written) = direction.arrange(branches(self.new.graph, new), branches(self.old.graph, old));
+        let reader = direction.arrange(self.new.graph, self.old.graph).0;
+        let is_replacement = |(text, id): &(&String, &NodeId)| {
+            !written.contains_key(*text) && *text != "null" && !matches!(reader.kind(**id), SchemaKind::Record(_))
+        };
+        let replacements: Vec<_> = read.iter().filter(is_replacement).map(|(text, _)| text.as_str()).collect();
+        let replacements = replacements.join(" ");
+
+        let mut missing: Vec<_> = written.keys().filter(|text| !read.contains_key(*text)).map(String::as_str).collect();
+        if missing.is_empty() {
+            missing.push("");
+        }
+        missing.into_iter().map(|text| HarmKind::Type.change(element, text, &replacements)).collect()
+    }
+}
+
+fn named_types(graph: &Graph, id: NodeId) -> Vec<NodeId> {
+    branches(graph, id).into_values().filter(|&id| graph.named(id).is_some()).collect()
+}
+
+/// Returns the types within unions, arrays and maps, by texts such as `array long "timestamp-millis"`.
+fn branches(graph: &Graph, id: NodeId) -> BTreeMap<String, NodeId> {
+    let mut found = BTreeMap::new();
+    let mut waiting = vec![(String::new(), id)];
+    while let Some((mut text, id)) = waiting.pop() {
+        let node = graph.node(id);
+        match &node.kind {
+            SchemaKind::Union(branches) => waiting.extend(branches.iter().map(|&branch| (text.clone(), branch))),
+            SchemaKind::Array(inner) | SchemaKind::Map(inner) => {
+                waiting.push((text + node.kind.type_name() + " ", *inner))
+            }
+            kind => {
+                text.push_str(kind.named().map_or(kind.type_name(), |named| named.name.full()));
+                for value in MEANINGS.iter().filter_map(|name| prop(&node.props, name)) {
+                    text.extend([" ", &value.to_text(KeyOrder::Sorted)]);
+                }
+                found.insert(text, id);
+            }
+        }
+    }
+    found
+}

@@ -1,0 +1,241 @@
+//! The [`Harm`]s behind the findings of Protobuf. They are the same for a file and for its normalized form, and in each importer.
+
+use super::difference_kind::ProtobufDifferenceKind as Difference;
+use super::link::Linker;
+use super::schema::ProtobufSchema;
+use super::scope::Scope;
+use super::symbols::join;
+use super::type_name::simple_name;
+use crate::cause::{Cause, Direction};
+use crate::declared_type::TypeCategory;
+use crate::difference::AnyDifferenceKind;
+use crate::harm::{Harm, HarmKind};
+use crate::loss_kind::LossKind;
+use crate::outline::{Declaration, Outline, TypeOutline};
+use std::collections::HashMap;
+
+/// The types of one version by their full names. Those of an import are added at the first need.
+struct TypeIndex<'a> {
+    schema: &'a ProtobufSchema,
+    package: String,
+    own_names: Vec<String>,
+    types: HashMap<String, TypeOutline>,
+}
+
+impl<'a> TypeIndex<'a> {
+    fn new(schema: &'a ProtobufSchema) -> Self {
+        let outline = schema.outline();
+        let package = outline.namespace.clone().unwrap_or_default();
+        let own_names = outline.types.iter().map(|named| named.head.name.clone()).collect();
+        let mut index = Self { schema, package, own_names, types: HashMap::new() };
+        index.add(outline);
+        index
+    }
+
+    fn add(&mut self, mut file: Outline) {
+        for named in std::mem::take(&mut file.types) {
+            self.types.entry(file.in_package(&named.head.name)).or_insert(named);
+        }
+    }
+
+    fn find(&mut self, full_name: &str) -> Option<&TypeOutline> {
+        if !self.types.contains_key(full_name) {
+            let import = self.schema.imports_defining(&[full_name.to_owned()]).pop()?;
+            self.add(import.outline());
+        }
+        self.types.get(full_name)
+    }
+}
+
+pub(crate) struct ProtobufHarms<'a> {
+    new: TypeIndex<'a>,
+    old: TypeIndex<'a>,
+    linker: Linker<'a>,
+}
+
+impl<'a> ProtobufHarms<'a> {
+    pub(crate) fn new(new: &'a ProtobufSchema, old: &'a ProtobufSchema) -> Self {
+        Self { new: TypeIndex::new(new), old: TypeIndex::new(old), linker: new.linker() }
+    }
+
+    fn pair(&mut self, new_name: &str, old_name: &str) -> Option<TypePair<'_, 'a>> {
+        Some(TypePair {
+            name: new_name.to_owned(),
+            new: self.new.find(new_name)?,
+            old: self.old.find(old_name)?,
+            linker: &self.linker,
+        })
+    }
+
+    fn own_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
+        self.pair(&join(&self.new.package, name), &join(&self.old.package, name))
+    }
+
+    pub(crate) fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
+        let kind = kind_of(cause);
+        let written = &cause.probe.type_name;
+        let member = match (kind, &cause.site.member) {
+            (HarmKind::Package, _) => return self.at_path(kind, ""),
+            _ if cause.name.is_empty() => return None,
+            (HarmKind::MissingMessage, _) => return Some(vec![kind.at(written)]),
+            (HarmKind::NumberUsedTwice, _) => return Some(vec![kind.at(&cause.name)]),
+            (_, None) => return Some(self.of_renamed_type(cause)),
+            (_, Some(member)) => member,
+        };
+
+        let owner = cause.name.rsplit_once('.')?.0;
+        let pair = match direction {
+            Direction::Backward => self.pair(owner, written)?,
+            Direction::Forward if cause.site.reference.is_none() => self.own_pair(&cause.site.owner)?,
+            Direction::Forward => self.pair(owner, owner)?,
+        };
+        if kind == HarmKind::Oneof {
+            return Some(pair.of_oneof(member, direction));
+        }
+        // What happens to the constants of a replaced enum is reported at the field.
+        let is_of_field =
+            cause.loss_kind() == Some(LossKind::SymbolChanged) && pair.new.category() != TypeCategory::Enum;
+        Some(vec![pair.of_member(if is_of_field { HarmKind::Type } else { kind }, member)?])
+    }
+
+    /// One cause stands for all the fields that have the renamed type.
+    fn of_renamed_type(&mut self, cause: &Cause) -> Vec<Harm> {
+        let mut harms = Vec::new();
+        if let Some(pair) = self.pair(&cause.probe.type_name, &cause.probe.type_name) {
+            harms.extend(pair.with_new_type(&cause.name));
+        }
+        for name in self.new.own_names.clone() {
+            harms.extend(self.own_pair(&name).into_iter().flat_map(|pair| pair.with_new_type(&cause.name)));
+        }
+        harms
+    }
+
+    /// Takes a type or member of the file itself, as a lint names it.
+    pub(crate) fn at_path(&mut self, kind: HarmKind, path: &str) -> Option<Vec<Harm>> {
+        match kind {
+            HarmKind::Package => return Some(vec![kind.change("", &self.old.package, &self.new.package)]),
+            HarmKind::ReservationDropped => return Some(self.own_pair(path)?.dropped_reservations()),
+            _ => {}
+        }
+        let is_of_enum = kind == HarmKind::Default && self.own_pair(path).is_some();
+        let (owner, member) = if is_of_enum { (path, "") } else { path.rsplit_once('.')? };
+        Some(vec![self.own_pair(owner)?.of_member(kind, member)?])
+    }
+}
+
+fn kind_of(cause: &Cause) -> HarmKind {
+    if let Some(AnyDifferenceKind::Protobuf(kind)) = cause.difference.as_ref().map(|difference| difference.kind.0) {
+        return match kind {
+            Difference::PackageChanged => HarmKind::Package,
+            Difference::MessageRemoved => HarmKind::MissingMessage,
+            Difference::FieldEncodingChanged => HarmKind::Encoding,
+            Difference::MultipleFieldsMovedToOneof | Difference::FieldMovedToExistingOneof => HarmKind::Oneof,
+            _ => HarmKind::Type,
+        };
+    }
+    match cause.loss_kind() {
+        Some(LossKind::NumberChanged) => HarmKind::Number,
+        Some(LossKind::NumberReused | LossKind::SymbolChanged) => HarmKind::NumberReused,
+        Some(LossKind::NumberNotReserved) => HarmKind::NumberNotReserved,
+        Some(LossKind::NumberUsedTwice) => HarmKind::NumberUsedTwice,
+        Some(LossKind::DefaultChanged) => HarmKind::Default,
+        Some(LossKind::OneofKeepsOneValue) => HarmKind::Oneof,
+        _ => HarmKind::Type,
+    }
+}
+
+struct TypePair<'p, 'a> {
+    name: String,
+    new: &'p TypeOutline,
+    old: &'p TypeOutline,
+    linker: &'p Linker<'a>,
+}
+
+impl TypePair<'_, '_> {
+    fn of_member(&self, kind: HarmKind, member: &str) -> Option<Harm> {
+        let element = join(&self.name, member);
+        let [new, namesake] = [self.new, self.old].map(|owner| owner.fields.iter().find(|field| field.name == member));
+        let number = new.and_then(|field| field.number);
+        let old = if number.is_some() { with_number(self.old, number) } else { namesake };
+        let retyped = |kind: HarmKind| kind.change(&element, old_type(old), self.new_type(new));
+
+        Some(match kind {
+            HarmKind::NumberNotReserved => kind.change(&element, namesake?.number?, ""),
+            HarmKind::NumberReused => kind.change(&element, old.map_or("", |old| &old.name), number?),
+            HarmKind::NameReused if namesake.is_none() => kind.at(&element),
+            HarmKind::NameReused | HarmKind::Number => match namesake.and_then(|field| field.number) {
+                Some(before) if Some(before) != number => HarmKind::Number.change(&element, before, number?),
+                _ => retyped(HarmKind::Type),
+            },
+            HarmKind::Oneof => kind.change(&element, oneof(old?), oneof(new?)),
+            HarmKind::Default if self.new.category() == TypeCategory::Enum => {
+                kind.change(&self.name, &self.old.fields.first()?.name, &self.new.fields.first()?.name)
+            }
+            _ => retyped(kind),
+        })
+    }
+
+    /// Each field that only the reader has in this oneof is a harm.
+    fn of_oneof(&self, name: &str, direction: Direction) -> Vec<Harm> {
+        let has_moved = |new: &&Declaration| {
+            let sides = with_number(self.old, new.number).map(|old| direction.arrange(oneof(new), oneof(old)));
+            sides.is_some_and(|(read, written)| read == name && written != name)
+        };
+        self.new
+            .fields
+            .iter()
+            .filter(has_moved)
+            .filter_map(|field| self.of_member(HarmKind::Oneof, &field.name))
+            .collect()
+    }
+
+    /// Returns the harms of the fields that have got this type.
+    fn with_new_type(&self, full_name: &str) -> Vec<Harm> {
+        let has_it = |field: &Declaration| field.type_names().any(|name| simple_name(name) == simple_name(full_name));
+        let has_got_it = |new: &&Declaration| {
+            new.number.is_some() && has_it(new) && with_number(self.old, new.number).is_some_and(|old| !has_it(old))
+        };
+        let fields = self.new.fields.iter().filter(has_got_it);
+        fields.filter_map(|field| self.of_member(HarmKind::Type, &field.name)).collect()
+    }
+
+    fn dropped_reservations(&self) -> Vec<Harm> {
+        let numbers = self.old.reserved_numbers.iter().filter(|range| !self.new.reserved_numbers.contains(range));
+        let names = self.old.reserved_names.iter().filter(|name| !self.new.reserved_names.contains(name));
+        let dropped = numbers.map(|range| format!("{} to {}", range.start(), range.end())).chain(names.cloned());
+        dropped.map(|what| HarmKind::ReservationDropped.change(&self.name, what, "")).collect()
+    }
+
+    fn new_type(&self, field: Option<&Declaration>) -> String {
+        let scope = Scope::of_package(&self.name);
+        spell(field, |name| {
+            self.linker.resolve_type(&scope, name).map_or_else(|| name.to_owned(), |(full_name, _)| full_name)
+        })
+    }
+}
+
+/// An early version may be read without its imports, so its full names are not known.
+fn old_type(field: Option<&Declaration>) -> String {
+    spell(field, |name| simple_name(name).to_owned())
+}
+
+/// A report names one loss of a field, so all that could cause another is part of its type here.
+fn spell(field: Option<&Declaration>, name_of: impl Fn(&str) -> String) -> String {
+    let Some(field) = field else { return String::new() };
+    let mut words = vec![field.cardinality().to_string()];
+    words.extend(field.type_names().map(name_of));
+    words.extend(field.idempotency_option().map(str::to_owned));
+    if let Some(default) = field.attributes.get("default") {
+        words.push(default.parse::<f64>().map_or_else(|_| default.clone(), |number| number.to_string()));
+    }
+    words.join(" ")
+}
+
+/// Of the aliases of a constant, the choice must not depend on their order.
+fn with_number(owner: &TypeOutline, number: Option<i32>) -> Option<&Declaration> {
+    owner.fields.iter().filter(|field| field.number == number).min_by_key(|field| &field.name)
+}
+
+fn oneof(field: &Declaration) -> &str {
+    field.attributes.get("oneof").map_or("", String::as_str)
+}

@@ -1,0 +1,89 @@
+//! Gives causes and lints the ids by which a project approves them.
+
+use super::lint_rule::{Lint, LintRule};
+use crate::Schema;
+use crate::avro::harms::AvroHarms;
+use crate::cause::{Cause, Direction};
+use crate::harm::{FindingId, Harm, HarmKind};
+use crate::json::harms::JsonHarms;
+use crate::loss_kind::LossKind;
+use crate::protobuf::harms::ProtobufHarms;
+
+/// Names the findings between two versions. One that stands for several harms, such as two removed symbols, has an id for
+/// each. One that is undecided, or is about no particular element, has none.
+pub struct FindingIds<'a>(Language<'a>);
+
+enum Language<'a> {
+    Avro(AvroHarms<'a>),
+    Json(JsonHarms<'a>),
+    Protobuf(Box<ProtobufHarms<'a>>),
+    Incomparable,
+}
+
+impl<'a> FindingIds<'a> {
+    /// For the findings that need no earlier version, `old` may be `new` itself.
+    pub fn new(new: &'a Schema, old: &'a Schema) -> Self {
+        Self(match (new, old) {
+            (Schema::Avro(new), Schema::Avro(old)) => {
+                Language::Avro(AvroHarms::new(new, old, super::causes::old_names(old, new)))
+            }
+            (Schema::Json(new), Schema::Json(old)) => {
+                JsonHarms::new(new, old).map_or(Language::Incomparable, Language::Json)
+            }
+            (Schema::Protobuf(new), Schema::Protobuf(old)) => {
+                Language::Protobuf(Box::new(ProtobufHarms::new(new, old)))
+            }
+            _ => Language::Incomparable,
+        })
+    }
+
+    /// Names nothing, for a list of findings that is cut.
+    pub fn none() -> Self {
+        Self(Language::Incomparable)
+    }
+
+    /// Returns the ids of a break or a loss.
+    pub fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Vec<FindingId> {
+        if cause.loss_kind() == Some(LossKind::Undecided) {
+            return Vec::new();
+        }
+        let harms = match &mut self.0 {
+            Language::Avro(versions) => versions.of_cause(cause, direction),
+            Language::Json(versions) => versions.of_cause(cause, direction),
+            Language::Protobuf(versions) => versions.of_cause(cause, direction),
+            Language::Incomparable => None,
+        };
+        ids_of(harms, direction)
+    }
+
+    /// Returns the ids of a broken lint rule.
+    pub fn of_lint(&mut self, Lint { rule, path, .. }: &Lint) -> Vec<FindingId> {
+        let harms = match (rule, &mut self.0) {
+            (LintRule::NoDefault, _) => Some(vec![HarmKind::Required.at(path)]),
+            (LintRule::IneffectiveAttribute, _) => Some(vec![HarmKind::IneffectiveAttribute.at(path)]),
+            (LintRule::RenameWithoutAlias, Language::Avro(versions)) => Some(vec![versions.rename_at(path)]),
+            (_, Language::Avro(versions)) => versions.type_change_at(path),
+            (_, Language::Json(versions)) => versions.type_change_at(path),
+            (_, Language::Protobuf(versions)) => versions.at_path(kind_in_protobuf(*rule), path),
+            (_, Language::Incomparable) => None,
+        };
+        ids_of(harms, Direction::Backward)
+    }
+}
+
+fn kind_in_protobuf(rule: LintRule) -> HarmKind {
+    match rule {
+        LintRule::NumberNotReserved => HarmKind::NumberNotReserved,
+        LintRule::NumberReused => HarmKind::NumberReused,
+        LintRule::NameReused => HarmKind::NameReused,
+        LintRule::ReservationDropped => HarmKind::ReservationDropped,
+        LintRule::DefaultChanged => HarmKind::Default,
+        LintRule::OneofChanged => HarmKind::Oneof,
+        LintRule::PackageChanged => HarmKind::Package,
+        _ => HarmKind::Type,
+    }
+}
+
+fn ids_of(harms: Option<Vec<Harm>>, direction: Direction) -> Vec<FindingId> {
+    harms.into_iter().flatten().map(|harm| harm.id(direction)).collect()
+}

@@ -1,0 +1,114 @@
+//! The `accept` entries of `registrar.toml`.
+//!
+//! The `change` of an entry is a list of words with `_` between them. A word of ten digits is the id of a finding. A word of twelve
+//! is a digest of the old text and of the new one with its imports, and covers all of that one step. Releases up to 0.7.0 wrote only
+//! digests. Now they are for a revert, and for a list of findings that is cut or undecided.
+
+use crate::text::LinkedSchema;
+use crate::tree::relative;
+use registrar_model::Sha256Hash;
+use serde::Deserialize;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::path::{Path, PathBuf};
+
+const DIGEST_DIGITS: usize = 12;
+const SEPARATOR: &str = "_";
+
+/// An entry as it is written.
+#[derive(Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Acceptance {
+    file: String,
+    change: String,
+    reason: Reason,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(try_from = "String")]
+struct Reason(String);
+
+impl TryFrom<String> for Reason {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        if text.trim().is_empty() { Err("an accepted change needs a reason".to_owned()) } else { Ok(Self(text)) }
+    }
+}
+
+/// All entries of a project.
+#[derive(Default)]
+pub(crate) struct AcceptList {
+    folder: PathBuf,
+    /// The reasons, by the file and by each word of the change.
+    reasons: HashMap<String, HashMap<String, String>>,
+}
+
+impl AcceptList {
+    pub(crate) fn new(folder: Option<&Path>, entries: &[Acceptance]) -> Self {
+        let mut reasons = HashMap::<_, HashMap<_, _>>::new();
+        for Acceptance { file, change, reason } in entries.iter().rev() {
+            let words = change.split(SEPARATOR).map(|word| (word.to_owned(), reason.0.clone()));
+            reasons.entry(file.clone()).or_default().extend(words);
+        }
+        Self { folder: folder.map(Path::to_owned).unwrap_or_default(), reasons }
+    }
+
+    /// Returns a file as an entry names it.
+    pub(crate) fn name_of(&self, file: &Path) -> String {
+        relative(file, &self.folder)
+    }
+
+    pub(crate) fn has_file(&self, file: &str) -> bool {
+        self.reasons.contains_key(file)
+    }
+
+    pub(crate) fn reason(&self, file: &str, word: &str) -> Option<&str> {
+        self.reasons.get(file)?.get(word).map(String::as_str)
+    }
+}
+
+/// The entries that a report offers: the words of a change, by the file.
+#[derive(Clone, Default)]
+pub(crate) struct OfferedEntries(BTreeMap<String, BTreeSet<String>>);
+
+impl OfferedEntries {
+    pub(crate) fn add(&mut self, file: &str, word: String) {
+        self.0.entry(file.to_owned()).or_default().insert(word);
+    }
+
+    pub(crate) fn append(&mut self, other: Self) {
+        for (file, words) in other.0 {
+            self.0.entry(file).or_default().extend(words);
+        }
+    }
+
+    /// Returns each entry with an empty reason.
+    pub(crate) fn texts(self) -> Vec<String> {
+        self.0.into_iter().map(|(file, words)| entry(&file, &Vec::from_iter(words).join(SEPARATOR), "")).collect()
+    }
+}
+
+pub(crate) fn entry(file: &str, change: &str, reason: &str) -> String {
+    format!("{{file = {}, change = \"{change}\", reason = {}}}", json!(file), json!(reason))
+}
+
+/// Returns a text that a file shares with the version that was made of it.
+fn normal_text(schema: &LinkedSchema) -> String {
+    let Ok(parsed) = schema.parsed() else { return schema.own.text.clone() };
+    parsed.normalized().unwrap_or(parsed).text().to_owned()
+}
+
+pub(crate) fn digest(old: Option<&LinkedSchema>, new: &LinkedSchema, exposed_fields: &BTreeSet<String>) -> String {
+    let imports: BTreeSet<_> = new.imports.iter().map(|one| &one.schema.text).collect();
+    let mut hash = Sha256::new();
+    for text in
+        [&old.map(normal_text).unwrap_or_default(), &new.own.text].into_iter().chain(imports).chain(exposed_fields)
+    {
+        // The documentation of IDL has the line ends of the checkout, escaped.
+        hash.update(text.replace("\\r\\n", "\\n"));
+        hash.update([0]);
+    }
+    Sha256Hash(hash.finalize().into()).to_string()[..DIGEST_DIGITS].to_owned()
+}

@@ -1,0 +1,79 @@
+//! Adds to a refusal what the other commands would find in the same change.
+//!
+//! `check` fails for breaks, `lint` for its rules and losses, and a registry for its content rules. But one entry, or `--force`,
+//! gets past them all. So a refusal shows the rest as warnings, and the author decides once.
+
+use super::finding::Finding;
+use super::history::History;
+use super::lint::Linter;
+use super::report::SchemaReport;
+use super::verdict::{CheckRules, Review};
+use registrar_client::Error;
+use registrar_explain::Explanation;
+use registrar_formats::Budget;
+use registrar_formats::review::{Direction, FindingIds, PairAnalysis};
+
+impl SchemaReport {
+    /// Completes a refusal by a level or by a content rule. Only a project's entry gets past `lint` too.
+    pub(super) fn add_lints_and_hidden_losses(&mut self, history: &History, review: &Review) -> Result<(), Error> {
+        if self.findings.is_empty() || history.earlier.is_empty() {
+            return Ok(());
+        }
+        let linter = Linter::of_change(review);
+        if history.settings.name.is_some() {
+            let lints = linter.compare(history, &history.versions())?.into_iter().filter(|lint| !lint.ids.is_empty());
+            self.add_unreported(lints.map(|lint| Finding { is_warning: true, ..lint }), &history.new);
+        }
+        self.add_hidden_losses(history, &linter)
+    }
+
+    /// Completes a refusal that has another reason than the level.
+    pub(super) fn add_breaks_and_hidden_losses(&mut self, step: &History, linter: &Linter<'_>) -> Result<(), Error> {
+        let rules = CheckRules::of(step, linter.review);
+        let refuser = format!("the level {}", rules.level.name());
+        let breaks = rules.find_breaks(step)?.into_iter();
+        self.add_unreported(
+            breaks.map(|found| Finding { is_warning: true, refused_by: [refuser.clone()].into(), ..found }),
+            &step.new,
+        );
+        self.add_hidden_losses(step, linter)
+    }
+
+    fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>) -> Result<(), Error> {
+        let Some(latest) = history.earlier.back() else { return Ok(()) };
+        let new = history.new.version(history.new.parsed()?);
+        let old = latest.version(latest.parsed()?);
+        let against = Some(latest.own.label.clone());
+
+        for direction in [Direction::Backward, Direction::Forward] {
+            let is_of_step =
+                |finding: &&Finding| finding.against == against && finding.direction == Some(direction.name());
+            let reported: Vec<_> =
+                self.findings.iter().chain(&self.warnings).filter(is_of_step).filter_map(Finding::cause).collect();
+            if reported.is_empty() {
+                continue;
+            }
+
+            let pair = PairAnalysis {
+                new: new.parts(),
+                old: old.parts(),
+                direction,
+                policy: linter.review.policy_for(history),
+            };
+            let mut causes = pair.hidden_losses(&reported, &mut Budget::default());
+            causes.retain(|cause| !linter.is_exempt_loss(history, &cause.path()));
+            if causes.is_empty() {
+                continue;
+            }
+
+            let mut ids = FindingIds::new(&new.schema, &old.schema);
+            let losses = causes.into_iter().map(|cause| Finding {
+                against: against.clone(),
+                needs_approval: true,
+                ..Finding::explained(Explanation { cause, direction, example: None }, &mut ids)
+            });
+            self.add_unreported(losses, &history.new);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,84 @@
+//! Turns a registry's violations of content rules into findings.
+//!
+//! A violation has only a path and a sentence. For a `Lint` rule, the same review is made here, which gives it an example and
+//! the ids that an entry approves. A violation that this review does not find has no id, so only its texts can be approved.
+
+use super::finding::{Finding, REFUSED};
+use super::history::History;
+use super::losses::review_change;
+use super::verdict::Review;
+use registrar_api::Violation;
+use registrar_client::Error;
+use registrar_explain::violations::{check_in, count_of_others, split_way_forward};
+use registrar_formats::review::{Checks, DATA_LOSS_RULE};
+use std::collections::HashSet;
+
+/// Returns a finding for each violation, and whether older versions may explain more of them.
+pub(super) fn explain_violations(
+    violations: &[&Violation],
+    history: &History,
+    review: &Review,
+) -> Result<(Vec<Finding>, bool), Error> {
+    let is_of_lint = |violation: &&Violation| check_in(&violation.message).is_some();
+    let candidates = if violations.iter().any(is_of_lint) { review_as_server(history, review)? } else { Vec::new() };
+
+    let mut findings = Vec::new();
+    let mut needs_older = false;
+    for of_rule in violations.chunk_by(|one, other| one.rule == other.rule) {
+        let mut left = candidates.clone();
+        for &violation in of_rule {
+            if count_of_others(violation).is_some() && of_rule.iter().any(is_of_lint) {
+                needs_older = true;
+                findings.extend(unlisted(violation, of_rule, std::mem::take(&mut left)));
+                continue;
+            }
+
+            let check = check_in(&violation.message);
+            let own = left.extract_if(.., |own| own.path == violation.path && check == Some(own.kind)).next();
+            needs_older |= check.is_some() && own.is_none();
+            findings.push(as_violation(violation, own.unwrap_or_default()));
+        }
+    }
+    Ok((findings, needs_older))
+}
+
+/// Returns each lint and each loss, with its check as the kind.
+fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, Error> {
+    let mut candidates = Vec::new();
+    for found in review_change(history, &history.versions(), Checks::All, review)?.found {
+        candidates.extend(found.lint);
+        candidates.extend(found.loss.map(|loss| Finding { kind: DATA_LOSS_RULE, ..loss }));
+    }
+    Ok(candidates)
+}
+
+/// A rule lists only its first violations. Which checks it has is not known here, so the others of those that it has named count
+/// if they are as many as it says. Otherwise, all count.
+fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) -> Vec<Finding> {
+    let checks: HashSet<_> = listed.iter().filter_map(|violation| check_in(&violation.message)).collect();
+    let expected = count_of_others(count).unwrap_or_default();
+    if left.iter().filter(|own| checks.contains(own.kind)).count() == expected {
+        left.retain(|own| checks.contains(own.kind));
+    }
+
+    let unexplained = (left.len() < expected).then(|| as_violation(count, Finding::default()));
+    let describe = |own: Finding| {
+        let message = format!("{} ({})", own.message.trim_end_matches('.'), own.kind);
+        as_violation(&Violation { path: own.path.clone(), message, ..count.clone() }, own)
+    };
+    left.into_iter().map(describe).chain(unexplained).collect()
+}
+
+/// `own` is what the review here has found for it.
+pub(super) fn as_violation(violation: &Violation, own: Finding) -> Finding {
+    let Violation { rule, path, message, .. } = violation;
+    Finding {
+        kind: REFUSED,
+        path: path.clone(),
+        message: format!("content rule {rule}: {}", split_way_forward(message).0),
+        refused_by: [format!("the content rule {rule}")].into(),
+        is_warning: false,
+        needs_edit: false,
+        ..own
+    }
+}
