@@ -67,9 +67,8 @@ def worker(folder, files):
             print((folder / "log").read_text()[-5000:])
 
 
-def test_a_snapshot_a_new_column_and_a_refused_change(broker, registry, database, tmp_path):
-    rest, sink = f"http://{reserved_address()}", tmp_path / "sink.txt"
-    files = {
+def properties(broker, registry, database, rest, sink):
+    return {
         "worker": f"""bootstrap.servers={broker} listeners={rest} offset.storage.file.filename=offsets offset.flush.interval.ms=500
             plugin.discovery=service_load {converters(*registry)}""",
         "source": f"""name=source connector.class=io.debezium.connector.postgresql.PostgresConnector plugin.name=pgoutput topic.prefix=shop
@@ -77,6 +76,11 @@ def test_a_snapshot_a_new_column_and_a_refused_change(broker, registry, database
             provide.transaction.metadata=true schema.name.adjustment.mode=avro field.name.adjustment.mode=avro""",
         "sink": f"name=sink connector.class=org.apache.kafka.connect.file.FileStreamSinkConnector topics={TOPIC} file={sink.name}",
     }
+
+
+def test_a_snapshot_a_new_column_and_a_refused_change(broker, registry, database, tmp_path):
+    rest, sink = f"http://{reserved_address()}", tmp_path / "sink.txt"
+    files = properties(broker, registry, database, rest, sink)
 
     def records():
         return re.findall(rb"^(?:Struct|null).*", sink.read_bytes(), re.M)

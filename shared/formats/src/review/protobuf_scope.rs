@@ -56,6 +56,15 @@ impl WatchedType {
         self.names.insert(field.name.clone());
     }
 
+    /// Whether a definition is worth parsing. A reserved range can cover a number without naming it.
+    fn may_concern(&self, text: &str) -> bool {
+        let is_watched = |word: &str| match word.parse() {
+            Ok(number) => self.numbers.contains(&number) || self.field_types.contains_key(&number),
+            Err(_) => word == "to" || self.names.contains(word),
+        };
+        self.is_whole || text.split([' ', ',', ';', '"', '\n']).any(is_watched)
+    }
+
     fn concerns(&self, old: &TypeOutline) -> bool {
         self.is_whole
             || old.fields.iter().any(|field| self.concerns_field(field))
@@ -145,21 +154,34 @@ impl ProtobufScope {
         let mut header = String::new();
         let mut start = 0;
         let mut end = 0;
-        let mut is_watched = false;
+        let mut names = Vec::new();
         for line in stored_text.split_inclusive('\n').chain([""]) {
             if !line.starts_with([' ', '}', '\n']) {
-                if is_watched && self.includes_definition(&[&header, &stored_text[start..end]].concat(), budget)? {
+                let definition = &stored_text[start..end];
+                if self.may_concern(&names, definition, budget)?
+                    && self.includes_definition(&[&header, definition].concat(), budget)?
+                {
                     return Ok(true);
                 }
                 if ["syntax ", "edition ", "package "].iter().any(|keyword| line.starts_with(keyword)) {
                     header.push_str(line);
                 }
                 start = end;
-                is_watched = false;
+                names.clear();
             }
 
             end += line.len();
-            is_watched = is_watched || defined_name(line).is_some_and(|name| self.watched.contains_key(name));
+            names.extend(defined_name(line));
+        }
+        Ok(false)
+    }
+
+    fn may_concern(&self, names: &[&str], definition: &str, budget: &mut Budget) -> Result<bool, Exceeded> {
+        for watched in names.iter().filter_map(|name| self.watched.get(*name)).flat_map(HashMap::values) {
+            budget.spend_copying(definition.len())?;
+            if watched.may_concern(definition) {
+                return Ok(true);
+            }
         }
         Ok(false)
     }
