@@ -210,6 +210,30 @@ def test_a_revert_shows_the_break_that_its_entry_forces(online, tmp_path):
     project.merge()
 
 
+def test_the_importers_of_a_reverted_file_need_no_entry(online, tmp_path):
+    first = {"a.avsc": record("Stop", id="int"), "b.avsc": record("Trip", stop="Stop")}
+    project = Project(online, tmp_path, first)
+    project.write({"a.avsc": record("Stop", id="int") | {"doc": "A stop"}})
+    project.merge()
+
+    project.write(first)
+    [entry] = entries(project.refusal("push"))
+    project.accept([entry])
+    assert "changes: 2" in project.merge().stdout
+
+
+def test_a_renamed_constant_is_one_harm_although_its_enum_has_once_moved(online, tmp_path):
+    region = "enum Region { EU = 0; ASIA = 1; }"
+    project = Project(online, tmp_path, {"a.proto": proto("message Packet {", region, "Region region = 1; }")})
+    moved = proto("message Packet { Region region = 1; }", region)
+    project.write({"a.proto": moved})
+    project.merge()
+
+    project.write({"a.proto": moved.replace("ASIA", "ASIA_1")})
+    project.accept(entries(project.refusal(*STEPS[1])))
+    project.merge()
+
+
 @pytest.mark.parametrize("moment", ["force=true", "/validate"])
 def test_a_version_is_forced_only_on_top_of_the_compared_one(online, stub, tmp_path, moment):
     project = Project(online, tmp_path, {"a.avsc": record("Trip", metres="int", seats="int")})

@@ -3,7 +3,7 @@
 use crate::example_text::Focus;
 use crate::order::UpgradeSafety;
 use registrar_codecs::{Codec, Counterexample, hex};
-use registrar_formats::review::{Cause, Direction, PairAnalysis};
+use registrar_formats::review::{Cause, Direction, LossKind, PairAnalysis};
 use registrar_formats::{
     Budget, Difference, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES, NamedText, Policy, Schema, SchemaType, Strictness, parse,
 };
@@ -208,7 +208,10 @@ impl ExampleSearch {
         let codecs = writer.codec(&mut budget).zip(reader.codec(&mut budget));
         let found = codecs.and_then(|(writer, reader)| writer.counterexample(reader, cause, &mut budget));
         self.spent.fetch_add(budget.spent(), Ordering::Relaxed);
-        found.map(Example::from)
+
+        // The codecs read defaults that Java does not, and such an example would contradict its sentence.
+        let needs_failure = cause.loss_kind() == Some(LossKind::DefaultUnreadable);
+        found.filter(|example| !needs_failure || example.reading.is_err()).map(Example::from)
     }
 
     fn example_of(

@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 import pytest
-from jvm import HERE, SECONDS, Http, java, output
+from jvm import HERE, SECONDS, Http, closed_registry, java, output
 
 from serve.paths import ROOT
 from serve.ports import reserved_address, reserved_port
@@ -110,3 +110,37 @@ def test_a_snapshot_a_new_column_and_a_refused_change(broker, registry, database
     assert values[2]["after"]["city"] == "Köln"
     headers = {"Authorization": "Basic " + base64.b64encode(user_info.encode()).decode()}
     assert Http(url).get(f"/subjects/{TOPIC}-value/versions", headers=headers).json == [1, 2]
+
+
+def test_the_commands_of_why_unblock_a_connector_that_the_preset_has_stopped(broker, database, tmp_path):
+    rest, sink = f"http://{reserved_address()}", tmp_path / "sink.txt"
+    as_json = {"Accept": "application/json", "Content-Type": "application/json"}
+    sink.touch()
+    (tmp_path / "registrar").symlink_to(Path(binary()).resolve())
+    sql(database, "create table orders (id int primary key, price numeric(10,2), extras text, tag text); insert into orders values (1, 1.25);")
+
+    with closed_registry("administrator") as (url, user_info):
+        def shell(command):
+            env = {"PATH": f"{tmp_path}:{os.defpath}", "SCHEMA_REGISTRY_URL": url, "SCHEMA_REGISTRY_BASIC_AUTH_USER_INFO": user_info}
+            return output("sh", "-c", command, cwd=tmp_path, env=env).decode()
+
+        shell("registrar rules add --preset evolution-lint --subject '*-value'")
+        developer = ":".join(shell("registrar keys create --principal connect --role developer").strip().split("_")[1:])
+        files = properties(broker, (url, developer), database, rest, sink)
+        files = {name: text.replace("=shop", "=till").replace("name=sink", "name=till") for name, text in files.items()}
+        with worker(tmp_path, files) as wait:
+            wait(lambda: "price=1.25" in sink.read_text())
+            sql(database, "alter table orders alter extras type jsonb using extras::jsonb, alter tag type uuid using tag::uuid;"
+                          "insert into orders values (2, 2.25);")
+            wait(lambda: "price=2.25" in sink.read_text())
+
+            sql(database, "alter table orders alter price type numeric(12,4); insert into orders values (3, 3.1234);")
+            wait(lambda: "42261" in Http(rest).get("/connectors/source/status", headers=as_json).json["tasks"][0].get("trace", ""))
+            why = shell("registrar why till.public.orders-value")
+            assert "evolution-lint" in why and "Value.price" in why
+            for command in re.findall(r"run: (.*)", why):
+                shell(command)
+
+            Http(rest).post("/connectors/source/restart?includeTasks=true", {}, headers=as_json)
+            wait(lambda: "price=3.1234" in sink.read_text())
+        assert shell("registrar versions till.public.orders-value") == "1\n2\n3\n"

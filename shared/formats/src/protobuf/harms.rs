@@ -45,6 +45,12 @@ impl<'a> TypeIndex<'a> {
         }
         self.types.get(full_name)
     }
+
+    fn type_of_field(&mut self, owner: &str, member: &str) -> Option<String> {
+        let linker = self.schema.linker();
+        let field = self.find(owner)?.fields.iter().find(|field| field.name == member)?;
+        Some(linker.resolve_type(&Scope::of_package(owner), field.type_names().next_back()?)?.0)
+    }
 }
 
 pub(crate) struct ProtobufHarms<'a> {
@@ -92,10 +98,29 @@ impl<'a> ProtobufHarms<'a> {
         if kind == HarmKind::Oneof {
             return Some(pair.of_oneof(member, direction));
         }
+
         // What happens to the constants of a replaced enum is reported at the field.
-        let is_of_field =
-            cause.loss_kind() == Some(LossKind::SymbolChanged) && pair.new.category() != TypeCategory::Enum;
-        Some(vec![pair.of_member(if is_of_field { HarmKind::Type } else { kind }, member)?])
+        let is_of_constant = matches!(cause.loss_kind(), Some(LossKind::SymbolChanged | LossKind::NumberChanged));
+        if is_of_constant && pair.new.category() != TypeCategory::Enum && cause.probe.value.is_some() {
+            let of_field = pair.of_member(HarmKind::Type, member)?;
+            return Some(self.of_moved_enum(owner, member).unwrap_or(vec![of_field]));
+        }
+        Some(vec![pair.of_member(kind, member)?])
+    }
+
+    /// An enum that has only moved has the harms that it would have had in its place.
+    fn of_moved_enum(&mut self, owner: &str, member: &str) -> Option<Vec<Harm>> {
+        let new_name = self.new.type_of_field(owner, member)?;
+        let old_name =
+            self.old.type_of_field(owner, member).filter(|name| simple_name(name) == simple_name(&new_name))?;
+        let pair = self.pair(&new_name, &old_name)?;
+
+        let harm = |old: &Declaration| match pair.new.fields.iter().find(|new| new.name == old.name) {
+            Some(new) if new.number == old.number => None,
+            Some(new) => pair.of_member(HarmKind::Number, &new.name),
+            None => pair.of_member(HarmKind::NumberReused, &with_number(pair.new, old.number)?.name),
+        };
+        Some(pair.old.fields.iter().filter_map(harm).collect())
     }
 
     /// One cause stands for all the fields that have the renamed type.

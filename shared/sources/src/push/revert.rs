@@ -35,6 +35,8 @@ impl Push<'_> {
         if self.options.allows_older || unit.is_copy {
             step.action = Action::Older;
         } else {
+            // Its importers will refer to the restored text, so they are no reverts and need no entries.
+            self.versions.borrow_mut().remove(&(step.unit, step.subject.clone()));
             let origin = self.origin_of_latest(&step.subject).await?;
             let remedy = if unit.settings.version.is_some() {
                 "add that version as a file with a higher number".to_owned()

@@ -34,11 +34,8 @@ impl<'a> Approval<'a> {
         }
         let was_refused = !report.findings.is_empty();
         let with_exposed = self.with_exposed_fields(report);
-        self.mark_approved(report, &with_exposed);
+        self.move_approved(report, &with_exposed);
 
-        for list in [&mut report.findings, &mut report.warnings] {
-            report.accepted.extend(list.extract_if(.., |finding| finding.reason.is_some()));
-        }
         if was_refused && report.findings.is_empty() {
             let hidden = report.warnings.extract_if(.., |warning| warning.needs_approval);
             report.findings.extend(hidden.map(|loss| Finding { is_warning: false, ..loss }));
@@ -62,7 +59,8 @@ impl<'a> Approval<'a> {
         }
     }
 
-    fn mark_approved(self, report: &mut SchemaReport, with_exposed: &Settings) {
+    /// `with_exposed` are the settings under which the digest of an ended encryption is made.
+    pub(super) fn move_approved(self, report: &mut SchemaReport, with_exposed: &Settings) {
         let of_step = self.settings.acceptance(self.old, self.new);
         let of_hazards = with_exposed.acceptance(self.old, self.new);
         // For `lint`, the digest with the exposed fields covers the whole step.
@@ -74,6 +72,11 @@ impl<'a> Approval<'a> {
             let by_texts = if finding.hazard.is_some() { of_hazards } else { of_step };
             finding.reason = reasons.and_then(|mut reasons| reasons.pop()).or(by_texts).map(str::to_owned);
         }
+
+        for list in [&mut report.findings, &mut report.warnings] {
+            report.accepted.extend(list.extract_if(.., |finding| finding.reason.is_some()));
+        }
+        report.merge_own_causes();
     }
 
     fn offer(self, report: &mut SchemaReport, with_exposed: &Settings) {

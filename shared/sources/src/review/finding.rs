@@ -193,7 +193,7 @@ impl Finding {
     }
 
     /// What the findings of one cause share. A definition of JSON Schema has another sentence at each use.
-    fn identity(&self, source: &str) -> Option<(PathBuf, String, Option<bool>)> {
+    fn identity(&self, source: &str) -> Option<(PathBuf, String, bool)> {
         let what = match self.cause() {
             // These keywords are about several properties.
             Some(cause) if ["/required", "/additionalProperties"].iter().any(|end| cause.site.owner.ends_with(end)) => {
@@ -205,7 +205,7 @@ impl Finding {
             None => return None,
         };
         let file = self.place.as_ref().map_or_else(|| source.into(), |place| place.path.clone());
-        Some((file, what, self.reason.is_none().then_some(self.is_warning)))
+        Some((file, what, self.reason.is_some()))
     }
 
     fn comparison(&self) -> String {
@@ -259,6 +259,7 @@ pub(crate) fn merge_causes<'a>(findings: impl Iterator<Item = (&'a str, &'a mut 
         group.sort_by_key(|(_, one)| {
             (
                 one.is_repeat,
+                one.is_warning,
                 one.explanation.as_ref().map(|own| (own.cause.site.reference.is_some(), own.example.is_none())),
                 one.place.as_ref().is_some_and(|place| place.is_in_import),
             )

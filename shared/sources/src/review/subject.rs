@@ -5,7 +5,7 @@ use super::finding::REFUSED;
 use super::subject_history::ConfiguredSubject;
 use super::verdict::{CheckRules, Review};
 use super::violations::{as_violation, explain_violations};
-use super::{Finding, Linter, SchemaReport, SchemaResult};
+use super::{Approval, Finding, Linter, SchemaReport, SchemaResult};
 use crate::registered::{self, cause_first};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
@@ -100,6 +100,7 @@ impl<'a> SubjectCheck<'a> {
                 .await?;
             report.add_breaks_and_hidden_losses(&history, &Linter::of_change(self.review))?;
             report.add_lints_and_hidden_losses(&history, self.review)?;
+            Approval::new(&self.settings, history.earlier.back(), new).move_approved(&mut report, &self.settings);
         }
         Ok(report)
     }
