@@ -60,7 +60,7 @@ def team(serve, registrar, tmp_path_factory):
 
 def test_from_a_repository_to_its_first_record(team, tmp_path):
     commit(tmp_path, {FILE: FIRST, "pom.xml": "<project/>", "src/main/resources/application.yaml": "topic: orders"})
-    rule = re.findall(r"  (\[\[subjects]]|files = .*|topic = .*)", team.run("init"))
+    rule = re.findall(r"  (\[\[subjects]]|files = .*|topics = .*)", team.run("init"))
     project = (tmp_path / "registrar.toml").read_text().replace("# context", "context")
     write(tmp_path, {"registrar.toml": project + "\n".join(rule).replace("TOPIC", "orders")})
 

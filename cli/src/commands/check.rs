@@ -13,6 +13,7 @@ use clap::Args;
 use registrar_client::Silent;
 use registrar_explain::{ExampleSearch, Rename};
 use registrar_model::{Level, Policy};
+use registrar_sources::Annotation;
 use registrar_sources::push::{GivenReference, Submission};
 use registrar_sources::registered::is_denied_or_missing;
 use registrar_sources::review::{
@@ -71,8 +72,8 @@ impl Check {
             ..Review::new(self.report.reporter())
         };
         let is_written = !self.fix || self.fix_files(&review).await?;
-        let (mut reports, left_out) = self.reports(&review).await?;
-        self.report.annotate_left_out(&left_out, self.history.sources.server.output)?;
+        let (mut reports, annotations) = self.reports(&review).await?;
+        self.report.annotate(&annotations, self.history.sources.server.output)?;
         SchemaReport::merge_causes(&mut reports);
         let verdict = self.report.conclude(&reports, self.history.sources.server.output);
         if is_written { verdict } else { Err("a fix could not be written".into()) }
@@ -125,8 +126,8 @@ impl Check {
         Ok(!left.iter().any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding)))
     }
 
-    /// Also returns the changed schemas that `registrar.toml` keeps out of the check.
-    async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<String>), Failure> {
+    /// Also returns the warnings about the project.
+    async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<Annotation>), Failure> {
         if let Some(subject) = &self.history.subject {
             return Ok((vec![self.against_subject(subject, review).await?], Vec::new()));
         }
@@ -144,7 +145,7 @@ impl Check {
             reports.push(report);
         }
         histories.follow_moved_messages(&mut reports);
-        Ok((reports.into_iter().chain(refused).chain(histories.unchecked).collect(), histories.left_out))
+        Ok((reports.into_iter().chain(refused).chain(histories.unchecked).collect(), histories.annotations))
     }
 
     async fn against_subject(&self, subject: &SubjectArgument, review: &Review) -> Result<SchemaReport, Failure> {

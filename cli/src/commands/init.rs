@@ -39,9 +39,7 @@ impl Init {
             write_out(format!("wrote {} for {} {noun}\n", path.display(), file.schema_count).as_bytes())?;
         }
 
-        if !file.next_steps.is_empty() {
-            Terminal::Normal.report(&file.next_steps);
-        }
+        Terminal::Normal.report(&file.next_steps);
         Ok(())
     }
 }

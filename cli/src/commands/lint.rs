@@ -58,7 +58,7 @@ impl Lint {
             for history in histories.all.iter().filter(|history| !history.is_unchanged) {
                 warn_if_rust_fails(&history.new, &review);
             }
-            self.report.annotate_left_out(&histories.left_out, self.history.sources.server.output)?;
+            self.report.annotate(&histories.annotations, self.history.sources.server.output)?;
             linter.lint_files(histories)?
         };
         SchemaReport::merge_causes(&mut reports);

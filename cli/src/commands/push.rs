@@ -54,6 +54,7 @@ impl Push {
             is_dry_run: self.dry_run,
             reporter: self.report.reporter(),
         };
+        self.report.annotate(&search.report_project(&paths, options.reporter)?, output)?;
         let mut push = push::Push::new(&client, &search, &paths, options)?;
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;

@@ -142,16 +142,21 @@ impl HistoryFlags {
             _ => self.load_paths(&search, &sources).await?,
         };
         new.report_omissions(reporter);
-        search.report_exclusions(reporter)?;
-        if let Some(name) = &self.git {
+        let given: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
+        let annotations = search.report_project(&given, reporter)?;
+
+        let mut histories = if let Some(name) = &self.git {
             let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };
-            return Ok(revision.histories(&search, new, purpose, reporter)?);
-        }
-        let mut earlier = Vec::new();
-        for source in self.against.iter().rev() {
-            earlier.push(self.sources.load(&search, source).await?);
-        }
-        Ok(against_sets(new, earlier, purpose, reporter)?)
+            revision.histories(&search, new, purpose, reporter)?
+        } else {
+            let mut earlier = Vec::new();
+            for source in self.against.iter().rev() {
+                earlier.push(self.sources.load(&search, source).await?);
+            }
+            against_sets(new, earlier, purpose, reporter)?
+        };
+        histories.annotations.extend(annotations);
+        Ok(histories)
     }
 
     async fn load_paths(

@@ -4,6 +4,7 @@ use crate::failure::{Exit, Failure};
 use crate::output::{Output, allows_colours, write_unescaped};
 use crate::terminal::Terminal;
 use clap::{Args, ColorChoice, ValueEnum};
+use registrar_sources::Annotation;
 use registrar_sources::review::annotation;
 use registrar_sources::review::{SchemaReport, SchemaResult, Style};
 use serde_json::{Value, json};
@@ -62,13 +63,11 @@ pub(crate) fn print_lines(lines: impl IntoIterator<Item = String>) -> Result<(),
 
 impl ReportFlags {
     /// Nobody opens the log of a job that has passed.
-    pub(crate) fn annotate_left_out(&self, files: &[String], output: Output) -> Result<(), Failure> {
-        const TEXT: &str =
-            "This schema has changed, but `roots` or `exclude` in registrar.toml keeps it out of the check.";
+    pub(crate) fn annotate(&self, warnings: &[Annotation], output: Output) -> Result<(), Failure> {
         if self.style() != Style::Github || matches!(output, Output::Json) {
             return Ok(());
         }
-        print_lines(files.iter().map(|file| annotation("warning", file, None, "NOT_CHECKED", TEXT)))
+        print_lines(warnings.iter().map(|one| annotation("warning", &one.file, one.line, one.kind, &one.message)))
     }
 
     pub(crate) fn style(&self) -> Style {

@@ -2,20 +2,21 @@
 
 mod changes;
 
+use crate::annotation::Annotation;
 use crate::imports::Reader;
 use crate::input::ReadReason;
 use crate::input::Syntax;
-use crate::project::PROJECT_FILE;
+use crate::project::{PROJECT_FILE, RuleTable};
 use crate::search::FileSearch;
-use crate::tree::{FileTree, relative};
+use crate::tree::{FileTree, real_path, relative};
 use crate::versions::{has_version_number, is_version_alias};
 use registrar_client::{Error, Reporter};
 use registrar_model::SchemaType;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
 /// Joins the first few names, and counts the rest.
-pub(crate) fn name_some(names: &[impl AsRef<str>]) -> String {
+pub fn name_some(names: &[impl AsRef<str>]) -> String {
     const NAMED: usize = 5;
     let named = names.iter().take(NAMED).map(AsRef::as_ref).collect::<Vec<_>>().join(", ");
     if names.len() > NAMED { format!("{named} and {} more", names.len() - NAMED) } else { named }
@@ -23,7 +24,7 @@ pub(crate) fn name_some(names: &[impl AsRef<str>]) -> String {
 
 impl FileSearch {
     /// Returns the key of `registrar.toml` that leaves a file out, if one does.
-    fn find_omitting_key(&self, file: &Path, top: &Path) -> Option<&'static str> {
+    pub(crate) fn find_omitting_key(&self, file: &Path, top: &Path) -> Option<&'static str> {
         let project = &self.project;
         if project.configured_exclusion(file, top).is_some() {
             return Some("exclude");
@@ -48,7 +49,7 @@ impl FileSearch {
                 && Syntax::of(file).is_some()
                 && (is_version_alias(file)
                     || has_version_number(&file.file_name().unwrap_or_default().to_string_lossy()))
-                && self.project.rule(file, top).is_none_or(|rule| !rule.versions && !rule.gives_subjects())
+                && self.project.rule(*file, top).is_none_or(|rule| !rule.versions && !rule.gives_subjects())
                 && self.find_omitting_key(file, top).is_none()
         };
         let names: Vec<_> = files.iter().filter(is_unnumbered).map(|file| relative(file, top)).collect();
@@ -81,65 +82,55 @@ impl FileSearch {
         Ok(())
     }
 
-    /// Counts the excluded files, and warns of each rule that has no effect because its files are not read.
-    pub fn report_exclusions(&self, reporter: &dyn Reporter) -> Result<(), Error> {
-        let project = &self.project;
-        let Some(top) = project.folder() else { return Ok(()) };
-        if !project.has_rules_or_exclusions() {
-            return Ok(());
-        }
-        let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![top.to_owned()]);
-        let mut excluded = 0_usize;
-        let mut used_rules = HashSet::new();
-        let mut unread_by_rule = BTreeMap::<_, Vec<_>>::new();
-        let mut singled_out = Vec::new();
-        let files = FileTree::Disk.files_below(top)?;
-        self.warn_of_unnumbered_versions(&files, top, reporter);
-        for file in files {
-            if Syntax::of(&file).is_none() && project.language_of(&file, top).is_none() {
-                continue;
-            }
-            let exclusion = project.configured_exclusion(&file, top);
-            let is_schema_by_name = Syntax::of(&file).is_none_or(|syntax| syntax.language() != SchemaType::Json);
-            if exclusion.is_some() {
-                // A file that cannot be read may be a schema.
-                let mut is_other = || reader.read(&file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty());
-                excluded += usize::from(is_schema_by_name || !is_other());
-            }
-
-            let Some(rule) = project.rule(&file, top) else { continue };
-            let pattern = rule.files.to_string();
-            let Some(key) = self.find_omitting_key(&file, top) else {
-                used_rules.insert(pattern);
-                continue;
-            };
-            if rule.gives_subjects() && !rule.versions && exclusion.is_some_and(|glob| glob.spells_out(&file)) {
-                singled_out.push((pattern.clone(), relative(&file, top)));
-            }
-            unread_by_rule.entry((pattern, key)).or_default().push(relative(&file, top));
-        }
-        for ((_, key), files) in unread_by_rule.iter().filter(|((pattern, _), _)| !used_rules.contains(pattern)) {
-            reporter.warn(&format!(
-                "`{key}` in {PROJECT_FILE} leaves out {}, although a rule names it; change `{key}`, or remove the rule",
-                name_some(files)
-            ));
-        }
-        // A pulled file that is renamed would get a new subject, in which any change passes.
-        let is_unused = |pattern: &String| {
-            !used_rules.contains(pattern) && unread_by_rule.keys().all(|(other, _)| other != pattern)
+    /// Counts the excluded files, and warns of each rule that has no effect. `paths` are those of the command.
+    pub fn report_project(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
+        let Some(top) = self.project.folder().filter(|_| self.project.has_rules_or_exclusions()) else {
+            return Ok(Vec::new());
         };
-        let unused: Vec<_> = project.patterns_with_listed_subjects().filter(is_unused).collect();
-        if !unused.is_empty() {
-            reporter.warn(&format!("the rules for {} in {PROJECT_FILE} apply to no file; if a file has moved, change `files` to keep its subjects", name_some(&unused)));
-        }
-        singled_out.retain(|(pattern, _)| used_rules.contains(pattern));
-        let names: Vec<_> = singled_out.into_iter().map(|(_, file)| file).collect();
+        let paths = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        let files = self.list_project_files(top, &paths)?;
+        self.warn_of_unnumbered_versions(&files, top, reporter);
+
+        let table = RuleTable::new(self, top, &files, &paths);
+        let annotations = table.report(reporter)?;
+        let names = table.singled_out();
         if !names.is_empty() {
             reporter.note(&format!("excluded, although a rule would give them subjects: {}", name_some(&names)));
         }
+
+        let excluded = self.count_excluded(&files, top);
         if excluded > 0 {
             reporter.note(&format!("files that `exclude` in {PROJECT_FILE} leaves out: {excluded}"));
         }
-        Ok(())
+        Ok(annotations)
+    }
+
+    /// A root or a given path may be hidden, ignored by Git, or outside the project's folder.
+    fn list_project_files(&self, top: &Path, paths: &[PathBuf]) -> Result<Vec<PathBuf>, Error> {
+        let mut files = BTreeSet::from_iter(FileTree::Disk.files_below(top)?);
+        let included = self.project.include().iter().filter(|folder| folder.starts_with(top));
+        for path in self.project.roots().iter().chain(included).chain(paths) {
+            let is_listed =
+                path.starts_with(top) && files.range(path.clone()..).next().is_some_and(|file| file.starts_with(path));
+            if path.is_file() {
+                files.insert(path.clone());
+            } else if path.is_dir() && !is_listed {
+                files.extend(FileTree::Disk.files_below(path)?);
+            }
+        }
+        Ok(Vec::from_iter(files))
+    }
+
+    fn count_excluded(&self, files: &[PathBuf], top: &Path) -> usize {
+        let mut reader = Reader::new(&FileTree::Disk, &self.project, "", Path::new(""), vec![top.to_owned()]);
+        let is_excluded_schema = |file: &&PathBuf| {
+            if reader.syntax_of(file).is_none() || self.project.configured_exclusion(file, top).is_none() {
+                return false;
+            }
+            // A file that cannot be read may be a schema.
+            Syntax::of(file).is_none_or(|syntax| syntax.language() != SchemaType::Json)
+                || !reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty())
+        };
+        files.iter().filter(is_excluded_schema).count()
     }
 }

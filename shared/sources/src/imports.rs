@@ -117,10 +117,11 @@ impl<'a> Reader<'a> {
 
         let file = Rc::new(file);
         let included = Rc::from(included.into_inner());
-        let schema =
-            |one| SchemaText { included: Rc::clone(&included), ..SchemaText::of_file(&file, self.unwrapped(one)) };
+        let schema = |one| SchemaText { included: Rc::clone(&included), ..SchemaText::of_file(&file, one) };
         Ok(match converted {
-            Ok(all) => all.into_iter().map(schema).map(Rc::new).collect(),
+            Ok(all) => {
+                all.into_iter().flat_map(|one| self.unwrapped(&file.path, one)).map(schema).map(Rc::new).collect()
+            }
             Err(why) => {
                 let whole = Converted { member: None, schema_type: syntax.language(), text: file.text.clone() };
                 vec![Rc::new(SchemaText { fault: Some(why), ..SchemaText::of_file(&file, whole) })]
@@ -128,11 +129,18 @@ impl<'a> Reader<'a> {
         })
     }
 
-    fn unwrapped(&self, schema: Converted) -> Converted {
-        if schema.schema_type != SchemaType::Avro || !self.project.unwraps_type_lists() {
-            return schema;
-        }
-        type_list::only_record(&schema.text).unwrap_or(schema)
+    /// Returns what a list of Avro types stands for in this project. Any other schema stands for itself.
+    fn unwrapped(&self, file: &Path, schema: Converted) -> Vec<Converted> {
+        let types = if schema.schema_type != SchemaType::Avro {
+            None
+        } else if self.roots.first().is_some_and(|root| self.project.selects_types_of(file, root)) {
+            type_list::split(&schema.text)
+        } else if self.project.unwraps_type_lists() {
+            type_list::only_record(&schema.text).map(|record| vec![record])
+        } else {
+            None
+        };
+        types.unwrap_or_else(|| vec![schema])
     }
 
     fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), InvalidText> {

@@ -7,6 +7,7 @@
 //! This crate is internal to registrar, and its interface may change in any release.
 
 mod accept;
+mod annotation;
 mod build_files;
 mod bundle;
 mod exclusions;
@@ -28,8 +29,10 @@ mod text;
 mod tree;
 mod versions;
 
-pub use init::{InitOptions, ProjectFile, first_project_file};
-pub use input::{EXTENSIONS, MAX_FILE_BYTES};
+pub use annotation::Annotation;
+pub use exclusions::name_some;
+pub use init::{InitOptions, ProjectFile, SubjectSource, first_project_file};
+pub use input::{EXTENSIONS, MAX_FILE_BYTES, is_message};
 pub use invalid::InvalidText;
 pub use project::{Glob, PROJECT_FILE, Project};
 pub use search::{FileSearch, SchemaKey, SchemaSet, read_alone};

@@ -1,10 +1,17 @@
 //! `registrar.toml`: which files count, and the subjects and settings of each.
 
 mod contract;
+mod corrections;
 mod globs;
+mod matching;
 mod rule;
+mod rule_table;
 
+pub(crate) use corrections::shared_subject_remedy;
+pub(crate) use globs::ExactPatterns;
 pub use globs::Glob;
+pub(crate) use rule::{is_name_of, naming_keys};
+pub(crate) use rule_table::RuleTable;
 
 use crate::accept::{AcceptList, Acceptance};
 use crate::settings::{LintExemptions, PolicyName, Settings};
@@ -16,10 +23,10 @@ use registrar_explain::SettingPlace;
 use registrar_model::{ContextName, Level, SchemaType, Subject};
 use registrar_settings::declared;
 use registrar_text::Comments;
-use rule::SubjectRule;
+use rule::{RuleTarget, SubjectRule};
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use toml::Spanned;
@@ -77,6 +84,10 @@ pub struct Project {
     /// The exclusions of the file, followed by those of the command line.
     exclusion_index: OnceLock<GlobIndex>,
     rule_index: OnceLock<GlobIndex>,
+    declares_languages: OnceLock<bool>,
+    root_index: OnceLock<HashSet<PathBuf>>,
+    /// The offsets of the line ends in the text.
+    line_ends: OnceLock<Vec<usize>>,
 }
 
 /// The values for the placeholders of a template.
@@ -146,8 +157,9 @@ impl Section {
     }
 
     fn check(&self) -> Result<(), String> {
-        let check =
-            |rule: &SubjectRule| rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files));
+        let check = |rule: &SubjectRule| {
+            rule.templates().map(drop).map_err(|why| format!("the rule for {} {why}", rule.files().glob))
+        };
         self.subjects.iter().try_for_each(check)
     }
 }
@@ -334,6 +346,11 @@ impl Project {
         self.environment.as_deref()
     }
 
+    /// Returns whether any section has a `context`. If none has, the URL can choose one for an environment.
+    pub fn names_contexts(&self) -> bool {
+        self.section.environments.values().chain([&self.section]).any(|section| section.context.is_some())
+    }
+
     /// Gives it a context, unless it names one.
     pub fn set_default_context(&mut self, context: ContextName) {
         self.section.context.get_or_insert(Context(context));
@@ -348,7 +365,9 @@ impl Project {
     /// `registrar.toml`, the working directory takes the place of its folder.
     fn relative_paths(&self, file: &Path, root: &Path) -> Vec<RelativePath> {
         let top = self.folder.clone().or_else(|| std::env::current_dir().ok());
-        let bases = top.iter().map(PathBuf::as_path).chain([root]).chain(self.roots().iter().map(PathBuf::as_path));
+        let roots = self.root_index.get_or_init(|| self.roots().iter().cloned().collect());
+        let roots_above = file.ancestors().filter(|folder| roots.contains(*folder));
+        let bases = top.iter().map(PathBuf::as_path).chain([root]).chain(roots_above);
         let mut paths = Vec::new();
         for (index, base) in bases.enumerate() {
             let Ok(below) = file.strip_prefix(base) else { continue };
@@ -378,36 +397,26 @@ impl Project {
         !self.section.subjects.is_empty() || !self.section.exclude.is_empty()
     }
 
-    /// Returns the first rule that matches. A rule with `versions` matches only files with a version number.
-    pub(crate) fn rule(&self, file: &Path, root: &Path) -> Option<&SubjectRule> {
-        let rules = &self.section.subjects;
-        let index = self.rule_index.get_or_init(|| GlobIndex::new(rules.iter().map(|rule| &rule.files)));
-        let positions = index.find_matches(|| self.relative_paths(file, root));
-        positions
-            .into_iter()
-            .map(|position| &rules[position])
-            .find(|rule| !rule.versions || FileVersion::parse(file).is_some())
-    }
-
     /// Returns the version that a file is, if a rule with `versions` covers it.
     pub(crate) fn version_of(&self, file: &Path, root: &Path) -> Option<FileVersion> {
         if self.rule(file, root)?.versions { FileVersion::parse(file) } else { None }
     }
 
-    /// Returns the patterns of the rules that list their subjects.
-    pub(crate) fn patterns_with_listed_subjects(&self) -> impl Iterator<Item = String> {
-        self.section.subjects.iter().filter(|rule| !rule.subjects.is_empty()).map(|rule| rule.files.to_string())
-    }
-
     /// Returns whether a rule lists all subjects of a file, as those of `pull` do.
-    pub(crate) fn lists_subjects_of(&self, file: &Path, root: &Path) -> bool {
-        self.rule(file, root).is_some_and(|rule| !rule.subjects.is_empty())
+    pub(crate) fn lists_subjects_of<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> bool {
+        self.rule(target, root).is_some_and(|rule| !rule.subjects.is_empty())
     }
 
     /// Returns the subjects that the first matching rule gives a file, without their context.
-    pub(crate) fn subjects(&self, file: &Path, root: &Path, names: &Names<'_>) -> Result<Vec<String>, String> {
-        let Some(rule) = self.rule(file, root) else { return Ok(Vec::new()) };
-        let Some(version) = self.version_of(file, root) else { return rule.name_subjects(names, None) };
+    pub(crate) fn subjects<'a>(
+        &self,
+        target: impl Into<RuleTarget<'a>>,
+        root: &Path,
+        names: &Names<'_>,
+    ) -> Result<Vec<String>, String> {
+        let target = target.into();
+        let Some(rule) = self.rule(target, root) else { return Ok(Vec::new()) };
+        let Some(version) = self.version_of(target.file, root) else { return rule.name_subjects(names, None) };
         // The name must not depend on the part of the project that a command reads.
         let bases = self.roots().iter().chain(self.include()).chain(&self.folder);
         let base = bases.filter(|base| version.series.starts_with(base) && **base != version.series).max();
@@ -417,6 +426,10 @@ impl Project {
 
     /// Returns the language that a rule gives a file. Errors quote texts, so it never holds for a hidden file or one outside the project.
     pub(crate) fn language_of(&self, file: &Path, root: &Path) -> Option<SchemaType> {
+        // Most files of a repository are program code, and few projects need a rule for any of them.
+        if !self.declares_languages.get_or_init(|| self.section.subjects.iter().any(|rule| rule.language.is_some())) {
+            return None;
+        }
         let language = self.rule(file, root)?.language?;
         let is_hidden = file.strip_prefix(self.folder.as_ref()?).ok()?.iter().any(crate::tree::is_skipped);
         (!is_hidden).then_some(language.0)
@@ -424,17 +437,28 @@ impl Project {
 
     /// Returns what the configuration says about a file that the user has named.
     pub fn settings_of(&self, schema: &crate::SchemaText) -> Settings {
-        self.settings(schema.path(), schema.path().parent().unwrap_or(schema.path()))
+        self.settings(schema, schema.path().parent().unwrap_or(schema.path()))
+    }
+
+    fn line_of<T>(&self, value: &Spanned<T>) -> usize {
+        let line_ends = self.line_ends.get_or_init(|| self.text.match_indices('\n').map(|(end, _)| end).collect());
+        line_ends.partition_point(|&end| end < value.span().start) + 1
+    }
+
+    /// Returns the path of the file from the working directory.
+    fn label(&self) -> Option<String> {
+        Some(relative(self.file.as_ref()?, &std::env::current_dir().unwrap_or_default()))
     }
 
     fn place_of<T>(&self, setting: Option<&Spanned<T>>) -> Option<SettingPlace> {
-        let line = setting.map(|found| self.text[..found.span().start].matches('\n').count() + 1);
-        Some(SettingPlace::Project(relative(self.file.as_ref()?, &std::env::current_dir().unwrap_or_default()), line))
+        Some(SettingPlace::Project(self.label()?, setting.map(|found| self.line_of(found))))
     }
 
-    pub(crate) fn settings(&self, file: &Path, root: &Path) -> Settings {
+    pub(crate) fn settings<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> Settings {
+        let target = target.into();
+        let file = target.file;
         let name = self.folder.as_ref().map(|folder| relative(file, folder));
-        let rule = self.rule(file, root);
+        let rule = self.rule(target, root);
         let all = &self.section;
         let level = rule.and_then(|rule| rule.level.as_ref()).or(all.level.as_ref());
         let policy = rule.and_then(|rule| rule.policy.as_ref()).or(all.policy.as_ref());

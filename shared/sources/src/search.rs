@@ -5,7 +5,7 @@ use crate::git::Repository;
 use crate::imports::{Reader, Schemas};
 use crate::input::{self, EXTENSIONS, MAX_FILE_BYTES, ReadReason, Syntax};
 use crate::layout::{Layout, MANIFEST, Version, number_of};
-use crate::project::{Names, Project};
+use crate::project::{Names, Project, is_name_of};
 use crate::settings::Settings;
 use crate::subjects::record_of;
 use crate::text::{LinkedSchema, SchemaText, SourceFile};
@@ -309,9 +309,10 @@ impl FileSearch {
         root: &Path,
     ) -> Result<Reader<'a>, Error> {
         let mut roots = vec![root.to_owned()];
-        for folder in self.include.iter().chain(self.project.roots()).chain(self.project.include()) {
+        for folder in &self.include {
             roots.push(real_path(folder)?);
         }
+        roots.extend(self.project.roots().iter().chain(self.project.include()).cloned());
         Ok(Reader::new(tree, &self.project, origin, shown, roots))
     }
 
@@ -336,7 +337,7 @@ impl FileSearch {
             .schemas_of(SourceFile { path: file, label: label.clone(), text }, ReadReason::Named(self.language))?;
         if let Some(name) = member {
             schemas = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
-            let is_named = |full: &String| full == name || full.ends_with(&format!(".{name}"));
+            let is_named = |full: &String| is_name_of(name, full);
             schemas.retain(|one| one.fault.is_some() || one.links.defined.first().is_some_and(is_named));
             if schemas.is_empty() && origin.is_empty() {
                 return Err(format!("{label} has no type {name}").into());
@@ -371,21 +372,23 @@ impl FileSearch {
         let mut schemas = Vec::new();
         let mut rest = SchemaSet { is_folder: true, ..SchemaSet::default() };
         for file in files {
+            let syntax = reader.syntax_of(&file);
             let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
             let label = reader.label(&file);
-            let is_version = reader.version_of(&file).is_some();
+            let is_version = syntax.is_some() && reader.version_of(&file).is_some();
             if is_version
                 && tree.link_target(&file).is_some_and(|target| reader.version_of(&target) == reader.version_of(&file))
             {
                 continue;
             }
-            let is_declared = self.project.lists_subjects_of(&file, root) || reader.is_broken_version(&file);
+            let is_declared =
+                syntax.is_some() && (self.project.lists_subjects_of(&file, root) || reader.is_broken_version(&file));
             let reason = if is_declared || layout.version(&file).is_some() {
                 ReadReason::Named(None)
             } else {
                 ReadReason::Found
             };
-            let why = match reader.syntax_of(&file).map(|_| reader.read(&file, reason)) {
+            let why = match syntax.map(|_| reader.read(&file, reason)) {
                 Some(Ok(found)) if found.is_empty() => {
                     rest.others.insert(key, label);
                     continue;
@@ -469,13 +472,13 @@ impl FileSearch {
             let start = self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(below);
             let names = Names { path: &with_slashes(start), record: &|| record_of(&schema) };
             // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
-            let mut subjects = self.project.subjects(&file, &root, &names).unwrap_or_default();
+            let mut subjects = self.project.subjects(&*schema.own, &root, &names).unwrap_or_default();
             let earlier_files = reader.link_earlier_files(&schema.own)?;
             if earlier_files.is_some() {
                 // The whole series has these subjects, so they do not tell which old file this one was.
                 subjects.clear();
             }
-            let mut settings = self.project.settings(&file, &root);
+            let mut settings = self.project.settings(&*schema.own, &root);
             if let Some(level) = version.as_ref().and_then(|one| one.level) {
                 settings.level = Some(level);
                 settings.level_place = Some(SettingPlace::Manifest);

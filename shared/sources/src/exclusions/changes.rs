@@ -1,6 +1,7 @@
 //! Names the schemas that a change adds or edits, and that `registrar.toml` keeps out of the check.
 
 use super::name_some;
+use crate::annotation::Annotation;
 use crate::build_files::is_of_helm_chart;
 use crate::git::Repository;
 use crate::imports::Reader;
@@ -14,15 +15,18 @@ use registrar_client::{Error, Reporter};
 use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 
+const NOT_CHECKED: &str =
+    "This schema has changed, but `roots` or `exclude` in registrar.toml keeps it out of the check.";
+
 impl FileSearch {
-    /// Also returns their paths. `checked` has the schemas of the command by their absolute paths.
+    /// Also returns an annotation for each. `checked` has the schemas of the command by their absolute paths.
     pub(crate) fn warn_of_unchecked_changes(
         &self,
         repository: &Repository,
         revision: &str,
         checked: &SchemaSet,
         reporter: &dyn Reporter,
-    ) -> Result<Vec<String>, Error> {
+    ) -> Result<Vec<Annotation>, Error> {
         let project = &self.project;
         let Some(top) = project.folder().filter(|top| top.starts_with(&repository.top)) else { return Ok(Vec::new()) };
         let files = FileTree::Disk.files_below(top)?;
@@ -49,7 +53,7 @@ impl FileSearch {
         let known = repository.files(revision)?;
         let edited = repository.list_edited_files(revision)?;
         let here = real_path(Path::new("."))?;
-        let mut paths = Vec::new();
+        let mut annotations = Vec::new();
         let mut names_by_key = BTreeMap::<_, Vec<_>>::new();
         for (key, file) in left_out {
             let is_changed = edited.contains(file) || !known.contains_key(file);
@@ -59,13 +63,18 @@ impl FileSearch {
                 && !reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty())
             {
                 names_by_key.entry(key).or_default().push(relative(file, top));
-                paths.push(relative(file, &here));
+                annotations.push(Annotation {
+                    file: relative(file, &here),
+                    line: None,
+                    kind: "NOT_CHECKED",
+                    message: NOT_CHECKED.to_owned(),
+                });
             }
         }
         for (key, names) in names_by_key {
             reporter
                 .warn(&format!("changed, but not checked because of `{key}` in {PROJECT_FILE}: {}", name_some(&names)));
         }
-        Ok(paths)
+        Ok(annotations)
     }
 }

@@ -1,135 +1,210 @@
 //! What the build of an application says about its topics and its generated classes.
 
+use super::listed::{ListedSubject, PluginSettings};
+use super::subjects::naming_rule;
 use super::{gradle, maven};
-use crate::input::{Syntax, lower_name};
-use crate::project::PROJECT_FILE;
-use crate::push::graph::SchemaNode;
+use crate::input::{EXTENSIONS, Syntax, lower_name};
+use crate::project::{ExactPatterns, PROJECT_FILE, Project};
 use crate::tree::{relative, without_dots};
 use registrar_client::Reporter;
-use registrar_model::SchemaType;
-use serde_json::json;
-use std::collections::{BTreeMap, BTreeSet};
+use registrar_model::Level;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
-/// A subject and its file, as a build file writes them.
-pub(super) struct ListedSubject {
-    pub(super) subject: String,
-    pub(super) path: String,
+const BUILD_FILES: [&str; 5] = ["pom.xml", ".gradle", ".gradle.kts", "libs.versions.toml", "build.sbt"];
+const MODULE_FOLDERS: [&str; 4] = ["basedir", "project.basedir", "projectDir", "project.projectDir"];
+const OUTER_FOLDERS: [&str; 6] = [
+    "rootDir",
+    "project.rootDir",
+    "rootProject.rootDir",
+    "rootProject.projectDir",
+    "project.parent.basedir",
+    "maven.multiModuleProjectDirectory",
+];
+
+/// Why a subject or a level of a build gets no rule.
+#[derive(Debug, thiserror::Error)]
+enum NotTaken {
+    #[error("only the build knows its name")]
+    ComputedName,
+    #[error("only the build knows that path")]
+    ComputedPath,
+    #[error("that file is not among the sources")]
+    NoFile,
+    #[error("that is not an {EXTENSIONS} file")]
+    UnknownExtension,
+    #[error("another file has it")]
+    SubjectTaken,
+    #[error("`pull` has given that file its subjects")]
+    Pulled,
+    #[error("the build only tests it, and registers others")]
+    OnlyTested,
+    #[error("no file has that subject")]
+    UnknownSubject,
+    #[error("that is no compatibility level")]
+    UnknownLevel,
+    #[error("a file has one level for all its subjects")]
+    SeveralLevels,
 }
 
 #[derive(Default)]
 pub(super) struct BuildSubjects {
     by_file: BTreeMap<PathBuf, BTreeSet<String>>,
-    /// A build file that makes Avro's compiler add `avro.java.string` to the schemas of its classes.
-    java_strings_in: Option<String>,
+    owners: HashMap<String, PathBuf>,
+    levels: HashMap<PathBuf, Level>,
+    /// The build files that make Avro's compiler add `avro.java.string` to the schemas of its classes.
+    pub(super) java_strings_in: Vec<String>,
 }
 
 impl BuildSubjects {
-    /// `files` are those that the project will read.
-    pub(super) fn read(files: &[&PathBuf], top: &Path, reporter: &dyn Reporter) -> Self {
-        let mut found = Self::default();
-        for file in
-            files.iter().filter(|file| matches!(&*lower_name(file), "pom.xml" | "build.gradle" | "build.gradle.kts"))
-        {
-            let label = relative(file, top);
-            let listed = found.read_file(file, &label).unwrap_or_else(|why| {
-                reporter.warn(&format!("the subjects of {label} are not taken: {why}"));
-                Vec::new()
-            });
+    /// `project` has the exclusions and rules that are known so far.
+    pub(super) fn read(files: &[PathBuf], project: &Project, top: &Path, reporter: &dyn Reporter) -> Self {
+        let sources: HashSet<_> = files.iter().filter(|file| !project.excludes(file, top)).collect();
+        let is_build =
+            |file: &&PathBuf| sources.contains(file) && BUILD_FILES.iter().any(|end| lower_name(file).ends_with(end));
 
-            // A path without the extension of a schema is the folder of a download.
-            for ListedSubject { subject, path } in
-                listed.into_iter().filter(|one| Syntax::of(Path::new(&one.path)).is_some())
-            {
-                if let Err(why) = found.add(&subject, locate(&path, file, files)) {
-                    reporter.warn(&format!(
-                        "{label} gives {path} the subject {subject}, which is not taken, because {why}"
-                    ));
+        let mut found = Self::default();
+        let mut builds = Vec::new();
+        for file in files.iter().filter(is_build) {
+            let label = relative(file, top);
+            match found.read_file(file, &label) {
+                Ok(settings) => builds.push((file, label, settings)),
+                Err(why) => reporter.warn(&format!("the subjects of {label} are not taken: {why}")),
+            }
+        }
+
+        // The file that is registered gets a subject before one that another module tests against it.
+        for is_registered in [true, false] {
+            for (build, label, settings) in &builds {
+                let is_spare = !is_registered && settings.subjects.iter().any(|listed| listed.is_registered);
+                for listed in settings.subjects.iter().filter(|listed| listed.is_registered == is_registered) {
+                    let ListedSubject { subject, path, .. } = listed;
+                    let added = locate(path, build, &sources).and_then(|file| match project.rule(&file, top) {
+                        Some(_) => Err(NotTaken::Pulled),
+                        None => found.add(subject, file, is_spare),
+                    });
+                    if let Err(why) = added {
+                        reporter.warn(&format!(
+                            "{label} gives {path} the subject {subject}, which is not taken, because {why}"
+                        ));
+                    }
                 }
             }
+        }
+        for (_, label, settings) in &builds {
+            found.add_levels(label, &settings.levels, reporter);
+            report_rest(label, settings, reporter);
         }
         found
     }
 
-    fn read_file(&mut self, file: &Path, label: &str) -> Result<Vec<ListedSubject>, String> {
+    fn read_file(&mut self, file: &Path, label: &str) -> Result<PluginSettings, String> {
         let text = registrar_text::read_latin1(file, registrar_text::MAX_BYTES).map_err(|error| error.to_string())?;
         if generates_java_strings(&text) {
-            self.java_strings_in.get_or_insert(label.to_owned());
+            self.java_strings_in.push(label.to_owned());
         }
         if file.ends_with("pom.xml") {
-            return maven::listed_subjects(&text).map_err(|error| error.to_string());
+            return maven::read(&text).map_err(|error| error.to_string());
         }
-        Ok(gradle::listed_subjects(&text))
+        Ok(if lower_name(file).contains(".gradle") { gradle::read(&text) } else { PluginSettings::default() })
     }
 
-    fn add(&mut self, subject: &str, file: Option<PathBuf>) -> Result<(), &'static str> {
-        let file = file.ok_or("that file is not among the sources")?;
-        if subject.is_empty() || subject.contains(['$', '{', '}']) {
-            return Err("only the build knows its name");
+    fn add(&mut self, subject: &str, file: PathBuf, is_spare: bool) -> Result<(), NotTaken> {
+        match self.owners.get(subject) {
+            _ if subject.is_empty() || subject.contains(['$', '{', '}']) => Err(NotTaken::ComputedName),
+            Some(owner) if *owner == file => Ok(()),
+            Some(_) => Err(NotTaken::SubjectTaken),
+            None if is_spare => Err(NotTaken::OnlyTested),
+            None => {
+                self.owners.insert(subject.to_owned(), file.clone());
+                self.by_file.entry(file).or_default().insert(subject.to_owned());
+                Ok(())
+            }
         }
-        if self.by_file.iter().any(|(other, subjects)| *other != file && subjects.contains(subject)) {
-            return Err("another file has it");
-        }
-        self.by_file.entry(file).or_default().insert(subject.to_owned());
-        Ok(())
     }
 
-    /// Returns a rule for each file, given a function that makes its pattern.
-    pub(super) fn rules(&self, glob: impl Fn(&Path) -> String) -> String {
+    fn add_levels(&mut self, label: &str, levels: &[(String, String)], reporter: &dyn Reporter) {
+        let by_subject: HashMap<_, _> = levels.iter().cloned().collect();
+        for (subject, level) in levels {
+            if let Err(why) = self.add_level(subject, level, &by_subject) {
+                reporter.warn(&format!("{label} gives {subject} the level {level}, which is not taken, because {why}"));
+            }
+        }
+    }
+
+    fn add_level(&mut self, subject: &str, name: &str, all: &HashMap<String, String>) -> Result<(), NotTaken> {
+        let file = self.owners.get(subject).ok_or(NotTaken::UnknownSubject)?;
+        let level = Level::parse(&name.to_uppercase()).ok_or(NotTaken::UnknownLevel)?;
+        let is_shared = self.by_file[file].iter().all(|other| all.get(other).is_some_and(|theirs| theirs == name));
+        if is_shared && *self.levels.entry(file.clone()).or_insert(level) == level {
+            Ok(())
+        } else {
+            Err(NotTaken::SeveralLevels)
+        }
+    }
+
+    pub(super) fn has_subject(&self, subject: &str) -> bool {
+        self.owners.contains_key(subject)
+    }
+
+    pub(super) fn has_file(&self, file: &Path) -> bool {
+        self.by_file.contains_key(file)
+    }
+
+    /// Returns a rule for each file.
+    pub(super) fn rules(&self, patterns: &ExactPatterns) -> String {
         let rule = |(file, subjects): (&PathBuf, &BTreeSet<String>)| {
-            let topics: Option<Vec<_>> = subjects.iter().map(|subject| subject.strip_suffix("-value")).collect();
-            let names = match topics.as_deref() {
-                Some([topic]) => format!("topic = {}", json!(topic)),
-                Some(topics) => format!("topics = {}", json!(topics)),
-                None if subjects.len() == 1 => format!("subject = {}", json!(subjects.first())),
-                None => format!("subjects = {}", json!(subjects)),
-            };
-            format!("\n# The build lists this file.\n[[subjects]]\nfiles = {}\n{names}\n", json!(glob(file)))
+            let level = self.levels.get(file).map(|level| format!("level = \"{}\"\n", level.name()));
+            naming_rule("The build lists this file.", &patterns.of(file), &Vec::from_iter(subjects.clone()))
+                + &level.unwrap_or_default()
         };
         self.by_file.iter().map(rule).collect()
     }
+}
 
-    /// Returns what the user still has to do before a producer finds its schema.
-    pub(super) fn next_steps(&self, nodes: &[&SchemaNode], glob: impl Fn(&Path) -> String) -> Vec<String> {
-        let mut lines = Vec::new();
-        if let Some(build) = &self.java_strings_in
-            && nodes.iter().any(|node| node.schema.own.schema_type == SchemaType::Avro)
-        {
-            lines.push(format!(
-                "{build} generates Java strings, so set avro.remove.java.properties=true in its producers"
-            ));
-        }
-
-        if nodes.iter().all(|node| !node.has_topic() && !node.has_listed_subjects)
-            && let Some(outermost) = nodes.iter().rev().max_by_key(|node| node.depth)
-        {
-            let cause = "no file has a topic yet, and a serializer looks for TOPIC-value";
-            if outermost.settings.version.is_some() {
-                lines
-                    .push(format!("{cause}; add `topic = \"{{stem}}\"` to the rule with `versions` in {PROJECT_FILE}"));
-                return lines;
-            }
-            lines.extend([
-                format!("{cause}; add a rule for each topic to {PROJECT_FILE}:"),
-                "  [[subjects]]".to_owned(),
-                format!("  files = {}", json!(glob(outermost.schema.own.path()))),
-                "  topic = \"TOPIC\"".to_owned(),
-            ]);
-        }
-        lines
+fn report_rest(label: &str, settings: &PluginSettings, reporter: &dyn Reporter) {
+    let list = |names: &BTreeSet<String>| Vec::from_iter(names.clone()).join("; ");
+    if !settings.untaken.is_empty() {
+        reporter.warn(&format!(
+            "not taken from {label}, so add to {PROJECT_FILE} what you need of it: {}",
+            list(&settings.untaken)
+        ));
+    }
+    if !settings.unneeded.is_empty() {
+        reporter
+            .note(&format!("not taken from {label}, and not needed in {PROJECT_FILE}: {}", list(&settings.unneeded)));
     }
 }
 
 /// A path begins at the module or at a project above it, which a variable such as `${project.basedir}` may stand for.
-fn locate(path: &str, build_file: &Path, files: &[&PathBuf]) -> Option<PathBuf> {
+fn locate(path: &str, build_file: &Path, files: &HashSet<&PathBuf>) -> Result<PathBuf, NotTaken> {
     let path = path.replace('\\', "/");
-    let below = if path.starts_with('$') { path.split_once('/')?.1 } else { &path };
-    build_file.ancestors().skip(1).map(|folder| without_dots(&folder.join(below))).find(|file| files.contains(&file))
+    let mut folders: Vec<_> = build_file.ancestors().skip(1).collect();
+    let mut below = path.as_str();
+    if let Some((variable, rest)) = path.strip_prefix('$').and_then(|path| path.split_once('/')) {
+        let variable = variable.trim_matches(['{', '}']);
+        if OUTER_FOLDERS.contains(&variable) {
+            folders.rotate_left(1);
+        } else if !MODULE_FOLDERS.contains(&variable) {
+            return Err(NotTaken::ComputedPath);
+        }
+        below = rest;
+    }
+    if below.contains('$') {
+        return Err(NotTaken::ComputedPath);
+    }
+
+    Syntax::of(Path::new(below)).ok_or(NotTaken::UnknownExtension)?;
+    folders
+        .iter()
+        .map(|folder| without_dots(&folder.join(below)))
+        .find(|file| files.contains(file))
+        .ok_or(NotTaken::NoFile)
 }
 
-/// Maven's plug-in does so on request, and Gradle's by default.
+/// The plug-ins of Maven and sbt do so on request, and Gradle's by default.
 fn generates_java_strings(build: &str) -> bool {
-    match build.split_once("stringType") {
+    match build.split_once("stringType").or_else(|| build.split_once("StringType")) {
         Some((_, value)) => value.trim_start_matches(|sign: char| !sign.is_ascii_uppercase()).starts_with("String"),
         None => build.contains("gradle.plugin.avro"),
     }

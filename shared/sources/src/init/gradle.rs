@@ -1,23 +1,162 @@
-//! The subjects that a `build.gradle` or `build.gradle.kts` lists for the plug-in `kafka-schema-registry-gradle-plugin`.
+//! What a Gradle script says to `kafka-schema-registry-gradle-plugin`.
+//!
+//! The script is not run. Only calls with literal arguments count, such as `subject("orders-value", "avro/order.avsc")`.
 
-use super::build_subjects::ListedSubject;
+use super::listed::{ListedSubject, PluginSettings};
 use registrar_explain::{Token, tokens};
 
-/// The script is not run, so only calls such as `subject("orders-value", "src/main/avro/order.avsc")` count.
-pub(super) fn listed_subjects(script: &str) -> Vec<ListedSubject> {
-    let tokens = tokens(script);
-    let mut listed = Vec::new();
-    for (position, token) in tokens.iter().enumerate() {
-        if token.is_quoted() || !token.text.eq_ignore_ascii_case("subject") {
-            continue;
-        }
-        let ends_call =
-            |token: &&Token<'_>| !token.is_quoted() && matches!(token.text, ")" | "}" | "subject" | "Subject");
-        let mut arguments =
-            tokens[position + 1..].iter().take_while(|token| !ends_call(token)).filter(|token| token.is_quoted());
-        if let Some((subject, path)) = arguments.next().zip(arguments.next()) {
-            listed.push(ListedSubject { subject: subject.text.to_owned(), path: path.text.to_owned() });
+type Tokens<'a> = &'a [Token<'a>];
+
+pub(super) fn read(script: &str) -> PluginSettings {
+    let script = tokens(script);
+    let mut settings = PluginSettings::default();
+    let mut rest = &script[..];
+    while let [first, after @ ..] = rest {
+        rest = after;
+        if is(first, "schemaRegistry") || is(first, "SchemaRegistryExtension") {
+            let statement = statement(after);
+            match statement {
+                [dot, member @ ..] if is(dot, ".") => read_extension(member, &script, &mut settings),
+                _ => read_extension(block_of(statement), &script, &mut settings),
+            }
+            rest = &after[statement.len()..];
         }
     }
-    listed
+
+    if settings.subjects.is_empty() && settings.untaken.is_empty() {
+        let calls = script.windows(2).filter(|pair| is(&pair[0], "Subject") && is(&pair[1], "("));
+        settings.untaken.extend(calls.map(|call| format!("the subject in line {}", call[0].line)));
+    }
+    settings
+}
+
+fn is(token: &Token<'_>, text: &str) -> bool {
+    !token.is_quoted() && token.text == text
+}
+
+/// Returns the tokens before the first end that lies outside all brackets, or before an unmatched closing bracket.
+fn until(tokens: Tokens<'_>, is_end: impl Fn(usize) -> bool) -> Tokens<'_> {
+    let mut depth = 0_usize;
+    for (position, token) in tokens.iter().enumerate() {
+        let closes = token.is_sign && ")]}".contains(token.text);
+        if depth == 0 && (closes || is_end(position)) {
+            return &tokens[..position];
+        }
+        depth += usize::from(token.is_sign && "([{".contains(token.text));
+        depth -= usize::from(closes);
+    }
+    tokens
+}
+
+/// Returns the first statement, which ends with its line unless a sign continues it.
+fn statement(tokens: Tokens<'_>) -> Tokens<'_> {
+    until(tokens, |position| {
+        let token = &tokens[position];
+        let Some(before) = tokens[..position].last() else { return is(token, ";") };
+        let continues = token.is_sign || (before.is_sign && !")]}".contains(before.text));
+        is(token, ";") || (!continues && (token.line > before.line || is(before, "}")))
+    })
+}
+
+fn statements(mut tokens: Tokens<'_>) -> Vec<Tokens<'_>> {
+    let mut all = Vec::new();
+    while !tokens.is_empty() {
+        let next = statement(tokens);
+        all.extend((!next.is_empty()).then_some(next));
+        tokens = &tokens[next.len().max(1)..];
+    }
+    all
+}
+
+/// Returns what the first braces enclose.
+fn block_of(statement: Tokens<'_>) -> Tokens<'_> {
+    let start = statement.iter().position(|token| is(token, "{")).map_or(statement.len(), |brace| brace + 1);
+    until(&statement[start..], |_| false)
+}
+
+fn read_extension(block: Tokens<'_>, script: Tokens<'_>, settings: &mut PluginSettings) {
+    for statement in statements(block) {
+        match statement {
+            [task, brace, ..] if matches!(task.text, "register" | "compatibility" | "config") && is(brace, "{") => {
+                for call in statements(block_of(statement)) {
+                    read_call(task.text, call, script, settings);
+                }
+            }
+            [name, ..] if !name.is_sign && !name.is_quoted() => settings.skip(name.text),
+            _ => _ = settings.untaken.insert(format!("the code in line {}", statement[0].line)),
+        }
+    }
+}
+
+fn read_call(task: &str, statement: Tokens<'_>, script: Tokens<'_>, settings: &mut PluginSettings) {
+    let line = statement[0].line;
+    if !is(&statement[0], "subject") {
+        settings.untaken.insert(format!("the code in line {line} of `{task}`"));
+        return;
+    }
+
+    let mut arguments = read_arguments(&statement[1..], settings);
+    if let [only] = arguments[..]
+        && let Some(constructor) = find_constructor(only, script)
+    {
+        arguments = read_arguments(constructor, settings);
+    }
+    let subject = literal(&arguments, 0, &["inputSubject", "subject"]);
+    match subject.zip(literal(&arguments, 1, &["file", "path", "compatibility"])) {
+        Some(level) if task == "config" => settings.levels.push(level),
+        Some((subject, path)) => {
+            settings.subjects.push(ListedSubject { subject, path, is_registered: task == "register" })
+        }
+        None => {
+            let what = if task == "config" { "level" } else { "subject" };
+            settings.untaken.insert(format!("the {what} in line {line}, which the build computes"));
+        }
+    }
+}
+
+/// Takes a call without its name, and records the calls that are chained to it as not taken.
+fn read_arguments<'a>(call: Tokens<'a>, settings: &mut PluginSettings) -> Vec<Tokens<'a>> {
+    // Groovy needs no parentheses.
+    let start = usize::from(call.first().is_some_and(|token| is(token, "(")));
+    let mut list = until(&call[start..], |_| false);
+    for pair in call[start + list.len()..].windows(2) {
+        if (is(&pair[0], ".") || is(&pair[0], "{")) && !pair[1].is_sign && !pair[1].is_quoted() {
+            settings.skip(pair[1].text);
+        }
+    }
+
+    let mut arguments = Vec::new();
+    while !list.is_empty() {
+        let argument = until(list, |position| is(&list[position], ","));
+        arguments.push(argument);
+        list = list.get(argument.len() + 1..).unwrap_or_default();
+    }
+    arguments
+}
+
+/// Returns what follows `Subject` in an argument, or in the only assignment to the variable that the argument is.
+fn find_constructor<'a>(argument: Tokens<'a>, script: Tokens<'a>) -> Option<Tokens<'a>> {
+    let mut value = argument;
+    if let [variable] = argument {
+        let is_value = |&start: &usize| is(&script[start - 2], variable.text) && is(&script[start - 1], "=");
+        let [start] = (2..script.len()).filter(is_value).collect::<Vec<_>>()[..] else { return None };
+        value = statement(&script[start..]);
+    }
+    match value {
+        [name, call @ ..] if is(name, "Subject") => Some(call),
+        [new, name, call @ ..] if is(new, "new") && is(name, "Subject") => Some(call),
+        _ => None,
+    }
+}
+
+/// Returns the argument with one of these names, or else at this position, if it is a single string.
+fn literal(arguments: &[Tokens<'_>], position: usize, names: &[&str]) -> Option<String> {
+    let named = arguments.iter().find_map(|argument| match argument {
+        [name, sign, value @ ..] if names.contains(&name.text) && (is(sign, "=") || is(sign, ":")) => Some(value),
+        _ => None,
+    });
+    match named.or(arguments.get(position).copied())? {
+        [only] if only.is_quoted() => Some(only.text.to_owned()),
+        _ => None,
+    }
 }

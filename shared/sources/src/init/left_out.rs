@@ -1,6 +1,7 @@
 //! The files that would stop a push, each with the reason.
 
 use super::missing::MissingImports;
+use super::topics::is_named_as_key;
 use crate::input::Syntax;
 use crate::layout::MANIFEST;
 use crate::project::{PROJECT_FILE, is_of_server};
@@ -59,16 +60,24 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
     let mut found = LeftOut::new();
     for (name, mut all) in by_name {
         all.sort_by_cached_key(|one| {
-            (is_alias(one.path()), Reverse(numbers_in(&one.label)), one.is_converted(), one.label.len())
+            // Authors edit the file that the build compiles.
+            let is_source = one
+                .path()
+                .strip_prefix(top)
+                .is_ok_and(|path| path.ancestors().any(|folder| folder.ends_with("src/main")));
+            (is_alias(one.path()), !is_source, Reverse(numbers_in(&one.label)), one.is_converted(), one.label.len())
         });
         for (at, one) in all.iter().enumerate().skip(1) {
             // A rule gives these their subjects.
             if reader.version_of(one.path()).is_some() || reader.project.rule(one.path(), &reader.roots[0]).is_some() {
                 continue;
             }
-            // The copy of another module is edited by itself, so it must be checked.
-            let is_spare =
-                |other: &SchemaText| is_alias(one.path()) || module_of(one.path(), top) == module_of(other.path(), top);
+            // The copy of another module is edited by itself, so it must be checked. A key and a value need a rule each.
+            let role = |schema: &SchemaText| {
+                let is_key = is_named_as_key(&schema.path().file_stem().unwrap_or_default().to_string_lossy());
+                (module_of(schema.path(), top).map(Path::to_owned), is_key)
+            };
+            let is_spare = |other: &SchemaText| is_alias(one.path()) || role(one) == role(other);
             if let Some(original) = all[..at].iter().find(|other| one.is_copy_of(other) && is_spare(other)) {
                 found.insert(one.path().to_owned(), format!("it is a copy of {}", original.label));
             } else if ambiguous.contains(name) || is_alias(one.path()) {
@@ -80,7 +89,7 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
 }
 
 /// Returns the nearest folder with a build file or a program's source.
-fn module_of<'a>(file: &'a Path, top: &Path) -> Option<&'a Path> {
+pub(super) fn module_of<'a>(file: &'a Path, top: &Path) -> Option<&'a Path> {
     const ENDINGS: [&str; 15] = [
         "pom.xml",
         "build.gradle",

@@ -1,64 +1,133 @@
-//! The subjects that a `pom.xml` lists for the registry plug-ins of Confluent and Apicurio.
+//! What a `pom.xml` says to the registry plug-ins of Confluent and Apicurio.
 
-use super::build_subjects::ListedSubject;
+use super::listed::{ListedSubject, PluginSettings};
+use std::collections::HashMap;
 use xmlparser::{ElementEnd, Error, Token, Tokenizer};
 
 /// How many properties may lead to each other.
 const MAX_EXPANSIONS: usize = 8;
 
-/// The text of an element, with the names of the elements that lead to it.
-struct Leaf<'a> {
-    path: Vec<&'a str>,
-    /// Where the element around it begins, which tells its siblings.
-    parent: usize,
+struct Element<'a> {
+    name: &'a str,
     text: &'a str,
+    children: Vec<usize>,
 }
 
-pub(super) fn listed_subjects(pom: &str) -> Result<Vec<ListedSubject>, Error> {
-    let leaves = leaves(pom)?;
-    let mut listed = Vec::new();
-    for leaf in &leaves {
-        let subject = match leaf.path[..] {
-            // An element's name cannot have these signs.
-            [.., "configuration", "subjects", name] => name.replace("_x2F", "/").replace("_x3A", ":"),
-            [.., "artifacts", "artifact", "file"] => {
-                let is_id = |other: &&Leaf<'_>| other.parent == leaf.parent && other.path.ends_with(&["artifactId"]);
-                let Some(id) = leaves.iter().find(is_id) else { continue };
-                expand(id.text, &leaves)
-            }
-            _ => continue,
-        };
-        listed.push(ListedSubject { subject, path: expand(leaf.text, &leaves) });
-    }
-    Ok(listed)
+struct Pom<'a> {
+    elements: Vec<Element<'a>>,
+    /// `None` for a property to which profiles give several values.
+    properties: HashMap<&'a str, Option<&'a str>>,
 }
 
-fn leaves(xml: &str) -> Result<Vec<Leaf<'_>>, Error> {
-    let mut open = Vec::new();
-    let mut leaves = Vec::new();
-    for token in Tokenizer::from(xml.trim_start()) {
-        match token? {
-            Token::ElementStart { local, .. } => open.push(local),
-            Token::ElementEnd { end: ElementEnd::Close(..) | ElementEnd::Empty, .. } => _ = open.pop(),
-            Token::Text { text } | Token::Cdata { text, .. } if !text.trim().is_empty() => {
-                let [.., parent, _] = open[..] else { continue };
-                let path = open.iter().map(xmlparser::StrSpan::as_str).collect();
-                leaves.push(Leaf { path, parent: parent.start(), text: text.as_str().trim() });
-            }
-            _ => {}
+pub(super) fn read(xml: &str) -> Result<PluginSettings, Error> {
+    let pom = Pom::parse(xml)?;
+    let mut settings = PluginSettings::default();
+    for plugin in pom.elements.iter().filter(|element| element.name == "plugin") {
+        if pom.child(plugin, "artifactId").is_some_and(|id| !id.text.contains("registry")) {
+            continue;
+        }
+        for owner in std::iter::once(plugin).chain(pom.list(plugin, "executions")) {
+            pom.read_configuration(owner, &mut settings);
         }
     }
-    Ok(leaves)
+    Ok(settings)
 }
 
-/// Replaces the properties that the file itself defines.
-fn expand(text: &str, leaves: &[Leaf<'_>]) -> String {
-    let mut text = text.to_owned();
-    for _ in 0..MAX_EXPANSIONS {
-        let Some((before, rest)) = text.split_once("${") else { break };
-        let Some((name, after)) = rest.split_once('}') else { break };
-        let Some(property) = leaves.iter().find(|leaf| leaf.path.ends_with(&["properties", name])) else { break };
-        text = format!("{before}{}{after}", property.text);
+/// An element's name cannot have these signs.
+fn subject_of(element: &Element<'_>) -> String {
+    element.name.replace("_x2F", "/").replace("_x3A", ":")
+}
+
+impl<'a> Pom<'a> {
+    fn parse(xml: &'a str) -> Result<Self, Error> {
+        let mut elements = vec![Element { name: "", text: "", children: Vec::new() }];
+        let mut open = Vec::new();
+        for token in Tokenizer::from(xml.trim_start()) {
+            let current = open.last().copied().unwrap_or(0);
+            match token? {
+                Token::ElementStart { local, .. } => {
+                    let position = elements.len();
+                    elements[current].children.push(position);
+                    elements.push(Element { name: local.as_str(), text: "", children: Vec::new() });
+                    open.push(position);
+                }
+                Token::ElementEnd { end: ElementEnd::Close(..) | ElementEnd::Empty, .. } => _ = open.pop(),
+                Token::Text { text } | Token::Cdata { text, .. } if !text.trim().is_empty() => {
+                    elements[current].text = text.as_str().trim();
+                }
+                _ => {}
+            }
+        }
+
+        let mut properties = HashMap::new();
+        for &position in elements.iter().filter(|list| list.name == "properties").flat_map(|list| &list.children) {
+            let Element { name, text, .. } = elements[position];
+            properties.entry(name).or_insert(Some(text)).take_if(|known| *known != text);
+        }
+        Ok(Self { elements, properties })
     }
-    text
+
+    fn children(&self, element: &Element<'a>) -> Vec<&Element<'a>> {
+        element.children.iter().map(|&position| &self.elements[position]).collect()
+    }
+
+    fn child(&self, element: &Element<'a>, name: &str) -> Option<&Element<'a>> {
+        self.children(element).into_iter().find(|child| child.name == name)
+    }
+
+    /// Returns the entries of the child with this name.
+    fn list(&self, element: &Element<'a>, name: &str) -> Vec<&Element<'a>> {
+        self.child(element, name).map(|list| self.children(list)).unwrap_or_default()
+    }
+
+    /// `owner` is a plug-in or one of its executions. The plug-in's own configuration serves all goals.
+    fn read_configuration(&self, owner: &Element<'a>, settings: &mut PluginSettings) {
+        let goals = if owner.name == "plugin" { Vec::new() } else { self.list(owner, "goals") };
+        if matches!(goals[..], [only] if only.text == "download") {
+            return settings.skip("download");
+        }
+        let is_registered = goals.is_empty() || goals.iter().any(|goal| goal.text == "register");
+
+        for setting in self.list(owner, "configuration") {
+            let entries = self.children(setting);
+            match setting.name {
+                "subjects" | "artifacts" if !entries.is_empty() => {
+                    for entry in entries {
+                        self.read_subject(entry, is_registered, settings);
+                    }
+                }
+                "compatibilityLevels" => {
+                    settings.levels.extend(entries.iter().map(|entry| (subject_of(entry), self.expand(entry.text))));
+                }
+                name => settings.skip(name),
+            }
+        }
+    }
+
+    fn read_subject(&self, entry: &Element<'a>, is_registered: bool, settings: &mut PluginSettings) {
+        let (subject, file) = match self.child(entry, "artifactId").zip(self.child(entry, "file")) {
+            Some((id, file)) => (self.expand(id.text), file),
+            None if entry.children.is_empty() => (subject_of(entry), entry),
+            None => return settings.skip(entry.name),
+        };
+        settings.subjects.push(ListedSubject { subject, path: self.expand(file.text), is_registered });
+
+        for other in self.children(entry).iter().filter(|child| !matches!(child.name, "artifactId" | "file")) {
+            settings.skip(other.name);
+        }
+    }
+
+    /// Replaces the properties that the file itself defines.
+    fn expand(&self, text: &str) -> String {
+        let mut text = text.to_owned();
+        for _ in 0..MAX_EXPANSIONS {
+            let known = text.match_indices("${").find_map(|(start, _)| {
+                let (name, after) = text[start + 2..].split_once('}')?;
+                Some(format!("{}{}{after}", &text[..start], (*self.properties.get(name)?)?))
+            });
+            let Some(expanded) = known else { break };
+            text = expanded;
+        }
+        text
+    }
 }

@@ -4,21 +4,26 @@ mod build_subjects;
 mod configuration;
 mod gradle;
 mod left_out;
+mod listed;
 mod maven;
 mod missing;
+mod named_files;
 mod originals;
 mod output;
 mod proposals;
 mod roots;
+mod steps;
 mod subjects;
+mod topics;
 
 pub use output::ProjectFile;
+pub use topics::SubjectSource;
 
 use crate::build_files::BuildFolders;
 use crate::exclusions::name_some;
 use crate::input::type_list;
 use crate::layout::number_of;
-use crate::project::{PROJECT_FILE, Project};
+use crate::project::{ExactPatterns, PROJECT_FILE, Project};
 use crate::pull::rules::PulledRules;
 use crate::push::graph::SchemaNode;
 use crate::push::read_tree;
@@ -27,9 +32,9 @@ use crate::subjects::path_below;
 use crate::tree::{FileTree, real_path, relative};
 use crate::versions::is_version_alias;
 use build_subjects::BuildSubjects;
-use glob::Pattern;
 use left_out::LeftOut;
 use missing::{MissingImports, is_vendored};
+use named_files::NamedFiles;
 use proposals::{PastBreaks, VersionRules, is_open_json};
 use registrar_client::{Error, ErrorKind, Reporter, Silent};
 use registrar_text::{Command, Comments};
@@ -37,6 +42,7 @@ use roots::{likely_roots, roots_of};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use steps::NextSteps;
 use subjects::{Subjects, note_changes, note_unimported, rules_for_shared_subjects, subjects_of};
 
 const WITH_ROOTS: &str =
@@ -59,7 +65,8 @@ const RULE_HINTS: &str = r#"
 # The first rule that matches a file gives its subjects. Without one, a file has its import path, its full record name or its path.
 # [[subjects]]
 # files = "order.avsc"
-# topic = "orders"
+# topics = ["orders", "orders-retry"]
+# key = true # for TOPIC-key, and not TOPIC-value
 
 # [environments.production]
 # level = "FULL_TRANSITIVE"
@@ -88,6 +95,7 @@ pub fn first_project_file(
     draft.find_versions(options.versions)?;
     draft.sort_out_files()?;
     let missing = draft.find_imports()?;
+    draft.named_files = NamedFiles::find(&draft.search()?.list(&FileTree::Disk, "", folder)?, &draft.build_subjects);
     for find in [left_out::repeated, left_out::unlinked] {
         let found = find(draft.search()?.list(&FileTree::Disk, "", folder)?);
         draft.leave_out(found);
@@ -113,7 +121,15 @@ pub fn first_project_file(
             draft.note_layout(&inside);
             draft.note_proposals(&inside, &breaks);
             note_changes(&draft.subjects_before(&units)?, &subjects_of(&graph.units), reporter);
-            let next_steps = draft.build_subjects.next_steps(&inside, |file| draft.glob(file));
+            let next_steps = NextSteps {
+                project: &search.project,
+                nodes: &graph.units,
+                build: &draft.build_subjects,
+                patterns: &draft.patterns,
+                folder,
+                top: &draft.top,
+            }
+            .lines();
             return Ok(ProjectFile { text, next_steps, schema_count: inside.len(), replaces: draft.replaces });
         }
         draft.leave_out(refused);
@@ -126,6 +142,8 @@ struct ProposedConfig<'a> {
     /// The real path of that folder.
     top: PathBuf,
     files: Vec<PathBuf>,
+    patterns: ExactPatterns,
+    named_files: NamedFiles,
     build: BuildFolders,
     build_subjects: BuildSubjects,
     has_type_lists: bool,
@@ -150,9 +168,12 @@ impl<'a> ProposedConfig<'a> {
         }
         let top = real_path(folder)?;
         let include: BTreeSet<_> = options.include.iter().map(|path| real_path(path)).collect::<Result<_, _>>()?;
+        let files = FileTree::Disk.files_below(&top)?;
         Ok(Self {
             folder,
-            files: FileTree::Disk.files_below(&top)?,
+            patterns: ExactPatterns::new(&top, &files),
+            named_files: NamedFiles::default(),
+            files,
             build: BuildFolders::below(&top, reporter)?,
             top,
             build_subjects: BuildSubjects::default(),
@@ -182,8 +203,7 @@ impl<'a> ProposedConfig<'a> {
 
     fn read_build(&mut self) -> Result<(), Error> {
         let project = self.search()?.project;
-        let sources: Vec<_> = self.files.iter().filter(|file| !project.excludes(file, &self.top)).collect();
-        self.build_subjects = BuildSubjects::read(&sources, &self.top, self.reporter);
+        self.build_subjects = BuildSubjects::read(&self.files, &project, &self.top, self.reporter);
         Ok(())
     }
 
@@ -200,7 +220,7 @@ impl<'a> ProposedConfig<'a> {
         let others = listing.rest.others.len();
         let lookalikes = configuration::find(listing, &self.top);
         for file in &lookalikes {
-            self.excluded_patterns.insert(self.glob(file), "it seems to be configuration or sample data");
+            self.excluded_patterns.insert(self.patterns.of(file), "it seems to be configuration or sample data");
         }
         match lookalikes.len() {
             0 if others == 0 => {}
@@ -247,7 +267,7 @@ impl<'a> ProposedConfig<'a> {
         let aliases: Vec<_> =
             schemas.iter().filter(|file| is_version_alias(file) && is_beside_versions(file)).collect();
         for file in &aliases {
-            let pattern = self.glob(file);
+            let pattern = self.patterns.of(file);
             self.excluded_patterns.insert(pattern, "the numbered files beside it are the versions");
         }
         if !aliases.is_empty() {
@@ -343,21 +363,16 @@ impl<'a> ProposedConfig<'a> {
     }
 
     fn rules(&self, is_lenient: bool) -> String {
-        self.pulled.subject_tables()
-            + &self.build_subjects.rules(|file| self.glob(file))
-            + &self.versions.to_text(is_lenient)
+        self.declared_rules(is_lenient) + &self.named_files.rules(&self.patterns, &self.left_out)
     }
 
-    /// Returns a glob for this path alone, although a root may have one of the same name.
-    fn glob(&self, path: &Path) -> String {
-        let below = path_below(path, &self.top);
-        let mut others = self.files.iter().flat_map(|file| file.ancestors().take_while(|above| *above != self.top));
-        let start = if others.any(|other| other.ends_with(&below) && other != path) { "//" } else { "/" };
-        format!("{start}{}", Pattern::escape(&below))
+    /// Returns the rules that `pull`, the build or the user have asked for.
+    fn declared_rules(&self, is_lenient: bool) -> String {
+        self.pulled.subject_tables() + &self.build_subjects.rules(&self.patterns) + &self.versions.to_text(is_lenient)
     }
 
     fn exclusions(&self) -> String {
-        let glob = |path: &PathBuf| self.glob(path);
+        let glob = |path: &PathBuf| self.patterns.of(path);
         let of_build = self.build.excluded.iter().map(glob);
         if self.left_out.is_empty() && self.excluded_patterns.is_empty() {
             return line("exclude", of_build.collect(), "drafts");
@@ -384,7 +399,7 @@ impl<'a> ProposedConfig<'a> {
             + self.unwrapping()
             + RULE_HINTS
             + &self.rules(breaks.needs_lenient)
-            + &rules_for_shared_subjects(inside, &self.top)
+            + &rules_for_shared_subjects(inside, &self.top, &self.patterns)
     }
 
     /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project is pushed.
@@ -451,8 +466,8 @@ impl<'a> ProposedConfig<'a> {
                 self.reporter.warn(&format!("{} will no longer apply to {}", file.display(), self.folder.display()));
                 FileSearch { project: outer, ..FileSearch::default() }
             }
-            None if self.build.roots.is_empty() => return Ok(subjects_of(units)),
-            None => self.search_by(&(self.exclusions() + &self.rules(false)))?,
+            None if self.build.roots.is_empty() && self.named_files.is_empty() => return Ok(subjects_of(units)),
+            None => self.search_by(&(self.exclusions() + &self.declared_rules(false)))?,
         };
         match read_tree(&search, &[self.folder.to_owned()], &Silent) {
             Ok(graph) => Ok(subjects_of(&graph.units)),

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 
 /// Returns the original of each pulled file that has one, and that nothing imports by its path.
 pub(super) fn find_originals(Listing { mut reader, schemas, .. }: Listing<'_>) -> BTreeMap<PathBuf, PathBuf> {
-    // A rule cannot name one of several types in a file. Files that cannot be linked are reported later.
+    // The rules of `pull` name whole files. Files that cannot be linked are reported later.
     let linked: Vec<_> =
         schemas.into_iter().filter(|own| own.member.is_none()).filter_map(|own| reader.link(own).ok()).collect();
     let imported = reader.imported.take();

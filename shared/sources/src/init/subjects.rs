@@ -1,10 +1,11 @@
 //! The subjects that files get from a new configuration, and how they differ from those of a plain `push`.
 
 use crate::exclusions::name_some;
+use crate::input::Syntax;
+use crate::project::{ExactPatterns, naming_keys};
 use crate::push::graph::SchemaNode;
 use crate::search::SchemaKey;
 use crate::subjects::path_below;
-use glob::Pattern;
 use registrar_client::Reporter;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,19 +43,32 @@ pub(super) fn note_changes(before: &Subjects, after: &Subjects, reporter: &'stat
     }
 }
 
-pub(super) fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path) -> String {
+pub(super) fn naming_lines(subjects: &[String]) -> Vec<String> {
+    naming_keys(subjects).iter().map(|(key, value)| format!("{key} = {value}")).collect()
+}
+
+/// Returns the text of a rule that gives these subjects.
+pub(super) fn naming_rule(comment: &str, pattern: &str, subjects: &[String]) -> String {
+    format!("\n# {comment}\n[[subjects]]\nfiles = {}\n{}\n", json!(pattern), naming_lines(subjects).join("\n"))
+}
+
+pub(super) fn rules_for_shared_subjects(units: &[&SchemaNode], top: &Path, patterns: &ExactPatterns) -> String {
     let mut owners = BTreeMap::<_, Vec<_>>::new();
     for unit in units.iter().filter(|unit| unit.settings.version.is_none() && !unit.has_listed_subjects) {
         owners.entry(&unit.subjects[0]).or_default().push(&unit.schema.own);
     }
     let mut rules = BTreeMap::new();
-    for (subject, all) in owners.into_iter().filter(|(_, all)| all.len() > 1) {
+    for (subject, mut all) in owners.into_iter().filter(|(_, all)| all.len() > 1) {
+        // The file that a producer probably builds from stays free for the rule with its topic.
+        all.sort_by_cached_key(|own| {
+            (Syntax::of(own.path()) == Some(Syntax::Json), !path_below(own.path(), top).contains("producer"))
+        });
         // Of the copies of a record, one keeps the subject. The others get their own, so that each is still checked.
         let are_copies = all[0].record_name().is_some() && all.iter().all(|own| own.is_copy_of(all[0]));
         for own in all.into_iter().skip(are_copies.into()) {
             let file = path_below(own.path(), top);
             let name = if own.member.is_some() { format!("{file}-{{record}}") } else { file.clone() };
-            let files = json!(format!("/{}", Pattern::escape(&file)));
+            let files = json!(patterns.of(own.path()));
             let name = json!(name);
             let subject = json!(subject);
             rules.insert(file, format!("\n# Several files would have the subject {subject}.\n[[subjects]]\nfiles = {files}\nsubject = {name}\n"));

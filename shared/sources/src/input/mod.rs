@@ -9,6 +9,8 @@ pub(crate) mod type_list;
 pub(crate) mod yaml;
 pub(crate) mod yaml_lines;
 
+pub use shape::is_message;
+
 use crate::invalid::InvalidText;
 use registrar_formats::json_text::{KeyOrder, Value};
 use registrar_model::SchemaType;

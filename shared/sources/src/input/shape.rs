@@ -90,6 +90,16 @@ pub(super) fn of(root: Value<'_>) -> Shape {
     }
 }
 
+/// Returns whether a document that is read as a JSON Schema is plainly data.
+pub fn is_message(text: &str) -> bool {
+    let Ok(json) = super::json::read(text) else { return false };
+    let is_keyword = |key: &str| key.starts_with('$') || matches!(key, "definitions" | "allOf" | "anyOf" | "oneOf");
+    let is_data =
+        |(key, value): (&str, Value<'_>)| !ANNOTATIONS.contains(&key) || (key == "id" && value.as_str().is_none());
+    let record = json.root().item(0).unwrap_or(json.root());
+    of(record) == Shape::Other && record.members().any(is_data) && !record.members().any(|(key, _)| is_keyword(key))
+}
+
 fn is_envelope(value: Value<'_>) -> bool {
     value.get("schema").is_some_and(|schema| matches!(schema.kind(), JsonKind::String | JsonKind::Object))
         && value.members().all(|(key, _)| ENVELOPE.contains(&key))

@@ -77,7 +77,14 @@ impl TryFrom<RuleTable> for CheckedRule {
     type Error = serde_json::Error;
 
     fn try_from(table: RuleTable) -> Result<Self, Self::Error> {
-        let members = given_members(&table);
+        let mut members = given_members(&table);
+        // A registry takes these only in capitals.
+        for key in ["kind", "mode"] {
+            if let Some(Value::String(choice)) = members.get_mut(key) {
+                choice.make_ascii_uppercase();
+            }
+        }
+
         Rules::from_json(&json!({"ruleSet": {"domainRules": [members]}}))?;
         Ok(Self(members))
     }

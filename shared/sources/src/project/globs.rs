@@ -1,10 +1,13 @@
 //! Patterns of paths, and an index that finds those which match a file.
 
+use crate::subjects::path_below;
 use glob::{MatchOptions, Pattern};
 use serde::Deserialize;
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+const WILDCARDS: [char; 4] = ['*', '?', '[', ']'];
 
 /// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that is in it.
 #[derive(Clone, Debug, Deserialize)]
@@ -36,7 +39,7 @@ impl fmt::Display for Glob {
 impl Glob {
     /// Returns the last part of the pattern, unless that has a wildcard.
     fn literal_name(&self) -> Option<&str> {
-        Some(last_part(self.pattern.as_str())).filter(|name| !name.contains(['*', '?', '[', ']']))
+        Some(last_part(self.pattern.as_str())).filter(|name| !name.contains(WILDCARDS))
     }
 
     /// Returns whether the pattern ends with the very name of a file.
@@ -65,6 +68,7 @@ pub(super) struct RelativePath {
 #[derive(Default)]
 pub(super) struct GlobIndex {
     globs: Vec<Glob>,
+    by_path: HashMap<String, Vec<usize>>,
     by_name: HashMap<String, Vec<usize>>,
     with_wildcard: Vec<usize>,
 }
@@ -74,6 +78,9 @@ impl GlobIndex {
         let mut index = Self::default();
         for (position, glob) in globs.enumerate() {
             match glob.literal_name() {
+                Some(_) if !glob.pattern.as_str().contains(WILDCARDS) => {
+                    index.by_path.entry(glob.to_string()).or_default().push(position);
+                }
                 Some(name) => index.by_name.entry(name.to_owned()).or_default().push(position),
                 None => index.with_wildcard.push(position),
             }
@@ -89,9 +96,42 @@ impl GlobIndex {
             return positions;
         }
         for path in paths() {
-            let candidates = self.by_name.get(last_part(&path.text)).into_iter().flatten().chain(&self.with_wildcard);
+            let literal = self.by_path.get(&path.text).into_iter().chain(self.by_name.get(last_part(&path.text)));
+            let candidates = literal.flatten().chain(&self.with_wildcard);
             positions.extend(candidates.copied().filter(|&position| self.globs[position].matches(&path)));
         }
         positions
+    }
+}
+
+/// Writes patterns that each match one path of a project.
+pub(crate) struct ExactPatterns {
+    top: PathBuf,
+    /// The paths that also occur below some folder. A pattern begins anew at each root, and would match those too.
+    nested: HashSet<String>,
+}
+
+impl ExactPatterns {
+    pub(crate) fn new(top: &Path, files: &[PathBuf]) -> Self {
+        let mut seen = HashSet::new();
+        let mut nested = HashSet::new();
+        for file in files {
+            for path in file.ancestors().take_while(|path| *path != top && seen.insert(*path)) {
+                let below = path_below(path, top);
+                nested.extend(below.match_indices('/').map(|(slash, _)| below[slash + 1..].to_owned()));
+            }
+        }
+        Self { top: top.to_owned(), nested }
+    }
+
+    pub(crate) fn of(&self, path: &Path) -> String {
+        let below = path_below(path, &self.top);
+        let start = if self.nested.contains(&below) { "//" } else { "/" };
+        format!("{start}{}", Pattern::escape(&below))
+    }
+
+    /// Returns the pattern of a file, or of one type in it.
+    pub(crate) fn of_type(&self, file: &Path, type_name: Option<&str>) -> String {
+        type_name.map_or_else(|| self.of(file), |name| format!("{}#{name}", self.of(file)))
     }
 }

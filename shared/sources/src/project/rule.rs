@@ -1,11 +1,14 @@
 //! One `[[subjects]]` rule of `registrar.toml`.
 
 use super::{Glob, LevelName, Names};
+use crate::input::Syntax;
 use crate::settings::{LanguageName, LintExemptions, PolicyName};
+use crate::text::SchemaText;
 use crate::versions::FileVersion;
+use registrar_model::SchemaType;
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use toml::Spanned;
 
 const PLACEHOLDERS: [&str; 6] = ["path", "stem", "folder", "record", "name", "major"];
@@ -13,7 +16,7 @@ const PLACEHOLDERS: [&str; 6] = ["path", "stem", "folder", "record", "name", "ma
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SubjectRule {
-    pub(crate) files: Glob,
+    pub(super) files: Spanned<RuleFiles>,
     /// Whether the files are the ordered versions of their subjects.
     #[serde(default)]
     pub(crate) versions: bool,
@@ -41,6 +44,76 @@ pub(crate) struct SubjectRule {
     pub(super) metadata: Option<Map<String, Value>>,
     #[serde(default, deserialize_with = "super::contract::read_rules")]
     pub(super) rules: Option<Map<String, Value>>,
+}
+
+/// The value of `files`: a pattern, which `#TYPE` may follow.
+#[derive(Deserialize)]
+#[serde(try_from = "String")]
+pub(super) struct RuleFiles {
+    pub(super) written: String,
+    pub(super) glob: Glob,
+    pub(super) type_name: Option<String>,
+}
+
+impl TryFrom<String> for RuleFiles {
+    type Error = String;
+
+    fn try_from(written: String) -> Result<Self, String> {
+        // A `#` may also be a part of a file's name.
+        let is_file = |text: &str| Syntax::of(Path::new(text)).is_some();
+        let (pattern, type_name) = match written.rsplit_once('#') {
+            Some((file, name)) if is_file(file) && !is_file(name) && !name.contains('/') => {
+                (file, Some(name.to_owned()))
+            }
+            _ => (written.as_str(), None),
+        };
+        Ok(Self { glob: pattern.to_owned().try_into()?, type_name, written })
+    }
+}
+
+/// What a rule is looked up for: a whole file, or an Avro type in it.
+#[derive(Clone, Copy)]
+pub(crate) struct RuleTarget<'a> {
+    pub(super) file: &'a Path,
+    pub(super) type_name: Option<&'a str>,
+}
+
+impl<'a> From<&'a Path> for RuleTarget<'a> {
+    fn from(file: &'a Path) -> Self {
+        Self { file, type_name: None }
+    }
+}
+
+impl<'a> From<&'a PathBuf> for RuleTarget<'a> {
+    fn from(file: &'a PathBuf) -> Self {
+        file.as_path().into()
+    }
+}
+
+impl<'a> From<&'a SchemaText> for RuleTarget<'a> {
+    fn from(schema: &'a SchemaText) -> Self {
+        let type_name = if schema.schema_type == SchemaType::Avro { schema.links.defined.first() } else { None };
+        Self { file: schema.path(), type_name: type_name.map(String::as_str) }
+    }
+}
+
+/// Returns whether the `TYPE` of `FILE#TYPE`, which may lack its namespace, means a full name.
+pub(crate) fn is_name_of(given: &str, full: &str) -> bool {
+    full.strip_suffix(given).is_some_and(|namespace| namespace.is_empty() || namespace.ends_with('.'))
+}
+
+/// Returns the keys of a rule that gives exactly these subjects, with topics if possible.
+pub(crate) fn naming_keys(subjects: &[String]) -> Vec<(&'static str, Value)> {
+    let topics_of = |ending: &str| -> Option<Vec<&str>> {
+        let is_topic = |topic: &&str| !topic.is_empty() && !topic.contains(['{', '}']);
+        subjects.iter().map(|subject| subject.strip_suffix(ending).filter(is_topic)).collect()
+    };
+    match (topics_of("-value"), topics_of("-key"), subjects) {
+        (Some(topics), ..) => vec![("topics", topics.into())],
+        (_, Some(topics), _) => vec![("topics", topics.into()), ("key", true.into())],
+        (_, _, [only]) if !only.contains(['{', '}']) => vec![("subject", only.as_str().into())],
+        _ => vec![("subjects", subjects.into())],
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -93,6 +166,31 @@ impl Template {
 }
 
 impl SubjectRule {
+    pub(super) fn files(&self) -> &RuleFiles {
+        self.files.get_ref()
+    }
+
+    /// Returns whether it applies to a target whose path its pattern matches.
+    pub(super) fn covers(&self, target: RuleTarget<'_>) -> bool {
+        let is_target = |given: &str| target.type_name.is_some_and(|full| is_name_of(given, full));
+        self.files().type_name.as_deref().is_none_or(is_target)
+            && (!self.versions || FileVersion::parse(target.file).is_some())
+    }
+
+    pub(super) fn topics(&self) -> impl Iterator<Item = &str> {
+        self.topic.iter().chain(&self.topics).map(|topic| topic.0.as_str())
+    }
+
+    /// Returns whether both rules have topics, and make subjects of them in the same way.
+    pub(super) fn treats_topics_like(&self, other: &Self) -> bool {
+        let way = |rule: &Self| (rule.key, rule.strategy.unwrap_or(Strategy::Topic));
+        self.topics().next().is_some() && other.topics().next().is_some() && way(self) == way(other)
+    }
+
+    pub(super) fn has_key_without_topic(&self) -> bool {
+        self.key && !self.gives_subjects()
+    }
+
     /// Returns whether it names subjects, and has not only settings.
     pub(crate) fn gives_subjects(&self) -> bool {
         !self.subjects.is_empty() || self.templates().is_ok_and(|templates| !templates.is_empty())

@@ -139,13 +139,16 @@ impl Destination {
         let mut units = read_tree(&self.search, &paths, &Silent)?.units;
         units.retain(|unit| {
             let file = unit.schema.own.path();
-            file.starts_with(&self.folder) && unit.later_files.is_empty() && (is_whole || self.has_named_subjects(file))
+            file.starts_with(&self.folder) && unit.later_files.is_empty() && (is_whole || self.has_named_subjects(unit))
         });
         Ok(units)
     }
 
-    fn has_named_subjects(&self, file: &Path) -> bool {
-        self.search.project.rule(file, &self.folder).is_some_and(|rule| rule.versions || rule.gives_subjects())
+    fn has_named_subjects(&self, unit: &SchemaNode) -> bool {
+        self.search
+            .project
+            .rule(&*unit.schema.own, &self.folder)
+            .is_some_and(|rule| rule.versions || rule.gives_subjects())
     }
 
     /// Returns whether a file exists, and its rule lists other subjects than these.

@@ -1,7 +1,7 @@
 //! The schemas of a tree with their subjects and references, in an order in which a registry takes them.
 
 use crate::imports::Reader;
-use crate::project::{Names, Project};
+use crate::project::{Names, Project, shared_subject_remedy};
 use crate::review::{Finding, SchemaReport, SchemaResult, place_of_import};
 use crate::settings::Settings;
 use crate::subjects::{ImportRoots, path_below, record_of};
@@ -79,7 +79,7 @@ impl ImportGraph {
         while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(next) {
             let own = Rc::clone(&schema.own);
             let reader = *reader;
-            let settings = project.settings(own.path(), &readers[reader].roots[0]);
+            let settings = project.settings(&*own, &readers[reader].roots[0]);
             let is_inline = own.schema_type == SchemaType::Avro && settings.inline == Some(true);
             let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
             let previous = readers[reader].read_earlier_versions(&own)?.pop();
@@ -150,10 +150,13 @@ impl ImportGraph {
             let reader = &readers[unit.reader];
             let file = unit.schema.own.path();
             unit.root = roots.root_of(&unit.schema, project, reader);
-            unit.has_listed_subjects = project.lists_subjects_of(file, &reader.roots[0]);
+            unit.has_listed_subjects = project.lists_subjects_of(&*unit.schema.own, &reader.roots[0]);
             let path = path_below(file, &unit.root);
-            let named =
-                project.subjects(file, &reader.roots[0], &Names { path: &path, record: &|| record_of(&unit.schema) });
+            let named = project.subjects(
+                &*unit.schema.own,
+                &reader.roots[0],
+                &Names { path: &path, record: &|| record_of(&unit.schema) },
+            );
             let mut names = named.unwrap_or_else(|why| {
                 let message = format!("its rule in registrar.toml gives it no subject: {why}");
                 // An invalid schema has no name either, and that is the better report.
@@ -271,8 +274,10 @@ impl ImportGraph {
                     earlier.iter().map(|&other| &self.units[other]).find(|other| !unit.may_share_subject(other))
                 {
                     let why = format!(
-                        "{} and {} both have the subject {subject}; exclude one, or name it in registrar.toml",
-                        rival.schema.own.label, unit.schema.own.label
+                        "{} and {} both have the subject {subject}; {}",
+                        rival.schema.own.label,
+                        unit.schema.own.label,
+                        shared_subject_remedy(&rival.schema.own, &unit.schema.own, &subject)
                     );
                     self.units[place].fault = Some(Finding::new(SUBJECT_TAKEN, why));
                 }

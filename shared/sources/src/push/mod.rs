@@ -136,7 +136,6 @@ impl<'a> Push<'a> {
         paths: &[PathBuf],
         options: PushOptions,
     ) -> Result<Self, Error> {
-        search.report_exclusions(options.reporter)?;
         let mut graph = read_tree(search, paths, options.reporter)?;
         graph.mark_copies(search, Vec::new())?;
         graph.refuse_unreachable_imports();

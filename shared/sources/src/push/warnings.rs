@@ -101,7 +101,7 @@ impl Push<'_> {
             }
             let remedy = match type_list::only_record(&own.text) {
                 Some(_) => "set `unwrap_type_lists = true` at the top of registrar.toml",
-                None if step.latest.is_none() => "move that record into a file of its own",
+                None if step.latest.is_none() => "end `files` of its rule with #TYPE",
                 // A union of several events that has been in use is meant.
                 None => continue,
             };

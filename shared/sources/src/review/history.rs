@@ -73,8 +73,8 @@ pub struct Histories {
     pub unchecked: Vec<SchemaReport>,
     /// The schemas of the base that have been edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
-    /// The changed schemas that `registrar.toml` keeps out of the command.
-    pub left_out: Vec<String>,
+    /// The warnings about `registrar.toml`, and about the changed schemas that it misses.
+    pub annotations: Vec<crate::Annotation>,
 }
 
 /// Pairs the new schemas with sets that the user names, the newest first.
@@ -299,7 +299,7 @@ impl Comparison {
             all: self.histories.into_values().collect(),
             unchecked: self.unchecked,
             replaced: self.replaced,
-            left_out: Vec::new(),
+            annotations: Vec::new(),
         }
     }
 }

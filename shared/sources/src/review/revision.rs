@@ -36,7 +36,7 @@ impl Revision<'_> {
         let mut former = self.named_pairs(&new)?;
         let repository = self.repository()?;
         let (mut old, change) = self.read(search, &repository, &new)?;
-        let left_out = search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
+        let mut annotations = search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
         let changes = subject_matches(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
             // This is only a warning, because the user cannot change the base revision, and `push` would have refused it.
             reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
@@ -46,13 +46,14 @@ impl Revision<'_> {
             follow(succession, [&mut new, &mut old], &mut former, purpose);
         }
         let mut comparison = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
+        annotations.extend(changes.lost.warn_of_moves(comparison.histories.values(), reporter));
         self.add_earlier_settings(search, &repository, &mut comparison)?;
         let reader =
             HistoryReader { search, repository: &repository, revision: self.name, paths: self.paths.to_vec(), purpose };
         reader.add_versions(&mut comparison)?;
         comparison.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))?;
         comparison.remove_invalid_versions();
-        let mut histories = Histories { left_out, ..comparison.finish() };
+        let mut histories = Histories { annotations, ..comparison.finish() };
         if purpose != Purpose::Lint {
             histories
                 .all
@@ -75,11 +76,12 @@ impl Revision<'_> {
         };
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         for history in comparison.histories.values_mut() {
-            let Some(file) = history.earlier.back().map(|old| old.own.path()) else { continue };
+            let Some(old) = history.earlier.back() else { continue };
+            let file = old.own.path();
             if !project.has_text_of(&search.project) || file != history.new.own.path() {
                 let folder = file.parent().unwrap_or(file);
                 let root = roots.iter().map(PathBuf::as_path).find(|root| folder.starts_with(root)).unwrap_or(folder);
-                history.earlier_settings = Some(project.settings(file, root));
+                history.earlier_settings = Some(project.settings(&*old.own, root));
             }
         }
         Ok(())

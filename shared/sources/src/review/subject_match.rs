@@ -1,5 +1,6 @@
 //! Which version `push` would have a schema follow: the one that had its subject in a revision, by that revision's `registrar.toml`.
 
+mod lost;
 mod series;
 
 use super::SchemaReport;
@@ -10,6 +11,7 @@ use crate::search::FileSearch;
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use crate::tree::FileTree;
+use lost::LostSubjects;
 use registrar_client::Error;
 use series::NumberedFiles;
 use std::collections::HashMap;
@@ -40,6 +42,7 @@ pub(super) struct SubjectChanges {
     pub(super) matches: Vec<SubjectMatch>,
     /// The refusals of version files that are added or edited below a newer one.
     pub(super) out_of_order: Vec<SchemaReport>,
+    pub(super) lost: LostSubjects,
 }
 
 /// Matches the schemas at `paths`, and all that they import, with the schemas that had their subjects in the revision.
@@ -87,7 +90,7 @@ fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
     let now = owners(new);
     let before = owners(old);
     let mut series = HashMap::new();
-    let mut changes = SubjectChanges::default();
+    let mut changes = SubjectChanges { lost: LostSubjects::find(new, old), ..SubjectChanges::default() };
     for unit @ SchemaNode { schema, subjects, settings, .. } in new {
         let mut refusal = None;
         for subject in subjects {

@@ -1,0 +1,56 @@
+//! What one build file says to a registry's plug-in.
+
+use std::collections::BTreeSet;
+
+/// The settings of the plug-ins that do not change what is registered, or that the files themselves replace.
+const UNNEEDED: [&str; 23] = [
+    "url",
+    "credentials",
+    "clientConfig",
+    "ssl",
+    "quiet",
+    "pretty",
+    "failFast",
+    "download",
+    "outputDirectory",
+    "schemaRegistryUrls",
+    "userInfoConfig",
+    "configs",
+    "subjectPatterns",
+    "schemaExtension",
+    "schemaTypes",
+    "registryUrl",
+    "artifactType",
+    "type",
+    "ifExists",
+    "verbose",
+    "references",
+    "addReference",
+    "addLocalReference",
+];
+
+/// A subject and its file, as a build file writes them.
+pub(super) struct ListedSubject {
+    pub(super) subject: String,
+    pub(super) path: String,
+    /// False if the build only tests the file against the subject.
+    pub(super) is_registered: bool,
+}
+
+#[derive(Default)]
+pub(super) struct PluginSettings {
+    pub(super) subjects: Vec<ListedSubject>,
+    /// Subjects with their compatibility levels.
+    pub(super) levels: Vec<(String, String)>,
+    /// What is not taken, and may matter. It has no values, which might be credentials.
+    pub(super) untaken: BTreeSet<String>,
+    pub(super) unneeded: BTreeSet<String>,
+}
+
+impl PluginSettings {
+    /// Records a setting that is not taken.
+    pub(super) fn skip(&mut self, name: &str) {
+        let names = if UNNEEDED.contains(&name) { &mut self.unneeded } else { &mut self.untaken };
+        names.insert(format!("`{name}`"));
+    }
+}

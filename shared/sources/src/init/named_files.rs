@@ -1,0 +1,96 @@
+//! The rules for files that are named after their subject, such as `orders-value.avsc`.
+
+use super::build_subjects::BuildSubjects;
+use super::left_out::LeftOut;
+use super::subjects::naming_rule;
+use crate::project::ExactPatterns;
+use crate::search::{Listing, outermost};
+use crate::text::SchemaText;
+use serde_json::json;
+use std::collections::{BTreeMap, HashSet};
+use std::path::Path;
+use std::rc::Rc;
+
+#[derive(Default)]
+pub(super) struct NamedFiles {
+    /// The schemas with their subjects, by the end of their file's name, such as `-value.avsc`.
+    by_ending: BTreeMap<String, Vec<(String, Rc<SchemaText>)>>,
+    /// The endings for which one general rule would be wrong.
+    irregular: HashSet<String>,
+}
+
+/// Returns the subject that a file is named after, and what follows the topic in its name.
+fn split_name(file: &Path) -> Option<(&str, &str)> {
+    let subject = file.file_stem()?.to_str()?.trim_end_matches(".schema");
+    let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key"))?;
+    let is_topic =
+        !topic.is_empty() && topic.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter));
+    is_topic.then_some((subject, &file.file_name()?.to_str()?[topic.len()..]))
+}
+
+impl NamedFiles {
+    pub(super) fn find(listing: &Listing<'_>, build: &BuildSubjects) -> Self {
+        let mut by_subject = BTreeMap::<_, Vec<_>>::new();
+        for schema in &listing.schemas {
+            if let Some((subject, _)) = split_name(schema.path()) {
+                by_subject.entry(subject).or_default().push(Rc::clone(schema));
+            }
+        }
+
+        let has_rule =
+            |schema: &Rc<SchemaText>| listing.reader.project.rule(schema.path(), &listing.reader.roots[0]).is_some();
+        let ending_of = |schema: &Rc<SchemaText>| split_name(schema.path()).unwrap_or_default().1.to_owned();
+        // Beside `user.avsc`, `user-key.avsc` is named after that file, and not after a topic.
+        let stems: HashSet<_> =
+            listing.schemas.iter().filter_map(|schema| schema.path().file_stem()?.to_str()).collect();
+        let is_companion = |subject: &str| {
+            subject
+                .strip_suffix("-key")
+                .is_some_and(|name| stems.contains(name) && !stems.contains(&*format!("{name}-value")))
+        };
+
+        let mut found = Self::default();
+        for (subject, schemas) in by_subject {
+            // Only the user knows which of several different files the producer has.
+            let chosen = if build.has_subject(subject) || is_companion(subject) || schemas.iter().any(has_rule) {
+                None
+            } else if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
+                schemas.first()
+            } else {
+                outermost(&schemas).ok().map(|position| &schemas[position])
+            };
+            let is_stem = schemas[0].path().file_stem().is_some_and(|stem| stem == subject);
+            if chosen.is_none() || schemas.len() > 1 || !is_stem {
+                found.irregular.extend(schemas.iter().map(ending_of));
+            }
+            if let Some(schema) = chosen {
+                found.by_ending.entry(ending_of(schema)).or_default().push((subject.to_owned(), Rc::clone(schema)));
+            }
+        }
+        found
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.by_ending.is_empty()
+    }
+
+    pub(super) fn rules(&self, patterns: &ExactPatterns, left_out: &LeftOut) -> String {
+        let mut rules = Vec::new();
+        for (ending, files) in &self.by_ending {
+            let mut kept =
+                files.iter().filter(|(_, schema)| schema.path().ancestors().all(|path| !left_out.contains_key(path)));
+            if self.irregular.contains(ending) {
+                rules.extend(kept.map(|(subject, schema)| {
+                    let pattern = patterns.of_type(schema.path(), schema.member.as_deref());
+                    naming_rule("This file is named after its subject.", &pattern, std::slice::from_ref(subject))
+                }));
+            } else if kept.next().is_some() {
+                rules.push(format!(
+                    "\n# These files are named after their subjects.\n[[subjects]]\nfiles = {}\nsubject = \"{{stem}}\"\n",
+                    json!(format!("*{ending}"))
+                ));
+            }
+        }
+        rules.concat()
+    }
+}

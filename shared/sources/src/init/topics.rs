@@ -1,0 +1,101 @@
+//! The schemas that a producer may send, and that have no topic yet.
+
+use super::subjects::naming_lines;
+use crate::project::ExactPatterns;
+use crate::push::graph::SchemaNode;
+use crate::push::read_tree;
+use crate::search::FileSearch;
+use crate::subjects::record_of;
+use crate::text::SchemaText;
+use crate::tree::FileTree;
+use registrar_client::{Error, Silent};
+use registrar_model::{SchemaType, Subject};
+use std::collections::HashSet;
+use std::path::Path;
+use std::rc::Rc;
+
+pub(super) struct Candidate<'a> {
+    pub(super) node: &'a SchemaNode,
+    /// The value of `files` for its rule.
+    pub(super) pattern: String,
+    /// Whether its name suggests a key.
+    pub(super) is_key: bool,
+}
+
+/// Returns the schemas without a topic that are no mere part of another one, the most complex first.
+pub(super) fn find_candidates<'a>(nodes: &'a [SchemaNode], top: &Path, patterns: &ExactPatterns) -> Vec<Candidate<'a>> {
+    let imported: HashSet<_> = nodes.iter().flat_map(|node| &node.imports).map(|(_, position)| *position).collect();
+    let types: Vec<_> = nodes.iter().map(|node| sendable_types(&node.schema.own)).collect();
+    let nested: HashSet<_> = types.iter().flatten().flat_map(|schema| schema.links.defined.iter().skip(1)).collect();
+
+    let mut candidates = Vec::new();
+    for (position, node) in nodes.iter().enumerate() {
+        if node.has_topic() || node.has_listed_subjects || !node.schema.own.path().starts_with(top) {
+            continue;
+        }
+        for schema in &types[position] {
+            let stem = schema.path().file_stem().map(|stem| stem.to_string_lossy().into_owned());
+            let is_key = [schema.member.clone().or_else(|| record_of(&node.schema)), stem]
+                .iter()
+                .flatten()
+                .any(|name| is_named_as_key(name));
+            let is_part =
+                imported.contains(&position) || schema.member.as_ref().is_some_and(|name| nested.contains(name));
+            if is_key || !is_part {
+                candidates.push(Candidate {
+                    node,
+                    pattern: patterns.of_type(schema.path(), schema.member.as_deref()),
+                    is_key,
+                });
+            }
+        }
+    }
+    candidates.sort_by_key(|candidate| (candidate.is_key, std::cmp::Reverse(candidate.node.depth)));
+    candidates
+}
+
+/// A producer sends one record of a list of Avro types.
+fn sendable_types(schema: &Rc<SchemaText>) -> Vec<Rc<SchemaText>> {
+    let is_whole_file = schema.schema_type == SchemaType::Avro && !schema.is_converted();
+    is_whole_file.then(|| schema.listed_types()).flatten().unwrap_or_else(|| vec![Rc::clone(schema)])
+}
+
+pub(super) fn is_named_as_key(name: &str) -> bool {
+    let name = name.trim_end_matches("Schema").trim_end_matches("schema").trim_end_matches(['.', '-', '_']);
+    name.ends_with("Key") || name.rsplit(['.', '-', '_']).next().is_some_and(|word| word.eq_ignore_ascii_case("key"))
+}
+
+/// What a project has for a subject.
+pub enum SubjectSource {
+    /// `push` registers this file under the subject's name, in the project's context.
+    File(String),
+    /// No file has the subject.
+    NoFile {
+        /// The value of `files` for the schema without a topic whose name is most similar.
+        likeliest: Option<String>,
+        /// The further lines of a rule that gives the subject.
+        naming_keys: Vec<String>,
+    },
+}
+
+impl SubjectSource {
+    /// Returns `None` outside a project.
+    pub fn find(search: &FileSearch, subject: &Subject) -> Result<Option<Self>, Error> {
+        let Some(top) = search.project.folder() else { return Ok(None) };
+        let nodes = read_tree(search, &search.project.default_paths(), &Silent)?.units;
+        let has_name =
+            |node: &&SchemaNode| node.subjects.iter().any(|own| Subject::parse(own).name() == subject.name());
+        if let Some(node) = nodes.iter().find(has_name) {
+            return Ok(Some(Self::File(node.schema.own.label.clone())));
+        }
+
+        let mut candidates = find_candidates(&nodes, top, &ExactPatterns::new(top, &FileTree::Disk.files_below(top)?));
+        candidates.retain(|candidate| search.project.rule(&*candidate.node.schema.own, top).is_none());
+        candidates.sort_by_cached_key(|candidate| {
+            let name = candidate.pattern.rsplit(['/', '#']).next().unwrap_or_default().to_lowercase();
+            (candidate.is_key != subject.name().ends_with("-key"), strsim::osa_distance(&name, subject.name()))
+        });
+        let likeliest = candidates.into_iter().next().map(|candidate| candidate.pattern);
+        Ok(Some(Self::NoFile { likeliest, naming_keys: naming_lines(&[subject.name().to_owned()]) }))
+    }
+}

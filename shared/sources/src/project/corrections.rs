@@ -1,0 +1,145 @@
+//! Corrected rules, as warnings print them.
+
+use super::rule::{RuleFiles, SubjectRule, naming_keys};
+use super::{ExactPatterns, Project};
+use crate::input::lower_name;
+use crate::text::SchemaText;
+use glob::Pattern;
+use registrar_client::Error;
+use serde_json::{Map, Value, json};
+use std::collections::{BTreeSet, HashSet};
+use std::fmt;
+use std::path::Path;
+
+/// The keys of a rule that decide its subjects.
+const NAMING_KEYS: [&str; 6] = ["subject", "subjects", "strategy", "topic", "topics", "key"];
+const MAX_TYPING_ERRORS: usize = 2;
+
+/// The keys of a rule as the file has them. It is displayed as an inline table of TOML.
+#[derive(Clone)]
+pub(super) struct WrittenRule {
+    keys: Map<String, Value>,
+    pub(super) is_of_environment: bool,
+}
+
+impl WrittenRule {
+    /// Returns the rules in the order in which they are tried.
+    pub(super) fn all_of(project: &Project) -> Result<Vec<Self>, Error> {
+        let file = json!(project.text().parse::<toml::Table>().map_err(|error| error.to_string())?);
+        let environment = project.environment().map_or(&Value::Null, |name| &file["environments"][name]);
+
+        let mut rules = Vec::new();
+        for (section, is_of_environment) in [(environment, true), (&file, false)] {
+            for rule in section["subjects"].as_array().into_iter().flatten() {
+                rules.push(Self { keys: rule.as_object().cloned().unwrap_or_default(), is_of_environment });
+            }
+        }
+        Ok(rules)
+    }
+
+    pub(super) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
+        let mut changed = self.clone();
+        changed.keys.insert(key.to_owned(), value.into());
+        changed
+    }
+}
+
+impl fmt::Display for WrittenRule {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&inline_table(&self.keys))
+    }
+}
+
+fn inline_table(table: &Map<String, Value>) -> String {
+    let entry = |(key, value): (&String, &Value)| {
+        let is_bare = !key.is_empty() && key.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
+        format!("{} = {}", if is_bare { key.clone() } else { json!(key).to_string() }, inline_value(value))
+    };
+    format!("{{{}}}", table.iter().map(entry).collect::<Vec<_>>().join(", "))
+}
+
+fn inline_value(value: &Value) -> String {
+    match value {
+        Value::Object(table) => inline_table(table),
+        Value::Array(items) => format!("[{}]", items.iter().map(inline_value).collect::<Vec<_>>().join(", ")),
+        scalar => scalar.to_string(),
+    }
+}
+
+/// Returns one rule with the pattern of the first, the subjects of all, and each setting of the last that has it.
+pub(super) fn merge(
+    rules: &[(&SubjectRule, &WrittenRule)],
+    subjects_by: impl Fn(&SubjectRule) -> Option<Vec<String>>,
+) -> Option<WrittenRule> {
+    let mut merged = rules.first()?.1.clone();
+    for (_, written) in rules {
+        merged.keys.extend(written.keys.clone().into_iter().filter(|(key, _)| key != "files"));
+    }
+
+    let naming: Vec<_> = rules.iter().map(|(rule, _)| *rule).filter(|rule| rule.gives_subjects()).collect();
+    if naming.len() < 2 {
+        return Some(merged);
+    }
+    if naming.iter().all(|rule| rule.treats_topics_like(naming[0])) {
+        merged.keys.remove("topic");
+        return Some(merged.with("topics", distinct(naming.iter().flat_map(|rule| rule.topics()).map(str::to_owned))));
+    }
+
+    let subjects = naming.into_iter().map(subjects_by).collect::<Option<Vec<_>>>()?;
+    merged.keys.retain(|key, _| !NAMING_KEYS.contains(&key.as_str()));
+    let keys = naming_keys(&distinct(subjects.into_iter().flatten()));
+    Some(keys.into_iter().fold(merged, |rule, (key, value)| rule.with(key, value)))
+}
+
+fn distinct(names: impl Iterator<Item = String>) -> Vec<String> {
+    let mut seen = HashSet::new();
+    names.filter(|name| seen.insert(name.clone())).collect()
+}
+
+/// Returns how much two names of types differ, without their namespaces.
+pub(super) fn type_distance(given: &str, full: Option<&str>) -> usize {
+    let short = |name: &str| name.rsplit('.').next().unwrap_or(name).to_lowercase();
+    strsim::osa_distance(&short(given), &short(full.unwrap_or_default()))
+}
+
+/// Returns what a pattern without a match may have meant: the same names in another folder, or one similar name.
+pub(super) fn likely_pattern(given: &RuleFiles, files: &[&Path], patterns: &ExactPatterns) -> Option<String> {
+    let whole = given.glob.to_string();
+    let name = whole.rsplit(['/', '\\']).next()?;
+    let of_name = Pattern::new(name).ok()?;
+    let has_name = |file: &&&Path| of_name.matches(&file.file_name().unwrap_or_default().to_string_lossy());
+    let namesakes: BTreeSet<_> = files.iter().filter(has_name).copied().collect();
+
+    if name.contains(['*', '?']) {
+        let folder = only(namesakes.iter().filter_map(|file| file.parent()).collect())?;
+        let type_name = given.type_name.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
+        return Some(format!("{}/{name}{type_name}", patterns.of(folder).trim_end_matches('/')));
+    }
+
+    let name = name.to_lowercase();
+    let stem = Path::new(&name).file_stem()?;
+    let is_similar = |file: &&Path| {
+        let other = lower_name(file);
+        Path::new(&other).file_stem() == Some(stem)
+            || strsim::osa_distance(&other, &name) <= MAX_TYPING_ERRORS.min(stem.len() / 3)
+    };
+    let file = only(namesakes).or_else(|| only(files.iter().copied().filter(is_similar).collect()))?;
+    Some(patterns.of_type(file, given.type_name.as_deref()))
+}
+
+fn only(mut paths: BTreeSet<&Path>) -> Option<&Path> {
+    if paths.len() == 1 { paths.pop_first() } else { None }
+}
+
+/// Says what to do about two schemas that have one subject.
+pub(crate) fn shared_subject_remedy(first: &SchemaText, second: &SchemaText, subject: &str) -> String {
+    if let Some(name) = &second.member
+        && first.path() == second.path()
+    {
+        return format!("end `files` of its rule with one type, such as #{name}");
+    }
+    if subject.ends_with("-value") {
+        return "in registrar.toml, give the topic only to the producer's file, or add `key = true` for a key, or `strategy = \"topic-record\"` for several types in a topic".to_owned();
+    }
+    "exclude one, or name it in registrar.toml".to_owned()
+}

@@ -1,0 +1,31 @@
+//! Which rule applies to a schema.
+
+use super::Project;
+use super::globs::GlobIndex;
+use super::rule::{RuleTarget, SubjectRule};
+use std::collections::BTreeSet;
+use std::path::Path;
+
+impl Project {
+    pub(super) fn rules_for_path(&self, file: &Path, root: &Path) -> BTreeSet<usize> {
+        let globs = self.section.subjects.iter().map(|rule| &rule.files().glob);
+        self.rule_index.get_or_init(|| GlobIndex::new(globs)).find_matches(|| self.relative_paths(file, root))
+    }
+
+    /// Returns the positions of the rules that match. The first one applies.
+    pub(super) fn matching_rules(&self, target: RuleTarget<'_>, root: &Path) -> Vec<usize> {
+        let positions = self.rules_for_path(target.file, root).into_iter();
+        positions.filter(|&position| self.section.subjects[position].covers(target)).collect()
+    }
+
+    /// Returns the rule that applies.
+    pub(crate) fn rule<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> Option<&SubjectRule> {
+        self.matching_rules(target.into(), root).first().map(|&position| &self.section.subjects[position])
+    }
+
+    /// Returns whether a rule names a type of this file, and no rule for the whole file comes before it.
+    pub(crate) fn selects_types_of(&self, file: &Path, root: &Path) -> bool {
+        let positions = self.rules_for_path(file, root);
+        positions.first().is_some_and(|&position| self.section.subjects[position].files().type_name.is_some())
+    }
+}

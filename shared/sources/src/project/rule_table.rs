@@ -1,0 +1,276 @@
+//! Which rules match which schemas of a project, and the warnings about rules without an effect.
+
+use super::corrections::{self, WrittenRule};
+use super::rule::{RuleTarget, SubjectRule};
+use super::{ExactPatterns, Names, PROJECT_FILE, Project};
+use crate::annotation::Annotation;
+use crate::exclusions::name_some;
+use crate::imports::Reader;
+use crate::input::{EXTENSIONS, ReadReason};
+use crate::search::FileSearch;
+use crate::subjects::{ImportRoots, path_below, record_of};
+use crate::tree::{FileTree, relative};
+use registrar_client::{Error, Reporter};
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+/// Why no rule can have an effect on a file.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Unread {
+    /// This key of `registrar.toml` leaves it out.
+    OmittedBy(&'static str),
+    UnknownExtension,
+    NoSchema,
+}
+
+/// A file, or one Avro type of a file whose types a rule names.
+struct Row<'a> {
+    file: &'a Path,
+    type_name: Option<String>,
+    /// The positions of the matching rules, of which the first applies.
+    rules: Vec<usize>,
+    unread: Option<Unread>,
+}
+
+pub(crate) struct RuleTable<'a> {
+    project: &'a Project,
+    top: &'a Path,
+    files: &'a [PathBuf],
+    reader: RefCell<Reader<'a>>,
+    patterns: OnceCell<ExactPatterns>,
+    rows: Vec<Row<'a>>,
+    /// For each rule, the rows whose path its pattern matches.
+    rows_by_rule: Vec<Vec<usize>>,
+}
+
+impl<'a> RuleTable<'a> {
+    /// `paths` are the absolute paths of the command, at which patterns may begin too.
+    pub(crate) fn new(search: &'a FileSearch, top: &'a Path, files: &'a [PathBuf], paths: &[PathBuf]) -> Self {
+        let project = &search.project;
+        let roots = [&[top.to_owned()], project.roots(), project.include()].concat();
+        let mut table = Self {
+            project,
+            top,
+            files,
+            reader: RefCell::new(Reader::new(&FileTree::Disk, project, "", Path::new(""), roots)),
+            patterns: OnceCell::new(),
+            rows: Vec::new(),
+            rows_by_rule: vec![Vec::new(); project.section.subjects.len()],
+        };
+
+        let paths: BTreeSet<_> = paths.iter().map(PathBuf::as_path).collect();
+        for file in files {
+            let given = file.ancestors().find(|path| paths.contains(path));
+            let root = if given == Some(file) { file.parent() } else { given };
+            let omitting_key = search.find_omitting_key(file, top).filter(|key| *key == "exclude" || given.is_none());
+            table.add_file(file, root.unwrap_or(top), omitting_key);
+        }
+        table
+    }
+
+    fn rule(&self, position: usize) -> &'a SubjectRule {
+        &self.project.section.subjects[position]
+    }
+
+    fn line(&self, position: usize) -> usize {
+        self.project.line_of(&self.rule(position).files)
+    }
+
+    fn patterns(&self) -> &ExactPatterns {
+        self.patterns.get_or_init(|| ExactPatterns::new(self.top, self.files))
+    }
+
+    fn add_file(&mut self, file: &'a Path, root: &Path, omitting_key: Option<&'static str>) {
+        let positions = self.project.rules_for_path(file, root);
+        let patterns: Vec<_> = positions.iter().map(|&position| self.rule(position).files()).collect();
+        let names_types = patterns.iter().any(|pattern| pattern.type_name.is_some());
+        let is_singled_out = patterns.iter().any(|pattern| pattern.glob.spells_out(file));
+
+        let reader = self.reader.get_mut();
+        let mut unread = omitting_key.map(Unread::OmittedBy);
+        let mut type_names = vec![None];
+        if reader.syntax_of(file).is_none() && self.project.language_of(file, root).is_none() {
+            unread = Some(Unread::UnknownExtension);
+        } else if names_types || (is_singled_out && !self.project.lists_subjects_of(file, root)) {
+            // The command itself reports a file that is unreadable or invalid. Its types are unknown, so each rule counts as right.
+            match reader.read(file, ReadReason::Found) {
+                Ok(schemas) if schemas.is_empty() => unread = unread.or(Some(Unread::NoSchema)),
+                _ if !names_types => {}
+                Ok(schemas) if schemas.iter().all(|schema| schema.fault.is_none()) => {
+                    let names = schemas.iter().map(|schema| RuleTarget::from(&**schema).type_name);
+                    type_names = names.map(|name| name.map(str::to_owned)).collect();
+                }
+                _ => type_names = patterns.iter().map(|pattern| pattern.type_name.clone()).collect(),
+            }
+        }
+
+        for type_name in type_names {
+            for &position in &positions {
+                self.rows_by_rule[position].push(self.rows.len());
+            }
+            let target = RuleTarget { file, type_name: type_name.as_deref() };
+            let rules = if positions.is_empty() { Vec::new() } else { self.project.matching_rules(target, root) };
+            self.rows.push(Row { file, type_name, rules, unread });
+        }
+    }
+
+    fn rows_of(&self, position: usize) -> impl Iterator<Item = &Row<'a>> {
+        self.rows_by_rule[position].iter().map(|&row| &self.rows[row])
+    }
+
+    /// Returns the schemas that a rule matches, whether or not an earlier one does too.
+    fn matched_by(&self, position: usize) -> impl Iterator<Item = &Row<'a>> {
+        self.rows_of(position).filter(move |row| row.unread.is_none() && row.rules.contains(&position))
+    }
+
+    fn decided_by(&self, position: usize) -> impl Iterator<Item = &Row<'a>> {
+        self.matched_by(position).filter(move |row| row.rules[0] == position)
+    }
+
+    /// Returns the files that are excluded by their own name, although a rule that is in use would give them subjects.
+    pub(crate) fn singled_out(&self) -> Vec<String> {
+        let is_singled_out = |row: &&Row<'_>| {
+            let Some(&position) = row.rules.first() else { return false };
+            row.unread == Some(Unread::OmittedBy("exclude"))
+                && self.rule(position).gives_subjects()
+                && !self.rule(position).versions
+                && self.project.configured_exclusion(row.file, self.top).is_some_and(|glob| glob.spells_out(row.file))
+                && self.decided_by(position).next().is_some()
+        };
+        self.rows.iter().filter(is_singled_out).map(|row| relative(row.file, self.top)).collect()
+    }
+
+    /// Warns of each rule that has no effect, and returns those warnings.
+    pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
+        let written = WrittenRule::all_of(self.project)?;
+        let mut messages = BTreeMap::new();
+        let mut hidden = BTreeMap::<_, Vec<_>>::new();
+        for (position, rule) in written.iter().enumerate() {
+            // An environment overrides general rules on purpose, so only the rules of one section compete.
+            let first_rival = |row: &Row<'_>| {
+                row.rules.iter().copied().find(|&other| written[other].is_of_environment == rule.is_of_environment)
+            };
+            let rivals: BTreeSet<_> = self.matched_by(position).filter_map(first_rival).collect();
+            match rivals.first() {
+                None => _ = messages.insert(position, self.explain_unmatched(position, rule)),
+                Some(&winner) if !rivals.contains(&position) => {
+                    let schemas: Vec<_> = self.matched_by(position).map(|row| (row.file, &row.type_name)).collect();
+                    hidden.entry((winner, schemas)).or_default().push(position);
+                }
+                Some(_) if self.rule(position).has_key_without_topic() => {
+                    let corrected = rule.with("topics", vec!["TOPIC"]);
+                    messages.insert(position, format!("has `key`, but no topic; replace it with: {corrected}"));
+                }
+                Some(_) => {}
+            }
+        }
+        for ((winner, _), losers) in hidden {
+            let cause = format!("has no effect, because the rule in line {} comes first", self.line(winner));
+            let remedy = self.unhide(winner, &losers, &written);
+            messages.extend(losers.into_iter().map(|position| (position, format!("{cause}; {remedy}"))));
+        }
+
+        let file = self.project.label().unwrap_or_else(|| PROJECT_FILE.to_owned());
+        let mut annotations = Vec::new();
+        for (position, message) in messages {
+            let line = self.line(position);
+            let message = format!("the rule for {} {message}", self.rule(position).files().written);
+            reporter.warn(&format!("{file}:{line}: {message}"));
+            annotations.push(Annotation { file: file.clone(), line: Some(line), kind: "UNUSED_RULE", message });
+        }
+        Ok(annotations)
+    }
+
+    fn explain_unmatched(&self, position: usize, written: &WrittenRule) -> String {
+        let rule = self.rule(position);
+        let files = rule.files();
+        let near: Vec<_> = self.rows_of(position).collect();
+        let named = |reason| {
+            let rows = near.iter().filter(|row| row.unread == Some(reason) && row.rules.contains(&position));
+            let names: Vec<_> = rows.map(|row| relative(row.file, self.top)).collect();
+            (!names.is_empty()).then(|| name_some(&names))
+        };
+
+        for key in ["exclude", "roots"] {
+            if let Some(names) = named(Unread::OmittedBy(key)) {
+                return format!(
+                    "has no effect, because `{key}` leaves out {names}; change `{key}`, or remove the rule"
+                );
+            }
+        }
+        if let Some(names) = named(Unread::NoSchema) {
+            return format!("has no effect, because {names} contains no schema; correct the file, or remove the rule");
+        }
+        if let Some(names) = named(Unread::UnknownExtension) {
+            return format!(
+                "matches no {EXTENSIONS} file; to read {names}, add `type = \"json\"`, \"avro\" or \"protobuf\""
+            );
+        }
+        if let Some(given) = &files.type_name
+            && let Some(row) = near.iter().min_by_key(|row| corrections::type_distance(given, row.type_name.as_deref()))
+        {
+            let corrected = written.with("files", self.patterns().of_type(row.file, row.type_name.as_deref()));
+            return format!("matches no Avro type of that file; replace it with: {corrected}");
+        }
+        if rule.versions && !near.is_empty() {
+            return format!(
+                "matches no file with a version number; replace it with: {}",
+                written.with("versions", false)
+            );
+        }
+
+        // A file that has moved may have fallen to a later, more general rule.
+        let is_free = |row: &&Row<'_>| {
+            let is_taken_by = |&other: &usize| other < position || self.rule(other).files().glob.spells_out(row.file);
+            row.unread.is_none() && !row.rules.first().is_some_and(is_taken_by)
+        };
+        let free: Vec<_> = self.rows.iter().filter(is_free).map(|row| row.file).collect();
+        match corrections::likely_pattern(files, &free, self.patterns()) {
+            Some(pattern) => format!("matches no file; replace it with: {}", written.with("files", pattern)),
+            None => {
+                "matches no file; if a file has moved, change `files` to keep its subjects, or else remove the rule"
+                    .to_owned()
+            }
+        }
+    }
+
+    /// Says how the `losers`, which all match the same schemas, get their effect without the loss of a subject.
+    fn unhide(&self, winner: usize, losers: &[usize], written: &[WrittenRule]) -> String {
+        let rows: Vec<_> = self.matched_by(losers[0]).collect();
+        if rows.iter().any(|row| !row.rules.contains(&winner)) {
+            return "add its keys to the earlier rules for its files, and remove it".to_owned();
+        }
+
+        let positions = [&[winner], losers].concat();
+        let rules: Vec<_> = positions.iter().map(|&position| (self.rule(position), &written[position])).collect();
+        let subjects_by = |rule: &SubjectRule| match rows[..] {
+            [only] => self.subjects_by(rule, only),
+            _ => None,
+        };
+        let line = self.line(winner);
+        let Some(merged) = corrections::merge(&rules, subjects_by) else {
+            return format!("remove it, or move it above line {line} so that it applies instead");
+        };
+
+        if self.decided_by(winner).all(|row| row.rules.contains(&losers[0])) {
+            return format!("remove it, and replace the rule in line {line} with: {merged}");
+        }
+        let narrow = merged.with("files", self.rule(losers[0]).files().written.as_str());
+        format!("remove it, and add above the rule in line {line}: {narrow}")
+    }
+
+    /// Returns `None` if the names depend on more than one valid schema.
+    fn subjects_by(&self, rule: &SubjectRule, row: &Row<'_>) -> Option<Vec<String>> {
+        let mut reader = self.reader.borrow_mut();
+        let mut schemas = reader.read(row.file, ReadReason::Named(None)).ok()?;
+        schemas.retain(|own| row.type_name.is_none() || own.links.defined.first() == row.type_name.as_ref());
+        if schemas.len() != 1 || rule.versions {
+            return None;
+        }
+
+        let schema = reader.link(schemas.pop()?).ok()?;
+        let path = path_below(row.file, &ImportRoots::default().root_of(&schema, self.project, &reader));
+        rule.name_subjects(&Names { path: &path, record: &|| record_of(&schema) }, None).ok()
+    }
+}

@@ -1,0 +1,77 @@
+"""Does literally what `init` prints, and then runs Confluent's serializers, which may register nothing."""
+import importlib
+import json
+import re
+import shlex
+
+import pytest
+from confluent_kafka.schema_registry import SchemaRegistryClient
+from confluent_kafka.schema_registry.avro import AvroSerializer
+from confluent_kafka.schema_registry.json_schema import JSONSerializer
+from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
+from confluent_kafka.serialization import SerializationContext
+
+from schema_trees import closed, protoc, record, said, write
+
+FILES = {
+    "meters/pom.xml": "<project/>",
+    "meters/src/main/avro/meter_key.avsc": record("grid.MeterKey", serial="string"),
+    "meters/src/main/avro/meter.avdl": '@namespace("grid") protocol P { record Load { int watts; } record Meter { Load load; } }',
+    "farm/harvest.proto": """syntax = "proto3"; package farm; import "farm/plot.proto"; import "google/protobuf/timestamp.proto";
+        message Harvest { Plot plot = 1; map<string, int32> kilos = 2; google.protobuf.Timestamp at = 3; }""",
+    "farm/plot.proto": 'syntax = "proto3"; package farm; message Plot { Soil soil = 2; string name = 1; } message Soil {}',
+    "web/visit.json": closed(page={"type": "string"}),
+    "web/clicks-value.avsc": record("Click", page="string"),
+}
+METER = record("grid.Meter", load=record("grid.Load", watts="int"))
+# All that a user must know: the topics of each file.
+TOPICS = {"meter_key": ["meters"], "meter": ["meters", "meters-retry"], "harvest": ["harvests", "harvests-dead"], "visit": ["visits"]}
+
+
+def add_rules(steps, project):
+    with project.open("a") as file:
+        for line in re.findall(r"^registrar: {6}(.*)", steps, re.M):
+            if named := re.match(r'files = ".*/(\w+)\.', line):
+                topics = json.dumps(TOPICS[named[1]])
+            print(line.replace('["TOPIC"]', topics) if "TOPIC" in line else line, file=file)
+
+
+@pytest.mark.parametrize("normalizer", ["producer", "registry"])
+def test_every_producer_finds_its_schema(online, tmp_path, monkeypatch, normalizer):
+    write(tmp_path, FILES)
+    steps = said(online("init"))
+    add_rules(steps, tmp_path / "registrar.toml")
+
+    def settings_after(words):
+        name, value = re.search(rf"{words}, set ([\w.]+)=(\w+)", steps).groups()
+        return {name: json.loads(value)}
+
+    def run_after(words):
+        assert "warning" not in said(online(*shlex.split(re.search(f"{words}: registrar (.*)", steps)[1])))
+
+    settings = settings_after("In the producers")
+    assert settings == {"auto.register.schemas": False}
+    if normalizer == "registry":
+        run_after("instead run")
+    run_after("Run")
+
+    protoc(tmp_path, "--python_out=.")
+    monkeypatch.syspath_prepend(tmp_path)
+    harvest = importlib.import_module("farm.harvest_pb2").Harvest
+    for_protobuf = settings | (settings_after("For Protobuf") if normalizer == "producer" else {})
+    client = SchemaRegistryClient({"url": online.url})
+
+    def avro(schema):
+        return AvroSerializer(client, json.dumps(schema), conf=settings)
+
+    producers = [
+        (avro(FILES["meters/src/main/avro/meter_key.avsc"]), {"serial": "a"}, TOPICS["meter_key"], "key"),
+        (avro(METER), {"load": {"watts": 1}}, TOPICS["meter"], "value"),
+        (avro(FILES["web/clicks-value.avsc"]), {"page": "a"}, ["clicks"], "value"),
+        (JSONSerializer(json.dumps(FILES["web/visit.json"]), client, conf=settings), {"page": "a"}, TOPICS["visit"], "value"),
+        (ProtobufSerializer(harvest, client, for_protobuf), harvest(kilos={"rye": 1}), TOPICS["harvest"], "value"),
+    ]
+    for serialize, message, topics, field in producers:
+        for topic in topics:
+            written = serialize(message, SerializationContext(topic, field))
+            assert int.from_bytes(written[1:5]) == client.get_latest_version(f"{topic}-{field}").schema_id
