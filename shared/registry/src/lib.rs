@@ -8,6 +8,7 @@
 mod access;
 mod alias;
 mod associations;
+mod audit_detail;
 mod backup;
 mod checking;
 mod content_rules;

@@ -1,5 +1,6 @@
 //! Changes of keys and of the policy. Secrets are made and hashed by the caller.
 
+use crate::audit_detail::{detail, policy_changes};
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject};
 use registrar_store::{Effect, Epoch, KeyId, KeyItem, PolicyItem, SecretHash, remove_key, set_key, set_policy};
@@ -18,7 +19,8 @@ pub struct Rotation {
 impl Registry {
     /// Stores a new key, whose id is random.
     pub async fn create_key(&self, key: &KeyItem) -> Result<(), RegistryError> {
-        self.retry("create a key", || self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyCreated))).await
+        self.retry("create a key", || self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyCreated, &[])))
+            .await
     }
 
     /// Stores a key of another registry. Returns false, and changes nothing, if another key has its id.
@@ -27,7 +29,7 @@ impl Registry {
             if let Some(known) = self.store.access_key(key.id).await? {
                 return Ok(KeyItem { revision: key.revision, ..known } == *key);
             }
-            self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyRestored)).await?;
+            self.commit_change(set_key(key), key_effect(key, ChangeKind::KeyRestored, &[])).await?;
             Ok(true)
         })
         .await
@@ -40,8 +42,14 @@ impl Registry {
             // A later end of the key is not one of the old secret.
             let previous = rotation.grace.map(|until| (old.secret, old.expires.map_or(until, |end| end.min(until))));
             let expires = rotation.expires.or(old.expires);
+            let grace = previous.map_or("now".to_owned(), |(_, until)| until.to_string());
+            let mut changes = vec![format!("the old secret expires {grace}")];
+            if expires != old.expires {
+                changes.push(format!("expires {} to {}", expiry(old.expires), expiry(expires)));
+            }
+
             let key = KeyItem { revision: old.revision + 1, secret: rotation.secret, previous, expires, ..old };
-            self.commit_change(set_key(&key), key_effect(&key, ChangeKind::KeyRotated)).await?;
+            self.commit_change(set_key(&key), key_effect(&key, ChangeKind::KeyRotated, &changes)).await?;
             Ok(key)
         })
         .await
@@ -51,7 +59,7 @@ impl Registry {
     pub async fn revoke_key(&self, id: KeyId) -> Result<(), RegistryError> {
         self.retry("revoke a key", || async {
             let key = self.store.access_key(id).await?.ok_or(RegistryError::KeyNotFound)?;
-            self.commit_change(remove_key(&key), key_effect(&key, ChangeKind::KeyRevoked)).await
+            self.commit_change(remove_key(&key), key_effect(&key, ChangeKind::KeyRevoked, &[])).await
         })
         .await
     }
@@ -64,8 +72,8 @@ impl Registry {
                 return Err(RegistryError::PolicyChanged(old.epoch.number).into());
             }
             let number = self.original_number().unwrap_or(0).max(old.epoch.number + 1);
-            let effect =
-                Effect::new(&Subject::parse(""), ChangeKind::PolicyChanged).detailed(format!("epoch {number}"));
+            let effect = Effect::new(&Subject::parse(""), ChangeKind::PolicyChanged)
+                .detailed(detail(format!("epoch {number}"), &policy_changes(&old, policy)));
             let effect = Effect { before: Some(old.fingerprint()), after: Some(policy.fingerprint()), ..effect };
             let plan =
                 PolicyItem { epoch: Epoch { number, ..policy.epoch }, ..policy.clone() }.replacing(old.epoch.number);
@@ -87,15 +95,19 @@ impl Registry {
     }
 }
 
-fn key_effect(key: &KeyItem, outcome: ChangeKind) -> Vec<Effect> {
-    let detail = format!(
+fn expiry(millis: Option<u64>) -> String {
+    millis.map_or("never".to_owned(), |millis| millis.to_string())
+}
+
+fn key_effect(key: &KeyItem, outcome: ChangeKind, changes: &[String]) -> Vec<Effect> {
+    let key = format!(
         "{} of key:{}, roles [{}], groups [{}], attributes {:?}, expires {}",
         key.id,
         key.principal,
         key.roles.join(", "),
         key.groups.join(", "),
         key.attributes,
-        key.expires.map_or("never".to_owned(), |millis| millis.to_string())
+        expiry(key.expires)
     );
-    vec![Effect::new(&Subject::parse(""), outcome).detailed(detail)]
+    vec![Effect::new(&Subject::parse(""), outcome).detailed(detail(key, changes))]
 }

@@ -228,7 +228,11 @@ impl Registry {
         let timeless = [read.associations(), after].map(without_update_times);
         let audited = changed(&timeless[0], &timeless[1]);
         let audited = subjects.iter().filter(|subject| audited.contains(subject.seen.subject));
-        self.commit_change(plan, audited.map(|subject| effect(subject, &resource, after)).collect()).await?;
+        self.commit_change(
+            plan,
+            audited.map(|subject| effect(subject, &resource, read.associations(), after)).collect(),
+        )
+        .await?;
         for subject in &projection.going {
             self.sweep_after_commit(subject).await?;
         }
@@ -236,14 +240,25 @@ impl Registry {
     }
 }
 
-fn effect(changed: &AssociatedSubject<'_>, resource: &Resource, after: &[Association]) -> Effect {
+fn effect(
+    changed: &AssociatedSubject<'_>,
+    resource: &Resource,
+    before: &[Association],
+    after: &[Association],
+) -> Effect {
     let outcome = match changed.seen.subject {
         _ if changed.goes => ChangeKind::SubjectDeletedPermanently,
         subject if after.iter().any(|association| association.subject == *subject) => ChangeKind::AssociationsChanged,
         _ => ChangeKind::AssociationsDeleted,
     };
+    let [old, new] = [before, after].map(|all| {
+        let own = all.iter().filter(|association| association.subject == *changed.seen.subject);
+        let links: Vec<_> =
+            own.map(|link| format!("{} {}", link.association_type.name(), link.lifecycle.name())).collect();
+        links.join(", ")
+    });
     Effect::new(changed.seen.subject, outcome)
-        .detailed(format!("topic {} in {}, id {}", resource.name, resource.namespace, resource.id))
+        .detailed(format!("topic {} in {}, [{old}] to [{new}], id {}", resource.name, resource.namespace, resource.id))
 }
 
 /// The resource as it was read or, for a new one, as the request names it.

@@ -1,6 +1,7 @@
 //! Reading and changing content rules. They are part of the settings of the top level, and change as these do.
 
 use super::ContentRuleError;
+use crate::audit_detail::{changes, detail};
 use crate::retry::Abort;
 use crate::settings::SettingTarget;
 use crate::{DeniedOperation, Registry, RegistryError};
@@ -52,7 +53,7 @@ impl Registry {
         };
         let state = if rule.is_active { rule.severity.name() } else { "inactive" };
         let effect = effect(ChangeKind::ContentRuleChanged, format!("{name}: {}, {state}", rule.rule_type.name()));
-        self.retry("change a content rule", || self.change_rules(&effect, change)).await
+        self.retry("change a content rule", || self.change_rules(name, &effect, change)).await
     }
 
     /// Removes the rule of this name.
@@ -64,12 +65,13 @@ impl Registry {
             check_within(context, &removed, STORED)
         };
         let effect = effect(ChangeKind::ContentRuleDeleted, name.to_owned());
-        self.retry("delete a content rule", || self.change_rules(&effect, change)).await
+        self.retry("delete a content rule", || self.change_rules(name, &effect, change)).await
     }
 
     /// One attempt. Mode and rules are in one item, so a refusal needs no second read.
     async fn change_rules(
         &self,
+        name: &str,
         effect: &Effect,
         change: impl Fn(&mut Vec<ContentRule>) -> Result<(), ContentRuleError>,
     ) -> Result<(), Abort> {
@@ -78,13 +80,20 @@ impl Registry {
             return Err(DeniedOperation::ReadOnly(None).into());
         }
         let mut rules = settings.content_rules().unpack()?;
+        let is_named = |rule: &&ContentRule| rule.name.as_str() == name;
+        let old = rules.iter().find(is_named).cloned();
         change(&mut rules).map_err(RegistryError::from)?;
         let new = PackedRules::of(&rules);
         if new == *settings.content_rules() {
             return Ok(());
         }
-        let effect =
-            Effect { before: settings.content_rules().fingerprint(), after: new.fingerprint(), ..effect.clone() };
+        let changes = changes(old.as_ref(), rules.iter().find(is_named));
+        let effect = Effect {
+            detail: effect.detail.clone().map(|summary| detail(summary, &changes)),
+            before: settings.content_rules().fingerprint(),
+            after: new.fingerprint(),
+            ..effect.clone()
+        };
         settings.set_content_rules(new);
         self.change_scope(settings, vec![effect], |_| {}).await
     }

@@ -1,6 +1,7 @@
 //! Deleting a subject as a whole (rest-api.md §6.7).
 
 use super::version::deletion;
+use crate::audit_detail::shortened;
 use crate::protocol::{Referrer, SubjectState};
 use crate::retry::Abort;
 use crate::{DeniedOperation, PendingResponse, Registry, RegistryError};
@@ -59,7 +60,9 @@ impl Registry {
         } else {
             (soft_delete_subject(state.seen()), ChangeKind::SubjectDeleted)
         };
-        self.commit_change(plan, vec![deletion(subject, rows.last(), outcome)]).await?;
+        let numbers: Vec<_> = versions.iter().map(ToString::to_string).collect();
+        let detail = format!("versions {}", shortened(&numbers.join(", ")));
+        self.commit_change(plan, vec![deletion(subject, rows.last(), outcome).detailed(detail)]).await?;
         if permanent {
             self.sweep_after_commit(subject).await?;
         }

@@ -1,6 +1,7 @@
 //! Creating, changing and deleting exporters.
 
 use super::{EXPORTER_URL, ExporterError, ExporterRequest, MAX_EXPORTERS};
+use crate::audit_detail::{changes, detail};
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject};
 use registrar_store::{Effect, ExporterItem, ExporterState, remove_exporter, set_exporter};
@@ -47,7 +48,11 @@ impl Registry {
                 return Err(ExporterError::TooMany.into());
             }
             self.switch_feed(true).await?;
-            self.commit_change(set_exporter(&exporter), effect(&exporter, ChangeKind::ExporterCreated)).await
+            self.commit_change(
+                set_exporter(&exporter),
+                effect(&exporter, ChangeKind::ExporterCreated, &changes(None, Some(&exporter))),
+            )
+            .await
         })
         .await
     }
@@ -57,6 +62,7 @@ impl Registry {
         self.retry("change an exporter", || async {
             let old = self.store.exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()))?;
             let is_paused = self.store.exporter_progress(old.instance).await?.state(&old) == ExporterState::Paused;
+            let before = old.clone();
             let (new, outcome) = match change.clone() {
                 ExporterChange::Pause if old.is_paused => return Ok(()),
                 ExporterChange::Pause => (ExporterItem { is_paused: true, ..old }, ChangeKind::ExporterPaused),
@@ -82,7 +88,7 @@ impl Registry {
                 self.switch_feed(true).await?;
             }
             let new = ExporterItem { revision: new.revision + 1, ..new };
-            self.commit_change(set_exporter(&new), effect(&new, outcome)).await
+            self.commit_change(set_exporter(&new), effect(&new, outcome, &changes(Some(&before), Some(&new)))).await
         })
         .await
     }
@@ -91,7 +97,11 @@ impl Registry {
     pub async fn delete_exporter(&self, name: &str) -> Result<(), RegistryError> {
         self.retry("delete an exporter", || async {
             let old = self.store.exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()))?;
-            self.commit_change(remove_exporter(&old), effect(&old, ChangeKind::ExporterDeleted)).await
+            self.commit_change(
+                remove_exporter(&old),
+                effect(&old, ChangeKind::ExporterDeleted, &changes(Some(&old), None)),
+            )
+            .await
         })
         .await
     }
@@ -105,7 +115,7 @@ fn copies_alike(old: &ExporterItem, new: &ExporterItem) -> bool {
         && (old.copies_keys(), old.deletes_missing()) == (new.copies_keys(), new.deletes_missing())
 }
 
-fn effect(exporter: &ExporterItem, outcome: ChangeKind) -> Vec<Effect> {
-    let detail = format!("exporter {} to {}", exporter.name, exporter.setting(EXPORTER_URL).unwrap_or_default());
-    vec![Effect::new(&Subject::parse(""), outcome).detailed(detail)]
+fn effect(exporter: &ExporterItem, outcome: ChangeKind, changes: &[String]) -> Vec<Effect> {
+    let name = format!("exporter {} to {}", exporter.name, exporter.setting(EXPORTER_URL).unwrap_or_default());
+    vec![Effect::new(&Subject::parse(""), outcome).detailed(detail(name, changes))]
 }

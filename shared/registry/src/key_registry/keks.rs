@@ -2,6 +2,7 @@
 
 use super::KeyRegistryError as Error;
 use super::error::at_most;
+use crate::audit_detail::{changes, detail};
 use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Kek, KekName, KmsProps, Subject, Update};
@@ -100,7 +101,7 @@ impl Registry {
                 (true, true) => {
                     let effect = Effect {
                         before: Some(KekItem::hash_of(&kek)),
-                        ..effect(&kek, ChangeKind::KekDeletedPermanently)
+                        ..effect(&kek, ChangeKind::KekDeletedPermanently, &[])
                     };
                     self.commit_change(remove_kek(&kek), vec![effect]).await
                 }
@@ -148,7 +149,8 @@ impl Registry {
         let written = self.written();
         let before = seen.map(KekItem::hash_of);
         let after = Some(KekItem::hash_of(&kek));
-        let effect = Effect { before, after, ..effect(&kek, outcome) };
+        let changes = if seen.is_some() { changes(seen, Some(&kek)) } else { Vec::new() };
+        let effect = Effect { before, after, ..effect(&kek, outcome, &changes) };
         self.commit_change(set_kek(seen, &kek, written, needs_no_live_dek), vec![effect]).await?;
         Ok(ShownKek { kek, written })
     }
@@ -163,10 +165,10 @@ const fn outcome_of(deleted: bool) -> ChangeKind {
     if deleted { ChangeKind::KekDeleted } else { ChangeKind::KekUndeleted }
 }
 
-/// `kmsProps` stay out of the event, since clients put credentials there.
-fn effect(kek: &Kek, outcome: ChangeKind) -> Effect {
+fn effect(kek: &Kek, outcome: ChangeKind, changes: &[String]) -> Effect {
     let Kek { name, kms_type, kms_key_id, shared, .. } = kek;
-    Effect::new(&Subject::parse(""), outcome).detailed(format!("KEK {name}, {kms_type} {kms_key_id}, shared {shared}"))
+    Effect::new(&Subject::parse(""), outcome)
+        .detailed(detail(format!("KEK {name}, {kms_type} {kms_key_id}, shared {shared}"), changes))
 }
 
 impl KekRequest {

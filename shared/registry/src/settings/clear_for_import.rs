@@ -62,7 +62,10 @@ impl Registry {
         self.settle(&referred).await?;
         self.commit_change(
             clear_subject(state.seen(), mode),
-            vec![Effect::new(&state.subject, ChangeKind::ClearedForImport)],
+            vec![
+                Effect::new(&state.subject, ChangeKind::ClearedForImport)
+                    .detailed(super::effects::mode_change(state.head.mode, Some(mode))),
+            ],
         )
         .await?;
         Ok(self.sweep_after_commit(&state.subject).await?)

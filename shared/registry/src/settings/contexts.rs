@@ -1,6 +1,7 @@
 //! Contexts (rest-api.md §2.2, §4.7) and their descriptions, which the reference does not have.
 
 use super::SettingTarget;
+use crate::audit_detail::{UNSET, shortened};
 use crate::retry::Abort;
 use crate::{ContextDescription, Registry, RegistryError};
 use futures_util::future::try_join3;
@@ -45,10 +46,11 @@ impl Registry {
         {
             return Ok(ContextDescription { name: name.clone(), description: item.description });
         }
+        let new = if let Update::Set(text) = &description { shortened(text) } else { UNSET.to_owned() };
         let write = || {
             self.commit_change(
                 describe_context(name, &description),
-                vec![Effect::new(&as_subject, ChangeKind::ContextDescribed)],
+                vec![Effect::new(&as_subject, ChangeKind::ContextDescribed).detailed(format!("description to {new}"))],
             )
         };
         self.retry("describe a context", write).await?;
@@ -68,9 +70,7 @@ impl Registry {
         let target = SettingTarget::Context(Subject::new(name.clone(), ""));
         let record = async { Ok(self.store.context(name).await?) };
         let (record, settings, ()) = try_join3(record, self.scope_settings(&target), self.check_empty(name)).await?;
-        if record.is_none() {
-            return Ok(());
-        }
+        let Some(record) = record else { return Ok(()) };
         let revision = settings.next_revision();
         if self.store.enabled(ProtocolStep::ContextMove) {
             self.change_scope(settings, Vec::new(), |_| {}).await?;
@@ -78,7 +78,8 @@ impl Registry {
         if self.store.enabled(ProtocolStep::ContextEmpty) {
             self.check_empty(name).await?;
         }
-        let effect = Effect::new(&Subject::new(name.clone(), ""), ChangeKind::ContextDeleted);
+        let detail = record.description.map(|old| format!("description {} to {UNSET}", shortened(&old)));
+        let effect = Effect { detail, ..Effect::new(&Subject::new(name.clone(), ""), ChangeKind::ContextDeleted) };
         self.commit_change(remove_context(name, revision), vec![effect]).await
     }
 

@@ -1,0 +1,97 @@
+//! The old and the new values in the detail of an audit event, such as `normalize unset to true`.
+//!
+//! Events reach logs and webhooks, so a value that may be a secret is only said to have changed.
+
+mod policy;
+mod values;
+
+pub(crate) use policy::policy_changes;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
+
+/// An event is written in the transaction of its change, and is paid by its size.
+const MAX_DETAIL_BYTES: usize = 4_000;
+const MAX_VALUE_CHARS: usize = 200;
+/// How much of the common beginning of two long values is shown.
+const CONTEXT_CHARS: usize = 30;
+pub(crate) const UNSET: &str = "unset";
+
+/// The values of something that can be changed, by name.
+#[derive(Default)]
+pub(crate) struct AuditedValues {
+    values: BTreeMap<String, String>,
+    secret: BTreeSet<String>,
+}
+
+impl AuditedValues {
+    fn add(&mut self, name: &str, value: Option<impl Display>) {
+        self.values.extend(value.map(|value| (name.to_owned(), value.to_string())));
+    }
+
+    fn add_secret(&mut self, name: &str, value: Option<impl Display>) {
+        self.secret.insert(name.to_owned());
+        self.add(name, value);
+    }
+}
+
+/// Something whose changes are recorded value by value.
+pub(crate) trait Audited {
+    fn list_values(&self, values: &mut AuditedValues);
+}
+
+/// Returns a clause for each value that differs.
+pub(crate) fn changes<T: Audited>(old: Option<&T>, new: Option<&T>) -> Vec<String> {
+    let [old, new] = [old, new].map(|audited| {
+        let mut values = AuditedValues::default();
+        if let Some(audited) = audited {
+            audited.list_values(&mut values);
+        }
+        values
+    });
+
+    let names: BTreeSet<_> = old.values.keys().chain(new.values.keys()).collect();
+    let clause = |name: &String| {
+        let is_secret = old.secret.contains(name) || new.secret.contains(name);
+        let change = match [&old, &new].map(|side| side.values.get(name).map(String::as_str)) {
+            [before, after] if before == after => return None,
+            [None, _] if is_secret => "set".to_owned(),
+            [_, None] if is_secret => "removed".to_owned(),
+            _ if is_secret => "changed".to_owned(),
+            [before, after] => from_to(before.unwrap_or(UNSET), after.unwrap_or(UNSET)),
+        };
+        Some(format!("{} {change}", shortened(name)))
+    };
+    names.into_iter().filter_map(clause).collect()
+}
+
+/// Long values are shown from where they differ.
+fn from_to(before: &str, after: &str) -> String {
+    let common = before.chars().zip(after.chars()).take_while(|(one, other)| one == other).count();
+    let is_long = before.len().max(after.len()) > MAX_VALUE_CHARS;
+    let [before, after] = [before, after].map(|value| match common.saturating_sub(CONTEXT_CHARS) {
+        skipped if is_long && skipped > 0 => {
+            format!("...{}", shortened(&value.chars().skip(skipped).collect::<String>()))
+        }
+        _ => shortened(value),
+    });
+    format!("{before} to {after}")
+}
+
+pub(crate) fn shortened(value: &str) -> String {
+    value
+        .char_indices()
+        .nth(MAX_VALUE_CHARS)
+        .map_or_else(|| value.to_owned(), |(end, _)| format!("{}...", &value[..end]))
+}
+
+/// Appends the clauses that fit, and counts the others.
+pub(crate) fn detail(mut text: String, clauses: &[String]) -> String {
+    for (position, clause) in clauses.iter().enumerate() {
+        if text.len() + clause.len() > MAX_DETAIL_BYTES {
+            return format!("{text}; and {} more changes", clauses.len() - position);
+        }
+        text.extend(["; ", clause]);
+    }
+    text
+}
