@@ -1,6 +1,8 @@
 """What SQLite's own tools make of a data folder is served or restored whole, or else refused."""
 import contextlib
+import json
 import sqlite3
+import time
 
 import pytest
 
@@ -66,3 +68,11 @@ def test_an_index_that_has_outlived_its_log_is_no_damage(server, serve, tmp_path
         database.executescript("PRAGMA locking_mode = EXCLUSIVE; SELECT count(*) FROM items")
     assert sorted(file.name for file in (tmp_path / "data").glob("items.db*")) == ["items.db", "items.db-shm"]
     assert Registry(serve("--data", tmp_path / "data").url).get("/subjects") == ["kept"]
+
+
+def test_a_restore_says_how_much_a_lone_database_has(copy, server, registrar):
+    written = Registry(server.url).get("/subjects/kept/versions/1")["ts"]
+    done = registrar("restore", copy, "--data", "new", "--first-id", 50, "--output", "json")
+    result = json.loads(done.stdout)
+    assert result["subjects"] == 1 and written <= result["lastChange"] <= time.time() * 1000
+    assert "lacks the newest writes" in done.stderr

@@ -2,7 +2,7 @@
 
 use crate::failure::{Exit, Failure};
 use crate::help::offline;
-use crate::output::{Output, note};
+use crate::output::{Output, date_time, note};
 use crate::repair_report;
 use clap::{ArgGroup, Args};
 use registrar_model::SchemaId;
@@ -78,7 +78,7 @@ impl Restore {
         let name = place.to_string();
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
         let restore = registrar_server::Restore { backup, place, next_ids, keys };
-        let RestoreReport { first_id, repair, paused, needs_key, warnings } =
+        let RestoreReport { first_id, subjects, last_change, repair, paused, needs_key, warnings } =
             Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
                 Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),
                 None => format!("{name} is not restored: {error}"),
@@ -100,9 +100,11 @@ impl Restore {
             Some(id) => format!("{name} is restored; new schemas get ids from {id}"),
             None => format!("{name} is restored; each id range continues where the old data stopped"),
         });
+        let time = last_change.and_then(date_time).unwrap_or_else(|| "unknown".to_owned());
+        lines.push(format!("subjects: {subjects}, last change: {time}"));
         lines.push("What is left for you:".to_owned());
         lines.extend(steps.iter().map(|step| format!("- {step}")));
-        let result = json!({ "firstId": first_id.map(SchemaId::get), "repair": repair_report::json(&repair), "pausedExporters": paused, "steps": steps, "warnings": warnings });
+        let result = json!({ "firstId": first_id.map(SchemaId::get), "subjects": subjects, "lastChange": last_change, "repair": repair_report::json(&repair), "pausedExporters": paused, "steps": steps, "warnings": warnings });
         self.output.print(&result, &lines.join("\n"))?;
         if repair.remaining.is_empty() {
             Ok(())

@@ -34,6 +34,8 @@ pub struct RestoreCopy {
     pub folder: FolderTable,
     /// Whether the source may have lost its last writes.
     pub is_cut_short: bool,
+    /// Whether the source is a database without its folder, of which nothing shows how it was copied.
+    pub is_lone_database: bool,
 }
 
 impl RestoreCopy {
@@ -41,7 +43,7 @@ impl RestoreCopy {
     /// writes is refused unless the caller `accepts_damage`.
     pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
         if let Some(file) = lone_database::find(from) {
-            return Self::of_database(&lone_database::open(&file)?, to, false);
+            return Ok(Self { is_lone_database: true, ..Self::of_database(&lone_database::open(&file)?, to, false)? });
         }
 
         let source = open_for_reading(from)?;
@@ -68,7 +70,7 @@ impl RestoreCopy {
         let target = DataDir::claim(to)?;
         clear(&target)?;
         fill(&target, db)?;
-        Ok(Self { folder: FolderTable::over(target)?, is_cut_short })
+        Ok(Self { folder: FolderTable::over(target)?, is_cut_short, is_lone_database: false })
     }
 
     /// Removes a copy that was refused. It must be closed.

@@ -1,6 +1,6 @@
 //! How far a registry has come, and whether one registry is a later state of another.
 
-use crate::subjects::head::{HIGHEST, LOST_THROUGH, REVISION};
+use crate::subjects::head::{HIGHEST, LIVE, LOST_THROUGH, REVISION};
 use crate::table::attributes::{Attributes, optional_version};
 use crate::table::{Item, PrimaryKey};
 use crate::{Counter, Key, Store, StoreError, StoredIds, VersionRow};
@@ -18,6 +18,10 @@ pub struct Lineage {
     pub counters: Vec<(ContextName, Counter)>,
     /// The number of items.
     pub items: usize,
+    /// The number of subjects with a live version.
+    pub live_subjects: usize,
+    /// When a version was last written, in milliseconds since the epoch.
+    pub last_written: Option<u64>,
     subjects: BTreeMap<Subject, History>,
     /// The revisions of settings and API keys, by partition.
     settings: BTreeMap<String, u64>,
@@ -83,6 +87,7 @@ impl Lineage {
                 self.settings.insert(address.pk, attributes.count(REVISION)?);
             }
             Some(Key::Head(subject)) => {
+                self.live_subjects += usize::from(item.get(LIVE).is_some() && attributes.count(LIVE)? > 0);
                 let history = self.subjects.entry(subject).or_default();
                 history.revision = attributes.count(REVISION)?;
                 history.highest =
@@ -91,6 +96,7 @@ impl Lineage {
             Some(Key::Version(subject, _)) => {
                 let VersionRow { version, id, hash, created_at_revision, written, deleted, .. } =
                     VersionRow::decode(item)?;
+                self.last_written = self.last_written.max(Some(written));
                 let row = Row { schema: (id, hash), created_at_revision, written: (!deleted).then_some(written) };
                 self.subjects.entry(subject).or_default().rows.insert(version, row);
             }

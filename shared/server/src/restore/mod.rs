@@ -18,7 +18,7 @@ use registrar_embedded::{Marker, RestoreCopy, is_data_folder};
 use registrar_formats::search::hint_of;
 use registrar_model::{IdRange, SchemaId};
 use registrar_registry::{ExporterChange, Registry, Settings};
-use registrar_store::{Keyring, Lineage, RepairReport, Store, StoreError};
+use registrar_store::{EventRange, Keyring, Lineage, RepairReport, Store, StoreError};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -52,6 +52,10 @@ pub struct Restore {
 pub struct RestoreReport {
     /// The id from which new schemas are numbered; `None` if each region goes on in its own range.
     pub first_id: Option<SchemaId>,
+    /// How many subjects have a live version.
+    pub subjects: usize,
+    /// The time of the newest version or audit event, in milliseconds since the epoch.
+    pub last_change: Option<u64>,
     /// The repair of partial transactions.
     pub repair: RepairReport,
     /// The exporters that are paused now.
@@ -98,6 +102,9 @@ impl Restore {
                         backup.display()
                     ));
                 }
+                if copy.is_lone_database {
+                    restored.warnings.push(format!("if {} is a plain copy of a running server's database, it lacks the newest writes, which were in the log; check the time of the last change, and copy with `registrar backup` or SQLite's .backup", backup.display()));
+                }
                 Ok(restored)
             }
             Err(error) => Err(match RestoreCopy::discard(folder) {
@@ -114,6 +121,9 @@ impl Restore {
 
     async fn prepare(&self, store: Store, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let own = own_lineage(&store).await?;
+        let newest = store.for_step().events(&EventRange { subject: None, after: None, backward: true }, 1).await?;
+        let last_change = newest.first().map(|event| event.id.micros / 1_000).max(own.last_written);
+
         let is_folder = matches!(self.place, DataLocation::Folder(_));
         let IdFloor { ids, first_id, warnings } = match &self.next_ids {
             NextIds::From(id) => IdFloor::from_first_id(*id, &own, is_folder)?,
@@ -133,7 +143,7 @@ impl Restore {
         store.for_step().forget_history().await?;
         store.for_step().end_fetches().await?;
         store.for_step().end_restore().await?;
-        Ok(RestoreReport { first_id, repair, paused, needs_key, warnings })
+        Ok(RestoreReport { first_id, subjects: own.live_subjects, last_change, repair, paused, needs_key, warnings })
     }
 }
 
