@@ -43,6 +43,7 @@ def test_requests_behind_a_thread_that_never_comes_free_end_at_the_time_limit(se
     with ThreadPoolExecutor(len(queued)) as threads:
         write, read, page = threads.map(send, queued)
     assert (write.status, read.status, page.status) == (503, 503, 503)
+    assert ["may have taken effect" in one.json["message"] for one in (write, read, endless)] == [True, False, False]
     assert page.headers["content-type"].startswith("text/html") and b"REGISTRAR_WORK_SECONDS" in page.body
     assert send(("GET", "/subjects")).json == ["s"]
 

@@ -98,11 +98,15 @@ pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_confl
             "The server is overloaded, and has not begun the request; try again",
             advice,
         ),
-        RequestError::Overdue(seconds) => ErrorResponse::new(
+        RequestError::Overdue { seconds, may_have_written: true } => ErrorResponse::new(
             Code::Unavailable,
             format!(
                 "The request was given up after {seconds} s (REGISTRAR_WORK_SECONDS); a change may have taken effect"
             ),
+        ),
+        RequestError::Overdue { seconds, .. } => ErrorResponse::new(
+            Code::Unavailable,
+            format!("The request was given up after {seconds} s (REGISTRAR_WORK_SECONDS); try again"),
         ),
         RequestError::Internal(detail) => ErrorResponse::internal(&detail),
     }

@@ -59,7 +59,7 @@ pub(crate) enum RequestError {
     /// A body that did not arrive within so many seconds.
     BodyTimeout(u64),
     /// The request was given up after this many seconds.
-    Overdue(u64),
+    Overdue { seconds: u64, may_have_written: bool },
     /// The request was not begun, because too many others wait for the table; the advice for the log.
     Overloaded(&'static str),
     /// A bug; the message for the log.

@@ -77,7 +77,7 @@ impl HttpService {
                     }
                 }
             };
-            self.unless_overdue(&deadline, check).await?
+            self.unless_overdue(&deadline, || false, check).await?
         })
     }
 

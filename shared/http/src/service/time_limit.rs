@@ -29,7 +29,9 @@ impl HttpService {
         }
 
         let deadline = received.deadline.clone();
-        self.unless_overdue(&deadline, work(received)).await.map_err(|failure| {
+        let may_write =
+            || !parts.method.is_safe() && self.find_route(&parts).map_or(true, |routed| routed.route.writes);
+        self.unless_overdue(&deadline, may_write, work(received)).await.map_err(|failure| {
             tracing::warn!(method = %parts.method, path = parts.uri.path(), "a request was given up at its time limit");
             self.start_span(&parts.method, &parts.headers).end(self.reject(&parts, failure))
         })
@@ -48,6 +50,7 @@ impl HttpService {
     pub(super) async fn unless_overdue<T>(
         &self,
         deadline: &Deadline,
+        may_write: impl FnOnce() -> bool,
         work: impl Future<Output = T>,
     ) -> Result<T, RequestError> {
         let seconds = self.shared.options.request_seconds.saturating_add(self.shared.options.work_seconds);
@@ -55,7 +58,7 @@ impl HttpService {
         // The work is polled first, so a request that never waits sets no timer.
         match select(pin!(work), pin!(overdue)).await {
             Either::Left((done, _)) => Ok(done),
-            Either::Right(_) => Err(RequestError::Overdue(seconds)),
+            Either::Right(_) => Err(RequestError::Overdue { seconds, may_have_written: may_write() }),
         }
     }
 }
