@@ -18,6 +18,21 @@ pub(crate) fn check_settings(auth: &AuthOptions) -> Result<(), &'static str> {
     Ok(())
 }
 
+/// The setting wins over the data, which surprises whoever has just created the first key.
+pub(crate) async fn warn_of_ignored_keys(auth: &AuthOptions, store: &Store) {
+    if auth.mode != Some(AccessMode::Anonymous) {
+        return;
+    }
+    match store.has_access_items().await {
+        Ok(false) => {}
+        Ok(true) => tracing::warn!(
+            "the API keys and grants of this registry are ignored, and everybody may read and write; to require them, remove \
+             REGISTRAR_ACCESS=anonymous or --access anonymous"
+        ),
+        Err(error) => tracing::warn!(%error, "it is unknown whether REGISTRAR_ACCESS=anonymous overrides any API keys"),
+    }
+}
+
 /// Returns the mode that is set, or else the one that settings, data and address imply.
 pub(crate) async fn mode(auth: &AuthOptions, store: &Store, address: SocketAddr) -> Result<AccessMode, String> {
     if let Some(mode) = auth.mode {

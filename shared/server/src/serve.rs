@@ -60,6 +60,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         // The creation of a table may take any time.
         () = signals.wait() => return Ok(()),
     };
+    access::warn_of_ignored_keys(&settings.http.auth, &opened.store).await;
     settings.http.auth.mode = Some(access::mode(&settings.http.auth, &opened.store, address).await?);
     settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
