@@ -51,6 +51,7 @@ impl<'a> Contract<'a> {
         self.active_rules().next().is_some()
             || self.metadata.is_some_and(|metadata| !metadata.tags.is_empty())
             || self.schema.text().to_ascii_lowercase().contains("\"confluent:tags\"")
+            || self.schema.text().contains("confluent.field_meta")
             || self.may_have_inline_rules()
     }
 

@@ -171,7 +171,7 @@ enum FieldKey<'a> {
 }
 
 /// Returns each field that stays, old and new. Records are a pair if they have one name, or if a pair of fields leads to them.
-fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(&'a FieldNode, &'a FieldNode)> {
+pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(&'a FieldNode, &'a FieldNode)> {
     let mut records: Vec<_> = old.records.keys().rev().map(|name| (name, name)).collect();
     records.extend(pair_types(&old.roots, &new.roots, new));
     let mut seen = HashSet::new();

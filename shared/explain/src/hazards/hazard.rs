@@ -29,6 +29,8 @@ pub enum HazardKind {
     TagCase,
     /// A path in the metadata matches no field.
     TagWithoutField,
+    /// A field that stays has lost a tag.
+    TagDropped,
     /// A CEL rule names a field that the schema lacks.
     RuleWithoutField,
     /// The tags and rules cannot be checked, as when the schema is too large.
@@ -52,6 +54,7 @@ impl HazardKind {
             Self::TagMisplaced => "TAG_MISPLACED",
             Self::TagCase => "TAG_CASE",
             Self::TagWithoutField => "TAG_WITHOUT_FIELD",
+            Self::TagDropped => "TAG_DROPPED",
             Self::RuleWithoutField => "RULE_WITHOUT_FIELD",
             Self::RulesUnchecked | Self::EncryptionUnchecked => "RULES_UNCHECKED",
             Self::KeyChanged => "KEY_CHANGED",

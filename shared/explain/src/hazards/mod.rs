@@ -54,6 +54,9 @@ fn check_rules(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<Hazar
     let new = TaggedFields::build(new)?;
     let mut hazards = old.as_ref().map(|old| encryption::check(old, &new)).unwrap_or_default();
     hazards.extend(tags::check(old.as_ref(), &new)?);
+    if let Some(old) = &old {
+        hazards.extend(tags::check_dropped(old, &new, &hazards));
+    }
     hazards.extend(cel::check(old.as_ref(), &new));
     Ok(hazards)
 }

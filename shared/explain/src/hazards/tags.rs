@@ -1,12 +1,14 @@
 //! Finds the tags that have no effect: misplaced, misspelt in their case, or with a path that names no field.
 
 use super::contract::{rule_name, rule_tags};
+use super::encryption::pair_fields;
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldNode, StrayPlace, StrayTags};
 use registrar_formats::search::PathSteps;
 use registrar_model::JavaString;
+use std::collections::HashSet;
 
 pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Result<Vec<Hazard>, SchemaError> {
     let mut hazards = Vec::new();
@@ -29,6 +31,25 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> R
         }
     }
     Ok(hazards)
+}
+
+/// `registrar tag` changes only the registered text, so the next version from a file lacks its tags. `known` may explain a field already.
+pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, known: &[Hazard]) -> Vec<Hazard> {
+    let explained: HashSet<_> = known.iter().map(|hazard| &hazard.name).collect();
+    let mut hazards = Vec::new();
+    for (before, after) in pair_fields(&old.graph, &new.graph) {
+        let dropped: Vec<_> =
+            old.tags_of(&before.full_name).filter(|tag| !new.has_tag(&after.full_name, tag)).collect();
+        if !dropped.is_empty() && !explained.contains(&after.full_name) {
+            let message = format!(
+                "{} loses the tag {}; to keep it, write it into the schema or into the tags of the metadata.",
+                after.full_name,
+                dropped.join(", ")
+            );
+            hazards.push(Hazard::of_field(HazardKind::TagDropped, after, message));
+        }
+    }
+    hazards
 }
 
 /// A tag on a whole record is only a label if the author has also tagged a field in it.
