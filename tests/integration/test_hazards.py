@@ -300,3 +300,19 @@ def test_decode_reads_each_record_in_the_context_of_its_topic(online):
     registry.do("DELETE", "/subjects/payments-value?permanent=true")
     deleted = online("decode", input="000000000102").stderr
     assert "deleted permanently" in deleted and ":.plant:" in deleted
+
+
+@pytest.mark.parametrize(("file", "field", "text"), [
+    ("a.avsc", "A.mail", '{"type": "record", "name": "A", "fields": [{"name": "mail", "type": "string"}], "doc": "NOTE"}'),
+    ("a.proto", "A.mail", 'syntax = "proto3"; option java_package = "NOTE"; message A { string mail = 1; }'),
+    ("a.json", "object.mail", '{"type": "object", "properties": {"mail": {"type": "string"}}, "description": "NOTE"}'),
+])
+def test_a_version_that_drops_a_tag_gets_a_warning(online, tmp_path, file, field, text):
+    (tmp_path / file).write_text(text)
+    said(online("register", "a", file))
+    said(online("tag", "a", "--add", f"{field}=PII"))
+    assert "loses the tag" not in said(online("tag", "a", "--add", f"{field}=OLD")) + said(online("tag", "a", "--remove", f"{field}=OLD"))
+
+    (tmp_path / file).write_text(text.replace("NOTE", "edited"))
+    for words in (["check", file, "--subject", "a"], ["register", "a", file]):
+        assert "mail loses the tag PII" in said(online(*words))

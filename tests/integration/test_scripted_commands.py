@@ -6,7 +6,7 @@ import pytest
 
 from serve.http_client import Http
 from serve.receiver import Receiver, eventually
-from serve.stub import Response
+from serve.stub import Response, forward
 
 
 @pytest.mark.parametrize(("timeout", "wait"), [("10", "5"), ("19", "9"), ("60", "10")])
@@ -72,8 +72,10 @@ def test_an_unknown_guid_is_not_found(online):
 
 
 @pytest.mark.parametrize("option", ["normalise=true", "compatibility_level=FULL"])
-def test_an_option_that_the_registry_ignores_is_named(option, online):
-    done = online("config", "--set", option, "--set", "validateFields=true")
+def test_an_option_that_the_registry_ignores_is_named(option, online, stub):
+    """The options of another product are unknown, so they cannot be refused in advance."""
+    other = stub(lambda request: Response({}, 404) if request.path.startswith("/x/") else forward(online.url, request))
+    done = online("config", "--set", option, "--set", "validateFields=true", "--url", other.url)
     assert done.returncode == 2 and f"ignored {option.split('=')[0]}, so" in done.stderr and "other options are set" in done.stderr, done
     assert Http(online.url).get("/config").json["validateFields"] is True
 

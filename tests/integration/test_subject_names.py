@@ -36,13 +36,17 @@ def test_the_lists_have_every_command_that_takes_a_subject():
     assert {name for name in taking if not any(line.startswith(f"{name} ") for line in READS + WITH_FILES + CHANGES)} == EXEMPT
 
 
-@pytest.mark.parametrize(("prefix", "path", "flags", "project"), [
-    pytest.param(":.team:", "", [], 'context = "dev"', id="name"),
-    pytest.param("", "/contexts/.team", [], None, id="url"),
-    pytest.param("", "", ["--env", "live"], 'context = "dev"\nenvironments.live.context = "team"', id="environment"),
-    pytest.param("", "", [], 'context = "team"', id="project"),
+@pytest.mark.parametrize(("prefix", "path", "flags", "project", "meant"), [
+    pytest.param(":.team:", "", [], 'context = "dev"', ":.team:", id="name"),
+    pytest.param("", "/contexts/.team", [], None, ":.team:", id="url"),
+    pytest.param("", "", ["--env", "live"], 'context = "dev"\nenvironments.live.context = "team"', ":.team:", id="environment"),
+    pytest.param("", "", [], 'context = "team"', ":.team:", id="project"),
+    pytest.param(":.:", "/contexts/.team", [], 'context = "dev"', "", id="default name"),
+    pytest.param("", "/contexts/:.:", [], None, "", id="default url"),
+    pytest.param("", "", ["--env", "live"], 'context = "dev"\nenvironments.live.context = "."', "", id="default environment"),
+    pytest.param("", "", [], 'context = "."', "", id="default project"),
 ])
-def test_no_command_reaches_a_namesake(serve, stub, registrar, tmp_path, prefix, path, flags, project):
+def test_no_command_reaches_a_namesake(serve, stub, registrar, tmp_path, prefix, path, flags, project, meant):
     server = serve()
     proxy = stub(lambda request: forward(server.url, request))
     write(tmp_path, {"a.avsc": record("A", id="long"), "one.json": {"id": 1}, "one.hex": "000000000102"})
@@ -57,9 +61,10 @@ def test_no_command_reaches_a_namesake(serve, stub, registrar, tmp_path, prefix,
         proxy.requests.clear()
         done = registrar(*re.sub(r"\bS\b", prefix + name, line).split(), *flags, "--url", proxy.url + path)
         sent = " ".join(unquote(request.path) + request.body.decode() for request in proxy.requests)
-        is_ambiguous = line in CHANGES and not (prefix or path or flags)
+        is_ambiguous = line in CHANGES and bool(meant) and not (prefix or path or flags)
         has_refused = done.returncode == 2 and f":.team:{name}" in done.stderr and {request.method for request in proxy.requests} == {"GET"}
-        if set(re.findall(rf"(:\.\w*:)?{name}(?!@)", sent)) != {":.team:"} or has_refused != is_ambiguous:
+        is_captured = not meant and re.search(rf"/contexts/\.team\S*[/=]{name}", sent)
+        if set(re.findall(rf"(:\.\w+:)?{name}(?!@)", sent)) != {meant} or is_captured or has_refused != is_ambiguous:
             wrong.append(f"{line}: {done.stderr[:200]} {sent[:200]}")
     assert not wrong, "\n".join(wrong)
 
@@ -129,3 +134,44 @@ def test_an_extended_schema_is_registered_in_the_subject_that_it_extends(online,
     said(online("register", "a", "a.avsc"))
     said(online("infer", "one.json", "--extend", "a@latest", "--register"))
     assert online("subjects").stdout == "a\n" and json.loads(online("versions", "a", "--json").stdout) == [1, 2]
+
+
+ENVIRONMENTS = 'environments.staging.context = "staging"\n[environments.production]'
+
+
+@pytest.mark.parametrize(("prefix", "path", "flags"), [
+    (":.:", "", []), ("", "/contexts/:.:", []), ("", "", ["--env", "production"]), ("", "/contexts/.staging", ["--env", "production"]),
+])
+def test_the_default_context_never_answers_with_what_only_another_has(online, tmp_path, prefix, path, flags):
+    write(tmp_path, {"old.avsc": record("A", id="int"), "a.avsc": record("A", id="long"), "one.json": {"id": 1},
+                     "one.hex": "000000000202", "registrar.toml": ENVIRONMENTS})
+    lines = ["get S@2", "get S --id 2", "lookup S a.avsc", "encode one.json --subject S@2 --format hex", "decode one.hex --subject S",
+             "locate S --id 2", "inspect S@2", "pull S@2 --to out"]
+
+    def passing():
+        done = {line: online(*line.replace("S", prefix + "a").split(), *flags, "--url", online.url + path) for line in lines}
+        return [line for line in lines if done[line].returncode == 0]
+
+    for file in ("old.avsc", "a.avsc"):
+        said(online("register", ":.staging:a", file))
+    for file in ("old.avsc", "a.avsc"):
+        assert passing() == []
+        said(online("register", "a", file))
+    assert passing() == lines
+
+
+def test_an_alias_still_leads_out_of_the_default_context(online, tmp_path):
+    write(tmp_path, {"a.avsc": '"int"'})
+    said(online("register", ":.team:a", "a.avsc"))
+    said(online("config", "a", "--set", "alias=:.team:a"))
+    assert "int" in said(online("get", ":.:a"))
+
+
+def test_a_change_is_refused_if_the_url_contradicts_the_default_context(serve, stub, registrar, tmp_path):
+    server = serve()
+    proxy = stub(lambda request: forward(server.url, request))
+    write(tmp_path, {"a.avsc": record("A", id="long"), "one.json": {"id": 1}, "registrar.toml": ENVIRONMENTS})
+    for line in [*CHANGES, "push", "register S a.avsc", "drafts create S a.avsc", "mode --set READONLY", "config --reset", "rules delete a"]:
+        refusal = said(registrar(*line.split(), "--env", "production", "--url", f"{proxy.url}/contexts/.staging"), 2)
+        assert ":.:" in refusal and ":.staging:" in refusal, line
+    assert {request.method for request in proxy.requests} <= {"GET"}

@@ -7,7 +7,6 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{listed, note};
 use crate::review::hints;
-use crate::subjects::url_context;
 use clap::Args;
 use registrar_client::{Error, RegistryClient};
 use registrar_sources::review::SuccessiveVersions;
@@ -55,7 +54,7 @@ impl Apply {
             return Err(refusal());
         }
 
-        if let Some(context) = url_context(api.client())
+        if let Some(context) = api.client().url_context()
             && let Some(other) =
                 application.scopes().iter().find(|scope| !scope.context().is_default() && *scope.context() != context)
         {

@@ -37,7 +37,7 @@ impl Audit {
             None => None,
         };
         // A context as the filter would select only the events of its own settings.
-        if subject.is_none() && (resolver.scope().is_some() || self.project.environment.is_some()) {
+        if subject.is_none() && resolver.chosen().is_some() {
             note("without --subject, these are the events of all contexts");
         }
 

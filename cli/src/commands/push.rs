@@ -6,7 +6,7 @@ use crate::help::online;
 use crate::output::Output;
 use crate::review::report::{ReportFlags, print_lines};
 use crate::sources::{ExcludeFlag, SourceFlags};
-use crate::subjects::{SubjectResolver, url_context};
+use crate::subjects::{Intent, SubjectResolver};
 use clap::Args;
 use registrar_client::Reporter;
 use registrar_sources::push::{self, Action, PushOptions, Step};
@@ -41,9 +41,11 @@ impl Push {
         let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
         paths.iter().try_for_each(|path| search.project.check_covers(path))?;
         let client = self.sources.server.open().await?.uncounted().with_reference_cache();
-        SubjectResolver::new(&client, &search.project).warn_of_other_url_context();
-        if let Some(context) = url_context(&client) {
-            search.project.set_default_context(context);
+        let resolver = SubjectResolver::new(&client, &search.project);
+        resolver.check_target(Intent::SendFile)?;
+        resolver.warn_of_other_url_context();
+        if let Some(context) = resolver.chosen() {
+            search.project.set_default_context(context.clone());
         }
 
         let output = self.sources.server.output;
@@ -106,17 +108,20 @@ impl Push {
     }
 }
 
-/// Names only a few, since the registry may also hold the subjects of other projects.
+/// Only counts more than a few, since the registry may also hold the subjects of other projects.
 async fn subjects_without_files(push: &push::Push<'_>, reporter: &dyn Reporter) -> Vec<String> {
-    const SHOWN: usize = 10;
+    const SHOWN: usize = 3;
     let listed = push.subjects_without_files().await;
     let all = listed
         .inspect_err(|why| reporter.note(&format!("the subjects without a file are not listed: {why}")))
         .unwrap_or_default();
     if !all.is_empty() {
-        let rest = if all.len() > SHOWN { " and more, which --output json lists" } else { "" };
-        reporter
-            .note(&format!("subjects without a file, which stay: {}{rest}", all[..all.len().min(SHOWN)].join(", ")));
+        let shown = if all.len() <= SHOWN || reporter.is_verbose() {
+            all.join(", ")
+        } else {
+            format!("{}; --verbose names them", all.len())
+        };
+        reporter.note(&format!("subjects without a file, which stay: {shown}"));
     }
     all
 }

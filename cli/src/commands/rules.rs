@@ -1,11 +1,11 @@
 //! `registrar rules`: the content rules.
 
 use crate::client::ServerFlags;
-use crate::failure::{Exit, Failure};
+use crate::failure::Failure;
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
 use crate::output::note;
-use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, url_context};
+use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, reach};
 use clap::{ArgGroup, Args, Subcommand};
 use registrar_client::RegistryClient;
 use registrar_client::calls::rules;
@@ -103,7 +103,8 @@ struct RuleFlags {
 impl Rules {
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let client = self.server.open().await?;
-        let context = self.resolve_scope(&client).await?;
+        let resolver = self.project.resolver(&client)?;
+        let context = self.resolve_scope(&client, &resolver).await?;
 
         let output = self.server.output;
         let name = ("NAME", "name");
@@ -111,7 +112,7 @@ impl Rules {
         let description = ("DESCRIPTION", "description");
         match self.command {
             RulesCommand::List => output.rows(
-                &client.extension(rules::list()).await?,
+                &reach::rules_of_context(client.extension(rules::list()).await?, resolver.chosen()),
                 [name, rule_type, ("LEVEL", "level"), ("ACTIVE", "active"), ("SUBJECTS", "subjects"), description],
             ),
             RulesCommand::Presets => {
@@ -120,7 +121,9 @@ impl Rules {
             RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
             RulesCommand::Add { name, rule } => {
                 let call = rules::add(rule.body(name.as_deref(), json!({}))?);
-                output.members(&client.extension(call.with_each("context", context)).await?)
+                let added = client.extension(call.with_each("context", context)).await?;
+                reach::note_missed_by_rule(&client, &resolver, &added).await;
+                output.members(&added)
             }
             RulesCommand::Set { name, rule } => {
                 let stored =
@@ -129,7 +132,9 @@ impl Rules {
                 if body == stored {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
                 }
-                output.members(&client.extension(rules::set(&name, body).with_each("context", context)).await?)
+                let changed = client.extension(rules::set(&name, body).with_each("context", context)).await?;
+                reach::note_missed_by_rule(&client, &resolver, &changed).await;
+                output.members(&changed)
             }
             RulesCommand::Delete { name } => {
                 client.extension(rules::delete(&name).with_each("context", context)).await?;
@@ -139,44 +144,26 @@ impl Rules {
     }
 
     /// Returns the context of `--env`. With it, the registry refuses to touch a rule that also holds for other environments.
-    async fn resolve_scope(&mut self, client: &RegistryClient) -> Result<Option<String>, Failure> {
-        let environment = self.project.environment.as_deref();
-        let rule = match &mut self.command {
-            RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } => Some(rule),
-            _ if environment.is_some() => None,
-            _ => return Ok(None),
-        };
-
-        let resolver = self.project.resolver(client)?;
-        let context = environment.map(|name| environment_context(name, client, &resolver)).transpose()?;
-        if let Some(rule) = rule {
-            rule.resolve_subjects(client, &resolver, environment.is_some()).await;
+    async fn resolve_scope(
+        &mut self,
+        client: &RegistryClient,
+        resolver: &SubjectResolver<'_>,
+    ) -> Result<Option<String>, Failure> {
+        if matches!(self.command, RulesCommand::Add { .. } | RulesCommand::Set { .. } | RulesCommand::Delete { .. }) {
+            // The registry prefers the context of the URL, so it would change the rules of that one.
+            resolver.refuse_other_url_context()?;
         }
-        Ok(context)
+        if let RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } = &mut self.command {
+            rule.resolve_subjects(client, resolver).await;
+        }
+        Ok(resolver.of_environment().map(|context| context.as_str().to_owned()))
     }
-}
-
-fn environment_context(name: &str, client: &RegistryClient, resolver: &SubjectResolver<'_>) -> Result<String, Failure> {
-    let Some(scope) = resolver.scope() else { return Ok(".".to_owned()) };
-
-    // The registry prefers the context of the URL, so it would change the rules of that one.
-    if url_context(client).is_some_and(|of_url| of_url.qualified() != scope.as_str()) {
-        return Err(Exit::Usage.because(format!(
-            "the environment {name} has the context {scope}, but the URL ends in another; name only one of them"
-        )));
-    }
-    Ok(scope.to_string())
 }
 
 impl RuleFlags {
     /// The registry itself confines a rule to the context of the URL.
-    async fn resolve_subjects(
-        &mut self,
-        client: &RegistryClient,
-        resolver: &SubjectResolver<'_>,
-        has_environment: bool,
-    ) {
-        if has_environment {
+    async fn resolve_subjects(&mut self, client: &RegistryClient, resolver: &SubjectResolver<'_>) {
+        if resolver.of_environment().is_some() {
             if self.subjects.is_empty() && self.is_whole() {
                 self.subjects.push("*".to_owned());
             }

@@ -10,6 +10,7 @@ use crate::review::hints;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::{Transport, calls};
+use registrar_explain::hazards::HazardKind;
 use registrar_sources::review::SuccessiveVersions;
 use serde_json::json;
 
@@ -48,10 +49,19 @@ impl Tag {
         let name = subject.to_string();
         let before = SuccessiveVersions::read(&client, &name, None).await;
         let untagged = client.typed().call_uncounted(calls::version(&subject, version)).await;
+        // The registry would take a version that the subject lacks from another context.
+        let untagged = match untagged {
+            Err(error) if error.is_not_found() && client.keeps_to_default_context() => return Err(error.into()),
+            other => other,
+        };
         let call = calls::tag(&subject, version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
         let version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
         let warnings = async { before?.add_registered().await }.await;
-        hints::note_warnings(&hints::accepted_warnings(warnings));
+        let mut warnings = hints::accepted_warnings(warnings);
+        if !self.remove.is_empty() {
+            warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
+        }
+        hints::note_warnings(&warnings);
         if untagged.is_ok_and(|old| version["schema"] == *old.schema) {
             note(
                 "no tag has changed, because the schema had the added ones and lacked the removed ones; check their spelling",

@@ -59,7 +59,7 @@ impl Watch {
         let client = destination.open().await?;
 
         let resolver = self.project.resolver(&client)?;
-        if self.patterns.is_empty() && self.project.environment.is_some() {
+        if self.patterns.is_empty() && resolver.of_environment().is_some() {
             self.patterns.push("*".to_owned());
         }
         for pattern in &self.patterns {

@@ -6,10 +6,10 @@ use crate::help::online;
 use crate::output::{date_time, lines, note};
 use crate::review::report::style_within;
 use crate::review::{hints, unblock};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
+use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, SubjectResolver, absent};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_api::{ErrorCode, RefusedRequest};
+use registrar_api::{ErrorCode, Refusals, RefusedRequest};
 use registrar_client::{RegistryClient, calls};
 use registrar_explain::missing::{FailedLookup, refused_imports};
 use registrar_model::Subject;
@@ -33,8 +33,9 @@ pub(crate) struct Why {
 impl Why {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?.to_string();
-        let found = client.extension(calls::refusals(&subject)).await?;
+        let project = self.project.project()?;
+        let names = SubjectResolver::new(&client, &project).as_clients_send(&self.subject).await?;
+        let (subject, found) = first_with_refusals(&client, names).await?;
         if let Some(id) = &self.schema {
             let schema = found.refusals.iter().find(|one| one.id == *id).and_then(RefusedRequest::schema);
             let schema = schema
@@ -56,18 +57,22 @@ impl Why {
             entry["explanation"] = json!(report);
             entries.push(entry);
         }
-        text.extend(entries.is_empty().then(|| {
-            format!("no refusal is known for {subject}; give the name as the client has sent it, such as TOPIC-value")
-        }));
-        self.server.output.show(&entries.into(), &lines(text))?;
-        if found.refusals.is_empty() {
-            no_effect::note_if_mistaken(&client, &subject, "it may be another name").await;
+        let steps = absent::steps(&client, project, &subject, &found.refusals).await;
+        if entries.is_empty() {
+            let hint =
+                if steps.is_empty() { "; give the name as the client has sent it, such as TOPIC-value" } else { "" };
+            text.push(format!("no refusal is known for {subject}{hint}"));
         }
+        self.server.output.show(&entries.into(), &lines(text))?;
+        for line in &steps {
+            note(line);
+        }
+
         let imports = refused_imports(&client.typed(), &Subject::parse(&subject)).await;
         for line in hints::advice_lines(&client, "the imports", imports).await {
             note(&line);
         }
-        if !found.stored && found.alone && found.refusals.is_empty() {
+        if !found.stored && found.alone && found.refusals.is_empty() && steps.is_empty() {
             note("the server knows only the refusals since its start");
         } else if !found.stored && !found.alone {
             note(
@@ -76,6 +81,26 @@ impl Why {
         }
         Ok(())
     }
+}
+
+/// Returns the refusals of the first name, unless only the second has some.
+async fn first_with_refusals(
+    client: &RegistryClient,
+    (first, second): (SubjectName, Option<SubjectName>),
+) -> Result<(String, Refusals), Failure> {
+    let found = client.extension(calls::refusals(&first)).await;
+    if found.as_ref().map_or(true, |found| found.refusals.is_empty())
+        && let Some(second) = second
+        // The caller's grant may cover only one of the contexts.
+        && let Ok(other) = client.extension(calls::refusals(&second)).await
+        && (found.is_err() || !other.refusals.is_empty())
+    {
+        note(&format!(
+            "these are the requests for {second}; a client of {first} needs that context at the end of its registry URL, after /contexts/"
+        ));
+        return Ok((second.to_string(), other));
+    }
+    Ok((first.to_string(), found?))
 }
 
 async fn explained(
@@ -95,15 +120,18 @@ async fn explained(
         let explained = Box::pin(unblock::explain(client, subject, refused, review, style)).await.map(Some);
         return hints::or_noted("the causes", explained).unwrap_or_else(|| (vec![refused.message.clone()], None));
     }
-    let mistake = hints::or_noted("a cause", lookup.usual_mistake(&client.typed()).await);
+    let mistake = hints::or_noted("a cause", lookup.misdirected(&client.typed()).await);
     let report = async {
-        let schema = hints::linked(client, subject, lookup.schema, "its schema, judged now".to_owned()).await?;
+        let schema = hints::linked(client, subject, lookup.schema.clone(), "its schema, judged now".to_owned()).await?;
         SubjectCheck::new(client, subject, review).check_compatibility(&schema, None).await.map(Some)
     };
     let report = hints::or_noted("the causes", report.await);
     let lines = match (mistake, &report) {
         (Some(mistake), _) => vec![mistake.line()],
-        (None, Some(report)) => report.lines(style),
+        (None, Some(report)) => {
+            let other = hints::or_noted("its other subjects", lookup.also_registered(&client.typed()).await);
+            other.into_iter().chain(report.lines(style)).collect()
+        }
         (None, None) => vec![refused.message.clone()],
     };
     (lines, report)

@@ -2,6 +2,7 @@
 
 mod alias;
 mod deletion;
+mod in_force;
 mod schema_file;
 mod scope;
 mod submission;

@@ -43,6 +43,14 @@ impl SchemaFile {
         let search = FileSearch { language: self.language, include: self.include, project };
         let mut schema =
             Submission::new(client, &search, &subject, &self.file, &self.references, &Terminal::Normal).await?;
-        Ok((subject, schema.request().await?, schema))
+        let body = schema.request().await?;
+        if body["schemaType"] == "JSON" && body["schema"].as_str().is_some_and(registrar_sources::is_message) {
+            let file = self.file.to_string_lossy();
+            let encode = no_effect::command("encode", &[&file]).flag("--subject", &subject).flag("--format", "hex");
+            crate::output::alert(&format!(
+                "{file} looks like a message, but is read as a JSON Schema; to validate a message, run: {encode}"
+            ));
+        }
+        Ok((subject, body, schema))
     }
 }

@@ -1,16 +1,18 @@
 //! What `config`, `mode` and `check` share: the scope of a setting, and the setting that holds there.
 
+use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::output::{alert, facts, note};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect};
+use crate::output::{alert, note};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect, reach};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use http::header::WARNING;
+use registrar_api::ConfigUpdateRequest;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{RegistryClient, Transport};
 use registrar_model::{Level, Subject};
-use serde_json::Value;
+use serde_json::{Map, Value, json};
 
 #[derive(Debug, Args)]
 pub(crate) struct ScopeFlags {
@@ -36,9 +38,8 @@ impl ScopeFlags {
         let changes = self.reset || change.is_some();
         let intent = if changes { Intent::Change } else { Intent::Read };
         let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
-        let subject = subject.as_ref();
-        let scope = subject.map(ToString::to_string).unwrap_or_default();
-        let parsed = Subject::parse(&scope);
+        let parsed = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
+        let scope = parsed.to_string();
         let name = parsed.name();
         let meant = if changes { None } else { missing_flag(name) };
         let sets_alias = change.as_ref().is_some_and(|change| change["alias"].is_string());
@@ -46,26 +47,15 @@ impl ScopeFlags {
 
         if self.reset {
             client.call(calls::reset(setting, &scope)).await?;
-        } else if let Some(mut change) = change {
-            let asked = change.clone();
-            let carried = match (setting, change.as_object_mut()) {
-                (Setting::Config, Some(members)) => registrar_client::carry_inherited(&client, &scope, members).await?,
-                _ => None,
-            };
-            let call = calls::set(setting, &scope, change).flag("force", force);
-            let response = client.respond(&call).await?;
-            client.read(&call, &response)?;
-            if let Some(carried) = carried {
-                note(&carried);
-            }
-            refuse_ignored(Some(&asked), response.body())?;
-            for warning in response.headers().get_all(WARNING).iter().filter_map(|value| value.to_str().ok()) {
-                note(&format!("warning: {}", warning.split('"').nth(1).unwrap_or(warning)));
-            }
+        } else if let Some(change) = change {
+            write(&client, setting, &scope, change, force).await?;
         }
-        let answer = in_effect(&client, setting, subject).await?;
-        let names = answer.as_object().ok_or("the response is not an object; check the URL")?.keys();
-        self.server.output.show(&answer, &facts(&answer, names.map(String::as_str)))?;
+        let answer = in_force::show(&client, setting, &parsed, self.server.output, changes && !self.reset).await?;
+        if changes && parsed.is_context() && reach::is_frozen(&answer) {
+            reach::note_missed_by_freeze(&client, parsed.context()).await;
+        }
+
+        let may_miss = if scope.is_empty() { changes && subject.is_none() } else { !(self.reset || prepares_import) };
         if let Some(flag) = meant {
             let context = if parsed.context().is_default() {
                 String::new()
@@ -81,11 +71,52 @@ impl ScopeFlags {
             if changes && !sets_alias {
                 note(&format!("{scope} is an alias, so only the configuration of {target} counts"));
             }
-        } else if scope.is_empty() || !(self.reset || prepares_import) {
+        } else if may_miss {
             no_effect::note_reach_of_setting(&client, &scope).await;
         }
         Ok(())
     }
+}
+
+async fn write(
+    client: &RegistryClient,
+    setting: Setting,
+    scope: &str,
+    mut change: Value,
+    force: bool,
+) -> Result<(), Failure> {
+    let asked = change.clone();
+    let mut carried = None;
+    if let (Setting::Config, Some(members)) = (setting, change.as_object_mut()) {
+        refuse_unknown(client, members).await?;
+        carried = registrar_client::carry_inherited(client, scope, members).await?;
+    }
+
+    let call = calls::set(setting, scope, change).flag("force", force);
+    let response = client.respond(&call).await?;
+    client.read(&call, &response)?;
+    if let Some(carried) = carried {
+        note(&carried);
+    }
+    refuse_ignored(Some(&asked), response.body())?;
+    for warning in response.headers().get_all(WARNING).iter().filter_map(|value| value.to_str().ok()) {
+        note(&format!("warning: {}", warning.split('"').nth(1).unwrap_or(warning)));
+    }
+    Ok(())
+}
+
+/// A registry would skip an unknown option, and still store the others. Another product may have more options than these.
+async fn refuse_unknown(client: &RegistryClient, members: &Map<String, Value>) -> Result<(), Failure> {
+    // No option is a number, so only an unknown one can be read with that value.
+    let is_unknown = |name: &&str| serde_json::from_value::<ConfigUpdateRequest<'_>>(json!({*name: 0})).is_ok();
+    let unknown: Vec<_> = members.keys().map(String::as_str).filter(is_unknown).collect();
+    if unknown.is_empty() || !in_force::is_registrar(client).await? {
+        return Ok(());
+    }
+    Err(Exit::Usage.because(format!(
+        "nothing is changed, because the registry has no option {}; check the spelling, or put a property of your own into defaultMetadata",
+        unknown.join(", ")
+    )))
 }
 
 /// The command and flag that take this word as their value.
@@ -111,17 +142,6 @@ fn refuse_ignored(sent: Option<&Value>, response: &[u8]) -> Result<(), Failure> 
     }
     let others = if ignored.len() < sent.len() { "; the other options are set" } else { "" };
     Err(Exit::Usage.because(format!("the registry has ignored {}, so check the spelling{others}", ignored.join(", "))))
-}
-
-/// Reads the setting that holds for a subject. Older registries ignore `defaultToGlobal`.
-async fn in_effect(client: &RegistryClient, setting: Setting, subject: Option<&SubjectName>) -> Result<Value, Failure> {
-    if let Some(subject) = subject {
-        match client.call(calls::setting(setting, subject).flag("defaultToGlobal", true)).await {
-            Err(failure) if failure.exit == Exit::NotFound => {}
-            response => return response,
-        }
-    }
-    client.call(calls::setting(setting, "")).await
 }
 
 pub(crate) fn level_parser() -> impl TypedValueParser<Value = Level> {

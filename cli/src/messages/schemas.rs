@@ -30,6 +30,9 @@ pub(crate) struct SchemaFlags {
     guid: Option<Guid>,
     #[command(flatten)]
     project: ProjectFlags,
+    /// What [`Self::resolve`] has decided, for the clients that are opened later.
+    #[arg(skip)]
+    keeps_to_default_context: bool,
 }
 
 pub(crate) fn id(text: &str) -> Result<SchemaId, &'static str> {
@@ -90,6 +93,7 @@ impl SchemaFlags {
             id: None,
             guid: None,
             project: ProjectFlags::default(),
+            keeps_to_default_context: false,
         }
     }
 
@@ -111,9 +115,10 @@ impl SchemaFlags {
             if flag.is_none() {
                 self.version = version.map(|version| version.to_string());
             }
-        } else if self.project.environment.is_some() {
-            self.subject = resolver.scope().map(|scope| scope.to_string());
+        } else if let Some(context) = resolver.of_environment() {
+            self.subject = (!context.is_default()).then(|| context.qualified());
         }
+        self.keeps_to_default_context = client.keeps_to_default_context();
         Ok(())
     }
 
@@ -132,6 +137,9 @@ impl SchemaFlags {
         client: &RegistryClient,
         key: Option<SchemaKey>,
     ) -> Result<FetchedSchema, Failure> {
+        if self.keeps_to_default_context {
+            client.keep_to_default_context();
+        }
         let (response, id) = match (key, self.subject.as_deref()) {
             (Some(SchemaKey::Id(id)), subject) => match client.typed().schema_of_id(id, subject).await {
                 Err(error) if !HAS_SEARCHED.swap(true, Ordering::Relaxed) => {

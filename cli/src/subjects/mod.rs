@@ -1,8 +1,10 @@
 //! From what a user has typed to a subject, and what to say if that is probably not the one that was meant.
 
+pub(crate) mod absent;
 mod names;
 pub(crate) mod no_effect;
+pub(crate) mod reach;
 mod resolver;
 
 pub(crate) use names::{SubjectArgument, SubjectName, VersionName, parse_reference, parse_version};
-pub(crate) use resolver::{Intent, ProjectFlags, SubjectResolver, url_context};
+pub(crate) use resolver::{Intent, ProjectFlags, SubjectResolver};

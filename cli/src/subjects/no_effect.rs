@@ -10,10 +10,8 @@ use crate::terminal::Terminal;
 use registrar_client::{RegistryClient, Reporter, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_model::{Subject, SubjectGlob};
+use registrar_sources::name_some;
 use registrar_text::{Command, shell_word};
-
-/// How many names a line lists.
-const MAX_NAMED: usize = 5;
 
 /// How far to look for the subject that was meant.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -32,7 +30,7 @@ pub(crate) fn command(name: &'static str, words: &[&str]) -> Command {
 }
 
 /// Returns `None` if the registry does not tell.
-async fn has_versions(client: &RegistryClient, subject: &str) -> Option<bool> {
+pub(super) async fn has_versions(client: &RegistryClient, subject: &str) -> Option<bool> {
     match client.typed().call(calls::versions(subject)).await {
         Ok(versions) => Some(!versions.is_empty()),
         Err(error) => error.is_not_found().then_some(false),
@@ -126,11 +124,9 @@ pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) 
     let mut contexts = client.call(calls::contexts()).await.unwrap_or_default();
     contexts.retain(|context| context != "." && context != ".__GLOBAL");
     if scope.is_empty() && !contexts.is_empty() {
-        let rest = if contexts.len() > MAX_NAMED { " and more" } else { "" };
-        contexts.truncate(MAX_NAMED);
         note(&format!(
-            "this is the default context, and leaves out {}{rest}; name one as :{}:, or all as :.__GLOBAL:",
-            contexts.join(", "),
+            "this is the default context, and leaves out {}; name one as :{}:, or all as :.__GLOBAL:",
+            name_some(&contexts),
             contexts[0]
         ));
     } else if !parsed.context().is_default() && !parsed.context().is_global() {

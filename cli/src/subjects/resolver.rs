@@ -30,34 +30,36 @@ pub(crate) enum Intent {
     SendFile,
 }
 
-pub(crate) struct SubjectResolver<'a> {
-    client: &'a RegistryClient,
-    /// The context that `--env` or the URL names.
-    chosen: Option<ContextName>,
-    /// The context of `registrar.toml`, unless that is the default one.
-    of_project: Option<ContextName>,
+/// What has chosen the context of a command. The default context can be chosen like any other.
+enum ContextChoice {
+    Nothing,
+    Url(ContextName),
+    Environment { name: String, context: ContextName },
 }
 
-/// Returns the context in which the URL of a registry ends.
-pub(crate) fn url_context(client: &RegistryClient) -> Option<ContextName> {
-    let RegistryClient::Remote(_) = client else { return None };
-    let urls = client.name();
-    let (_, last) = urls.split(',').next()?.trim_end_matches('/').rsplit_once("/contexts/")?;
-    if last.contains('/') { None } else { ContextName::parse_lenient(&last.replace("%3A", ":").replace("%3a", ":")) }
+pub(crate) struct SubjectResolver<'a> {
+    client: &'a RegistryClient,
+    choice: ContextChoice,
+    /// The context of `registrar.toml`, unless that is the default one.
+    of_project: Option<ContextName>,
 }
 
 impl ProjectFlags {
     /// Returns the resolver for the project of the working directory.
     pub(crate) fn resolver<'a>(&self, client: &'a RegistryClient) -> Result<SubjectResolver<'a>, Failure> {
-        let project = match Project::find(None, Path::new("."), self.environment.as_deref()) {
+        Ok(SubjectResolver::new(client, &self.project()?))
+    }
+
+    /// Returns the project of the working directory.
+    pub(crate) fn project(&self) -> Result<Project, Failure> {
+        match Project::find(None, Path::new("."), self.environment.as_deref()) {
             // A command that needs no project must go on working beside a broken one.
             Err(why) if self.environment.is_none() => {
-                note(&format!("warning: the project's context is not regarded: {why}"));
-                Project::default()
+                note(&format!("warning: the project's context is ignored: {why}"));
+                Ok(Project::default())
             }
-            found => found?,
-        };
-        Ok(SubjectResolver::new(client, &project))
+            found => Ok(found?),
+        }
     }
 }
 
@@ -72,18 +74,88 @@ fn within(context: &ContextName, name: &str) -> String {
 impl<'a> SubjectResolver<'a> {
     pub(crate) fn new(client: &'a RegistryClient, project: &Project) -> Self {
         let of_project = Some(project.context()).filter(|context| !context.is_default());
-        let of_environment = of_project.clone().filter(|_| project.environment().is_some());
-        Self { client, chosen: of_environment.or_else(|| url_context(client)), of_project }
+        let choice = match (project.environment(), client.url_context()) {
+            (Some(name), Some(context)) if !project.names_contexts() => {
+                note(&format!("the environment {name} names no context, so {} of the URL applies", context.as_str()));
+                ContextChoice::Environment { name: name.to_owned(), context }
+            }
+            (Some(name), _) => ContextChoice::Environment { name: name.to_owned(), context: project.context() },
+            (None, Some(context)) => ContextChoice::Url(context),
+            (None, None) => ContextChoice::Nothing,
+        };
+
+        let resolver = Self { client, choice, of_project };
+        if resolver.chosen().is_some_and(ContextName::is_default) {
+            client.keep_to_default_context();
+        }
+        resolver
     }
 
-    /// Returns the context that a command without a name means, unless that is the default one.
+    /// Returns the context that `--env` or the URL names.
+    pub(crate) fn chosen(&self) -> Option<&ContextName> {
+        match &self.choice {
+            ContextChoice::Nothing => None,
+            ContextChoice::Url(context) | ContextChoice::Environment { context, .. } => Some(context),
+        }
+    }
+
+    /// Returns the context of `--env`, which a registry cannot learn from the URL.
+    pub(crate) fn of_environment(&self) -> Option<&ContextName> {
+        if let ContextChoice::Environment { context, .. } = &self.choice { Some(context) } else { None }
+    }
+
+    /// Returns the chosen context as a scope, such as `:.team:` or `:.:`.
     pub(crate) fn scope(&self) -> Option<SubjectName> {
-        self.chosen.as_ref().filter(|context| !context.is_default()).map(|context| SubjectName(context.qualified()))
+        self.chosen().map(|context| SubjectName(format!(":{}:", context.as_str())))
+    }
+
+    /// Refuses a change for which `--env` and the URL name different contexts.
+    pub(crate) fn refuse_other_url_context(&self) -> Result<(), Failure> {
+        match (&self.choice, self.client.url_context()) {
+            (ContextChoice::Environment { name, context }, Some(of_url)) if of_url != *context => Err(Exit::Usage.because(format!(
+                "nothing is changed: the environment {name} has the context :{}:, but the URL ends in another, :{}:; name only one of them",
+                context.as_str(),
+                of_url.as_str()
+            ))),
+            _ => Ok(()),
+        }
+    }
+
+    /// Scripts may rely on a URL that wins over the default context, so such a change must not silently get another target.
+    pub(crate) fn check_target(&self, intent: Intent) -> Result<(), Failure> {
+        if matches!(intent, Intent::Change | Intent::SendFile) && self.chosen().is_some_and(ContextName::is_default) {
+            self.refuse_other_url_context()?;
+        }
+        Ok(())
+    }
+
+    /// Returns the subject under which a client has probably asked, whether or not it exists, and a second guess.
+    pub(crate) async fn as_clients_send(
+        &self,
+        given: &SubjectArgument,
+    ) -> Result<(SubjectName, Option<SubjectName>), Failure> {
+        match &self.of_project {
+            Some(project) if self.chosen().is_none() && !is_qualified(&given.0) && !given.0.contains('@') => {
+                let in_project = within(project, &given.0);
+                if self.exists(&in_project).await? {
+                    return Ok((SubjectName(in_project), None));
+                }
+                if !self.exists(&given.0).await? || self.has_refusals(&in_project).await {
+                    return Ok((SubjectName(in_project), Some(SubjectName(given.0.clone()))));
+                }
+            }
+            _ => {}
+        }
+        Ok((self.subject(given, Intent::Read).await?, None))
+    }
+
+    async fn has_refusals(&self, subject: &str) -> bool {
+        self.client.call(calls::refusals(subject)).await.is_ok_and(|found| !found.refusals.is_empty())
     }
 
     /// Puts a pattern into the context that `--env` or the URL names.
     pub(crate) fn pattern(&self, pattern: &str) -> String {
-        match &self.chosen {
+        match self.chosen() {
             Some(context) if !is_qualified(pattern) => within(context, pattern),
             _ => pattern.to_owned(),
         }
@@ -104,7 +176,7 @@ impl<'a> SubjectResolver<'a> {
                 (subject, None) => return Ok(subject),
                 (subject, Some(version)) if self.exists(subject.as_str()).await? => {
                     if version != VersionName::Latest {
-                        note(&format!("@{version} is not regarded, because this command takes all of {subject}"));
+                        note(&format!("@{version} is ignored, because this command takes all of {subject}"));
                     }
                     return Ok(subject);
                 }
@@ -122,7 +194,7 @@ impl<'a> SubjectResolver<'a> {
     ) -> Result<Option<SubjectName>, Failure> {
         match given {
             Some(given) => self.subject(given, intent).await.map(Some),
-            None => Ok(self.scope()),
+            None => self.check_target(intent).map(|()| self.scope()),
         }
     }
 
@@ -145,12 +217,18 @@ impl<'a> SubjectResolver<'a> {
     }
 
     async fn in_context(&self, name: &str, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
+        if !is_qualified(name) {
+            self.check_target(intent)?;
+        } else if name.starts_with(":.:") {
+            self.client.keep_to_default_context();
+        }
+
         let Some(project) = self.of_project.as_ref().filter(|_| !is_qualified(name)) else {
             return Ok(SubjectName(self.pattern(name)));
         };
         let in_project = within(project, name);
 
-        Ok(SubjectName(match (intent, &self.chosen) {
+        Ok(SubjectName(match (intent, self.chosen()) {
             (Intent::SendFile, _) | (Intent::CompareFile, None) => {
                 self.warn_of_other_url_context();
                 in_project
@@ -181,7 +259,7 @@ impl<'a> SubjectResolver<'a> {
 
     /// The files of a project always go to its own context.
     pub(crate) fn warn_of_other_url_context(&self) {
-        if let Some((of_url, project)) = url_context(self.client).zip(self.of_project.as_ref())
+        if let Some((of_url, project)) = self.client.url_context().zip(self.of_project.as_ref())
             && of_url != *project
         {
             note(&format!(
@@ -193,7 +271,7 @@ impl<'a> SubjectResolver<'a> {
     }
 
     async fn find_in_project(&self, name: &str) -> Result<Option<String>, Failure> {
-        let Some(project) = self.of_project.as_ref().filter(|_| self.chosen.is_none() && !is_qualified(name)) else {
+        let Some(project) = self.of_project.as_ref().filter(|_| self.chosen().is_none() && !is_qualified(name)) else {
             return Ok(None);
         };
         let subject = within(project, name);

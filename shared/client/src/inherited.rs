@@ -6,7 +6,7 @@ use http::StatusCode;
 use serde_json::{Map, Value};
 
 /// A subject of the default context inherits these from the top level, also if it has a configuration.
-const FROM_TOP_LEVEL: [&str; 6] =
+pub(crate) const FROM_TOP_LEVEL: [&str; 6] =
     ["normalize", "validateFields", "validateNewSchemas", "validateRules", "compatibilityPolicy", "compatibilityGroup"];
 const NEVER_WITH_OWN: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
@@ -53,13 +53,13 @@ pub async fn carry_inherited<T: Transport>(
     )))
 }
 
-async fn find<T: Transport>(registry: &T, call: Call<Value>) -> Result<Option<Value>, T::Error> {
+pub(crate) async fn find<T: Transport>(registry: &T, call: Call<Value>) -> Result<Option<Value>, T::Error> {
     let response = registry.respond(&call).await?;
     (response.status() != StatusCode::NOT_FOUND).then(|| registry.read(&call, &response)).transpose()
 }
 
 /// A registry that does not say so gets the copies, which weaken nothing.
-async fn inherits_each_option<T: Transport>(registry: &T) -> Result<bool, T::Error> {
+pub(crate) async fn inherits_each_option<T: Transport>(registry: &T) -> Result<bool, T::Error> {
     let response = registry.respond(&calls::deployment()).await?;
     Ok(serde_json::from_slice::<Value>(response.body()).is_ok_and(|deployment| deployment["inheritsConfig"] == true))
 }

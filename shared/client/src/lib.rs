@@ -11,10 +11,12 @@ mod by_key;
 mod call;
 pub mod calls;
 mod credentials;
+mod default_context;
 mod error;
 mod failure;
 #[cfg(feature = "aws")]
 mod iam;
+mod in_force;
 mod inherited;
 mod oauth;
 mod page_reader;
@@ -41,6 +43,8 @@ pub use error::{Error, ErrorKind};
 pub use failure::{Exit, Failure};
 #[cfg(feature = "aws")]
 pub use iam::Iam;
+#[doc(hidden)]
+pub use in_force::{SettingInForce, scopes_above};
 pub use inherited::carry_inherited;
 pub use oauth::TokenSource;
 pub use page_reader::{PageReader, next_query};

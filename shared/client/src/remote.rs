@@ -1,6 +1,7 @@
 //! A registry behind one or more URLs.
 
 use crate::credentials::{redact_secrets, secrets_in};
+use crate::default_context::split_context;
 use crate::failure::reason;
 use crate::references::ReferenceCache;
 use crate::retries::{Attempt, Retries, is_idempotent, may_repeat};
@@ -8,7 +9,7 @@ use crate::{Credentials, Error, ErrorKind, Reporter, Silent};
 use bytes::Bytes;
 use http::{HeaderMap, Request, Response, Uri};
 use registrar_net::{HttpsClient, NoResponse};
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 
 /// A registry behind one or more URLs.
 pub struct Remote {
@@ -21,6 +22,7 @@ pub struct Remote {
     credentials: Option<Credentials>,
     pub(crate) headers: HeaderMap,
     pub(crate) references: Option<ReferenceCache>,
+    pub(crate) keeps_to_default_context: AtomicBool,
     client: HttpsClient,
 }
 
@@ -45,6 +47,7 @@ impl Remote {
             credentials,
             headers,
             references: None,
+            keeps_to_default_context: AtomicBool::new(false),
             client,
         })
     }
@@ -56,6 +59,14 @@ impl Remote {
     }
 
     pub(crate) async fn send(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Error> {
+        let response = self.send_with_retries(request).await?;
+        if self.keeps_to_default_context.load(Relaxed) {
+            return Box::pin(self.without_other_contexts(request, response)).await;
+        }
+        Ok(response)
+    }
+
+    pub(crate) async fn send_with_retries(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Error> {
         let is_idempotent = is_idempotent(request);
         let slowed = || {
             self.reporter
@@ -86,6 +97,12 @@ impl Remote {
     }
 
     async fn addressed(&self, request: &Request<Bytes>, base: &str) -> Result<Request<Bytes>, Error> {
+        let base = match split_context(base) {
+            Some((registry, context)) if !context.is_default() && self.keeps_to_default_context.load(Relaxed) => {
+                registry
+            }
+            _ => base,
+        };
         let mut request = request.clone();
         *request.uri_mut() = format!("{base}{}", request.uri()).parse().map_err(|error| format!("{base}: {error}"))?;
         request.headers_mut().extend(self.headers.clone());

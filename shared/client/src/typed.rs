@@ -39,7 +39,7 @@ impl TypedClient<'_> {
     }
 }
 
-fn request(method: &Method, path: &str, body: Option<&Value>) -> Result<Request<Bytes>, Error> {
+pub(crate) fn request(method: &Method, path: &str, body: Option<&Value>) -> Result<Request<Bytes>, Error> {
     let request = Request::builder().method(method).uri(path).header(ACCEPT, MEDIA_TYPE);
     let request = match body {
         Some(body) => request.header(CONTENT_TYPE, MEDIA_TYPE).body(body.to_string().into()),

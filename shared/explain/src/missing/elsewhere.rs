@@ -1,6 +1,7 @@
 //! The other subject that has a schema.
 
 use super::{FailedLookup, MAX_PLACES, references};
+use crate::advice::Advice;
 use crate::registry::{Registry, is_hidden, users_of, visible};
 use registrar_client::{calls, next_query};
 use registrar_formats::review::{SubschemaRole, TypeCategory, outline};
@@ -12,20 +13,63 @@ const MAX_TERMS: usize = 12;
 const MAX_TERM_BYTES: usize = 60;
 
 impl FailedLookup {
+    /// Explains an incompatible registration that no edit of the schema should mend: a usual mistake, or the type of another subject.
+    pub async fn misdirected<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
+        if let Some(mistake) = self.usual_mistake(registry).await? {
+            return Ok(Some(mistake));
+        }
+        let Some(latest) = visible(registry, calls::version(&self.subject, "latest").read_as()).await? else {
+            return Ok(None);
+        };
+        // An invalid schema has a report of its own.
+        let Ok(sent) = registry.parse(&self.subject, self.schema.clone()).await else { return Ok(None) };
+        let expected = record_name(&registry.parse(&self.subject, latest).await?);
+        if expected == record_name(&sent) {
+            return Ok(None);
+        }
+
+        // In another environment, the same subject may be ahead of this one.
+        let holder = self.holder(registry, &sent).await?.filter(|(other, _)| other.name() != self.subject.name());
+        Ok(holder.map(|(other, version)| {
+            let way = way_to(&self.subject, &other, &record_name(&sent));
+            Advice::Note(format!(
+                "This schema is version {version} of {other}, and {} has another type; {way}.",
+                self.subject
+            ))
+        }))
+    }
+
+    /// Names another subject that has this very schema.
+    pub async fn also_registered<R: Registry>(&self, registry: &R) -> Result<Option<String>, R::Error> {
+        let Ok(sent) = registry.parse(&self.subject, self.schema.clone()).await else { return Ok(None) };
+        let holder = self.holder(registry, &sent).await?;
+        Ok(holder.map(|(other, version)| {
+            format!(
+                "This schema is version {version} of {other}; if that subject is meant, {}.",
+                way_to(&self.subject, &other, &record_name(&sent))
+            )
+        }))
+    }
+
     /// Says which subject has the schema, and how the producer gets there.
     pub(super) async fn elsewhere<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Option<String>, R::Error> {
-        let record = record_name(sent);
-        for other in self.candidates(registry, sent, &record).await? {
+        let Some((other, version)) = self.holder(registry, sent).await? else { return Ok(None) };
+        let is_new = visible(registry, calls::versions(&self.subject)).await?.is_none();
+        let rule = rule_for_topic(&self.subject, &other, is_new).unwrap_or_default();
+        let way = way_to(&self.subject, &other, &record_name(sent));
+        Ok(Some(format!("This schema is version {version} of {other}; {rule}{way}, or register it here too.")))
+    }
+
+    /// Returns another subject that has the schema, with its version.
+    async fn holder<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Option<(Subject, u32)>, R::Error> {
+        for other in self.candidates(registry, sent, &record_name(sent)).await? {
             for normalize in [false, true] {
                 let call = calls::look_up(&other, self.body()).flag("normalize", normalize);
                 let Some(found) = visible(registry, call).await? else { continue };
-                let other = if found.subject.is_empty() { other } else { Subject::parse(&found.subject) };
-                let rule = rule_for_topic(&self.subject, &other).unwrap_or_default();
-                let way = rule + &way_to(&self.subject, &other, &record);
-                return Ok(Some(format!(
-                    "This schema is version {} of {other}; {way}, or register it here too.",
-                    found.version
-                )));
+                let other = if found.subject.is_empty() { other.clone() } else { Subject::parse(&found.subject) };
+                if other != self.subject {
+                    return Ok(Some((other, found.version)));
+                }
             }
         }
         Ok(None)
@@ -127,10 +171,18 @@ fn topic<'a>(subject: &'a Subject, record: &str) -> &'a str {
 }
 
 /// Without a rule, `push` names a subject after its record or its file, which no serializer does by default.
-fn rule_for_topic(asked: &Subject, other: &Subject) -> Option<String> {
+fn rule_for_topic(asked: &Subject, other: &Subject, is_new: bool) -> Option<String> {
     let is_of_topic = |subject: &Subject| subject.name().ends_with("-value") || subject.name().ends_with("-key");
-    if asked.context() != other.context() || !is_of_topic(asked) || is_of_topic(other) {
+    if asked.context() != other.context() || !is_of_topic(asked) {
         return None;
+    }
+    if is_of_topic(other) {
+        let edit = if asked.name().ends_with("-key") == other.name().ends_with("-key") {
+            format!("add {:?} to the list `topics` of its file's rule", topic(asked, ""))
+        } else {
+            format!("give its file's rule `subjects = {:?}` in place of its topic", [other.name(), asked.name()])
+        };
+        return is_new.then(|| format!("{edit} in registrar.toml and push again, "));
     }
     let key = if asked.name().ends_with("-key") { " and `key = true`" } else { "" };
     Some(format!("give its file a rule with `topic = {:?}`{key} in registrar.toml and push again, ", topic(asked, "")))

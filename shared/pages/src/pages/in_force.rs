@@ -1,6 +1,4 @@
 //! The settings in force at a scope, and where each comes from (rest-api.md §6.10).
-//!
-//! The values are the registry's responses. Only their sources are worked out here, from what is stored at each level.
 
 use crate::api::found;
 use crate::error::PageError;
@@ -8,12 +6,12 @@ use crate::html::controls::table;
 use crate::html::{code, cut, links};
 use crate::page::Page;
 use maud::{Markup, html};
-use registrar_client::calls;
 use registrar_client::calls::Setting;
-use registrar_model::{ContextName, Policy, Subject};
+use registrar_client::{SettingInForce, calls};
+use registrar_model::{Policy, Subject};
 use serde_json::Value;
 
-/// How a member is entered, and whether a configuration that lacks it takes it from the top level.
+/// How a member is entered.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum MemberKind {
     Level,
@@ -50,29 +48,14 @@ pub(crate) async fn value(page: &Page<'_>, setting: Setting, scope: &Subject) ->
     page.api.fetch(calls::setting(setting, scope).flag("defaultToGlobal", true)).await
 }
 
-/// The scope and those above it, nearest first.
-pub(crate) fn levels(scope: &Subject) -> Vec<Subject> {
-    let mut levels =
-        vec![scope.clone(), Subject::new(scope.context().clone(), ""), Subject::new(ContextName::global(), "")];
-    levels.dedup();
-    levels
-}
-
-/// The nearest level at which something is set, and what.
-async fn nearest(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Option<(Subject, Value)>, PageError> {
-    for level in levels(scope) {
-        if let Some(stored) = stored(page, setting, &level).await? {
-            return Ok(Some((level, stored)));
-        }
-    }
-    Ok(None)
+async fn trace(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<SettingInForce, PageError> {
+    let values = page.api.fetch(calls::setting(setting, scope).flag("defaultToGlobal", true)).await?;
+    SettingInForce::trace(&page.api, setting, scope, values).await
 }
 
 pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
-    let config = value(page, Setting::Config, scope).await?;
-    let mode = value(page, Setting::Mode, scope).await?;
-    let config_source = nearest(page, Setting::Config, scope).await?;
-    let mode_source = nearest(page, Setting::Mode, scope).await?;
+    let SettingInForce { values: config, sources } = trace(page, Setting::Config, scope).await?;
+    let mode = trace(page, Setting::Mode, scope).await?;
     let source = |level: Option<&Subject>| {
         html! {
             @if let Some(level) = level { (links::scope(page, level)) } @else {
@@ -81,8 +64,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
         }
     };
     let settings = page.ui_request.settings();
-    let top = Subject::parse("");
-    let row = |&(name, label, kind): &(&str, &str, MemberKind)| {
+    let row = |&(name, label, _): &(&str, &str, MemberKind)| {
         let default = match name {
             "compatibilityPolicy" => Some(Value::from("STRICT")),
             "normalize" => Some(false.into()),
@@ -90,28 +72,23 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
             "validateNewSchemas" => Some(settings.validate_new_schemas.into()),
             _ => None,
         };
-        let level = match &config_source {
-            Some((level, stored)) if stored.get(name).is_some() => Some(level),
-            _ if kind != MemberKind::Level && config.get(name).is_some() => Some(&top),
-            _ => None,
-        };
         Some([
             html! {
                 (label)
             },
             shown(page, label, config.get(name).or(default.as_ref())?),
-            source(level),
+            source(sources.get(name)),
         ])
     };
     let mode = [
         html! {
             "Mode"
         },
-        shown(page, "Mode", &mode["mode"]),
-        source(mode_source.as_ref().map(|(level, _)| level)),
+        shown(page, "Mode", mode.values.get("mode").unwrap_or(&Value::Null)),
+        source(mode.sources.get("mode")),
     ];
     let rows = std::iter::once(mode).chain(MEMBERS.iter().filter_map(row));
-    let is_logical = config["compatibilityPolicy"] == Policy::Logical.name();
+    let is_logical = config.get("compatibilityPolicy").is_some_and(|policy| policy == Policy::Logical.name());
     Ok(html! {
         @if is_logical {
             p.notice.warn { "The policy LOGICAL is compared as STRICT; logical types are not checked." }

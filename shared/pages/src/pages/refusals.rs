@@ -56,7 +56,7 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
         let mut advice = if refused.is_miss() {
             lookup.explain(&api).await?
         } else {
-            Vec::from_iter(lookup.usual_mistake(&api).await?)
+            Vec::from_iter(lookup.misdirected(&api).await?)
         };
         if !advice.is_empty() {
             for_caller(&api, &[], &mut advice).await?;

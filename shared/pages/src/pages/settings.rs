@@ -39,7 +39,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
     let rules = if scope.to_string().is_empty() { permitted(content_rules(page).await)? } else { None };
     let is_repeated = error.is_some() && page.name == PageName::Settings && shown.is_posted(page);
-    let mut levels = in_force::levels(&scope);
+    let mut levels = registrar_client::scopes_above(&scope);
     levels.extend((!levels.contains(&Subject::parse(""))).then(|| Subject::parse("")));
     Ok(page.show_with(
         error.as_ref(),

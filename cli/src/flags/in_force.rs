@@ -1,0 +1,102 @@
+//! Prints a mode or a configuration as it is in force, with the source of each inherited value.
+
+use crate::failure::{Exit, Failure};
+use crate::output::{Output, facts, lines, note, plain, table};
+use crate::subjects::reach::qualified_name;
+use registrar_access::Action;
+use registrar_api::{ErrorBody, ErrorDetail, Explanation};
+use registrar_client::calls::{self, Setting};
+use registrar_client::{RegistryClient, SettingInForce, Transport};
+use registrar_model::Subject;
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
+
+pub(super) async fn is_registrar(client: &RegistryClient) -> Result<bool, Failure> {
+    // Any caller may ask this. Without authentication it is refused, but with a detail that only a registrar has.
+    let response = client.respond(&calls::explain(Action::ReadConfig.name())).await?;
+    let refusal = serde_json::from_slice::<ErrorBody>(response.body());
+    Ok(serde_json::from_slice::<Explanation<'_>>(response.body()).is_ok()
+        || refusal.is_ok_and(|error| error.detail() == Some(ErrorDetail::AccessOff)))
+}
+
+/// Returns what it has printed. A script that `has_set` a value gets no note about the others.
+pub(super) async fn show(
+    client: &RegistryClient,
+    setting: Setting,
+    scope: &Subject,
+    output: Output,
+    has_set: bool,
+) -> Result<Value, Failure> {
+    let values = read(client, setting, scope).await?;
+    let traced = trace(client, setting, scope, &values).await;
+    let values = traced.as_ref().map_or(&values, |traced| &traced.values);
+    let answer = Value::from(values.clone());
+
+    // Scripts rely on the two columns of a pipe.
+    if let Some(traced) = &traced
+        && output.is_for_person()
+    {
+        let row = |(name, value): (&String, &Value)| {
+            let is_inherited = traced.sources.get(name) != Some(scope);
+            [lines([name]), plain(value), lines(is_inherited.then(|| format!("from {}", source_of(traced, name))))]
+        };
+        output.show(&answer, &table(&values.iter().map(row).collect::<Vec<_>>()))?;
+        return Ok(answer);
+    }
+    output.show(&answer, &facts(&answer, values.keys().map(String::as_str)))?;
+    if !has_set && let Some(traced) = &traced {
+        note_inherited(traced, scope);
+    }
+    Ok(answer)
+}
+
+/// Older registries ignore `defaultToGlobal`.
+async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Result<Map<String, Value>, Failure> {
+    let response = match client.call(calls::setting(setting, scope).flag("defaultToGlobal", true)).await {
+        Err(failure) if failure.exit == Exit::NotFound => client.call(calls::setting(setting, "")).await?,
+        response => response?,
+    };
+    let Value::Object(values) = response else { return Err("the response is not an object; check the URL".into()) };
+    Ok(values)
+}
+
+/// The value is known already, so a failure here, such as a missing permission for the scopes above, only costs the sources.
+async fn trace(
+    client: &RegistryClient,
+    setting: Setting,
+    scope: &Subject,
+    values: &Map<String, Value>,
+) -> Option<SettingInForce> {
+    let traced = match is_registrar(client).await {
+        Ok(false) => return None,
+        Ok(true) => SettingInForce::trace(client, setting, scope, values.clone()).await,
+        Err(why) => Err(why),
+    };
+    if let Err(why) = &traced
+        && why.exit != Exit::Denied
+    {
+        note(&format!("the source of the setting could not be found out: {why}"));
+    }
+    traced.ok()
+}
+
+fn source_of(traced: &SettingInForce, name: &str) -> String {
+    match traced.sources.get(name) {
+        None => "the server's default".to_owned(),
+        Some(scope) if scope.is_context() => qualified_name(scope),
+        Some(subject) => subject.to_string(),
+    }
+}
+
+fn note_inherited(traced: &SettingInForce, scope: &Subject) {
+    let mut by_source = BTreeMap::<_, Vec<_>>::new();
+    // Nobody is surprised that a registry without settings has the server's defaults.
+    let top = Subject::parse("");
+    for name in traced.values.keys().filter(|name| traced.sources.get(*name).unwrap_or(&top) != scope) {
+        by_source.entry(source_of(traced, name)).or_default().push(name.as_str());
+    }
+    for (source, names) in by_source {
+        let verb = if names.len() == 1 { "comes" } else { "come" };
+        note(&format!("{} {verb} from {source}", names.join(", ")));
+    }
+}

@@ -1,0 +1,95 @@
+//! Keeps a command in the default context once the user has named it.
+//!
+//! The REST API has no way to say so. A context in the URL captures each plain name, and a read that finds nothing in the
+//! default context searches the others (rest-api.md §2.3), where the same id means another schema.
+
+use crate::calls::{self, Setting};
+use crate::{Error, RegistryClient, Remote};
+use bytes::Bytes;
+use http::{Method, Request, Response, StatusCode};
+use percent_encoding::percent_decode_str;
+use registrar_api::ErrorCode;
+use registrar_model::{ContextName, Subject};
+use serde_json::{Value, json};
+use std::sync::atomic::Ordering::Relaxed;
+
+/// Splits the URL of a registry that ends in a context.
+pub(crate) fn split_context(url: &str) -> Option<(&str, ContextName)> {
+    let (registry, last) = url.rsplit_once("/contexts/").filter(|(_, last)| !last.contains('/'))?;
+    Some((registry, ContextName::parse_lenient(&last.replace("%3A", ":").replace("%3a", ":"))?))
+}
+
+impl RegistryClient {
+    /// Returns the context in which the URL of the registry ends.
+    #[doc(hidden)]
+    pub fn url_context(&self) -> Option<ContextName> {
+        let Self::Remote(remote) = self else { return None };
+        split_context(remote.bases.first()?).map(|(_, context)| context)
+    }
+
+    /// From now on, a name without a context means only the subject of the default context.
+    #[doc(hidden)]
+    pub fn keep_to_default_context(&self) {
+        if let Self::Remote(remote) = self {
+            remote.keeps_to_default_context.store(true, Relaxed);
+        }
+    }
+
+    /// Returns whether [`Self::keep_to_default_context`] has been called.
+    #[doc(hidden)]
+    pub fn keeps_to_default_context(&self) -> bool {
+        matches!(self, Self::Remote(remote) if remote.keeps_to_default_context.load(Relaxed))
+    }
+}
+
+/// Returns the subject of a read that may search other contexts, with the error of that read if it finds nothing.
+fn searching_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
+    let segments: Vec<_> = request.uri().path().split('/').skip(1).collect();
+    let (name, code) = match (request.method(), &segments[..]) {
+        (&Method::GET, ["subjects", name, "versions", _]) => (*name, ErrorCode::VersionNotFound),
+        (&Method::POST, ["subjects", name]) => (*name, ErrorCode::SchemaNotFound),
+        (&Method::GET, ["schemas", "ids", ..]) => (
+            request.uri().query()?.split('&').find_map(|pair| pair.strip_prefix("subject="))?,
+            ErrorCode::SchemaNotFound,
+        ),
+        _ => return None,
+    };
+    let subject = Subject::parse(&percent_decode_str(name).decode_utf8_lossy());
+    subject.context().is_default().then_some((subject, code))
+}
+
+impl Remote {
+    /// Replaces a response from another context with the one that any other context would give.
+    pub(crate) async fn without_other_contexts(
+        &self,
+        request: &Request<Bytes>,
+        response: Response<Bytes>,
+    ) -> Result<Response<Bytes>, Error> {
+        let Some((asked, mut code)) = searching_read(request) else { return Ok(response) };
+        // The caller reports a response that is no JSON.
+        let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        let found = Subject::parse(body.get(0).unwrap_or(&body)["subject"].as_str().unwrap_or_default());
+        if found.context().is_default() {
+            return Ok(response);
+        }
+
+        // An alias leads into another context on purpose.
+        let config = self.get(&calls::setting(Setting::Config, &asked).path).await?;
+        let config: Value = serde_json::from_slice(config.body()).unwrap_or_default();
+        if config["alias"].as_str().is_some_and(|alias| !Subject::parse(alias).context().is_default()) {
+            return Ok(response);
+        }
+
+        if self.get(&calls::versions(&asked).path).await?.status() == StatusCode::NOT_FOUND {
+            code = ErrorCode::SubjectNotFound;
+        }
+        let message = format!("Not found in the default context; only {found} has it");
+        let mut refusal = Response::new(json!({"error_code": code.number(), "message": message}).to_string().into());
+        *refusal.status_mut() = StatusCode::NOT_FOUND;
+        Ok(refusal)
+    }
+
+    async fn get(&self, path: &str) -> Result<Response<Bytes>, Error> {
+        self.send_with_retries(&crate::typed::request(&Method::GET, path, None)?).await
+    }
+}
