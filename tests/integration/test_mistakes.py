@@ -133,3 +133,26 @@ def test_undelete_revives_no_rollback_on_a_server_that_ignores_its_filter(orders
 def test_the_short_help_is_short_and_points_to_the_long_one(registrar, command):
     short, long = (registrar(command, flag).stdout for flag in ("-h", "--help"))
     assert short.count("\n") < min(45, long.count("\n")) and "--help" in short
+
+
+def test_validate_points_a_message_to_encode(orders, tmp_path):
+    write(tmp_path, {"order.json": {"id": 1}, "schema.json": {"id": "order", "type": "object"}})
+    said(orders(re.search("looks like a message.* run: registrar (.*)", orders("validate orders-value order.json").stderr)[1]))
+    assert "message" not in orders("validate orders-value schema.json").stderr
+
+
+def test_a_missing_git_is_named_with_its_cure(registrar, tmp_path):
+    write(tmp_path, {"a.avsc": '"int"'})
+    assert "--git needs Git" in said(registrar("check", "--git", "main", env={"PATH": str(tmp_path)}), 1)
+
+
+def test_a_copy_of_one_subject_does_not_mention_the_audit_trail(orders, online, serve):
+    for flags, is_mentioned in (("", True), ("--only orders-value", False)):
+        assert ("audit events" in said(orders(f"import --from {online.url} --url {serve().url} {flags}"))) == is_mentioned
+
+
+def test_push_only_counts_the_subjects_of_other_projects(orders, tmp_path):
+    for name in "abc":
+        said(orders(f"register {name} 1.avsc"))
+    write(tmp_path, {"registrar.toml": 'roots = ["own"]', "own/a.avsc": record("Own")})
+    assert "which stay: 4;" in said(orders("push")) and "which stay: a, b, c, orders-value" in said(orders("push --verbose"))

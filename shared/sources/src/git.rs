@@ -323,7 +323,10 @@ fn command(folder: &Path, arguments: &[&str]) -> Command {
 }
 
 fn output(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, Error> {
-    let done = command(folder, arguments).output().map_err(|error| format!("cannot run git: {error}"))?;
+    let done = command(folder, arguments).output().map_err(|error| match error.kind() {
+        std::io::ErrorKind::NotFound => "cannot run git: it is not on the PATH; --git needs Git, so install it, or use the Debian image, which has it".to_owned(),
+        _ => format!("cannot run git: {error}"),
+    })?;
     if !done.status.success() {
         return Err(format!("git: {}", String::from_utf8_lossy(&done.stderr).trim()).into());
     }

@@ -4,6 +4,7 @@ use super::entry_plan::named_keks;
 use super::mapping::alias_targets;
 use crate::entries::{EntryKey, EntryKind};
 use crate::inventory::{Inventory, SettingKind, scope_of, shown};
+use crate::origins::server_entries::OF_WHOLE_REGISTRY;
 use crate::version::{StoredReference, VersionKey};
 use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde::Deserialize;
@@ -33,6 +34,7 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     kept.extend(named_keks(source).into_iter().map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)));
     kept.extend(needed.iter().map(EntryKey::history_of_version));
     source.entries.retain(|key, _| chosen.contains(&key.scope) || kept.contains(key));
+    source.left_out.retain(|what, _| !OF_WHOLE_REGISTRY.contains(&what.as_str()));
     source.highest_ids.clear();
     source.first_id = None;
     source.is_part = true;

@@ -231,6 +231,12 @@ fn read_histories(inventory: &mut Inventory) {
     inventory.entries.extend(known.map(|(key, history)| (EntryKey::history_of_version(&key), history)));
 }
 
+const AUDIT_EVENTS: &str = "audit events";
+const API_KEYS: &str = "API keys (see --complete)";
+const GRANTS: &str = "grants and custom policies (see --complete)";
+/// What nobody expects in a copy of single subjects.
+pub(crate) const OF_WHOLE_REGISTRY: [&str; 3] = [AUDIT_EVENTS, API_KEYS, GRANTS];
+
 async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
     let exporters = api.find_if_supported(Call::<Value>::new(Method::GET, "/exporters", None)).await;
     match exporters {
@@ -250,18 +256,15 @@ async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) ->
     };
     inventory.leave_out("subjects that the caller may not read", catalog.hidden_subjects);
     inventory.leave_out("DEKs that the caller may not read", catalog.hidden_deks);
-    inventory.leave_out("audit events", catalog.events);
+    inventory.leave_out(AUDIT_EVENTS, catalog.events);
     if !complete {
         let drafts = inventory.entries_of(EntryKind::Draft).count();
         inventory.leave_out("times and authors (see --complete)", inventory.versions.len() + drafts);
-        inventory.leave_out("API keys (see --complete)", catalog.keys);
+        inventory.leave_out(API_KEYS, catalog.keys);
         let policy = api.respond(&access::policy()).await?;
         let policy: Value = serde_json::from_slice(policy.body()).unwrap_or_default();
         let grants = policy["grants"].as_object().map_or(0, serde_json::Map::len);
-        inventory.leave_out(
-            "grants and custom policies (see --complete)",
-            grants + usize::from(!text(&policy["cedar"]).is_empty()),
-        );
+        inventory.leave_out(GRANTS, grants + usize::from(!text(&policy["cedar"]).is_empty()));
     }
     inventory.catalog = Some(catalog);
     Ok(())
