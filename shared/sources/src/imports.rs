@@ -35,10 +35,19 @@ pub(crate) struct Reader<'a> {
     files: HashMap<(PathBuf, ReadReason), Schemas>,
     /// The direct imports of each schema, by its label.
     direct: HashMap<String, Rc<[Import]>>,
-    /// The definitions of each Avro name and `$id`; read at the first need.
-    definitions: Option<HashMap<String, Vec<Definition>>>,
+    /// Where each Avro name and `$id` is defined; read at the first need.
+    definitions: Rc<RefCell<DefinitionIndex>>,
+    has_indexed_roots: bool,
     /// The files that schemas have imported.
     pub(crate) imported: RefCell<BTreeSet<PathBuf>>,
+}
+
+/// The readers of a tree's roots share it, or else each module of a repository would read all the others.
+#[derive(Default)]
+struct DefinitionIndex {
+    folders: HashSet<PathBuf>,
+    /// The files that define each name, each after the folder in which it was found.
+    files: HashMap<String, BTreeSet<(PathBuf, PathBuf)>>,
 }
 
 struct Definition {
@@ -65,7 +74,8 @@ impl<'a> Reader<'a> {
             roots,
             files: HashMap::new(),
             direct: HashMap::new(),
-            definitions: None,
+            has_indexed_roots: false,
+            definitions: Rc::default(),
             series: None,
             imported: RefCell::default(),
         }
@@ -242,15 +252,12 @@ impl<'a> Reader<'a> {
 
     /// Prefers the first root, then a definition at the top of its file, then the folder of the user, then a plain file.
     fn definer(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
-        if self.definitions.is_none() {
-            self.definitions = Some(self.read_definitions()?);
-        }
         let resolved = user.resolved(name);
+        let definitions = self.definitions_of(&resolved)?;
         let rank = |one: &Definition| {
             (one.root, one.is_nested, one.schema.path().parent() != user.path().parent(), one.schema.is_converted())
         };
-        let found = self.definitions.iter().filter_map(|all| all.get(&resolved)).flatten();
-        let mut found: Vec<_> = found.filter(|one| one.schema.schema_type == user.schema_type).collect();
+        let mut found: Vec<_> = definitions.iter().filter(|one| one.schema.schema_type == user.schema_type).collect();
         if found.len() > 1 {
             let files: Vec<_> = found.iter().map(|one| one.schema.path()).collect();
             found.retain(|one| {
@@ -280,27 +287,56 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn read_definitions(&mut self) -> Result<HashMap<String, Vec<Definition>>, Error> {
-        let mut all = HashMap::<_, Vec<_>>::new();
-        for (root, folder) in self.roots.clone().iter().enumerate() {
-            let has_names = |file: &PathBuf| self.syntax_of(file).is_some_and(|syntax| syntax != Syntax::Protobuf);
-            for file in self.tree.files_below(folder)?.into_iter().filter(has_names).collect::<Vec<_>>() {
-                // Excluded files come last, since they are often copies.
-                let root = root + if self.project.excludes(&file, folder) { self.roots.len() } else { 0 };
-                let schemas = match self.read(&file, ReadReason::Found) {
-                    // Such a file defines nothing. If it was needed, the parser names the type that is missing.
-                    Err(error) if is_no_text(&error) || self.project.excludes(&file, folder) => continue,
-                    schemas => schemas.map_err(|error| unreadable(&file, &error))?,
-                };
-                for schema in schemas {
-                    for (place, name) in schema.links.defined.iter().enumerate() {
-                        let definition = Definition { schema: Rc::clone(&schema), root, is_nested: place > 0 };
-                        all.entry(name.clone()).or_default().push(definition);
-                    }
-                }
+    /// The readers must be of one tree and one project.
+    pub(crate) fn share_definitions(readers: &mut [Self]) {
+        if let [first, others @ ..] = readers {
+            for other in others {
+                other.definitions = Rc::clone(&first.definitions);
+                other.has_indexed_roots = false;
             }
         }
-        Ok(all)
+    }
+
+    fn definitions_of(&mut self, name: &str) -> Result<Vec<Definition>, Error> {
+        if !self.has_indexed_roots {
+            self.roots.clone().iter().try_for_each(|folder| self.index_definitions(folder))?;
+            self.has_indexed_roots = true;
+        }
+
+        let files = self.definitions.borrow().files.get(name).cloned().unwrap_or_default();
+        let mut definitions = Vec::new();
+        for (folder, file) in files {
+            let Some(root) = self.roots.iter().position(|root| *root == folder) else { continue };
+            // Excluded files come last, since they are often copies.
+            let root = root + if self.project.excludes(&file, &folder) { self.roots.len() } else { 0 };
+            for schema in self.read(&file, ReadReason::Found).map_err(|error| unreadable(&file, &error))? {
+                let place = schema.links.defined.iter().position(|defined| defined == name);
+                definitions.extend(place.map(|place| Definition { schema, root, is_nested: place > 0 }));
+            }
+        }
+        Ok(definitions)
+    }
+
+    fn index_definitions(&mut self, folder: &Path) -> Result<(), Error> {
+        if self.definitions.borrow().folders.contains(folder) {
+            return Ok(());
+        }
+        let mut files = self.tree.files_below(folder)?;
+        files.retain(|file| self.syntax_of(file).is_some_and(|syntax| syntax != Syntax::Protobuf));
+
+        for file in files {
+            let schemas = match self.read(&file, ReadReason::Found) {
+                // Such a file defines nothing. If it was needed, the parser names the type that is missing.
+                Err(error) if is_no_text(&error) || self.project.excludes(&file, folder) => continue,
+                schemas => schemas.map_err(|error| unreadable(&file, &error))?,
+            };
+            let mut index = self.definitions.borrow_mut();
+            for name in schemas.iter().flat_map(|schema| &schema.links.defined) {
+                index.files.entry(name.clone()).or_default().insert((folder.to_owned(), file.clone()));
+            }
+        }
+        self.definitions.borrow_mut().folders.insert(folder.to_owned());
+        Ok(())
     }
 }
 

@@ -63,6 +63,7 @@ impl ImportGraph {
         project: &Project,
         context: ContextName,
     ) -> Result<Self, Error> {
+        Reader::share_definitions(readers);
         let mut graph = Self { units: Vec::new(), context };
         let mut places = HashMap::new();
         let mut roots = ImportRoots::default();
