@@ -68,6 +68,70 @@ async function a_refusal_leads_to_its_fix(person, { ann }) {
   assert.deepEqual(['default' in JSON.parse(schema).fields[1], metadata.properties.owner], [true, 'notes'])
 }
 
+async function imports_are_offered_as_references(person, { ann }) {
+  await ann.register('unit.proto', 'syntax = "proto3"; message Unit {}', { schemaType: 'PROTOBUF' })
+  await ann.register('odd', '{"type": "string"}', { schemaType: 'JSON' })
+  for (const [language, schema, name, subject, isFound] of [
+    ['AVRO', record('Fee', [{ name: 'sum', type: 'shop.Money' }]), 'shop.Money', 'money', true],
+    ['PROTOBUF', 'syntax = "proto3"; import "unit.proto"; message Load { Unit unit = 1; }', 'unit.proto', 'unit.proto', true],
+    ['JSON', '{"items": {"$ref": "label.json"}}', 'label.json', 'odd', false],
+  ]) {
+    await person.open(`check?subject=importing-${language}&language=${language}`)
+    await person.paste('Schema', schema)
+    await person.submit('Check')
+    assert.equal(await person.field(name).inputValue(), isFound ? `${subject}@1` : '')
+    if (!isFound) {
+      await person.paste(name, 'mistyped')
+      await person.submit('Check')
+      await person.sees('What you have entered does not exist')
+      await person.paste(name, subject)
+    }
+    await person.submit('Register')
+    assert.deepEqual((await ann.get(`/subjects/importing-${language}/versions/1`)).references, [{ name, subject, version: 1 }])
+  }
+}
+
+async function a_syntax_error_comes_first_and_the_editor_goes_to_its_line(person) {
+  const lines = ['{"type": "record", "name": "Long", "fields": [', ...Array.from({ length: 60 }, (_, at) => `{"name": "f${at}", "type": "int"},`)]
+  lines[39] = lines[39].replace(',', '')
+  for (const [subject, button, status] of [['', 'Check', 422], ['broken', 'Check', 200], ['broken', 'Register', 422]]) {
+    await person.open(`check?subject=${subject}`)
+    await person.paste('Schema', lines.join('\n'))
+    await person.submit(button, status)
+    assert.deepEqual([await person.texts('.excerpt i'), await person.text('.faulty i')], [['38', '39', '40', '41', '42'], '40'])
+    assert.doesNotMatch(await person.text(), /f12/)
+  }
+  if (!person.scripts) return
+  await person.activate(person.find('link', 'Go to line 40'))
+  await eventually(async () => assert.deepEqual(await person.page.evaluate(() => {
+    const { value, selectionStart, scrollTop } = document.activeElement
+    const gutter = document.querySelector('.gutter')
+    return [value.slice(0, selectionStart).split('\n').length, gutter.textContent.slice(-2), scrollTop > 0 && gutter.scrollTop === scrollTop]
+  }), [40, '61', true]))
+}
+
+async function the_search_takes_an_id_a_guid_and_a_version(person, { ann }) {
+  const { id, guid } = await ann.get('/subjects/orders-value/versions/2')
+  for (const text of [String(id), guid, 'orders-value@2']) {
+    await person.open('subjects')
+    await person.paste('Search', text)
+    await person.submit('Search')
+    assert.deepEqual(await person.rows('Exact matches'), [['orders-value', 'version 2', `id ${id}`]])
+    assert.doesNotMatch(await person.text(), /No subject matches/)
+    assert.deepEqual(await person.texts('.notice'), [])
+  }
+}
+
+async function an_undeleted_subject_lacks_the_version_that_was_rolled_back(person, { ann }) {
+  for (const schema of ['"int"', '"long"', '"double"']) await ann.register('revived', schema)
+  await ann.call('DELETE', '/subjects/revived/versions/3')
+  await ann.call('DELETE', '/subjects/revived')
+  await person.open('restore?subject=revived')
+  await person.submit('Undelete')
+  assert.deepEqual(await ann.versions('revived'), [1, 2])
+  assert.deepEqual((await ann.get('/x/audit?subject=revived')).slice(-2).map(event => event.version), [2, 1])
+}
+
 async function a_version_is_deprecated_and_enabled(person, { ann }) {
   await ann.register('aging', FIRST)
   await person.open('version?subject=aging')
@@ -171,5 +235,7 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
 module.exports = [
   a_check_says_why_and_what_would_be_accepted, a_file_is_checked_and_registered, a_schema_is_registered, a_version_is_deprecated_and_enabled,
   a_delete_is_soft_then_permanent_and_needs_the_typed_name, a_draft_is_proposed_and_another_person_approves_it,
+  imports_are_offered_as_references, a_syntax_error_comes_first_and_the_editor_goes_to_its_line,
+  the_search_takes_an_id_a_guid_and_a_version, an_undeleted_subject_lacks_the_version_that_was_rolled_back,
   a_refusal_leads_to_its_fix, a_context_is_created_and_deleted, settings_and_modes_hold_at_every_level_and_name_their_source,
 ]

@@ -25,6 +25,13 @@ function numbersWithoutLink() {
   return found
 }
 
+// A short name in a table has one line, and a day has no time.
+function untidyCells() {
+  const isBroken = name => /^[\w:.]{1,24}$/.test(name.textContent) && new Set([...name.getClientRects()].map(box => box.top)).size > 1
+  const days = [...document.querySelectorAll('td[data-label="Last used"]')].filter(cell => cell.textContent.includes(':'))
+  return [...document.querySelectorAll('td :is(bdi, code, samp)')].filter(isBroken).concat(days).map(element => element.textContent)
+}
+
 // Returns the pixels by which the page scrolls sideways.
 const overflow = page => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)
 
@@ -43,6 +50,7 @@ async function inspect(person) {
   for (const [viewport, scheme, rules] of LOOKS) {
     await look(page, viewport, scheme)
     const [found, pixels] = [await page.evaluate(axeFindings, rules), await overflow(page)]
+    if (viewport === DESKTOP) found.push(...(await page.evaluate(untidyCells)).map(text => `an untidy cell: ${text}`))
     if (pixels > 0) found.push(`the page scrolls sideways by ${pixels} px`)
     findings.push(...found.map(text => `${viewport.width} px, ${scheme}: ${text}`))
     grounds.add(await page.evaluate(() => getComputedStyle(document.body).backgroundColor))

@@ -8,9 +8,9 @@ use crate::review::hints;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_api::{SummaryDetails, VersionState};
+use registrar_api::VersionState;
 use registrar_client::calls;
-use registrar_client::{Call, RegistryClient, Transport};
+use registrar_client::{RegistryClient, Transport, UndeleteStopped, deleted_with_subject, undelete_versions};
 use registrar_sources::review::explain_undelete;
 use serde_json::json;
 
@@ -39,13 +39,16 @@ impl Undelete {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
             self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
-        let summary = calls::summary(&subject).flag("deleted", true).flag("deletedWithSubject", true);
+        let summary = deleted_with_subject(subject.as_str());
 
         match version {
             Some(VersionName::Latest) => Err(Exit::Usage.because(NEEDS_NUMBER)),
             Some(VersionName::Number(version)) => {
-                let was_live = client.call(summary).await.is_ok_and(|known| known.versions.contains(&version.get()));
-                let state = self.undelete(&client, &subject, version.get()).await?;
+                let was_live =
+                    client.call(summary).await.is_ok_and(|known| known.summary.versions.contains(&version.get()));
+                let call =
+                    calls::undelete(&subject, version).flag("force", self.force).read_as::<VersionState<'static>>();
+                let state = Self::explained(&client, &subject, version.get(), client.extension(call).await).await?;
                 if was_live {
                     note(&format!(
                         "nothing changes, because version {version} is not deleted; `registrar state` enables a disabled one"
@@ -54,7 +57,7 @@ impl Undelete {
                 self.server.output.members(&state)
             }
             None => {
-                let details = client.extension(summary.read_as::<SummaryDetails<'static>>()).await;
+                let details = client.extension(summary).await;
                 let details = subject.or_suggest(&client, details).await?;
                 // An older server also lists the versions that were deleted one by one.
                 if details.deleted_with_subject.is_none() {
@@ -65,7 +68,6 @@ impl Undelete {
         }
     }
 
-    /// The newest comes first, so that no client gets an older one as the latest in between.
     async fn undelete_all(
         &self,
         client: &RegistryClient,
@@ -76,34 +78,24 @@ impl Undelete {
             return Err(Exit::Usage.because(format!("{subject} is not deleted as a whole, so {NEEDS_NUMBER}")));
         }
 
-        let mut left = versions.to_vec();
-        while let Some(&version) = left.last()
-            && client.extension(self.call(subject, version)).await.is_ok()
+        if let Err(UndeleteStopped { version, left, error }) =
+            undelete_versions(client, subject.as_str(), versions, self.force).await
         {
-            left.pop();
-        }
-
-        // A version that refers to an older one must wait for it. Any other failure repeats itself here.
-        for (position, &version) in left.iter().enumerate() {
-            self.undelete(client, subject, version).await.map_err(|why| {
-                why.exit.because(format!("{why}; still deleted: version {}", plain(&json!(left[position..]))))
-            })?;
+            let failed = Self::explained(client, subject, version, Err(error)).await;
+            return failed
+                .map_err(|why| why.exit.because(format!("{why}; still deleted: version {}", plain(&json!(left)))));
         }
         let text = format!("undeleted: {subject}, version {}", plain(&json!(versions)));
         self.server.output.show(&json!({"subject": subject, "versions": versions}), &text)
     }
 
-    fn call(&self, subject: &SubjectName, version: u32) -> Call<VersionState<'static>> {
-        calls::undelete(subject, version).flag("force", self.force).read_as()
-    }
-
-    async fn undelete(
-        &self,
+    async fn explained<T>(
         client: &RegistryClient,
         subject: &SubjectName,
         version: u32,
-    ) -> Result<VersionState<'static>, Failure> {
-        match client.extension(self.call(subject, version)).await {
+        result: Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        match result {
             Err(refusal) if refusal.exit == Exit::Finding => {
                 let report = hints::or_noted(
                     "the causes",

@@ -32,6 +32,7 @@ mod sigv4;
 mod text;
 mod transport;
 mod typed;
+mod undelete;
 mod usage;
 mod workers;
 
@@ -57,5 +58,7 @@ pub use sigv4::Signer;
 pub use text::plain;
 pub use transport::Transport;
 pub use typed::{TypedClient, is_unknown_route};
+#[doc(hidden)]
+pub use undelete::{UndeleteStopped, deleted_with_subject, undelete_versions};
 pub use usage::whole_usage;
 pub use workers::Workers;

@@ -1,7 +1,7 @@
 //! Where a file declares its types and fields. Positions are indexes of tokens.
 
 use crate::tokens::{Token, tokens};
-use registrar_formats::SchemaType;
+use registrar_formats::{SchemaError, SchemaType};
 use registrar_text::unescape_pointer_step;
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -65,6 +65,24 @@ impl<'a> Declarations<'a> {
     /// Returns the text of the token that stands so many places before another.
     fn before(&self, at: usize, places: usize) -> &'a str {
         at.checked_sub(places).map_or("", |before| self.tokens[before].text)
+    }
+
+    /// Some errors have no place, such as that of an unknown type. Then a name near the end of the message is the best guess.
+    pub fn quoted_in(&self, message: &str) -> Option<usize> {
+        let position = |word: &str| self.tokens.iter().position(|token| token.text == word);
+        let words = message.split([' ', '\'', '"', '`', ',']).map(|word| word.trim_end_matches([':', '.']));
+        words
+            .rev()
+            .filter(|word| word.len() > 1)
+            .take(6)
+            .find_map(|word| position(word).or_else(|| position(word.rsplit('.').next()?)))
+    }
+
+    /// Returns the line for which the parser has refused this text.
+    pub fn line_of_fault(&self, error: &SchemaError) -> Option<usize> {
+        let token =
+            || error.pointer().map_or_else(|| self.quoted_in(error.message()), |pointer| self.way(pointer).pop());
+        error.line().or_else(|| Some(self.line(token()?)))
     }
 
     fn find_types(&mut self) {

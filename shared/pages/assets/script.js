@@ -1,4 +1,5 @@
-// Search as you type, the filter of a tree, menus, keys, buttons that copy, and dropping a file. Every page works without this script.
+// Search as you type, the filter of a tree, menus, keys, buttons that copy, line numbers, and dropping a file.
+// Every page works without this script.
 "use strict";
 
 const TYPING_PAUSE_MS = 150;
@@ -52,6 +53,7 @@ function takeFiles(form) {
   const { file: chooser, schema, language } = form.elements;
   async function take(file) {
     schema.value = await file.text();
+    schema.dispatchEvent(new Event("input"));
     const known = Object.keys(LANGUAGES).find((end) => file.name.endsWith(end));
     if (known) language.value = LANGUAGES[known];
     chooser.value = "";
@@ -63,6 +65,41 @@ function takeFiles(form) {
     event.preventDefault();
     take(event.dataTransfer.files[0]);
   });
+}
+
+function numberLines(area) {
+  const editor = Object.assign(document.createElement("div"), { className: "editor" });
+  const gutter = Object.assign(document.createElement("pre"), { className: "gutter", ariaHidden: "true" });
+  area.replaceWith(editor);
+  editor.append(area, gutter);
+  area.wrap = "off";
+
+  const follow = () => (gutter.scrollTop = area.scrollTop);
+  function count() {
+    gutter.textContent = area.value.split("\n").map((_, index) => index + 1).join("\n");
+    follow();
+  }
+  area.addEventListener("input", count);
+  area.addEventListener("scroll", follow);
+  count();
+}
+
+// The editor opens at the line of an error. It takes the focus only by the link, so that the error is read first.
+function leadToLine(link) {
+  const area = document.getElementById("schema");
+  function show() {
+    const before = area.value.split("\n", link.dataset.line - 1);
+    const start = before.reduce((length, line) => length + line.length + 1, 0);
+    area.setSelectionRange(start, start);
+    area.scrollTop = before.length * parseFloat(getComputedStyle(area).lineHeight) - area.clientHeight / 2;
+  }
+  link.addEventListener("click", (event) => {
+    event.preventDefault();
+    area.focus();
+    area.scrollIntoView({ block: "center" });
+    show();
+  });
+  show();
 }
 
 // A row stays if its name matches, or that of a row around or within it.
@@ -156,6 +193,8 @@ reveal(document);
 document.querySelectorAll("form[data-live]").forEach(searchWhileTyping);
 document.querySelectorAll("form[data-drop]").forEach(takeFiles);
 document.addEventListener("click", (event) => event.target.matches("button.copy") && copy(event.target));
+document.querySelectorAll("textarea#schema").forEach(numberLines);
+document.querySelectorAll("a[data-line]").forEach(leadToLine);
 document.querySelectorAll("#filter").forEach(filterTree);
 document.addEventListener("click", (event) => showRow(event.target.closest("a[href^='#']")?.hash ?? ""));
 for (const type of ["click", "keyup"]) document.addEventListener(type, closeMenus);

@@ -47,12 +47,14 @@ impl PageError {
         Self { status: answer.status(), ..error }
     }
 
-    /// The message of an incompatible schema quotes the whole earlier one. The page explains the causes instead.
-    pub(crate) fn without_old_schema(mut self) -> Self {
-        if let Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible) =
-            self.code.and_then(ErrorCode::from_number)
-        {
-            "The schema is incompatible with an earlier version of this subject.".clone_into(&mut self.message);
+    /// The message of a refused schema quotes all of it, or all of the earlier one. The page explains the causes instead.
+    pub(crate) fn without_quoted_schema(mut self) -> Self {
+        match self.code.and_then(ErrorCode::from_number) {
+            Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible) => {
+                "The schema is incompatible with an earlier version of this subject.".clone_into(&mut self.message);
+            }
+            Some(ErrorCode::InvalidSchema) => self.message = registrar_explain::cause_first(self.message).message,
+            _ => {}
         }
         self
     }

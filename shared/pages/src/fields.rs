@@ -121,7 +121,12 @@ impl FormFields {
     /// The field `subject`. A name without a context is one of the field `context`.
     pub(crate) fn subject(&self) -> Result<Subject, PageError> {
         let text = self.given("subject").ok_or_else(|| PageError::invalid("Name a subject."))?;
-        Ok(if text.starts_with(":.") { Subject::parse(text) } else { Subject::new(self.context(), text) })
+        Ok(self.in_context(text))
+    }
+
+    /// Puts a name without a context into the visitor's.
+    pub(crate) fn in_context(&self, name: &str) -> Subject {
+        if name.starts_with(":.") { Subject::parse(name) } else { Subject::new(self.context(), name) }
     }
 
     /// The context in which the visitor is: that of subject or scope, or else the field `context`.

@@ -148,11 +148,19 @@ fn framed(label: &str, headings: &[&str], rows: &impl Render) -> Markup {
     }
 }
 
+/// Whether a cell may have to break inside a word. If all could, browsers would narrow the columns of short names too.
+fn has_long_word(cell: &Markup) -> bool {
+    const MAX_WORD_BYTES: usize = 24;
+    // The texts are escaped, so each of these signs belongs to a tag.
+    let mut texts = cell.0.split(['<', '>']).step_by(2);
+    texts.any(|text| text.split(' ').any(|word| word.len() > MAX_WORD_BYTES))
+}
+
 fn row(headings: &[&str], cells: impl IntoIterator<Item = Markup>) -> Markup {
     html! {
         tr {
             @for (heading, cell) in headings.iter().zip(cells) {
-                td data-label=(heading) {
+                td data-label=(heading) data-long[has_long_word(&cell)] {
                     div { (cell) }
                 }
             }

@@ -1,7 +1,7 @@
 //! The form that checks a schema and registers it.
 
 use super::posted::SchemaForm;
-use super::{check_report, in_force, mode};
+use super::{check_report, imports, in_force, invalid, mode};
 use crate::address::PageName;
 use crate::api::permitted;
 use crate::error::PageError;
@@ -33,7 +33,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             )
             .await
         }
-        Err(error) => with_form(page, &posted, Some(&error.for_form()?), &Markup::default()).await,
+        Err(error) => with_form(page, &posted, Some(&error.for_form()?), &invalid::excerpt(page, &posted).await?).await,
     }
 }
 
@@ -46,7 +46,7 @@ pub(crate) async fn with_form(
     let title = if page.name == PageName::Register { "Register a schema" } else { "Check a schema" };
     let target = target(page).await?;
     let alias = target.as_ref().filter(|target| page.fields.subject().is_ok_and(|asked| asked != **target));
-    let form = posted.form(page, &offer(page, target.as_ref()).await?);
+    let form = posted.form(page, &imports::offers(page, posted).await?, &offer(page, target.as_ref()).await?);
     Ok(page.show_with(
         error,
         title,

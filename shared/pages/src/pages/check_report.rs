@@ -1,7 +1,7 @@
 //! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and remedies.
 
 use super::posted::SchemaForm;
-use super::{difference, explained};
+use super::{difference, explained, invalid};
 use crate::api::answers::{Summary, Validation, Violation};
 use crate::api::{found, name_of, permitted};
 
@@ -15,6 +15,7 @@ use crate::page::Page;
 use crate::type_names::Imported;
 use maud::{Markup, html};
 use registrar_client::calls;
+use registrar_explain::cause_first;
 use registrar_explain::violations::{other_errors, refusing, split_way_forward};
 use registrar_formats::Strictness;
 use registrar_http::ErrorCode;
@@ -29,16 +30,23 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
     let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
     let mut unshown = validation.violations.clone();
     let Details { causes, changes } = match &summary {
-        Some(summary) if !is_unparsed(&validation) => {
-            match details(page, posted, summary, &validation, &mut unshown).await {
-                Ok(details) => details,
-                Err(error) => {
-                    unshown.clone_from(&validation.violations);
-                    Details { changes: part(Err(error))?, ..Details::default() }
-                }
-            }
+        _ if is_unparsed(&validation) => {
+            let cause = cause_first(validation.message.clone().unwrap_or_default()).message;
+            let excerpt = invalid::excerpt(page, posted).await?;
+            let causes = html! {
+                @if !is_refused { p.lead { samp { (cut::line(&cause)) } } }
+                (excerpt)
+            };
+            Details { causes, ..Details::default() }
         }
-        _ => Details::default(),
+        Some(summary) => match details(page, posted, summary, &validation, &mut unshown).await {
+            Ok(details) => details,
+            Err(error) => {
+                unshown.clone_from(&validation.violations);
+                Details { changes: part(Err(error))?, ..Details::default() }
+            }
+        },
+        None => Details::default(),
     };
     Ok(html! {
         @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation, loss.as_deref())) }
@@ -114,7 +122,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
     let breaks_rule = refusing(validation).next().is_some();
     if is_unparsed(validation) {
         let skipped = |name| step(name, "not checked", Markup::default());
-        return vec![step("Parse", "failed", message), skipped("Rules"), skipped("Compatibility")];
+        return vec![step("Parse", "failed", Markup::default()), skipped("Rules"), skipped("Compatibility")];
     }
     // The mode, a limit or a missing approval may refuse it before any step.
     if !validation.is_valid && !breaks_rule && *is_compatible != Some(false) {

@@ -228,7 +228,7 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
         discarded.map(|()| SuccessNotice::Discarded.at(page.to_subject(&subject)))
     };
     match done {
-        Err(error) => show(page, Some(error.for_form()?.without_old_schema())).await,
+        Err(error) => show(page, Some(error.for_form()?.without_quoted_schema())).await,
         done => done,
     }
 }

@@ -3,7 +3,7 @@
 use crate::address::PageName;
 use crate::api::ListPage;
 use crate::html::controls::{cursor_pager, long_table};
-use crate::html::time::instant;
+use crate::html::time::{day, instant};
 use crate::html::{code, cut};
 use crate::page::{Page, PageResult};
 use maud::html;
@@ -21,7 +21,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             text(&key.id),
             text(&key.roles.join(", ")),
             text(&key.description),
-            time(key.last_used),
+            // Only the day of a use is recorded.
+            key.last_used.map_or_else(|| time(None), |at| html! { time { (day(at)) } }),
             time(key.expires),
         ]
     };

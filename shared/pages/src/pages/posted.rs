@@ -1,5 +1,6 @@
 //! A schema in the form that checks and registers.
 
+use super::imports;
 use crate::address::{Address, PageName};
 use crate::api::answers::{Content, references};
 use crate::byte_budget;
@@ -11,7 +12,8 @@ use crate::page::Page;
 use maud::{Markup, html};
 use registrar_client::{Transport, calls};
 use registrar_formats::json_text::indented;
-use registrar_model::SchemaType;
+use registrar_formats::{NamedText, SchemaError, Strictness, parse};
+use registrar_model::{Reference, SchemaType};
 use serde_json::{Value, json};
 
 /// The members of a registration that are entered as JSON, each with its label.
@@ -41,7 +43,7 @@ impl SchemaForm {
             return Ok(Self { schema_type: content.schema_type, schema: pretty(&content), members, normalizes: false });
         }
         let by_name = EXTENSIONS.into_iter().find(|(end, _)| fields.text("filename").ends_with(end));
-        Ok(Self {
+        let mut form = Self {
             schema_type: by_name
                 .map(|(_, one)| one)
                 .or(SchemaType::parse(fields.text("language")))
@@ -49,7 +51,33 @@ impl SchemaForm {
             schema: fields.given("file").unwrap_or(fields.text("schema")).to_owned(),
             members: JSON_MEMBERS.map(|(name, _)| fields.text(name).to_owned()),
             normalizes: fields.flag("normalize"),
-        })
+        };
+        form.add_references(page, imports::chosen(page).await?);
+        Ok(form)
+    }
+
+    /// If the other fields are invalid, they stay as they are typed, and the check says why.
+    fn add_references(&mut self, page: &Page<'_>, mut chosen: Vec<Reference>) {
+        if !chosen.is_empty()
+            && let Ok(mut content) = self.content(page)
+        {
+            chosen.retain(|new| content.references.iter().all(|typed| typed.name != new.name));
+            content.references.extend(chosen);
+            self.members[0] = indented(&content.references_json().unwrap_or_default().to_string());
+        }
+    }
+
+    /// `None` if the form is empty, too large or has a bad reference, which the check reports.
+    pub(super) async fn referenced_texts(&self, page: &Page<'_>) -> Result<Option<Vec<NamedText>>, PageError> {
+        let Ok(content) = self.content(page) else { return Ok(None) };
+        imports::unless_refused(page.api.texts(&page.fields.context(), &content).await)
+    }
+
+    /// Returns why the text is no valid schema with these references.
+    pub(super) fn fault(&self, references: &[NamedText]) -> Option<SchemaError> {
+        parse(self.schema_type, &self.schema, references, Strictness::New)
+            .and_then(|schema| schema.validate(false))
+            .err()
     }
 
     /// The form with another text, and all else of `content`.
@@ -137,7 +165,7 @@ impl SchemaForm {
     }
 
     /// `buttons` follow that of the check, which is the first, so that Enter changes nothing.
-    pub(crate) fn form(&self, page: &Page<'_>, buttons: &Markup) -> Markup {
+    pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, buttons: &Markup) -> Markup {
         let languages = SchemaType::ALL.iter().map(|one| (one.name(), links::language(*one)));
         html! {
             form method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
@@ -154,6 +182,7 @@ impl SchemaForm {
                         )
                     })
                 }
+                (imports)
                 (long_text_area(page, "Schema", "schema", &self.schema, 16))
                 div.field {
                     label for="file" { "Or choose or drop a file" }
@@ -165,7 +194,7 @@ impl SchemaForm {
                     ] {
                     summary { "References, metadata and rules" }
                     p.muted {
-                        "As JSON, as in the API. References are "
+                        "A check offers the references that a schema needs. These fields are JSON, as in the API, such as "
                         code { r#"[{"name": "…", "subject": "…", "version": 1}]"# }
                         "."
                     }

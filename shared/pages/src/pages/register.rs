@@ -14,7 +14,7 @@ use registrar_model::Subject;
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let posted = SchemaForm::read(page).await?;
     let error = match store(page, &posted).await {
-        Err(error) => error.for_form()?.without_old_schema(),
+        Err(error) => error.for_form()?.without_quoted_schema(),
         stored => return stored,
     };
     // The refusal is shown in any case. The report only adds to it.

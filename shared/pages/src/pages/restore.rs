@@ -9,9 +9,11 @@ use crate::html::{command, links};
 use crate::page::{Page, PageResult};
 use maud::html;
 use registrar_access::Action;
-use registrar_client::calls;
+use registrar_client::{Transport, UndeleteStopped, calls, deleted_with_subject, undelete_versions};
+use std::cmp::Reverse;
+use std::collections::HashSet;
 
-/// Versions in one form, the lowest first. Each is a change of its own.
+/// Versions in one form, the newest first. Each is a change of its own.
 const AT_A_TIME: usize = 100;
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
@@ -35,6 +37,10 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             &command::empty("There is nothing to undelete.", &next, &list),
         ));
     }
+
+    let with_subject = page.api.call(deleted_with_subject(&name_of(subject))).await?.summary.deleted_versions;
+    let chosen: HashSet<_> = if deleted.len() == 1 { &deleted } else { &with_subject }.iter().copied().collect();
+    deleted.sort_by_key(|version| Reverse((chosen.contains(version), *version)));
     let form = html! {
         (hidden("subject", subject))
         fieldset {
@@ -45,14 +51,15 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
                         type="checkbox"
                         name="restored"
                         value=(version)
-                        checked
+                        checked[chosen.contains(version)]
                         aria-label={ "Undelete version " (version) };
                     (links::version(page, subject, *version))
+                    @if !chosen.contains(version) { span.muted { "not deleted with the subject" } }
                 }
             }
         }
         @if deleted.len() > AT_A_TIME {
-            p.muted { "The higher versions are offered once these are undeleted." }
+            p.muted { "The other versions are offered once these are undeleted." }
         }
         div.actions {
             button { "Undelete" }
@@ -76,20 +83,18 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let Some(versions) = versions.ok().filter(|versions| !versions.is_empty()) else {
         return show(page, Some(PageError::invalid("Choose at least one version."))).await;
     };
-    for (done, &version) in versions.iter().enumerate() {
-        if let Err(error) = page.api.change(calls::undelete(name_of(&subject), version)).await {
-            let before = if done == 0 { "" } else { " The chosen versions before it are undeleted." };
-            let message = if error.status.is_server_error() {
-                // The write may have taken effect. An undelete of a live version changes nothing.
-                format!(
-                    "Undeleting version {version} has failed.{before} You can send the form again. {}",
-                    error.message
-                )
-            } else {
-                format!("Version {version} is not undeleted.{before} {}", error.message)
-            };
-            return show(page, Some(PageError { message, ..error }.for_form()?)).await;
-        }
-    }
-    Ok(SuccessNotice::Restored.at(page.to_subject(&subject)))
+    let Err(UndeleteStopped { version, left, error }) =
+        undelete_versions(&page.api, &name_of(&subject), &versions, false).await
+    else {
+        return Ok(SuccessNotice::Restored.at(page.to_subject(&subject)));
+    };
+
+    let before = if left.len() == versions.len() { "" } else { " The chosen versions before it are undeleted." };
+    let message = if error.status.is_server_error() {
+        // The write may have taken effect. An undelete of a live version changes nothing.
+        format!("Undeleting version {version} has failed.{before} You can send the form again. {}", error.message)
+    } else {
+        format!("Version {version} is not undeleted.{before} {}", error.message)
+    };
+    show(page, Some(PageError { message, ..error }.for_form()?)).await
 }

@@ -1,7 +1,7 @@
 //! The list of subjects, and the search.
 
-use super::subject_list;
 use super::subject_search::{self, Hit, Reason};
+use super::{exact_search, subject_list};
 use crate::address::{Address, PageName};
 use crate::api::ListPage;
 use crate::error::PageError;
@@ -12,7 +12,7 @@ use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::{Transport, calls};
-use registrar_model::Subject;
+use registrar_model::{ContextName, Subject};
 
 /// The switch has these, and the page of contexts all.
 const CONTEXTS: usize = 100;
@@ -31,10 +31,14 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let mut contexts: Vec<String> = page.api.fetch(calls::contexts().with("limit", CONTEXTS)).await?;
     let context = fields.context().as_str().to_owned();
     contexts.extend((!contexts.contains(&context)).then(|| context.clone()));
+    let searched = contexts.iter().filter(|name| fields.means_all_contexts() || **name == context);
+    let searched: Vec<_> = searched.filter_map(|name| ContextName::parse_lenient(name)).collect();
+    let exact = exact_search::results(page, &searched).await?;
+
     let contexts = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
     let chosen = if fields.means_all_contexts() { "*" } else { &context };
     let ways = BY.into_iter().filter(|(by, _)| page.ui_request.settings().search || *by == "name");
-    let results = part(results(page).await)?;
+    let results = part(results(page, exact.is_some()).await)?;
     Ok(page.show(
         "Subjects",
         &html! {
@@ -46,7 +50,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                         type="search"
                         name="q"
                         value=(fields.text("q"))
-                        placeholder="orders, or field:email tag:PII"
+                        placeholder="orders, field:email, an id or guid"
                         autocomplete="off"
                         autocapitalize="none"
                         spellcheck="false";
@@ -65,15 +69,18 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 button { "Search" }
             }
             p #announcement.unseen role="status" {}
-            div #results { (results) }
+            div #results { (exact.unwrap_or_default()) (results) }
         },
     ))
 }
 
-async fn results(page: &Page<'_>) -> Result<Markup, PageError> {
+async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageError> {
     let fields = &page.fields;
     let mut hits = subject_search::hits(page).await?;
     let all = hits.items.len();
+    if all == 0 && hits.next.is_none() && has_exact_match {
+        return Ok(Markup::default());
+    }
     let is_close = |hit: &Hit| !matches!(hit.reason, Reason::Scattered);
     if !fields.flag("scattered") && hits.items.iter().any(is_close) {
         hits.items.retain(is_close);

@@ -51,9 +51,9 @@ async fn a_restore_says_where_it_has_ended(table: TestTable) {
         .await;
     assert!(
         answer.status() == 409
-            && answer.body().contains("Version 2 is not undeleted. The chosen versions before it are")
+            && answer.body().contains("Version 1 is not undeleted. The chosen versions before it are")
     );
-    assert_eq!(site.done("GET /subjects/a/versions", NONE).await, json!([1]));
+    assert_eq!(site.done("GET /subjects/a/versions", NONE).await, json!([2]));
 }
 
 async fn a_file_is_checked_and_registered(table: TestTable) {

@@ -59,14 +59,14 @@ pub(super) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option
     let source = Source::new(schema)?;
     Some(match fault {
         InvalidText::Syntax { line, .. } | InvalidText::Import { line: Some(line), .. } => source.at_line(*line),
-        InvalidText::Schema(error) => match (error.line(), error.pointer()) {
-            (Some(line), _) if !schema.is_converted() => source.at_line(line),
-            (_, Some(pointer)) if !schema.is_converted() || source.yaml.is_some() => {
-                source.place(source.parts.way(pointer).pop())
-            }
-            _ => source.place(source.quoted_in(error.message())),
+        InvalidText::Schema(error) if !schema.is_converted() => {
+            source.parts.line_of_fault(error).map_or_else(|| source.place(None), |line| source.at_line(line))
+        }
+        InvalidText::Schema(error) => match error.pointer() {
+            Some(pointer) if source.yaml.is_some() => source.place(source.parts.way(pointer).pop()),
+            _ => source.place(source.parts.quoted_in(error.message())),
         },
-        InvalidText::Import { .. } | InvalidText::Whole(_) => source.place(source.quoted_in(&fault.to_string())),
+        InvalidText::Import { .. } | InvalidText::Whole(_) => source.place(source.parts.quoted_in(&fault.to_string())),
     })
 }
 
@@ -157,16 +157,5 @@ impl<'a> Source<'a> {
             .find(&name, None, "name")
             .or_else(|| name.rmatch_indices('.').find_map(in_owner))
             .or_else(|| self.use_of(&name))
-    }
-
-    /// Some errors have no place, such as that of an unknown type. Then a name near the end of the message is the best guess.
-    fn quoted_in(&self, message: &str) -> Option<usize> {
-        let position = |word: &str| self.parts.tokens.iter().position(|token| token.text == word);
-        let words = message.split([' ', '\'', '"', '`', ',']).map(|word| word.trim_end_matches([':', '.']));
-        words
-            .rev()
-            .filter(|word| word.len() > 1)
-            .take(6)
-            .find_map(|word| position(word).or_else(|| position(word.rsplit('.').next()?)))
     }
 }

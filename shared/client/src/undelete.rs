@@ -1,0 +1,51 @@
+//! Which versions the undelete of a subject brings back, and in which order.
+
+use crate::{Call, Transport, calls};
+use registrar_api::SummaryDetails;
+
+/// An undelete that has ended halfway.
+pub struct UndeleteStopped<E> {
+    /// The version that has failed.
+    pub version: u32,
+    /// That version and those that were still to come, ascending.
+    pub left: Vec<u32>,
+    /// Why it has failed.
+    pub error: E,
+}
+
+/// Reads a summary whose deleted versions are only those that went with the subject, and none that was rolled back before.
+pub fn deleted_with_subject(subject: &str) -> Call<SummaryDetails<'static>> {
+    calls::summary(subject).flag("deleted", true).flag("deletedWithSubject", true).read_as()
+}
+
+/// The newest comes first, so that no client gets an older one as the latest in between.
+pub async fn undelete_versions<T: Transport>(
+    registry: &T,
+    subject: &str,
+    versions: &[u32],
+    force: bool,
+) -> Result<(), UndeleteStopped<T::Error>> {
+    let call = |version: u32| calls::undelete(subject, version).flag("force", force);
+    let mut left = versions.to_vec();
+    left.sort_unstable();
+
+    while let Some(&version) = left.last() {
+        let stopped = |error| UndeleteStopped { version, left: left.clone(), error };
+        let response = registry.respond(&call(version)).await.map_err(stopped)?;
+        if response.status().is_client_error() {
+            break;
+        }
+        registry.read(&call(version), &response).map_err(stopped)?;
+        left.pop();
+    }
+
+    // A version that refers to an older one must wait for it. Any other refusal repeats itself here.
+    for (position, &version) in left.iter().enumerate() {
+        registry.call(call(version)).await.map_err(|error| UndeleteStopped {
+            version,
+            left: left[position..].to_vec(),
+            error,
+        })?;
+    }
+    Ok(())
+}

@@ -1,0 +1,58 @@
+//! The versions that the search box finds by an id, a guid or `SUBJECT@VERSION`.
+
+use super::imports::{named_version, unless_refused};
+use super::lookup::in_context;
+use crate::api::answers::{ContextId, NamedVersion};
+use crate::api::side_by_side;
+use crate::error::PageError;
+use crate::html::controls::table;
+use crate::html::links;
+use crate::page::Page;
+use maud::{Markup, html};
+use registrar_client::calls;
+use registrar_model::{ContextName, Guid, Subject};
+
+/// Each context costs a call.
+const MAX_CONTEXTS: usize = 20;
+/// The page of an id lists all its versions.
+const USERS_PER_ID: usize = 5;
+
+/// `contexts` are those in which an id is looked up. Returns `None` if the text names no version.
+pub(super) async fn results(page: &Page<'_>, contexts: &[ContextName]) -> Result<Option<Markup>, PageError> {
+    let asked = page.fields.text("q").trim();
+    let mut ids = Vec::new();
+    let mut rows = Vec::new();
+    if let Ok(id) = asked.parse::<u32>() {
+        ids.extend(contexts.iter().map(|context| (context.clone(), id)));
+    } else if let Some(guid) = Guid::parse(asked) {
+        let found: Vec<ContextId> = unless_refused(page.api.fetch(calls::ids_of_guid(guid)).await)?.unwrap_or_default();
+        ids.extend(found.iter().filter_map(|one| Some((ContextName::parse_lenient(&one.context)?, one.id))));
+    } else if asked.contains('@')
+        && let Some(stored) = named_version(page, asked).await?
+    {
+        rows.push(row(page, &stored.subject, stored.version, stored.id));
+    }
+
+    let lookups = ids.iter().take(MAX_CONTEXTS).map(|(context, id)| rows_of_id(page, context, *id));
+    let by_id = side_by_side(lookups.collect()).await?;
+    let has_more = by_id.iter().any(|rows| rows.len() > USERS_PER_ID);
+    rows.extend(by_id.into_iter().flat_map(|rows| rows.into_iter().take(USERS_PER_ID)));
+    if rows.is_empty() && ids.len() <= MAX_CONTEXTS {
+        return Ok(None);
+    }
+    Ok(Some(html! {
+        @if !rows.is_empty() { (table("Exact matches", ["Subject", "Version", "Schema"], rows)) }
+        @if has_more { p.muted { "More subjects have this schema. Its id leads to all." } }
+        @if ids.len() > MAX_CONTEXTS { p.muted { "Only the first contexts were asked. Choose one to look there." } }
+    }))
+}
+
+async fn rows_of_id(page: &Page<'_>, context: &ContextName, id: u32) -> Result<Vec<[Markup; 3]>, PageError> {
+    let call = in_context(calls::versions_of_id(id), context).flag("deleted", true).with("limit", USERS_PER_ID + 1);
+    let users: Vec<NamedVersion> = unless_refused(page.api.fetch(call).await)?.unwrap_or_default();
+    Ok(users.iter().map(|user| row(page, &user.subject, user.version, id)).collect())
+}
+
+fn row(page: &Page<'_>, subject: &Subject, version: u32, id: u32) -> [Markup; 3] {
+    [links::subject(page, subject), links::version(page, subject, version), links::id(page, subject.context(), id)]
+}
