@@ -165,6 +165,26 @@ def test_an_approved_json_break_hides_no_loss(online, tmp_path, other):
         assert '"format": "date"' in project.refusal(*step).stdout
 
 
+@pytest.mark.parametrize("level", ["BACKWARD", "BACKWARD_TRANSITIVE"])
+@pytest.mark.parametrize("edit", ["removed", "retyped", "formatted"])
+def test_an_entry_for_one_event_lasts_while_its_union_gains_others(online, tmp_path, edit, level):
+    def event(kind, **keywords):
+        return {"type": "object", "additionalProperties": False, "required": ["kind", f"{kind}_at"],
+                "properties": {"kind": {"const": kind}, f"{kind}_at": {"type": "string"} | keywords}}
+
+    project = Project(online, tmp_path, {"a.json": {"oneOf": [event("paid"), event("sent"), event("lost")]}}, f'level = "{level}"')
+    changed = {"removed": [], "retyped": [event("lost", type="integer")], "formatted": [event("lost", format="date")]}[edit]
+    project.write({"a.json": {"oneOf": [event("paid"), event("sent"), *changed]}})
+    [entry] = entries(project.refusal("push"))
+    assert "_" not in entry
+    project.accept([entry])
+
+    project.write({"a.json": {"oneOf": [event("paid", description="When"), event("sent"), *changed]}})
+    project.merge()
+    project.write({"a.json": {"oneOf": [event("found"), event("paid"), event("sent"), *changed]}})
+    project.merge()
+
+
 def test_an_entry_serves_the_importers_of_idl_and_no_unrelated_file(online, tmp_path):
     def files(kind):
         return {"money.avdl": f"protocol M {{ record Money {{ {kind} cents; }} }}",

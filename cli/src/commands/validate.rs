@@ -11,6 +11,7 @@ use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::views::to_json;
 use clap::Args;
 use registrar_client::calls::rules;
+use registrar_explain::violations::{check_in, refusing};
 use registrar_sources::registered::cause_first;
 use registrar_sources::review::SchemaReport;
 
@@ -36,10 +37,12 @@ impl Validate {
         let (subject, body, mut schema) =
             self.schema.request(&client, &self.project, &self.subject, Intent::CompareFile).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
-        let report = if result.is_valid {
-            None
-        } else {
+        let is_about_change = result.is_compatible == Some(false)
+            || refusing(&result).any(|violation| check_in(&violation.message).is_some());
+        let report = if is_about_change {
             hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await)
+        } else {
+            None
         };
         let makes_version = result.is_valid && result.is_new != Some(false);
         let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };

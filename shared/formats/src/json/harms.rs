@@ -55,6 +55,20 @@ impl<'a> JsonHarms<'a> {
         })
     }
 
+    /// Whether the keyword of a loss has been edited in a subschema that both versions have.
+    pub(crate) fn is_at_edit(&self, loss: &Cause) -> bool {
+        let Some(steps) = steps_of(&loss.site.owner) else { return true };
+        let (place, [keyword, ..]) = self.documents(loss.site.reference.as_deref()).follow(&steps) else { return true };
+        let differs = |Subschemas { new, old, .. }| spell(new.value) != spell(old.value);
+        let is_undeclared = match loss.probe.route.last() {
+            Some(Step::Member(name)) => {
+                keyword == "additionalProperties" && differs(place.child("properties").child(name))
+            }
+            _ => false,
+        };
+        place.old.value.is_some() && (is_undeclared || differs(place.child(keyword)))
+    }
+
     pub(crate) fn type_change_at(&self, pointer: &str) -> Option<Vec<Harm>> {
         let steps = steps_of(&format!("{pointer}/type"))?;
         Some(self.documents(None).follow(&steps).0.of_keyword("type", Direction::Backward))

@@ -4,6 +4,7 @@ use super::{links, pairing};
 use crate::avro::causes::{OldName, OldNames};
 use crate::cause::{Cause, Direction};
 use crate::difference::AnyDifferenceKind;
+use crate::json::harms::JsonHarms;
 use crate::loss_kind::LossKind;
 use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema};
@@ -106,6 +107,13 @@ impl PairAnalysis<'_> {
         let found = new.find_all_losses(old, self.direction, budget);
         let mut losses = found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))]);
         losses.retain(|loss| !reported.iter().any(|known| is_within(loss, known)));
+
+        // A record that has lost its branch of a union violates every other branch too.
+        let versions = JsonHarms::new(new, old);
+        losses.retain(|loss| {
+            let is_below_reported = reported.iter().any(|known| loss.probe.route.starts_with(&known.probe.route));
+            !is_below_reported || versions.as_ref().is_none_or(|versions| versions.is_at_edit(loss))
+        });
         losses
     }
 

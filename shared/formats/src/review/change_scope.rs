@@ -4,13 +4,14 @@
 //! misread only the versions whose text has that name or number, and a search of the text is far cheaper than parsing
 //! it. The scope only saves work: comparing a version outside of it would find nothing.
 
+use super::pairing::reads_alike;
 use super::protobuf_scope::ProtobufScope;
 use super::{outline, pairing};
 use crate::cause::{Direction, Step};
 use crate::json::JsonSchema;
-use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::outline::Outline;
 use crate::{Budget, Exceeded, Policy, Schema};
-use std::collections::{BTreeSet, HashSet};
+use std::collections::BTreeSet;
 
 /// Searching a text for more snippets than this takes as long as parsing it.
 const MAX_SNIPPETS: usize = 64;
@@ -123,18 +124,4 @@ fn additions(new: &Outline, latest: &Outline) -> Option<Snippets> {
         }
     }
     Some(snippets)
-}
-
-pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
-    let matters = |(name, _): &(&String, &String)| !matches!(name.as_str(), "doc" | "reserved" | "imports");
-    old.name == new.name
-        && old.number == new.number
-        && old.kind == new.kind
-        && old.aliases == new.aliases
-        && old.attributes.iter().filter(matters).eq(new.attributes.iter().filter(matters))
-}
-
-pub(super) fn keeps_reservations(old: &TypeOutline, new: &TypeOutline) -> bool {
-    let reserved: HashSet<_> = new.reserved_numbers.iter().collect();
-    old.reserved_numbers.iter().all(|range| reserved.contains(range))
 }

@@ -33,6 +33,16 @@ pub(super) fn fields<'a>(old: &'a TypeOutline, new: &'a TypeOutline) -> Pairing<
         .by(|one| one.number, |one| one.number)
 }
 
+/// Whether a type or field differs at most in what no record depends on.
+pub(super) fn reads_alike(old: &Declaration, new: &Declaration) -> bool {
+    let matters = |(name, _): &(&String, &String)| !matches!(name.as_str(), "doc" | "reserved" | "imports");
+    old.name == new.name
+        && old.number == new.number
+        && old.kind == new.kind
+        && old.aliases == new.aliases
+        && old.attributes.iter().filter(matters).eq(new.attributes.iter().filter(matters))
+}
+
 /// A type or field of Avro that seems to be renamed, and has no alias.
 pub(super) struct Rename<'a> {
     pub(super) owner: &'a TypeOutline,

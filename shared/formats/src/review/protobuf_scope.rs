@@ -4,8 +4,7 @@
 //! changed type is *watched*: its definition is cut out of an old text and parsed alone, and that once for all the texts
 //! which share it. The versions of an importer are compared only if they contain such a definition.
 
-use super::change_scope::{keeps_reservations, reads_alike};
-use super::pairing;
+use super::pairing::{self, reads_alike};
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::protobuf::ProtobufSchema;
@@ -207,6 +206,11 @@ impl ProtobufScope {
         }
         namesakes.values().any(|watched| watched.concerns(old))
     }
+}
+
+fn keeps_reservations(old: &TypeOutline, new: &TypeOutline) -> bool {
+    let reserved: HashSet<_> = new.reserved_numbers.iter().collect();
+    old.reserved_numbers.iter().all(|range| reserved.contains(range))
 }
 
 fn types_of(files: &[Outline]) -> Types<'_> {
