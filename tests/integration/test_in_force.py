@@ -106,3 +106,9 @@ def test_a_server_that_ignores_its_keys_says_so(serve, registrar, tmp_path):
     assert "API keys" not in log_of_a_start()
     said(registrar("keys", "create", "--data", "data", "--principal", "admin", "--role", "administrator"))
     assert re.search("API keys .* are ignored.* remove REGISTRAR_ACCESS", log_of_a_start())
+
+
+def test_a_global_level_says_that_it_misses_the_default_context(online):
+    assert "keeps the level" not in said(online("config", ":.__GLOBAL:", "--level", "FORWARD"))
+    said(online("config", "--set", "normalize=true"))
+    assert "the default context keeps the level FORWARD" in said(online("config", ":.__GLOBAL:", "--level", "FULL"))

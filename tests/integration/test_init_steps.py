@@ -75,3 +75,21 @@ def test_every_producer_finds_its_schema(online, tmp_path, monkeypatch, normaliz
         for topic in topics:
             written = serialize(message, SerializationContext(topic, field))
             assert int.from_bytes(written[1:5]) == client.get_latest_version(f"{topic}-{field}").schema_id
+
+
+def test_a_json_producer_with_a_reference_is_told_what_it_needs(online, tmp_path):
+    cart = '{"title": "Cart", "type": "object", "properties": {"item": {"$ref": "item.json"}}}'
+    (tmp_path / "carts-value.json").write_text(cart)
+    (tmp_path / "item.json").write_text('{"type": "object", "properties": {"count": {"type": "integer"}}}')
+    done = online("init")
+    assert "$ref to another file, set use.latest.version=true" in done.stdout + done.stderr
+    assert online("push").returncode == 0
+
+    def produce(settings):
+        serializer = JSONSerializer(cart, SchemaRegistryClient({"url": online.url}), conf={"auto.register.schemas": False} | settings)
+        return serializer({"item": {"count": 1}}, SerializationContext("carts", "value"))
+
+    assert b"count" in produce({"use.latest.version": True})
+    with pytest.raises(Exception, match="42201"):
+        produce({})
+    assert '"name":"item.json"' in online("why", "carts-value").stdout

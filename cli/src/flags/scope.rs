@@ -54,6 +54,9 @@ impl ScopeFlags {
         if changes && parsed.is_context() && reach::is_frozen(&answer) {
             reach::note_missed_by_freeze(&client, parsed.context()).await;
         }
+        if changes && matches!(setting, Setting::Config) && parsed.context().is_global() {
+            reach::note_missed_by_global_level(&client, &answer).await;
+        }
 
         let may_miss = if scope.is_empty() { changes && subject.is_none() } else { !(self.reset || prepares_import) };
         if let Some(flag) = meant {

@@ -1,4 +1,4 @@
-//! What a freeze or a content rule misses.
+//! What a freeze, a level or a content rule misses.
 
 use super::SubjectResolver;
 use super::no_effect::matching;
@@ -31,8 +31,21 @@ pub(crate) async fn note_missed_by_freeze(client: &RegistryClient, frozen: &Cont
             names.join(", ")
         )),
         Err(why) => {
-            note(&format!("contexts and subjects with their own mode stay as they are, and cannot be listed: {why}"))
+            note(&format!("contexts and subjects with their own mode stay as they are, and cannot be listed: {why}"));
         }
+    }
+}
+
+/// Any option of the default context ends what it inherits, which nobody expects who has only set `normalize` there.
+pub(crate) async fn note_missed_by_global_level(client: &RegistryClient, global: &Value) {
+    const LEVEL: &str = "compatibilityLevel";
+    match client.call(calls::setting(Setting::Config, ":.:").flag("defaultToGlobal", true)).await {
+        Ok(own) if own[LEVEL] == global[LEVEL] => {}
+        Ok(own) => note(&format!(
+            "warning: the default context keeps the level {} by its own configuration; `registrar config :.: --level LEVEL` changes that",
+            own[LEVEL].as_str().unwrap_or_default()
+        )),
+        Err(why) => note(&format!("the level of the default context could not be read: {why}")),
     }
 }
 

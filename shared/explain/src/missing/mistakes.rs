@@ -45,6 +45,17 @@ impl FailedLookup {
         let latest =
             visible(registry, calls::version(&self.subject, "latest").read_as::<SchemaString<'static>>()).await?;
         let Some(latest) = latest.filter(|found| found.schema_type == self.schema.schema_type) else { return Ok(None) };
+        if schema_type == SchemaType::Json
+            && self.schema.references.is_empty()
+            && !latest.references.is_empty()
+            && is_same_json(&self.schema.schema, &latest.schema)
+        {
+            return Ok(Some(Advice::Note(format!(
+                "This is the text of the latest version without its references; set use.latest.version=true in the producer, or give it these: {}",
+                serde_json::json!(latest.references)
+            ))));
+        }
+
         let is_branch = match schema_type {
             SchemaType::Avro => is_avro_branch(&self.schema.schema, &latest.schema),
             SchemaType::Json => self.is_json_branch(registry, &latest).await?,
@@ -97,4 +108,8 @@ fn is_avro_branch(sent: &str, union: &str) -> bool {
     let Some(name) = name_of(sent) else { return false };
     sent.trim_start().starts_with('{')
         && branches.iter().any(|branch| name_of(&branch.to_string()).as_ref() == Some(&name))
+}
+
+fn is_same_json(one: &str, other: &str) -> bool {
+    matches!([one, other].map(serde_json::from_str::<Value>), [Ok(one), Ok(other)] if one == other)
 }

@@ -149,7 +149,11 @@ async fn search(page: &Page<'_>, schema_type: SchemaType, name: &str) -> Result<
     let stem = name.rsplit('/').next().and_then(|file| file.split('.').next()).unwrap_or(name);
     let terms = match schema_type {
         SchemaType::Avro => vec![format!("record:{name}")],
-        _ => vec![format!("subject:{stem}*"), format!("record:{}", stem.replace(['_', '-'], ""))],
+        _ => vec![
+            format!("subject:{stem}*"),
+            format!("subject:*/{stem}.*"),
+            format!("record:{}", stem.replace(['_', '-'], "")),
+        ],
     };
 
     let mut subjects = Vec::new();

@@ -119,7 +119,7 @@ impl Audited for ExporterItem {
         for (name, value) in &self.config {
             match value {
                 ExporterValue::Plain(text) if name == EXPORTER_URL || Self::SWITCHES.contains(&name.as_str()) => {
-                    values.add(name, Some(text))
+                    values.add(name, Some(text));
                 }
                 _ => values.add_secret(name, Some(format!("{value:?}"))),
             }

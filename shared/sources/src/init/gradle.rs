@@ -105,7 +105,7 @@ fn read_call(task: &str, statement: Tokens<'_>, script: Tokens<'_>, settings: &m
     match subject.zip(literal(&arguments, 1, &["file", "path", "compatibility"])) {
         Some(level) if task == "config" => settings.levels.push(level),
         Some((subject, path)) => {
-            settings.subjects.push(ListedSubject { subject, path, is_registered: task == "register" })
+            settings.subjects.push(ListedSubject { subject, path, is_registered: task == "register" });
         }
         None => {
             let what = if task == "config" { "level" } else { "subject" };

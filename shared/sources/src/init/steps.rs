@@ -144,6 +144,9 @@ impl NextSteps<'_> {
                 "If one derives its schema from a class or struct, set use.latest.version=true{lenience}."
             ));
         }
+        if self.nodes.iter().any(|node| node.schema.own.schema_type == SchemaType::Json && !node.imports.is_empty()) {
+            lines.push("If its JSON Schema has a $ref to another file, set use.latest.version=true.".to_owned());
+        }
         if has(SchemaType::Protobuf) {
             // The server's setting would hide the versions that others have registered without normalization.
             lines.push("For Protobuf, set normalize.schemas=true. On a new registry, you can instead run: registrar config --set normalize=true".to_owned());
