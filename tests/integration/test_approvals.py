@@ -185,6 +185,38 @@ def test_an_entry_for_one_event_lasts_while_its_union_gains_others(online, tmp_p
     project.merge()
 
 
+@pytest.mark.parametrize("fields", ["int64 net = 2; int64 tax = 1;", "int32 net = 1; int64 tax = 2;", "string net = 1; int64 tax = 2;"])
+@pytest.mark.parametrize("rename", [{"Sum": "Amount"}, {"Sum": "Amount", "Bill": "Invoice"}, {"depot": "till"}])
+def test_an_approved_protobuf_rename_hides_no_harm_within_the_type(online, tmp_path, rename, fields):
+    text = proto("message Bill { Sum total = 1; }", "message Sum { int64 net = 1; int64 tax = 2; }")
+    project = Project(online, tmp_path, {"a.proto": text})
+    for old, new in rename.items():
+        text = text.replace(old, new)
+    project.write({"a.proto": text})
+    refusal = project.refusal(*STEPS[0])
+    assert "TYPE_REPLACED" not in refusal.stdout
+    project.accept(entries(refusal))
+    project.must(*STEPS[2])
+
+    project.write({"a.proto": text.replace("int64 net = 1; int64 tax = 2;", fields)})
+    refusal = project.refusal("push")
+    assert re.search(r"\.net\b", refusal.stdout)
+    project.accept(entries(refusal))
+    project.merge()
+
+
+def test_an_entry_follows_its_file_into_another_folder(online, tmp_path):
+    project = Project(online, tmp_path, {"a.avsc": record("Trip", metres="int")}, 'level = "FULL_TRANSITIVE"')
+    project.write({"a.avsc": record("Trip", metres="string")})
+    project.accept(entries(project.refusal("push")))
+    project.merge()
+
+    (tmp_path / "a.avsc").unlink()
+    project.write({"trips/a.avsc": record("Trip", metres="string") | {"doc": "Moved"}})
+    project.must(*STEPS[0])
+    project.merge()
+
+
 def test_an_entry_serves_the_importers_of_idl_and_no_unrelated_file(online, tmp_path):
     def files(kind):
         return {"money.avdl": f"protocol M {{ record Money {{ {kind} cents; }} }}",

@@ -44,17 +44,15 @@ pub(crate) async fn explain(
 }
 
 async fn forcing_steps(client: &RegistryClient, subject: &str, refused: &RefusedRequest) -> Vec<String> {
-    let extension = match refused.schema_type.as_deref() {
-        Some("PROTOBUF") => "proto",
-        Some("JSON") => "json",
-        _ => "avsc",
-    };
-    let file = format!("refused-{}.{extension}", refused.id);
+    // With a schema's extension, the file would become a part of the project around it.
+    let file = format!("refused-{}.txt", refused.id);
+    let language = refused.schema_type.as_deref().unwrap_or_default();
     let project_flags = Terminal::Normal.given_flags(&["--config", "--env"]);
     let save = Command::new("why", &[subject]).flag("--schema", &refused.id).flags(&project_flags);
     let save = save.flags(Terminal::Normal.given_flags(&REGISTRY_FLAGS));
 
-    let mut register = Command::new("register", &[subject, &file]).flags(["--force"]).flags(&project_flags);
+    let mut register =
+        Command::new("register", &[subject, &file]).flag("--type", language).flags(["--force"]).flags(&project_flags);
     for reference in &refused.references {
         register =
             register.flag("--reference", &format!("{}={}@{}", reference.name, reference.subject, reference.version));
@@ -64,7 +62,10 @@ async fn forcing_steps(client: &RegistryClient, subject: &str, refused: &Refused
 
     let mut lines = vec![format!("First save it; run: {save} > {}", shell_word(&file))];
     lines.extend(hints::advice_lines(client, "the command", Ok(vec![register])).await);
-    lines.push("The producer then works unchanged; restart it if it has stopped.".to_owned());
+    lines.push(
+        "The producer then works unchanged; restart it if it has stopped. If Git has this subject, update its file."
+            .to_owned(),
+    );
     if refused.had_metadata {
         lines.push("Its metadata and rules are not kept, so it will register them as one more version.".to_owned());
     }

@@ -43,16 +43,24 @@ pub(crate) struct AcceptList {
     folder: PathBuf,
     /// The reasons, by the file and by each word of the change.
     reasons: HashMap<String, HashMap<String, String>>,
+    /// The files of entries that no longer exist, by their names without the folder.
+    moved: HashMap<String, Vec<String>>,
 }
 
 impl AcceptList {
     pub(crate) fn new(folder: Option<&Path>, entries: &[Acceptance]) -> Self {
-        let mut reasons = HashMap::<_, HashMap<_, _>>::new();
+        let mut reasons = HashMap::<String, HashMap<_, _>>::new();
         for Acceptance { file, change, reason } in entries.iter().rev() {
             let words = change.split(SEPARATOR).map(|word| (word.to_owned(), reason.0.clone()));
             reasons.entry(file.clone()).or_default().extend(words);
         }
-        Self { folder: folder.map(Path::to_owned).unwrap_or_default(), reasons }
+
+        let folder = folder.map(Path::to_owned).unwrap_or_default();
+        let mut moved = HashMap::<_, Vec<_>>::new();
+        for file in reasons.keys().filter(|file| !folder.join(file).exists()).collect::<BTreeSet<_>>() {
+            moved.entry(file_name(file).to_owned()).or_default().push(file.clone());
+        }
+        Self { folder, reasons, moved }
     }
 
     /// Returns a file as an entry names it.
@@ -61,12 +69,22 @@ impl AcceptList {
     }
 
     pub(crate) fn has_file(&self, file: &str) -> bool {
-        self.reasons.contains_key(file)
+        self.reasons.contains_key(file) || self.moved.contains_key(file_name(file))
+    }
+
+    /// The approval of a finding follows its file into another folder.
+    pub(crate) fn reason_for_finding(&self, file: &str, id: &str) -> Option<&str> {
+        let mut former = self.moved.get(file_name(file)).into_iter().flatten();
+        self.reason(file, id).or_else(|| former.find_map(|file| self.reason(file, id)))
     }
 
     pub(crate) fn reason(&self, file: &str, word: &str) -> Option<&str> {
         self.reasons.get(file)?.get(word).map(String::as_str)
     }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
 }
 
 /// The entries that a report offers: the words of a change, by the file.

@@ -170,7 +170,7 @@ fn branches(graph: &Graph, id: NodeId) -> BTreeMap<String, NodeId> {
         match &node.kind {
             SchemaKind::Union(branches) => waiting.extend(branches.iter().map(|&branch| (text.clone(), branch))),
             SchemaKind::Array(inner) | SchemaKind::Map(inner) => {
-                waiting.push((text + node.kind.type_name() + " ", *inner))
+                waiting.push((text + node.kind.type_name() + " ", *inner));
             }
             kind => {
                 text.push_str(kind.named().map_or(kind.type_name(), |named| named.name.full()));

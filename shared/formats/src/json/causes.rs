@@ -5,7 +5,7 @@ use super::break_likelihood::BreakLikelihood;
 use super::model::Graph;
 use super::written::Node;
 use crate::cause::{Cause, Direction, Edit, Probe, Step, brief};
-use crate::json_text::{JsonKind, KeyOrder, Value};
+use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Difference, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet, VecDeque};
 
@@ -69,22 +69,31 @@ impl<'a> Place<'a> {
         Self { new, old, route: self.route.clone(), ..*self }
     }
 
-    /// Pairs the branches of a combination: equal ones wherever they stand, and then the others by their type and order.
-    fn branches(&self) -> Vec<Self> {
-        let [mut new, mut old] = [&self.new, &self.old]
-            .map(|list| list.value.into_iter().flat_map(Value::items).enumerate().collect::<Vec<_>>());
-        let mut pairs = take_pairs(&mut new, &mut old, |branch| Some(branch.to_text(KeyOrder::Kept)));
-        pairs.extend(take_pairs(&mut new, &mut old, |branch| Some(branch.get("type")?.to_text(KeyOrder::Kept))));
-        if new.len() == old.len() {
-            pairs.extend(new.iter().zip(&old).map(|(new, old)| (new.0, old.0)));
+    /// Pairs the branches of a combination: equal ones wherever they stand, and then the others by their tags, their type and their
+    /// order. Also returns whether the list itself may be to blame, which it is not if the reader only has further tags.
+    fn branches(&self, is_union: bool) -> (Vec<Self>, bool) {
+        let [mut new, mut old] = [&self.new, &self.old].map(|list| list.items().collect::<Vec<_>>());
+        let mut pairs = take_pairs(&mut new, &mut old, Node::text);
+        pairs.extend(take_pairs(&mut new, &mut old, Node::tag));
+
+        // Branches with other tags are other events, unless they have the same properties.
+        let are_tagged = is_union && new.iter().chain(&old).all(|branch| branch.tag().is_some());
+        if are_tagged {
+            let names = |branch: &Node<'_>| {
+                Some(branch.resolved().get("properties")?.members().map(|(name, _)| name).collect())
+            };
+            pairs.extend(take_pairs(&mut new, &mut old, names));
+        } else {
+            pairs.extend(take_pairs(&mut new, &mut old, |branch| branch.child("type").text()));
         }
-        let place = |(new, old): (usize, usize)| Self {
-            new: self.new.child(&new.to_string()),
-            old: self.old.child(&old.to_string()),
-            route: self.route.clone(),
-            ..*self
-        };
-        pairs.into_iter().map(place).collect()
+        let is_changed =
+            if are_tagged { !self.direction.arrange(&new, &old).1.is_empty() } else { new.len() != old.len() };
+        if !is_changed {
+            pairs.extend(new.into_iter().zip(old));
+        }
+
+        let place = |(new, old)| Self { new, old, route: self.route.clone(), ..*self };
+        (pairs.into_iter().map(place).collect(), is_changed)
     }
 
     fn both_are(&self, kind: JsonKind) -> bool {
@@ -221,8 +230,8 @@ impl<'a> Place<'a> {
                 return vec![self.resolved()];
             }
             _ if COMBINATIONS.contains(&keyword) => {
-                let branches = child.branches();
-                if new_items.len() != old_items.len() {
+                let (branches, is_changed) = child.branches(keyword != "allOf" && child.both_are(JsonKind::Array));
+                if is_changed {
                     found.extend(child.keyword_change(keyword));
                 }
                 return branches;
@@ -286,21 +295,23 @@ impl<'a> Place<'a> {
     }
 }
 
-/// Removes the branches that have equal keys from both lists, and returns their positions.
-fn take_pairs(
-    new: &mut Vec<(usize, Value<'_>)>,
-    old: &mut Vec<(usize, Value<'_>)>,
-    key: fn(Value<'_>) -> Option<String>,
-) -> Vec<(usize, usize)> {
+/// Removes the branches that have equal keys from both lists, and returns them.
+fn take_pairs<'a>(
+    new: &mut Vec<Node<'a>>,
+    old: &mut Vec<Node<'a>>,
+    key: impl Fn(&Node<'a>) -> Option<String>,
+) -> Vec<(Node<'a>, Node<'a>)> {
     let mut by_key = HashMap::<_, Vec<_>>::new();
-    for (key, at) in old.iter().rev().filter_map(|&(at, branch)| Some((key(branch)?, at))) {
-        by_key.entry(key).or_default().push(at);
+    for (key, branch) in old.iter().rev().filter_map(|branch| Some((key(branch)?, branch))) {
+        by_key.entry(key).or_default().push(branch);
     }
     let pairs: Vec<_> =
-        new.iter().filter_map(|&(at, branch)| Some((at, by_key.get_mut(&key(branch)?)?.pop()?))).collect();
-    let (taken_new, taken_old): (HashSet<_>, HashSet<_>) = pairs.iter().copied().unzip();
-    new.retain(|(at, _)| !taken_new.contains(at));
-    old.retain(|(at, _)| !taken_old.contains(at));
+        new.iter().filter_map(|branch| Some((branch.clone(), by_key.get_mut(&key(branch)?)?.pop()?.clone()))).collect();
+
+    let (taken_new, taken_old): (HashSet<_>, HashSet<_>) =
+        pairs.iter().map(|(new, old)| (&new.pointer, &old.pointer)).unzip();
+    new.retain(|branch| !taken_new.contains(&branch.pointer));
+    old.retain(|branch| !taken_old.contains(&branch.pointer));
     pairs
 }
 

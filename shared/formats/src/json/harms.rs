@@ -115,17 +115,11 @@ impl Subschemas<'_> {
 
     fn branch(&self, index: &str) -> Self {
         let by_index = self.child(index);
-        let Some(label) = by_index.new.value.map(label_of) else { return by_index };
-        let [in_new, in_old] = [&self.new, &self.old].map(|list| {
-            let branches = list.value.into_iter().flat_map(Value::items).enumerate();
-            branches.filter(|(_, branch)| label_of(*branch) == label).map(|(index, _)| index).collect::<Vec<_>>()
-        });
+        let label = label_of(&by_index.new);
+        let [in_new, in_old] = [&self.new, &self.old]
+            .map(|list| list.items().filter(|branch| label_of(branch) == label).collect::<Vec<_>>());
         match (&in_new[..], &in_old[..]) {
-            ([_], [old]) => Self {
-                element: format!("{}/({label})", self.element),
-                old: self.old.child(&old.to_string()),
-                ..by_index
-            },
+            ([_], [old]) => Self { element: format!("{}/({label})", self.element), old: old.clone(), ..by_index },
             _ => by_index,
         }
     }
@@ -151,12 +145,11 @@ impl Subschemas<'_> {
     /// Each value or branch that a list has lost is a harm, so that it may gain and lose others.
     fn of_keyword(&self, keyword: &str, direction: Direction) -> Vec<Harm> {
         let Self { element, new, old } = self.child(keyword);
-        if let (Some(reader), Some(writer)) = direction.arrange(new.value, old.value)
-            && (keyword == "enum"
-                || (matches!(keyword, "anyOf" | "oneOf") && reader.items().len() < writer.items().len()))
-        {
-            let known: HashSet<_> = reader.items().map(|item| spell(Some(item))).collect();
-            let missing = writer.items().map(|item| spell(Some(item))).filter(|item| !known.contains(item));
+        let (reader, writer) = direction.arrange(&new, &old);
+        if matches!(keyword, "enum" | "anyOf" | "oneOf") && reader.value.is_some() {
+            let name = |item: Node<'_>| item.tag().unwrap_or_else(|| spell(item.value));
+            let known: HashSet<_> = reader.items().map(name).collect();
+            let missing = writer.items().map(name).filter(|item| !known.contains(item));
             let harms: Vec<_> = missing.map(|item| HarmKind::MissingValue.change(&element, item, "")).collect();
             if !harms.is_empty() {
                 return harms;
@@ -166,14 +159,12 @@ impl Subschemas<'_> {
     }
 }
 
-fn label_of(branch: Value<'_>) -> String {
-    let properties = branch.get("properties").into_iter().flat_map(Value::members);
-    let only_value = |property: Value<'_>| {
-        let value = property.get("const").or(property.get("enum").filter(|values| values.items().len() == 1))?;
-        Some(spell(Some(value)))
-    };
-    let tag = properties.filter_map(|(name, property)| Some(format!("{name} {}", only_value(property)?))).min();
-    tag.unwrap_or_else(|| spell(branch.get("title").or(branch.get("$ref")).or(branch.get("type"))))
+fn label_of(branch: &Node<'_>) -> String {
+    branch
+        .get("$ref")
+        .map(|target| spell(Some(target)))
+        .or_else(|| branch.tag())
+        .unwrap_or_else(|| spell(branch.get("title").or(branch.get("type"))))
 }
 
 /// Prints a value with its members sorted, and without descriptions and other notes.

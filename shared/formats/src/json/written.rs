@@ -4,6 +4,7 @@ use super::model::Graph;
 use crate::cause::Site;
 use crate::json_text::{KeyOrder, Value};
 use registrar_text::escape_pointer_step;
+use std::collections::BTreeSet;
 
 const MAX_HOPS: usize = 16;
 
@@ -56,6 +57,20 @@ impl<'a> Node<'a> {
 
     pub(super) fn resolved(&self) -> Self {
         std::iter::successors(self.target(), Self::target).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
+    }
+
+    /// Returns the properties that have only one value, with those values. They tell a branch of a union from the others.
+    pub(super) fn tag(&self) -> Option<String> {
+        let tags = self.resolved().get("properties")?.members().filter_map(|(name, property)| {
+            let only =
+                property.get("enum").filter(|values| values.items().len() == 1).and_then(|values| values.item(0));
+            Some(format!("{name} ={}", property.get("const").or(only)?.to_text(KeyOrder::Kept)))
+        });
+        tags.collect::<BTreeSet<_>>().into_iter().reduce(|all, tag| all + " " + &tag)
+    }
+
+    pub(super) fn items(&self) -> impl Iterator<Item = Self> {
+        (0..self.value.map_or(0, |list| list.items().len())).map(|index| self.child(&index.to_string()))
     }
 
     pub(super) fn text(&self) -> Option<String> {

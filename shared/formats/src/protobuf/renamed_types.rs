@@ -6,7 +6,8 @@
 use crate::cause::{Cause, Site};
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
-use std::collections::{HashMap, HashSet};
+use crate::{Budget, Exceeded};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// With more removed or added types than this, a file counts as rewritten.
 const MAX_CANDIDATES: usize = 32;
@@ -54,6 +55,38 @@ fn types_only_in<'a>(file: &'a Outline, other: &Outline) -> Vec<(String, &'a Typ
         .filter(|declared| !known.contains(&declared.head.name))
         .map(|declared| (format!("{package}{}", declared.head.name), declared))
         .collect()
+}
+
+/// Returns the new and the old full name of each type that goes on under another name, even with changed fields: in another
+/// package, or as the new type that has most of its fields.
+pub(super) fn find_successors(
+    new: &Outline,
+    old: &Outline,
+    budget: &mut Budget,
+) -> Result<BTreeSet<[String; 2]>, Exceeded> {
+    let mut successors = BTreeSet::new();
+    if new.namespace != old.namespace {
+        successors.extend(old.types.iter().map(|named| [new, old].map(|file| file.in_package(&named.head.name))));
+    }
+
+    let added = types_only_in(new, old);
+    for (old_name, before) in types_only_in(old, new) {
+        budget.spend(added.iter().map(|(_, after)| 1 + after.fields.len()).sum())?;
+        let fields: HashMap<_, _> = before.fields.iter().map(|field| (&field.name, field)).collect();
+        let likeness = |after: &TypeOutline| {
+            let shared: Vec<_> =
+                after.fields.iter().filter_map(|field| Some((field, *fields.get(&field.name)?))).collect();
+            (shared.len(), shared.iter().filter(|(new, old)| new.number == old.number && new.kind == old.kind).count())
+        };
+
+        let best = added.iter().map(|(name, after)| (likeness(after), name)).max();
+        if let Some(((shared, _), name)) = best
+            && 2 * shared > fields.len()
+        {
+            successors.insert([name.clone(), old_name]);
+        }
+    }
+    Ok(successors)
 }
 
 /// Compares two versions of the file that is imported as `reference`. A type may be part of several results.

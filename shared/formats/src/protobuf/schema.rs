@@ -1,5 +1,7 @@
 //! A parsed Protobuf schema and its operations.
 
+mod loss_search;
+
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, OnceLock};
 
@@ -16,7 +18,7 @@ use super::descriptor::FileDescriptor;
 use super::features::{self, Purpose};
 use super::findings::Report;
 use super::link::Linker;
-use super::losses::{HarmlessPairs, LinkedFile, LossSearch, find_shared_numbers};
+use super::losses::find_shared_numbers;
 use super::model::{File, Syntax, Type};
 use super::names::Origin;
 use super::oneofs::Rules;
@@ -203,42 +205,6 @@ impl ProtobufSchema {
 
     pub(crate) fn field_graph(&self) -> Result<crate::field_graph::FieldGraph, SchemaError> {
         super::field_graph::build(&self.inner.file, &self.inner.references)
-    }
-
-    /// Adds the changes since `old` that harm records.
-    pub(crate) fn find_losses(
-        &self,
-        old: &Self,
-        direction: Direction,
-        budget: &mut Budget,
-        losses: &mut Vec<Cause>,
-    ) -> Result<(), Exceeded> {
-        let [new_on_wire, old_on_wire] = [self, old].map(|schema| {
-            let applied = schema.with_features_applied(Purpose::Comparison);
-            if schema.has_groups() { applied.with_groups_expanded() } else { applied }
-        });
-        let shares_imports = self.has_imports_of(old) && old.has_imports_of(self);
-        let pool = new_on_wire.pool_with(&old_on_wire);
-        let [new, old] = [(self, &new_on_wire), (old, &old_on_wire)].map(|(written, on_wire)| LinkedFile {
-            file: &written.inner.file,
-            imports: &written.inner.references,
-            linker: on_wire.linker(),
-            identities: pool.and_then(|_| on_wire.identities()),
-        });
-        let has_identities = new.identities.is_some() && old.identities.is_some();
-        let search = LossSearch { new, old, direction, shares_imports };
-        match pool {
-            Some(pool) if has_identities => search.run(&mut pool.lock().harmless_pairs, budget, losses),
-            _ => search.run(&mut HarmlessPairs::default(), budget, losses),
-        }
-    }
-
-    fn has_groups(&self) -> bool {
-        let files = self.inner.references.iter().map(|import| &import.file).chain([&self.inner.file]);
-        let types = files.filter(|file| file.syntax != Some(Syntax::Proto3)).flat_map(|file| file.all_types());
-        types.filter_map(Type::message).any(|message| {
-            !message.groups.is_empty() || message.oneofs.items.iter().any(|oneof| !oneof.groups.is_empty())
-        })
     }
 
     /// The imports that define any of these full names, each as a schema of its own.

@@ -4,6 +4,7 @@ use super::{links, pairing};
 use crate::avro::causes::{OldName, OldNames};
 use crate::cause::{Cause, Direction};
 use crate::difference::AnyDifferenceKind;
+use crate::json::JsonSchema;
 use crate::json::harms::JsonHarms;
 use crate::loss_kind::LossKind;
 use crate::protobuf::difference_kind::ProtobufDifferenceKind;
@@ -91,10 +92,27 @@ impl PairAnalysis<'_> {
         Causes { breaks, losses, has_unknown_symbols }
     }
 
-    /// Returns the losses that the `reported` causes hide. In JSON Schema, a break hides all of them, and a loss hides the
-    /// others of its property. That keeps a report short, but whoever overrides it must see them.
+    /// Returns the losses that the `reported` causes hide. That keeps a report short, but whoever overrides it must see them.
+    /// In JSON Schema, a break hides all losses, and a loss hides the others of its property. In Protobuf, another name of a
+    /// type hides all that happens within it.
     pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
-        let (Schema::Json(new), Schema::Json(old)) = (self.new.0, self.old.0) else { return Vec::new() };
+        let found = match (self.new.0, self.old.0, self.direction) {
+            (Schema::Json(new), Schema::Json(old), _) => self.hidden_in_json(new, old, reported, budget),
+            (Schema::Protobuf(new), Schema::Protobuf(old), Direction::Backward) => {
+                new.find_losses_in_renamed(old, budget)
+            }
+            _ => Ok(Vec::new()),
+        };
+        found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))])
+    }
+
+    fn hidden_in_json(
+        self,
+        new: &JsonSchema,
+        old: &JsonSchema,
+        reported: &[&Cause],
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
         let is_within = |loss: &Cause, known: &Cause| {
             let rest = loss.site.owner.strip_prefix(&known.site.owner);
             // One `required` or `additionalProperties` is about many properties.
@@ -104,8 +122,7 @@ impl PairAnalysis<'_> {
                 && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
         };
 
-        let found = new.find_all_losses(old, self.direction, budget);
-        let mut losses = found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))]);
+        let mut losses = new.find_all_losses(old, self.direction, budget)?;
         losses.retain(|loss| !reported.iter().any(|known| is_within(loss, known)));
 
         // A record that has lost its branch of a union violates every other branch too.
@@ -114,7 +131,7 @@ impl PairAnalysis<'_> {
             let is_below_reported = reported.iter().any(|known| loss.probe.route.starts_with(&known.probe.route));
             !is_below_reported || versions.as_ref().is_none_or(|versions| versions.is_at_edit(loss))
         });
-        losses
+        Ok(losses)
     }
 
     /// Whether the reader reads every record, although the check has found these differences. `None` if that is undecided.

@@ -461,7 +461,8 @@ impl<'a> Submission<'a> {
             lines = report.lines(style);
         }
         reporter.report(&lines);
-        Err(ErrorKind::Conflict.because("nothing is written"))
+        let of_force = if force { "; --force covers no import, so force or accept each refused one first" } else { "" };
+        Err(ErrorKind::Conflict.because(format!("nothing is written{of_force}")))
     }
 
     /// Forcing takes a permission of its own, and does not pass every content rule.

@@ -108,9 +108,9 @@ impl<'a> Approval<'a> {
         // Each subject has its own rules, and a place in a JSON document does not say which document it is.
         let is_of_one_file = finding.hazard.is_some() || (self.is_json() && finding.import().is_some());
         if is_of_one_file {
-            return self.settings.accepted.reason(&self.file_of(finding), &id);
+            return self.settings.accepted.reason_for_finding(&self.file_of(finding), &id);
         }
-        related_files.iter().find_map(|file| self.settings.accepted.reason(file, &id))
+        related_files.iter().find_map(|file| self.settings.accepted.reason_for_finding(file, &id))
     }
 
     fn is_json(self) -> bool {

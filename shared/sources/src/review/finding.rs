@@ -163,6 +163,7 @@ impl Finding {
         if other.is_warning {
             // A break is worth an entry, even if its lint alone is not.
             self.needs_edit &= other.needs_edit;
+            self.needs_approval |= other.needs_approval;
             return;
         }
         if self.is_warning {

@@ -167,10 +167,20 @@ impl<'a> FieldPair<'_, 'a> {
         Ok(self.label_change().or_else(|| self.default_change()).or_else(|| self.unfit_key()).or(of_values))
     }
 
+    fn is_type_renamed(self) -> bool {
+        let search = self.owners.search;
+        match search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value) {
+            (ValueType::Named(new), ValueType::Named(old)) if !search.renamed.is_empty() => {
+                search.renamed.contains(&[new.full_name.clone(), old.full_name.clone()])
+            }
+            _ => false,
+        }
+    }
+
     fn is_type_replaced(self) -> bool {
         let [read, written] = [self.reader, self.writer].map(|TypedField { field, resolved }| {
             let message = match &resolved.value {
-                ValueType::Named(named) if !field.is_delimited => {
+                ValueType::Named(named) if !field.is_delimited && !self.is_type_renamed() => {
                     named.definition.message().map(|message| &message.name)
                 }
                 _ => None,

@@ -21,7 +21,7 @@ use super::type_name::{self, TypeExpression};
 use crate::cause::{Cause, Direction, Edit, Probe, Site, Step};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded, MAX_DIFFERENCES};
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use types::{FieldType, NamedType, ValueType};
 
@@ -147,6 +147,8 @@ pub(super) struct LossSearch<'a> {
     pub(super) direction: Direction,
     /// Whether both versions have the very same imports.
     pub(super) shares_imports: bool,
+    /// The new and the old full name of further types to pair.
+    pub(super) renamed: &'a BTreeSet<[String; 2]>,
 }
 
 impl<'a> LossSearch<'a> {
@@ -165,6 +167,9 @@ impl<'a> LossSearch<'a> {
         let names = self.new.exported_names().into_iter().chain(self.old.exported_names());
         let mut waiting: VecDeque<_> =
             names.filter_map(|name| self.name_pair(&self.new.find(&name)?, &self.old.find(&name)?)).collect();
+        waiting.extend(
+            self.renamed.iter().filter_map(|[new, old]| self.name_pair(&self.new.find(new)?, &self.old.find(old)?)),
+        );
         let mut seen = HashSet::new();
         let mut counts = HashMap::<_, usize>::new();
         while let Some(name) = waiting.pop_front() {
