@@ -7,9 +7,10 @@ from serve.http_client import Http
 
 
 @pytest.fixture
-def detail_of(serve):
+def detail_of(serve, closed):
     """Makes a change as an administrator, and returns the detail of its event."""
-    http = Http(serve(env={"REGISTRAR_PROXIES": "127.0.0.1", "REGISTRAR_GRANTS": '{"proxy:admin": ["administrator"]}'}).url)
+    http = Http(serve(env={"REGISTRAR_PROXIES": "127.0.0.1", "REGISTRAR_GRANTS": '{"proxy:admin": ["administrator"]}',
+                           "REGISTRAR_EXPORTER_DESTINATIONS": f"http://{closed}"}).url)
     headers = {"X-Forwarded-User": "admin"}
 
     def change(method, path, body=None):
@@ -58,3 +59,11 @@ REGISTER = ("POST", "/subjects/a/versions", {"schema": json.dumps("int")})
 def test_other_events_say_what_has_changed(detail_of, first, second, expected):
     detail_of(*first)
     assert detail_of(*second).endswith(expected)
+
+
+def test_an_exporter_has_both_lists_of_subjects_and_no_other_settings(detail_of, closed):
+    config = {"schema.registry.url": f"http://{closed}"}
+    assert "hush" not in detail_of("POST", "/exporters", {"name": "e", "subjects": ["a"], "config": config | {"own": "hush1"}})
+    detail_of("PUT", "/exporters/e/pause")
+    changed = detail_of("PUT", "/exporters/e", {"subjects": ["b"], "config": config | {"own": "hush2"}})
+    assert changed.endswith("; own changed; subjects [a] to [b]")
