@@ -205,6 +205,16 @@ def test_an_approved_protobuf_rename_hides_no_harm_within_the_type(online, tmp_p
     project.merge()
 
 
+def test_a_new_wrapper_is_not_taken_for_a_removed_one(online, tmp_path):
+    kept = "message Trip {} message Fare {} message Stop {}"
+    project = Project(online, tmp_path, {"a.proto": proto(kept, "message FareReport { int64 time = 1; Fare report = 2; }")})
+    project.write({"a.proto": proto(kept)})
+    project.accept(entries(project.refusal("push")))
+
+    project.write({"a.proto": proto(kept, "message Depot {} message StopReport { int64 time = 1; Stop report = 2; }")})
+    project.merge()
+
+
 def test_an_entry_follows_its_file_into_another_folder(online, tmp_path):
     project = Project(online, tmp_path, {"a.avsc": record("Trip", metres="int")}, 'level = "FULL_TRANSITIVE"')
     project.write({"a.avsc": record("Trip", metres="string")})

@@ -3,6 +3,7 @@
 //! Renaming `KeyValue` to `Attribute` gives one difference for the message, and one for each field of that type. All of them
 //! get the rename as their cause. A new number would not fix such a field; it would only lose its values.
 
+use super::type_name::{is_scalar, simple_name};
 use crate::cause::{Cause, Site};
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
@@ -69,13 +70,19 @@ pub(super) fn find_successors(
         successors.extend(old.types.iter().map(|named| [new, old].map(|file| file.in_package(&named.head.name))));
     }
 
+    let [new_places, old_places] =
+        [new, old].map(|file| file.types.iter().map(|named| &named.head.name).zip(0..).collect::<HashMap<_, usize>>());
     let added = types_only_in(new, old);
     for (old_name, before) in types_only_in(old, new) {
         budget.spend(added.iter().map(|(_, after)| 1 + after.fields.len()).sum())?;
         let fields: HashMap<_, _> = before.fields.iter().map(|field| (&field.name, field)).collect();
         let likeness = |after: &TypeOutline| {
-            let shared: Vec<_> =
+            let mut shared: Vec<_> =
                 after.fields.iter().filter_map(|field| Some((field, *fields.get(&field.name)?))).collect();
+            // Unrelated messages often wrap different types in the same fields. In another's place, one gets its records.
+            if new_places[&after.head.name] != old_places[&before.head.name] {
+                shared.retain(|(new, old)| !wrap_different_types(new, old));
+            }
             (shared.len(), shared.iter().filter(|(new, old)| new.number == old.number && new.kind == old.kind).count())
         };
 
@@ -87,6 +94,11 @@ pub(super) fn find_successors(
         }
     }
     Ok(successors)
+}
+
+fn wrap_different_types(new: &Declaration, old: &Declaration) -> bool {
+    let [new, old] = [new, old].map(|field| simple_name(field.type_names().next_back().unwrap_or_default()));
+    new != old && !is_scalar(new) && !is_scalar(old)
 }
 
 /// Compares two versions of the file that is imported as `reference`. A type may be part of several results.
