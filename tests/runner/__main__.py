@@ -5,7 +5,8 @@ later with npm, Go, Java with Maven and micromamba. A stage that lacks a tool is
 
   REGISTRAR_SHARED         a folder with more test data (../shared); a note says what is left out without it
   REGISTRAR_BIN            the program under test, if it is not the one that the run builds
-  REGISTRAR_STAGE_SECONDS  the time limit of a stage that does not compile; 1800, 7200 in a long run, or none if stages are named
+  REGISTRAR_STAGE_SECONDS  the time limit of a stage that does not compile; 1800, 7200 in a long run, or none if stages are named;
+                           in a long run, `races` and `fault-injection` get three times as much
 
 Logs are in target/test-logs, where `progress` repeats the start and the end of each stage. The exit status is 1 if a stage failed.
 """

@@ -75,7 +75,8 @@ class Executor:
     def run(self, stage: Stage, of_tests: Mapping[str, str], of_installers: Mapping[str, str]) -> Outcome:
         path, began, outcome = self.logs / f"{stage.name}.log", time.monotonic(), Outcome(Verdict.PASSED)
         # A compilation cannot hang in a test, and takes long on a slow machine.
-        deadline = None if self.limit is None or stage.compiles else began + self.limit
+        limit = None if self.limit is None or stage.compiles else self.limit * stage.limit_factor
+        deadline = None if limit is None else began + limit
         setup = ["python3 tests/runner/tools.py " + " ".join(stage.tools)] if stage.tools else []
         with path.open("w") as log:
             for command in [*setup, *stage.steps]:
@@ -83,7 +84,7 @@ class Executor:
                 env = of_installers if command in setup or stage.downloads or stage.compiles else of_tests
                 status = self.step(command, stage, env, log, deadline, outcome)
                 is_late = deadline is not None and time.monotonic() > deadline
-                self.judge(outcome, command, status, lines_from(path, start), is_late)
+                self.judge(outcome, command, status, lines_from(path, start), limit if is_late else None)
                 if is_late or (status != 0 and command in setup):
                     break
         outcome.seconds = time.monotonic() - began
@@ -111,13 +112,13 @@ class Executor:
         outcome.processor_seconds += usage.ru_utime + usage.ru_stime
         return process.returncode
 
-    def judge(self, outcome: Outcome, command: str, status: int, lines: list[str], is_late: bool) -> None:
+    def judge(self, outcome: Outcome, command: str, status: int, lines: list[str], exceeded_limit: float | None) -> None:
         """A step says what it has left out in a line of its own. In CI that may only be the data beside the repository."""
         omissions = [line for line in lines if line.startswith(("left out:", "SKIPPED ["))]
         omissions = omissions or (["left out"] if status == LEFT_OUT else [])
         forbidden = [line for line in omissions if self.is_ci and str(SHARED) not in line]
-        if is_late:
-            failure = f"has not ended after {self.limit:.0f} s"
+        if exceeded_limit is not None:
+            failure = f"has not ended after {exceeded_limit:.0f} s"
         elif forbidden:
             failure = f"must leave nothing out with CI=true, and says: {forbidden[0]}"
         else:

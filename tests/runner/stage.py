@@ -39,6 +39,8 @@ class Stage:
     downloads: bool = False
     # Its long steps judge times, so nothing runs beside them.
     timed: bool = False
+    # In a long run, it gets this many times the usual time limit.
+    limit_factor: int = 1
     # It is a part of `--quick`.
     quick: bool = False
     # It is a part of the default run, so it needs only Rust, a C compiler and Python.
@@ -48,7 +50,9 @@ class Stage:
         """Returns the stage with only the steps of such a run."""
         is_long = size in (Size.LONG, Size.LONG_ONLY)
         usual = [] if size is Size.LONG_ONLY else self.steps
-        return replace(self, steps=[*usual, *(self.long if is_long else self.sample)], timed=self.timed and is_long)
+        if is_long:
+            return replace(self, steps=[*usual, *self.long])
+        return replace(self, steps=[*usual, *self.sample], timed=False, limit_factor=1)
 
 
 def plan(table: Sequence[Stage], size: Size, names: Sequence[str]) -> list[Stage]:

@@ -195,8 +195,9 @@ def test_programs() -> list[Stage]:
         Stage("cost", [f"{RUST} run registrar-faults/units | python3 tests/bench/cost.py"], tools=["python-interpreter"], needs=PROOFS,
               sample=[f"REGISTRAR_LONG=1 {proof('registrar-faults', 'access_budget::')}"]),
         Stage("fuzz", [proof("registrar-fuzzing")], needs=PROOFS, core=True),
-        Stage("races", [proof("registrar-races")], needs=PROOFS, core=True),
-        Stage("fault-injection", [proof("registrar-faults")], needs=PROOFS, core=True),
+        # At full size these compute for up to an hour each, and must also end on a machine that is half as fast and runs other stages.
+        Stage("races", [proof("registrar-races")], needs=PROOFS, core=True, limit_factor=3),
+        Stage("fault-injection", [proof("registrar-faults")], needs=PROOFS, core=True, limit_factor=3),
     ]
 
 

@@ -114,6 +114,13 @@ def test_a_stage_that_hangs_is_ended_with_its_processes(run, tmp_path):
         time.sleep(0.1)
 
 
+@pytest.mark.parametrize(("size", "seconds"), [(Size.DEFAULT, 1), (Size.LONG, 3)])
+def test_a_simulation_gets_its_longer_limit_only_at_full_size(tmp_path, size, seconds):
+    stage = Stage("one", ["sleep 600"], limit_factor=3).sized(size)
+    outcome = Executor(tmp_path, 1, is_ci=False).run(stage, os.environ, os.environ)
+    assert f"has not ended after {seconds} s" in outcome.reason and outcome.seconds >= seconds
+
+
 def test_the_table_names_only_what_exists():
     earlier = []
     for stage in STAGES:
