@@ -36,9 +36,15 @@ def test_an_option_has_both_values_unless_it_may_be_a_secret(detail_of):
 
     assert "hush" not in detail_of("PUT", "/config/a", config("shop", "hush1"))
     assert detail_of("PUT", "/config/a", config("depot", "hush2") | {"normalize": True}).split("; ")[1:] == [
-        "defaultMetadata.properties.owner shop to depot", "defaultMetadata.properties.token changed",
+        "defaultMetadata.properties.owner changed", "defaultMetadata.properties.token changed",
         "defaultRuleSet.domainRules.r.params.key changed", "normalize unset to true"]
     assert "hush" not in detail_of("DELETE", "/config/a")
+
+
+def test_a_property_that_another_scope_calls_sensitive_is_only_named(detail_of):
+    detail_of("PUT", "/config/:.__GLOBAL:", {"overrideMetadata": {"sensitive": ["token"]}})
+    detail = detail_of("PUT", "/config/a", {"defaultMetadata": {"properties": {"token": "hush"}}})
+    assert "defaultMetadata.properties.token set" in detail and "hush" not in detail
 
 
 RULE = "/config/validation/rules/r"

@@ -4,7 +4,6 @@ use super::{Audited, AuditedValues};
 use crate::exporters::EXPORTER_URL;
 use registrar_model::{Config, ContentRule, EnableAt, JavaString, Kek, Metadata, Policy, Rule, RuleSet};
 use registrar_store::{ExporterItem, ExporterValue};
-use std::collections::BTreeSet;
 
 fn list<'a>(items: impl Iterator<Item = &'a str>) -> Option<String> {
     let items: Vec<_> = items.collect();
@@ -23,31 +22,18 @@ impl Audited for Config {
         values.add("compatibilityPolicy", self.policy.map(Policy::name));
         values.add("compatibilityGroup", self.compatibility_group.as_ref());
 
-        let sensitive = self
-            .default_metadata
-            .iter()
-            .chain(&self.override_metadata)
-            .flat_map(|metadata| &metadata.sensitive)
-            .collect();
-        add_metadata(values, "defaultMetadata", self.default_metadata.as_ref(), &sensitive);
-        add_metadata(values, "overrideMetadata", self.override_metadata.as_ref(), &sensitive);
+        add_metadata(values, "defaultMetadata", self.default_metadata.as_ref());
+        add_metadata(values, "overrideMetadata", self.override_metadata.as_ref());
         add_rule_set(values, "defaultRuleSet", self.default_rule_set.as_ref());
         add_rule_set(values, "overrideRuleSet", self.override_rule_set.as_ref());
     }
 }
 
-fn add_metadata(
-    values: &mut AuditedValues,
-    name: &str,
-    metadata: Option<&Metadata>,
-    sensitive: &BTreeSet<&JavaString>,
-) {
-    let property = |key: &JavaString| format!("{name}.properties.{}", key.as_str());
-    values.secret.extend(sensitive.iter().copied().map(property));
-
+fn add_metadata(values: &mut AuditedValues, name: &str, metadata: Option<&Metadata>) {
     let Some(metadata) = metadata else { return };
+    // Another scope, a client or a later change may mark any property as sensitive, and an event cannot be taken back.
     for (key, value) in &metadata.properties {
-        values.add(&property(key), Some(value));
+        values.add_secret(&format!("{name}.properties.{}", key.as_str()), Some(value));
     }
     for (path, tags) in &metadata.tags {
         values.add(&format!("{name}.tags.{}", path.as_str()), list(tags.iter().map(JavaString::as_str)));
