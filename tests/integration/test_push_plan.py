@@ -7,6 +7,7 @@ import re
 import pytest
 from google.protobuf.descriptor_pb2 import FileDescriptorSet
 
+from exporting import Registry
 from schema_trees import SHOP, closed, commit, protoc, record, said, write
 
 TOML = "registrar.toml"
@@ -63,6 +64,18 @@ def test_what_a_version_inherits_does_not_make_its_file_older(online, tmp_path, 
     for settings, changes in [("", 1), (setting, 1), ("", 0)]:
         write(tmp_path, {"a.avsc": record("A", a="int"), TOML: settings})
         assert f"changes: {changes}," in said(online("push"))
+
+
+@pytest.mark.parametrize(("first", "is_found"), [("", False), ('metadata.properties.owner = "a"', True)])
+def test_a_push_warns_if_producers_will_keep_the_old_version_of_an_import(online, tmp_path, first, is_found):
+    money = 'syntax = "proto3"; message Money { int64 cents = 1; }'
+    write(tmp_path, {"money.proto": money, "bill.proto": 'syntax = "proto3"; import "money.proto"; message Bill { Money sum = 1; }', TOML: first})
+    assert "use.latest.version" not in said(online("push"))
+
+    write(tmp_path, {TOML: 'metadata.properties.owner = "b"'})
+    warnings = re.findall(r"(\S+) changes only in its metadata", said(online("push")))
+    status, found = Registry(online.url).ask("POST", "/subjects/money.proto?normalize=true", {"schemaType": "PROTOBUF", "schema": money})
+    assert (status, found["version"], warnings) == ((200, 2, []) if is_found else (200, 1, ["money.proto"]))
 
 
 def test_a_content_rule_is_found_although_the_imports_are_new(online, tmp_path):

@@ -50,7 +50,7 @@ pub fn mismatch(
         return found(
             1,
             &format!(
-                "has the same text, but in the request {}; send the same references, or {REGISTER}",
+                "has the same text, but in the request {}; send the same references, set {setting} in the producer, or {REGISTER}",
                 brief(&changes)
             ),
         );

@@ -82,6 +82,9 @@ impl Push<'_> {
         if step.adds_version() || (step.action == Action::Refused && step.is_compared) {
             Box::pin(self.add_warnings(step)).await?;
         }
+        if step.adds_version() {
+            Box::pin(self.warn_of_plain_import(step)).await?;
+        }
         if self.options.is_dry_run {
             step.pass_on(step.expected_warnings.iter().map(String::as_str), self.options.reporter);
         }

@@ -1,16 +1,19 @@
 //! What an accepted version would harm: old values, the encryption of a field, or consumers that cannot follow references.
 
+use super::graph::SchemaNode;
+use super::status::FileLookup;
 use super::{Push, Step};
 use crate::exclusions::name_some;
 use crate::input::type_list;
-use crate::registered::is_denied_or_missing;
+use crate::registered::{self, is_denied_or_missing};
 use crate::review::{Approval, ConfiguredSubject, Finding, SchemaResult, find_losses, find_subject_hazards};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
-use registrar_client::Error;
+use registrar_client::{Error, calls};
 use registrar_formats::review::Checks;
 use registrar_formats::succession::Reach;
 use registrar_model::SchemaType;
+use serde_json::Value;
 use std::collections::BTreeSet;
 
 pub(super) fn first_references_warning(subjects: &[&str]) -> String {
@@ -67,6 +70,34 @@ impl Push<'_> {
         report.findings.extend(ended.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
         Approval::new(&unit.settings, old.as_ref(), &unit.schema).apply(&mut report, SchemaResult::Accepted);
         step.refuse(report);
+        Ok(())
+    }
+
+    /// A Protobuf serializer looks up each import without metadata or rules. If a version has none, it gets that one, and then
+    /// finds no importer that refers to a later version with the same text.
+    pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Error> {
+        let SchemaNode { schema, settings, .. } = &self.graph.units[step.unit];
+        let has_contract = settings.metadata.is_some() || settings.rules.is_some();
+        let is_imported =
+            || self.graph.units.iter().any(|unit| unit.imports.iter().any(|(_, import)| *import == step.unit));
+        if schema.own.schema_type != SchemaType::Protobuf || !has_contract || step.latest.is_none() || !is_imported() {
+            return Ok(());
+        }
+
+        let FileLookup { body: Some(Value::Object(mut body)), normalize, .. } = self.lookup(step) else {
+            return Ok(());
+        };
+        body.retain(|name, _| name != "metadata" && name != "ruleSet");
+        let call = calls::look_up(&step.subject, body.into()).flag("normalize", normalize);
+        if let Some(found) = registered::find_whole(self.client, &step.subject, call).await?
+            && found.json["metadata"].is_null()
+            && found.json["ruleSet"].is_null()
+        {
+            self.options.reporter.warn(&format!(
+                "{} changes only in its metadata or rules, so producers will go on referring to version {}, and will not find later versions of the files that import it; set use.latest.version=true in those producers",
+                step.file, found.typed.version
+            ));
+        }
         Ok(())
     }
 
