@@ -205,6 +205,87 @@ def test_an_approved_protobuf_rename_hides_no_harm_within_the_type(online, tmp_p
     project.merge()
 
 
+@pytest.mark.parametrize("level", ["BACKWARD", "FORWARD", "FULL"])
+@pytest.mark.parametrize("keeps_old_type", [False, True])
+def test_an_approved_type_of_a_protobuf_field_hides_no_harm_within_it(online, tmp_path, keeps_old_type, level):
+    old = "message Sum { int64 net = 1; }"
+
+    def replaced(kind):
+        return {"a.proto": proto("message Bill { Amount total = 1; }", f"message Amount {{ {kind} net = 1; }}", old if keeps_old_type else "")}
+
+    project = Project(online, tmp_path, {"a.proto": proto("message Bill { Sum total = 1; }", old)}, f'level = "{level}"')
+    project.write(replaced("int64"))
+    for step in STEPS:
+        project.accept(entries(project.run(*step)))
+        project.must(*step)
+
+    project.write(replaced("sint64"))
+    for step in STEPS:
+        assert "Amount.net" in project.refusal(*step).stdout
+    project.accept(entries(project.refusal("push")))
+    project.merge()
+
+
+@pytest.mark.parametrize("approved", ["NONE = 0; A = 1; B = 2; C = 3; D = 4;", "NONE = 0; B = 1; A = 2; C = 3; D = 4;"])
+def test_an_approved_enum_of_a_protobuf_field_hides_no_further_constant(online, tmp_path, approved):
+    def files(name, constants):
+        return {"a.proto": proto(f"message Van {{ {name} size = 1; }}", f"enum {name} {{ {constants} }}")}
+
+    project = Project(online, tmp_path, files("Size", "NONE = 0; A = 1; B = 2; C = 3; D = 4;"))
+    project.write(files("Class", approved))
+    project.accept(entries(project.refusal(*STEPS[1])))
+    project.must(*STEPS[1])
+
+    project.write(files("Class", approved.replace("C = 3; D = 4;", "D = 3; C = 4;")))
+    assert "Class.C" in project.refusal(*STEPS[1]).stdout
+
+
+def test_an_entry_for_a_package_does_not_serve_an_importer_that_changes_its_own(online, tmp_path):
+    stop, trip = proto("message Stop { int32 id = 1; }"), proto("message Trip { int32 id = 1; }")
+    project = Project(online, tmp_path, {"stop.proto": stop, "trip.proto": trip}, 'subjects = [{files = "trip.proto", topic = "trips"}]')
+    project.write({"stop.proto": stop.replace("depot", "yard")})
+    project.accept(entries(project.refusal("push")))
+    project.merge()
+
+    project.write({"trip.proto": trip.replace("depot;", 'yard; import "stop.proto";')})
+    for step in STEPS:
+        assert [entry.split('"')[1] for entry in entries(project.refusal(*step))] == ["trip.proto"]
+
+
+def closed(**properties):
+    return {"type": "object", "additionalProperties": False, "properties": properties}
+
+
+@pytest.mark.parametrize("combination", ["oneOf", "anyOf"])
+@pytest.mark.parametrize("others", [[{"type": "null"}], [{"type": "null"}, {"type": "array"}]])
+def test_an_entry_for_a_dropped_json_union_hides_no_break_in_the_branch_that_stays(online, tmp_path, combination, others):
+    def address(kind):
+        return closed(zip={"type": kind})
+
+    project = Project(online, tmp_path, {"a.json": closed(address={combination: [*others, address("string")]})})
+    project.write({"a.json": closed(address=address("string"))})
+    refusal = project.refusal("push")
+    assert "address.zip" not in refusal.stdout
+    project.accept(entries(refusal))
+    project.must(*STEPS[2])
+
+    project.write({"a.json": closed(address=address("integer"))})
+    for step in (STEPS[0], STEPS[2]):
+        assert "address.zip" in project.refusal(*step).stdout
+
+
+def test_the_entry_of_a_deleted_json_file_does_not_serve_another_of_its_name(online, tmp_path):
+    project = Project(online, tmp_path, {f"{name}/schema.json": closed(id={"type": "string"}) | {"title": name} for name in ("vans", "fares")})
+    project.write({"vans/schema.json": closed(id={"type": "integer"}) | {"title": "vans"}})
+    project.accept(entries(project.refusal("push")))
+    project.merge()
+
+    (tmp_path / "vans/schema.json").unlink()
+    project.write({"fares/schema.json": closed(id={"type": "integer"}) | {"title": "fares"}})
+    for step in (STEPS[0], STEPS[2]):
+        assert [entry.split('"')[1] for entry in entries(project.refusal(*step))] == ["fares/schema.json"]
+
+
 def test_a_new_wrapper_is_not_taken_for_a_removed_one(online, tmp_path):
     kept = "message Trip {} message Fare {} message Stop {}"
     project = Project(online, tmp_path, {"a.proto": proto(kept, "message FareReport { int64 time = 1; Fare report = 2; }")})

@@ -66,15 +66,28 @@ impl Harm {
             hash.update([0]);
         }
         let hash = hash.finalize();
-        FindingId(std::array::from_fn(|index| hash[index]))
+        FindingId { bytes: std::array::from_fn(|index| hash[index]), is_of_one_file: self.is_of_one_file() }
+    }
+
+    /// Neither a package nor a place in a JSON document says which file is meant, and each subject has its own rules.
+    fn is_of_one_file(&self) -> bool {
+        self.element.is_empty() || self.element.contains('#') || self.kind == HarmKind::EncryptionEnds
     }
 }
 
 /// The name of one harm, as ten hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct FindingId([u8; ID_BYTES]);
+pub struct FindingId {
+    bytes: [u8; ID_BYTES],
+    is_of_one_file: bool,
+}
 
 impl FindingId {
+    /// Whether another harm in another file may have this id too.
+    pub fn is_of_one_file(self) -> bool {
+        self.is_of_one_file
+    }
+
     /// The id of the rename that an Avro cause names as the reason for itself.
     pub fn of_guessed_rename(cause: &Cause) -> Option<Self> {
         Some(Harm::of_guessed_rename(cause)?.id(Direction::Backward))
@@ -88,6 +101,6 @@ impl FindingId {
 
 impl fmt::Display for FindingId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        self.bytes.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
 }

@@ -72,8 +72,8 @@ impl AcceptList {
         self.reasons.contains_key(file) || self.moved.contains_key(file_name(file))
     }
 
-    /// The approval of a finding follows its file into another folder.
-    pub(crate) fn reason_for_finding(&self, file: &str, id: &str) -> Option<&str> {
+    /// Also takes the entries of a missing file with this name, which may have moved from another folder.
+    pub(crate) fn reason_across_moves(&self, file: &str, id: &str) -> Option<&str> {
         let mut former = self.moved.get(file_name(file)).into_iter().flatten();
         self.reason(file, id).or_else(|| former.find_map(|file| self.reason(file, id)))
     }

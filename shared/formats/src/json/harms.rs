@@ -84,13 +84,16 @@ fn steps_of(pointer: &str) -> Option<Vec<String>> {
     Some(pointer.strip_prefix('#')?.split('/').skip(1).map(unescape_pointer_step).collect())
 }
 
-impl Subschemas<'_> {
+impl<'a> Subschemas<'a> {
     /// Goes to the innermost subschema around the end of a pointer, and returns the steps within that.
     fn follow(mut self, mut steps: &[String]) -> (Self, &[String]) {
         while let [keyword, rest @ ..] = steps {
             // The old version may have kept in a definition what the new one has in place.
             if self.old.get(keyword).is_none() && self.new.get("$ref").is_none() {
                 self.old = self.old.resolved();
+            }
+            if self.old.get(keyword).is_none() && !rest.is_empty() {
+                self.old = self.former_branch(keyword).unwrap_or(self.old);
             }
             let is_combination = COMBINATIONS.contains(&keyword.as_str());
             let has_members = is_combination || NAME_MAPS.contains(&keyword.as_str());
@@ -103,6 +106,14 @@ impl Subschemas<'_> {
             };
         }
         (self, steps)
+    }
+
+    /// Returns the old branch that has lost the combination around it, as when an object is no longer nullable.
+    fn former_branch(&self, keyword: &str) -> Option<Node<'a>> {
+        let lists = COMBINATIONS.map(|combination| self.old.child(combination));
+        let branches = lists.iter().flat_map(Node::items).map(|branch| branch.resolved());
+        let label = label_of(&self.new);
+        branches.filter(|branch| branch.get(keyword).is_some()).min_by_key(|branch| label_of(branch) != label)
     }
 
     fn child(&self, key: &str) -> Self {

@@ -96,11 +96,9 @@ impl PairAnalysis<'_> {
     /// In JSON Schema, a break hides all losses, and a loss hides the others of its property. In Protobuf, another name of a
     /// type hides all that happens within it.
     pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
-        let found = match (self.new.0, self.old.0, self.direction) {
-            (Schema::Json(new), Schema::Json(old), _) => self.hidden_in_json(new, old, reported, budget),
-            (Schema::Protobuf(new), Schema::Protobuf(old), Direction::Backward) => {
-                new.find_losses_in_renamed(old, budget)
-            }
+        let found = match (self.new.0, self.old.0) {
+            (Schema::Json(new), Schema::Json(old)) => self.hidden_in_json(new, old, reported, budget),
+            (Schema::Protobuf(new), Schema::Protobuf(old)) => new.find_losses_in_renamed(old, self.direction, budget),
             _ => Ok(Vec::new()),
         };
         found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))])

@@ -104,25 +104,22 @@ impl<'a> Approval<'a> {
     }
 
     fn reason_for(self, finding: &Finding, id: FindingId, related_files: &[String]) -> Option<&'a str> {
-        let id = id.to_string();
-        // Each subject has its own rules, and a place in a JSON document does not say which document it is.
-        let is_of_one_file = finding.hazard.is_some() || (self.is_json() && finding.import().is_some());
-        if is_of_one_file {
-            return self.settings.accepted.reason_for_finding(&self.file_of(finding), &id);
+        let list = &self.settings.accepted;
+        let word = id.to_string();
+        if !id.is_of_one_file() {
+            return related_files.iter().find_map(|file| list.reason_across_moves(file, &word));
         }
-        related_files.iter().find_map(|file| self.settings.accepted.reason_for_finding(file, &id))
-    }
 
-    fn is_json(self) -> bool {
-        self.new.own.schema_type == SchemaType::Json
+        let is_of_series = finding.hazard.is_none() && finding.import().is_none();
+        let series = if is_of_series { self.series } else { &[] };
+        let earlier_files = series.iter().map(|schema| list.name_of(schema.own.path()));
+        earlier_files.chain([self.file_of(finding)]).find_map(|file| list.reason(&file, &word))
     }
 
     /// Returns the files whose entries may be about the types of this schema.
     fn related_files(self) -> Vec<String> {
         let mut schemas: Vec<_> = self.series.iter().chain([self.new]).map(|schema| &schema.own).collect();
-        if !self.is_json() {
-            schemas.extend(self.new.imports.iter().map(|import| &import.schema));
-        }
+        schemas.extend(self.new.imports.iter().map(|import| &import.schema));
         let included = schemas.iter().flat_map(|schema| schema.included.iter()).map(|(path, _)| path.as_path());
         let paths = schemas.iter().map(|schema| schema.path()).chain(included);
 

@@ -24,32 +24,32 @@ impl SchemaReport {
             let lints = linter.compare(history, &history.versions())?.into_iter().filter(|lint| !lint.ids.is_empty());
             self.add_unreported(lints.map(|lint| Finding { is_warning: true, ..lint }), &history.new);
         }
-        self.add_hidden_losses(history, &linter)
+        self.add_hidden_losses(history, &linter, &[])
     }
 
     /// Completes a refusal that has another reason than the level.
     pub(super) fn add_breaks_and_hidden_losses(&mut self, step: &History, linter: &Linter<'_>) -> Result<(), Error> {
         let rules = CheckRules::of(step, linter.review);
         let refuser = format!("the level {}", rules.level.name());
-        let breaks = rules.find_breaks(step)?.into_iter();
-        self.add_unreported(
-            breaks.map(|found| Finding { is_warning: true, refused_by: [refuser.clone()].into(), ..found }),
-            &step.new,
-        );
-        self.add_hidden_losses(step, linter)
+        let breaks = rules.find_breaks(step)?;
+        let as_warning = |found| Finding { is_warning: true, refused_by: [refuser.clone()].into(), ..found };
+        self.add_unreported(breaks.iter().cloned().map(as_warning), &step.new);
+        self.add_hidden_losses(step, linter, &breaks)
     }
 
-    fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>) -> Result<(), Error> {
+    /// `breaks` count as reported, since a lint that stands for one of them does not keep its cause.
+    fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>, breaks: &[Finding]) -> Result<(), Error> {
         let Some(latest) = history.earlier.back() else { return Ok(()) };
         let new = history.new.version(history.new.parsed()?);
         let old = latest.version(latest.parsed()?);
         let against = Some(latest.own.label.clone());
 
         for direction in [Direction::Backward, Direction::Forward] {
-            let is_of_step =
-                |finding: &&Finding| finding.against == against && finding.direction == Some(direction.name());
-            let reported: Vec<_> =
-                self.findings.iter().chain(&self.warnings).filter(is_of_step).filter_map(Finding::cause).collect();
+            let is_of_step = |finding: &&Finding| {
+                finding.against == against && finding.explanation.as_ref().is_some_and(|one| one.direction == direction)
+            };
+            let findings = self.findings.iter().chain(&self.warnings).chain(breaks);
+            let reported: Vec<_> = findings.filter(is_of_step).filter_map(Finding::cause).collect();
             if reported.is_empty() {
                 continue;
             }

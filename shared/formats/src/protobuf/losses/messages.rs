@@ -148,11 +148,18 @@ struct FieldPair<'p, 'a> {
 
 impl<'a> FieldPair<'_, 'a> {
     fn compare(self, inner: &mut Vec<Arc<PairName>>, budget: &mut Budget) -> Result<Option<Cause>, Exceeded> {
+        let search = self.owners.search;
+        let values = search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value);
+        if let (ValueType::Named(new), ValueType::Named(old)) = values
+            && search.renamed.is_some()
+        {
+            inner.extend(search.name_pair(new, old));
+        }
         if self.is_type_replaced() {
             return Ok(Some(self.type_change(LossKind::TypeReplaced, "its values are dropped, misread or refused")));
         }
-        let search = self.owners.search;
-        let of_values = match search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value) {
+
+        let of_values = match values {
             (ValueType::Named(new), ValueType::Named(old))
                 if new.full_name != old.full_name && new.definition.as_enum().is_some() =>
             {
@@ -170,8 +177,8 @@ impl<'a> FieldPair<'_, 'a> {
     fn is_type_renamed(self) -> bool {
         let search = self.owners.search;
         match search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value) {
-            (ValueType::Named(new), ValueType::Named(old)) if !search.renamed.is_empty() => {
-                search.renamed.contains(&[new.full_name.clone(), old.full_name.clone()])
+            (ValueType::Named(new), ValueType::Named(old)) => {
+                search.renamed.is_some_and(|pairs| pairs.contains(&[new.full_name.clone(), old.full_name.clone()]))
             }
             _ => false,
         }

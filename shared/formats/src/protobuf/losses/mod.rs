@@ -147,8 +147,9 @@ pub(super) struct LossSearch<'a> {
     pub(super) direction: Direction,
     /// Whether both versions have the very same imports.
     pub(super) shares_imports: bool,
-    /// The new and the old full name of further types to pair.
-    pub(super) renamed: &'a BTreeSet<[String; 2]>,
+    /// The new and the old full name of further types to pair. With these, the search also pairs the types of a field whatever
+    /// their names, and reports only the pairs whose names differ.
+    pub(super) renamed: Option<&'a BTreeSet<[String; 2]>>,
 }
 
 impl<'a> LossSearch<'a> {
@@ -160,16 +161,15 @@ impl<'a> LossSearch<'a> {
         budget: &mut Budget,
         losses: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
-        if self.direction == Direction::Backward {
+        if self.direction == Direction::Backward && self.renamed.is_none() {
             losses.extend(find_shared_numbers(self.new.file, Some(self.old.file)));
         }
 
         let names = self.new.exported_names().into_iter().chain(self.old.exported_names());
         let mut waiting: VecDeque<_> =
             names.filter_map(|name| self.name_pair(&self.new.find(&name)?, &self.old.find(&name)?)).collect();
-        waiting.extend(
-            self.renamed.iter().filter_map(|[new, old]| self.name_pair(&self.new.find(new)?, &self.old.find(old)?)),
-        );
+        let renamed = self.renamed.into_iter().flatten();
+        waiting.extend(renamed.filter_map(|[new, old]| self.name_pair(&self.new.find(new)?, &self.old.find(old)?)));
         let mut seen = HashSet::new();
         let mut counts = HashMap::<_, usize>::new();
         while let Some(name) = waiting.pop_front() {
@@ -194,6 +194,9 @@ impl<'a> LossSearch<'a> {
             waiting.extend(inner.iter().cloned());
             if own.is_empty() {
                 harmless.0.insert((name.keys, self.direction), inner);
+            }
+            if self.renamed.is_some() && new.full_name == old.full_name {
+                continue;
             }
             // Each kind has its own limit, so that hints cannot crowd out a loss.
             for loss in own {

@@ -19,29 +19,28 @@ impl ProtobufSchema {
         budget: &mut Budget,
         losses: &mut Vec<Cause>,
     ) -> Result<(), Exceeded> {
-        self.search_losses(old, &BTreeSet::new(), direction, budget, losses)
+        self.search_losses(old, None, direction, budget, losses)
     }
 
-    /// Returns what happens to old records within the types that have got another name or package.
-    pub(crate) fn find_losses_in_renamed(&self, old: &Self, budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
+    /// Returns what happens to records within the types that have got another name or package, or have replaced a field's type.
+    pub(crate) fn find_losses_in_renamed(
+        &self,
+        old: &Self,
+        direction: Direction,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
         let renamed = find_successors(&self.outline(), &old.outline(), budget)?;
         let mut losses = Vec::new();
-        if !renamed.is_empty() {
-            self.search_losses(old, &renamed, Direction::Backward, budget, &mut losses)?;
-        }
+        self.search_losses(old, Some(&renamed), direction, budget, &mut losses)?;
 
-        losses.retain(|loss| {
-            let owner = loss.name.rsplit_once('.').unwrap_or_default().0;
-            let is_harm = loss.loss_kind().is_some_and(|kind| !kind.is_hint() && kind != LossKind::NumberReused);
-            is_harm && renamed.contains(&[owner.to_owned(), loss.probe.type_name.clone()])
-        });
+        losses.retain(|loss| loss.loss_kind().is_some_and(|kind| !kind.is_hint() && kind != LossKind::NumberReused));
         Ok(losses)
     }
 
     fn search_losses(
         &self,
         old: &Self,
-        renamed: &BTreeSet<[String; 2]>,
+        renamed: Option<&BTreeSet<[String; 2]>>,
         direction: Direction,
         budget: &mut Budget,
         losses: &mut Vec<Cause>,
@@ -61,7 +60,7 @@ impl ProtobufSchema {
         let has_identities = new.identities.is_some() && old.identities.is_some();
         let search = LossSearch { new, old, direction, shares_imports, renamed };
         match pool {
-            Some(pool) if has_identities && renamed.is_empty() => {
+            Some(pool) if has_identities && renamed.is_none() => {
                 search.run(&mut pool.lock().harmless_pairs, budget, losses)
             }
             _ => search.run(&mut HarmlessPairs::default(), budget, losses),
