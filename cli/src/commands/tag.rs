@@ -15,14 +15,17 @@ use registrar_sources::review::SuccessiveVersions;
 use serde_json::json;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar tag orders-value --add Order.email=PII --remove Order.id=PII"]))]
+#[command(after_help = online(&[
+    "registrar tag orders-value --add Order.email=PII --remove Order.id=PII",
+    "registrar tag users-value --add object.address.object.street=PII",
+]))]
 pub(crate) struct Tag {
     /// Name of the subject, or SUBJECT@VERSION
     subject: SubjectArgument,
     /// A number, or latest [default: latest]
     #[arg(long)]
     version: Option<VersionName>,
-    /// Give the field at this path a tag; may be repeated
+    /// Give the field at this path a tag; may be repeated. In JSON Schema, write `object.` before each property
     #[arg(long, value_name = "PATH=TAG", value_parser = pair, required_unless_present = "remove")]
     add: Vec<(String, String)>,
     /// Take a tag from the field at this path; may be repeated
