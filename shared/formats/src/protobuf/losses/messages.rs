@@ -176,12 +176,13 @@ impl<'a> FieldPair<'_, 'a> {
 
     fn is_type_renamed(self) -> bool {
         let search = self.owners.search;
-        match search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value) {
-            (ValueType::Named(new), ValueType::Named(old)) => {
-                search.renamed.is_some_and(|pairs| pairs.contains(&[new.full_name.clone(), old.full_name.clone()]))
-            }
-            _ => false,
-        }
+        let values = search.direction.arrange(&self.reader.resolved.value, &self.writer.resolved.value);
+        let (Some(renamed), (ValueType::Named(new), ValueType::Named(old))) = (search.renamed, values) else {
+            return false;
+        };
+        // The known pairs are those of the file itself, and an import may have renamed a type too.
+        renamed.contains(&[new.full_name.clone(), old.full_name.clone()])
+            || (search.old.find(&new.full_name).is_none() && search.new.find(&old.full_name).is_none())
     }
 
     fn is_type_replaced(self) -> bool {
