@@ -3,7 +3,7 @@
 
 use super::break_likelihood::BreakLikelihood;
 use super::model::Graph;
-use super::written::Node;
+use super::written::{NOTES, Node};
 use crate::cause::{Cause, Direction, Edit, Probe, Step, brief};
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Difference, MAX_DIFFERENCES};
@@ -12,19 +12,6 @@ use std::collections::{HashMap, HashSet, VecDeque};
 const MAX_HOPS: usize = 16;
 const MAX_CHANGES: usize = 200;
 const STEPS_PER_MEMBER: usize = 64;
-/// The keywords that allow or forbid no value.
-pub(super) const NOTES: [&str; 10] = [
-    "title",
-    "description",
-    "$comment",
-    "examples",
-    "$id",
-    "$schema",
-    "definitions",
-    "$defs",
-    "default",
-    "connect.index",
-];
 pub(super) const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
 
 /// The same place in both versions.
@@ -315,7 +302,7 @@ fn take_pairs<'a>(
     pairs
 }
 
-fn step_into(keyword: &str) -> Step {
+pub(super) fn step_into(keyword: &str) -> Step {
     if keyword == "items" { Step::Item(0) } else { Step::Member("*".to_owned()) }
 }
 

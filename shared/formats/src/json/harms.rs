@@ -3,18 +3,14 @@
 //! An element is a place in its own document, because each importer reaches it under another name and has another kind of
 //! difference for it. A branch is named by its tag or title if it has one, so that others may be inserted before it.
 
-use super::causes::{COMBINATIONS, NOTES};
+use super::causes::COMBINATIONS;
 use super::model::Graph;
 use super::schema::JsonSchema;
-use super::written::Node;
+use super::written::{NAME_MAPS, Node, spell};
 use crate::cause::{Cause, Direction, Step};
 use crate::harm::{Harm, HarmKind};
-use crate::json_text::{JsonKind, KeyOrder, Value};
 use registrar_text::{escape_pointer_step, unescape_pointer_step};
 use std::collections::HashSet;
-
-/// The keywords whose members are names, and no keywords.
-const NAME_MAPS: [&str; 5] = ["properties", "patternProperties", "definitions", "$defs", "dependentSchemas"];
 
 pub(crate) struct JsonHarms<'a> {
     new: &'a Graph,
@@ -53,20 +49,6 @@ impl<'a> JsonHarms<'a> {
             ([keyword, ..], _) => place.of_keyword(keyword, direction),
             ([], _) => vec![HarmKind::Keyword.change(&place.element, spell(place.old.value), spell(place.new.value))],
         })
-    }
-
-    /// Whether the keyword of a loss has been edited in a subschema that both versions have.
-    pub(crate) fn is_at_edit(&self, loss: &Cause) -> bool {
-        let Some(steps) = steps_of(&loss.site.owner) else { return true };
-        let (place, [keyword, ..]) = self.documents(loss.site.reference.as_deref()).follow(&steps) else { return true };
-        let differs = |Subschemas { new, old, .. }| spell(new.value) != spell(old.value);
-        let is_undeclared = match loss.probe.route.last() {
-            Some(Step::Member(name)) => {
-                keyword == "additionalProperties" && differs(place.child("properties").child(name))
-            }
-            _ => false,
-        };
-        place.old.value.is_some() && (is_undeclared || differs(place.child(keyword)))
     }
 
     pub(crate) fn type_change_at(&self, pointer: &str) -> Option<Vec<Harm>> {
@@ -112,8 +94,8 @@ impl<'a> Subschemas<'a> {
     fn former_branch(&self, keyword: &str) -> Option<Node<'a>> {
         let lists = COMBINATIONS.map(|combination| self.old.child(combination));
         let branches = lists.iter().flat_map(Node::items).map(|branch| branch.resolved());
-        let label = label_of(&self.new);
-        branches.filter(|branch| branch.get(keyword).is_some()).min_by_key(|branch| label_of(branch) != label)
+        let label = self.new.label();
+        branches.filter(|branch| branch.get(keyword).is_some()).min_by_key(|branch| branch.label() != label)
     }
 
     fn child(&self, key: &str) -> Self {
@@ -126,9 +108,9 @@ impl<'a> Subschemas<'a> {
 
     fn branch(&self, index: &str) -> Self {
         let by_index = self.child(index);
-        let label = label_of(&by_index.new);
+        let label = by_index.new.label();
         let [in_new, in_old] = [&self.new, &self.old]
-            .map(|list| list.items().filter(|branch| label_of(branch) == label).collect::<Vec<_>>());
+            .map(|list| list.items().filter(|branch| branch.label() == label).collect::<Vec<_>>());
         match (&in_new[..], &in_old[..]) {
             ([_], [old]) => Self { element: format!("{}/({label})", self.element), old: old.clone(), ..by_index },
             _ => by_index,
@@ -157,43 +139,29 @@ impl<'a> Subschemas<'a> {
     fn of_keyword(&self, keyword: &str, direction: Direction) -> Vec<Harm> {
         let Self { element, new, old } = self.child(keyword);
         let (reader, writer) = direction.arrange(&new, &old);
-        if matches!(keyword, "enum" | "anyOf" | "oneOf") && reader.value.is_some() {
-            let name = |item: Node<'_>| item.tag().unwrap_or_else(|| spell(item.value));
-            let known: HashSet<_> = reader.items().map(name).collect();
-            let missing = writer.items().map(name).filter(|item| !known.contains(item));
-            let harms: Vec<_> = missing.map(|item| HarmKind::MissingValue.change(&element, item, "")).collect();
-            if !harms.is_empty() {
-                return harms;
-            }
+        let missing = match (keyword, reader.value) {
+            ("enum" | "anyOf" | "oneOf", Some(_)) => missing_items(reader, writer),
+            ("anyOf" | "oneOf", None) => other_kinds(direction.arrange(&self.new, &self.old).0, writer),
+            _ => Vec::new(),
+        };
+        if missing.is_empty() {
+            return vec![HarmKind::Keyword.change(&element, spell(old.value), spell(new.value))];
         }
-        vec![HarmKind::Keyword.change(&element, spell(old.value), spell(new.value))]
+        missing.into_iter().map(|name| HarmKind::MissingValue.change(&element, name, "")).collect()
     }
 }
 
-fn label_of(branch: &Node<'_>) -> String {
-    branch
-        .get("$ref")
-        .map(|target| spell(Some(target)))
-        .or_else(|| branch.tag())
-        .unwrap_or_else(|| spell(branch.get("title").or(branch.get("type"))))
+/// Names the writer's items that the reader's list lacks. A branch whose text has only moved is not among them.
+fn missing_items(reader: &Node<'_>, writer: &Node<'_>) -> Vec<String> {
+    let names = |item: Node<'_>| [item.tag().unwrap_or_else(|| spell(item.value)), spell(item.resolved().value)];
+    let known: HashSet<_> = reader.items().flat_map(names).collect();
+    let missing = writer.items().map(names).filter(|names| !names.iter().any(|name| known.contains(name)));
+    missing.map(|[name, _]| name).collect()
 }
 
-/// Prints a value with its members sorted, and without descriptions and other notes.
-fn spell(value: Option<Value<'_>>) -> String {
-    let mut words = Vec::new();
-    let mut waiting = Vec::from_iter(value.map(|value| ("", value)));
-    while let Some((key, value)) = waiting.pop() {
-        let is_note = |(name, _): &(&str, Value<'_>)| !NAME_MAPS.contains(&key) && NOTES.contains(name);
-        let mut parts: Vec<_> = value.members().filter(|member| !is_note(member)).collect();
-        parts.sort_by_key(|(name, _)| *name);
-        parts.extend(value.items().map(|item| ("", item)));
-
-        words.push(match value.kind() {
-            JsonKind::Object => format!("{key}{{{}}}", parts.len()),
-            JsonKind::Array => format!("{key}[{}]", parts.len()),
-            _ => format!("{key}={}", value.to_text(KeyOrder::Kept)),
-        });
-        waiting.append(&mut parts);
-    }
-    words.join(" ")
+/// Names the branches that have another tag or type than a subschema without a union.
+fn other_kinds(subschema: &Node<'_>, branches: &Node<'_>) -> Vec<String> {
+    let kind_of = |node: &Node<'_>| node.tag().unwrap_or_else(|| spell(node.resolved().get("type")));
+    let own = kind_of(subschema);
+    branches.items().map(|branch| kind_of(&branch)).filter(|kind| *kind != own).collect()
 }

@@ -7,7 +7,7 @@ use registrar_model::Policy;
 use super::checker::DifferenceFilter;
 use super::model::{Graph, SchemaKind};
 use super::tolerance::Tolerance;
-use super::{advice, causes, compat, field_graph, losses, normalize, parse, tags, text};
+use super::{advice, causes, compat, field_graph, hidden_losses, losses, normalize, parse, tags, text};
 use crate::budget::{Budget, Exceeded};
 use crate::cause::{Cause, Direction};
 use crate::difference::Difference;
@@ -205,26 +205,16 @@ impl JsonSchema {
         causes::of(new, old, direction, differences, budget)
     }
 
-    /// Returns a loss for each keyword that refuses a value of a declared property.
-    pub(crate) fn find_all_losses(
+    /// Returns the losses that the `reported` causes hide.
+    pub(crate) fn find_hidden_losses(
         &self,
         old: &Self,
         direction: Direction,
+        reported: &[&Cause],
         budget: &mut Budget,
     ) -> Result<Vec<Cause>, Exceeded> {
-        let mut found = Vec::new();
-        if let (Ok(new), Ok(old)) = (self.graph(), old.graph()) {
-            let search = losses::LossSearch {
-                new,
-                old,
-                former_reader: None,
-                direction,
-                policy: Policy::Lenient,
-                is_per_keyword: true,
-            };
-            losses::find(search, budget, &mut found)?;
-        }
-        Ok(found)
+        let (Ok(new), Ok(old)) = (self.graph(), old.graph()) else { return Ok(Vec::new()) };
+        hidden_losses::find(new, old, direction, reported, budget)
     }
 
     /// Adds the changes since `old` after which a validator refuses records. If there is a `former_reader`, only the
@@ -241,7 +231,8 @@ impl JsonSchema {
         let former_reader = former_reader.and_then(|schema| schema.graph().ok());
         match (self.graph(), old.graph()) {
             (Ok(new), Ok(old)) => {
-                let search = losses::LossSearch { new, old, former_reader, direction, policy, is_per_keyword: false };
+                let listing = losses::Listing::FirstOfEachProperty;
+                let search = losses::LossSearch { new, old, former_reader, direction, policy, listing };
                 losses::find(search, budget, found)?;
             }
             (Err(error), _) | (_, Err(error)) => {

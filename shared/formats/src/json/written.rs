@@ -2,11 +2,26 @@
 
 use super::model::Graph;
 use crate::cause::Site;
-use crate::json_text::{KeyOrder, Value};
+use crate::json_text::{JsonKind, KeyOrder, Value};
 use registrar_text::escape_pointer_step;
 use std::collections::BTreeSet;
 
 const MAX_HOPS: usize = 16;
+/// The keywords that allow or forbid no value.
+pub(super) const NOTES: [&str; 10] = [
+    "title",
+    "description",
+    "$comment",
+    "examples",
+    "$id",
+    "$schema",
+    "definitions",
+    "$defs",
+    "default",
+    "connect.index",
+];
+/// The keywords whose members are names, and no keywords.
+pub(super) const NAME_MAPS: [&str; 5] = ["properties", "patternProperties", "definitions", "$defs", "dependentSchemas"];
 
 /// A place in a document, which need not have a value.
 #[derive(Clone)]
@@ -69,6 +84,12 @@ impl<'a> Node<'a> {
         tags.collect::<BTreeSet<_>>().into_iter().reduce(|all, tag| all + " " + &tag)
     }
 
+    /// Names a branch of a union apart from its position.
+    pub(super) fn label(&self) -> String {
+        let reference = self.get("$ref").map(|target| spell(Some(target)));
+        reference.or_else(|| self.tag()).unwrap_or_else(|| spell(self.get("title").or(self.get("type"))))
+    }
+
     pub(super) fn items(&self) -> impl Iterator<Item = Self> {
         (0..self.value.map_or(0, |list| list.items().len())).map(|index| self.child(&index.to_string()))
     }
@@ -76,4 +97,24 @@ impl<'a> Node<'a> {
     pub(super) fn text(&self) -> Option<String> {
         self.value.map(|value| value.to_text(KeyOrder::Kept))
     }
+}
+
+/// Prints a value with its members sorted, and without descriptions and other notes.
+pub(super) fn spell(value: Option<Value<'_>>) -> String {
+    let mut words = Vec::new();
+    let mut waiting = Vec::from_iter(value.map(|value| ("", value)));
+    while let Some((key, value)) = waiting.pop() {
+        let is_note = |(name, _): &(&str, Value<'_>)| !NAME_MAPS.contains(&key) && NOTES.contains(name);
+        let mut parts: Vec<_> = value.members().filter(|member| !is_note(member)).collect();
+        parts.sort_by_key(|(name, _)| *name);
+        parts.extend(value.items().map(|item| ("", item)));
+
+        words.push(match value.kind() {
+            JsonKind::Object => format!("{key}{{{}}}", parts.len()),
+            JsonKind::Array => format!("{key}[{}]", parts.len()),
+            _ => format!("{key}={}", value.to_text(KeyOrder::Kept)),
+        });
+        waiting.append(&mut parts);
+    }
+    words.join(" ")
 }

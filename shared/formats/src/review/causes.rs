@@ -4,8 +4,6 @@ use super::{links, pairing};
 use crate::avro::causes::{OldName, OldNames};
 use crate::cause::{Cause, Direction};
 use crate::difference::AnyDifferenceKind;
-use crate::json::JsonSchema;
-use crate::json::harms::JsonHarms;
 use crate::loss_kind::LossKind;
 use crate::protobuf::difference_kind::ProtobufDifferenceKind;
 use crate::{Budget, Difference, Exceeded, NamedText, Policy, Schema, SchemaType, avro::AvroSchema};
@@ -97,39 +95,11 @@ impl PairAnalysis<'_> {
     /// type hides all that happens within it.
     pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
         let found = match (self.new.0, self.old.0) {
-            (Schema::Json(new), Schema::Json(old)) => self.hidden_in_json(new, old, reported, budget),
+            (Schema::Json(new), Schema::Json(old)) => new.find_hidden_losses(old, self.direction, reported, budget),
             (Schema::Protobuf(new), Schema::Protobuf(old)) => new.find_losses_in_renamed(old, self.direction, budget),
             _ => Ok(Vec::new()),
         };
         found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))])
-    }
-
-    fn hidden_in_json(
-        self,
-        new: &JsonSchema,
-        old: &JsonSchema,
-        reported: &[&Cause],
-        budget: &mut Budget,
-    ) -> Result<Vec<Cause>, Exceeded> {
-        let is_within = |loss: &Cause, known: &Cause| {
-            let rest = loss.site.owner.strip_prefix(&known.site.owner);
-            // One `required` or `additionalProperties` is about many properties.
-            let is_shared = known.difference.is_none() && loss.name != known.name;
-            loss.site.reference == known.site.reference
-                && !is_shared
-                && rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-        };
-
-        let mut losses = new.find_all_losses(old, self.direction, budget)?;
-        losses.retain(|loss| !reported.iter().any(|known| is_within(loss, known)));
-
-        // A record that has lost its branch of a union violates every other branch too.
-        let versions = JsonHarms::new(new, old);
-        losses.retain(|loss| {
-            let is_below_reported = reported.iter().any(|known| loss.probe.route.starts_with(&known.probe.route));
-            !is_below_reported || versions.as_ref().is_none_or(|versions| versions.is_at_edit(loss))
-        });
-        Ok(losses)
     }
 
     /// Whether the reader reads every record, although the check has found these differences. `None` if that is undecided.

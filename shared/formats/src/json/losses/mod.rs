@@ -18,13 +18,14 @@ mod union_index;
 mod unions;
 
 use super::causes::dotted;
+use super::counterparts::Counterparts;
 use super::model::Graph;
 use super::written::Node;
-use crate::cause::{Cause, Direction, Probe, Site, brief};
+use crate::cause::{Cause, Direction, Probe, Site, Step, brief};
 use crate::json_text::KeyOrder;
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
-use formula::{Constraint, Formulas, Keyword, Literal, MAX_MEGABYTES};
+use formula::{Constraint, Formulas, Keyword, Literal, MAX_MEGABYTES, Term, TermId};
 use registrar_model::Policy;
 use solver::{Solver, Violation};
 use std::cell::LazyCell;
@@ -40,12 +41,35 @@ pub(super) struct LossSearch<'a> {
     pub(super) former_reader: Option<&'a Graph>,
     pub(super) direction: Direction,
     pub(super) policy: Policy,
-    /// Whether a property gets a loss for each of its keywords, and not only for the first.
-    pub(super) is_per_keyword: bool,
+    pub(super) listing: Listing<'a>,
+}
+
+/// Which losses a search lists.
+#[derive(Clone, Copy)]
+pub(super) enum Listing<'a> {
+    FirstOfEachProperty,
+    /// Each keyword, but only edited ones within the values that these causes are about.
+    EachKeyword(&'a Counterparts<'a>, &'a [&'a Cause]),
+    /// Each edited keyword, for the records that still have their branch. One that has lost it violates all others, and once
+    /// such a violation is listed and excluded, no further record can fail the whole union.
+    EditsOfKeptBranches(&'a Counterparts<'a>),
+}
+
+impl Listing<'_> {
+    fn has(self, keyword: impl FnOnce() -> Site, route: &[Step]) -> bool {
+        match self {
+            Self::FirstOfEachProperty => true,
+            Self::EachKeyword(counterparts, reported) => {
+                let is_within_reported = reported.iter().any(|known| route.starts_with(&known.probe.route));
+                !is_within_reported || counterparts.is_edited(&keyword(), route)
+            }
+            Self::EditsOfKeptBranches(counterparts) => counterparts.is_edited(&keyword(), route),
+        }
+    }
 }
 
 pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec<Cause>) -> Result<(), Exceeded> {
-    let LossSearch { new, old, former_reader, direction, policy, is_per_keyword } = search;
+    let LossSearch { new, old, former_reader, direction, policy, listing } = search;
     let (reader, writer) = direction.arrange(new, old);
     let mut formulas = Formulas::default();
     let mut problem = vec![Literal::holding(translate::translate(writer, &mut formulas, budget)?)];
@@ -62,6 +86,9 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     formulas.classify(budget)?;
     let describer = Describer { formulas: &formulas, reader, writer, direction };
     let mut solver = Solver::new(&formulas, policy, budget);
+    if let Listing::EditsOfKeptBranches(counterparts) = listing {
+        lost_branches(&formulas, counterparts).for_each(|branch| solver.rule_out(branch));
+    }
     let document_bytes: LazyCell<usize, _> = LazyCell::new(|| {
         let documents = reader.documents.iter().chain(writer.documents.iter());
         documents.map(|document| document.root().to_text(KeyOrder::Kept).len()).sum()
@@ -71,21 +98,41 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     for _ in 0..MAX_SEARCHES {
         let Some(witness) = solver.find_value(problem.clone())? else { return Ok(()) };
         let Some(violation) = witness.violation else { break };
-        solver.exclude(violation.term);
+        let term = violation.term;
         let name = dotted(&violation.route);
         solver.budget.spend_reading(name.len())?;
-        if names.insert(name) || is_per_keyword {
-            let loss = describer.describe(violation, witness.is_uncertain);
-            let kept_bytes = loss.name.len() + loss.site.owner.len();
-            losses.push(loss);
-            solver.budget.spend_reading(kept_bytes)?;
-            // Finding a pointer and quoting a keyword can each walk the whole document.
-            solver.budget.spend(formulas.terms.len())?;
-            solver.budget.spend_copying(*document_bytes)?;
+        if !names.insert(name) && matches!(listing, Listing::FirstOfEachProperty) {
+            solver.exclude(term);
+            continue;
         }
+
+        let is_listed = listing.has(|| site_of(reader, formulas.terms[term].keyword), &violation.route);
+        match listing {
+            Listing::EditsOfKeptBranches(_) if !is_listed => solver.excuse(term),
+            _ => solver.exclude(term),
+        }
+        if is_listed {
+            let loss = describer.describe(violation, witness.is_uncertain);
+            solver.budget.spend_reading(loss.name.len() + loss.site.owner.len())?;
+            losses.push(loss);
+        }
+        // Finding a pointer and quoting a keyword can each walk the whole document.
+        solver.budget.spend(formulas.terms.len())?;
+        solver.budget.spend_copying(*document_bytes)?;
     }
     losses.push(Cause::undecided("the schema has further changes of validating keywords"));
     Ok(())
+}
+
+/// Returns the terms of the writer's branches that the reader no longer has.
+fn lost_branches(formulas: &Formulas<'_>, counterparts: &Counterparts<'_>) -> impl Iterator<Item = TermId> {
+    let is_union =
+        |term: &&Term<'_>| term.constraint == Constraint::Any && matches!(term.keyword.name, "anyOf" | "oneOf");
+    formulas.terms[..formulas.reader_root].iter().filter(is_union).flat_map(move |union| {
+        let Keyword { document, value, .. } = union.keyword;
+        let branches = value.items().zip(&union.operands);
+        branches.filter(move |(item, _)| counterparts.is_lost(document, *item)).map(|(_, term)| *term)
+    })
 }
 
 struct Describer<'d, 'a> {
@@ -97,6 +144,10 @@ struct Describer<'d, 'a> {
 
 fn site_of(graph: &Graph, keyword: Keyword<'_>) -> Site {
     Node::at(graph, keyword.document, keyword.value).site()
+}
+
+pub(super) fn subject_named(name: &str) -> String {
+    if name.is_empty() { "The schema".to_owned() } else { format!("The property {}", brief(name)) }
 }
 
 fn quote(keyword: Keyword<'_>) -> String {
@@ -129,7 +180,7 @@ impl Describer<'_, '_> {
             site = site_of(self.writer, keyword);
         }
         let name = dotted(&violation.route);
-        let subject = if name.is_empty() { "The schema".to_owned() } else { format!("The property {}", brief(&name)) };
+        let subject = subject_named(&name);
         let checked = if matches!(term.constraint, Constraint::Format(_)) { " formats" } else { "" };
         let (kind, effect) = if is_uncertain {
             (LossKind::Undecided, format!(". The analysis cannot decide whether every {writer} record stays valid"))

@@ -108,7 +108,8 @@ pub(super) struct Solver<'s, 'a> {
     pub(super) patterns: HashMap<&'a str, Option<Pattern>>,
     /// By the first and last operand of a union, and their number.
     pub(super) unions: HashMap<[Option<usize>; 3], Rc<UnionIndex<'s, 'a>>>,
-    reported: HashSet<Literal>,
+    ruled_out: HashSet<Literal>,
+    excused: HashSet<TermId>,
     solved: HashMap<Vec<Literal>, Witness>,
     /// The problems without a solution and those in progress, each with whether another one has relied on that.
     unsolvable: HashMap<Vec<Literal>, bool>,
@@ -124,7 +125,8 @@ impl<'s, 'a> Solver<'s, 'a> {
             policy,
             patterns: HashMap::new(),
             unions: HashMap::new(),
-            reported: HashSet::new(),
+            ruled_out: HashSet::new(),
+            excused: HashSet::new(),
             solved: HashMap::new(),
             unsolvable: HashMap::new(),
             begun: Vec::new(),
@@ -134,7 +136,18 @@ impl<'s, 'a> Solver<'s, 'a> {
 
     /// Makes later searches look for other violations than that of this term.
     pub(super) fn exclude(&mut self, term: TermId) {
-        self.reported.insert(Literal::failing(term));
+        self.ruled_out.insert(Literal::failing(term));
+        self.solved.clear();
+    }
+
+    /// Makes searches look only for values that do not satisfy this term. It must precede them all.
+    pub(super) fn rule_out(&mut self, term: TermId) {
+        self.ruled_out.insert(Literal::holding(term));
+    }
+
+    /// Makes later searches blame another term, although values may still violate this one.
+    pub(super) fn excuse(&mut self, term: TermId) {
+        self.excused.insert(term);
         self.solved.clear();
     }
 
@@ -237,7 +250,7 @@ impl<'s, 'a> Solver<'s, 'a> {
 
     /// Whether the branch already says that a literal is true, or that it is false.
     fn truth(&self, branch: &Branch<'a>, literal: Literal) -> Option<bool> {
-        if self.reported.contains(&literal) {
+        if self.ruled_out.contains(&literal) {
             return Some(false);
         }
         branch.truth_by_class.get(&self.formulas.classes[literal.term]).map(|&holds| holds == literal.holds)
@@ -406,7 +419,7 @@ impl<'s, 'a> Solver<'s, 'a> {
     fn blame(&self, branch: &Branch<'a>, mut witness: Witness) -> Witness {
         let formulas = self.formulas;
         let rank = |literal: Literal| match formulas.constraint(literal) {
-            _ if literal.holds || !formulas.is_of_reader(literal.term) => None,
+            _ if literal.holds || !formulas.is_of_reader(literal.term) || self.excused.contains(&literal.term) => None,
             Constraint::All | Constraint::Any | Constraint::Reference => None,
             Constraint::Type(NULL) => Some(0),
             Constraint::Type(_) => Some(1),

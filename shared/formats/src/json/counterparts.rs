@@ -1,0 +1,219 @@
+//! Pairs the subschemas of a reader and a writer by the values that they describe, wherever their texts stand.
+//!
+//! A record that has lost its branch of a union violates every other branch too. Those violations are no changes of their own,
+//! and the pairs tell them from real edits. Both versions are walked together, through `$ref` and into unions, and a subschema
+//! without a union counts as a union of one branch.
+
+use super::branch_pairs::{Branch, pair};
+use super::causes::step_into;
+use super::written::{NAME_MAPS, NOTES, Node, spell};
+use crate::cause::{Site, Step};
+use crate::json_text::{JsonKind, Value};
+use crate::{Budget, Exceeded};
+use registrar_text::unescape_pointer_step;
+use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
+
+const STEPS_PER_SUBSCHEMA: usize = 16;
+
+/// A document's number, and the id of a value in it.
+type ValueId = (usize, u32);
+
+#[derive(Default)]
+pub(super) struct Counterparts<'a> {
+    of_reader: HashMap<Site, Subschema<'a>>,
+    /// By the items of the writer's unions.
+    is_kept: HashMap<ValueId, bool>,
+    pub(super) lost: Vec<LostBranches<'a>>,
+}
+
+struct Subschema<'a> {
+    node: Node<'a>,
+    /// Empty for a branch that only the reader has.
+    counterparts: Vec<Node<'a>>,
+}
+
+/// The items of a union of the writer that the reader has no counterpart for.
+pub(super) struct LostBranches<'a> {
+    pub(super) route: Vec<Step>,
+    pub(super) items: Vec<Node<'a>>,
+    pub(super) item_of_reader: Option<Node<'a>>,
+}
+
+/// The subschemas that describe one value. A version that lacks them has a node without a value.
+struct Place<'a> {
+    reader: Vec<Node<'a>>,
+    writer: Vec<Node<'a>>,
+    route: Vec<Step>,
+}
+
+impl<'a> Counterparts<'a> {
+    pub(super) fn of(reader: Node<'a>, writer: Node<'a>, budget: &mut Budget) -> Result<Self, Exceeded> {
+        let mut all = Self::default();
+        let mut waiting = VecDeque::from([Place { reader: vec![reader], writer: vec![writer], route: Vec::new() }]);
+        let mut seen = HashSet::new();
+        while let Some(place) = waiting.pop_front() {
+            budget.spend(place.route.len())?;
+            for [reader, writer] in all.add_place(&place, budget)? {
+                if seen.insert([&reader, &writer].map(id_of)) {
+                    all.add(&reader, std::slice::from_ref(&writer));
+                    waiting.extend(places_within(&reader, &writer, &place.route));
+                }
+            }
+        }
+        Ok(all)
+    }
+
+    /// Returns the pairs of the place's branches.
+    fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<[Node<'a>; 2]>, Exceeded> {
+        let (read, unions) = branches_and_unions(&place.reader, budget)?;
+        let (written, _) = branches_and_unions(&place.writer, budget)?;
+        for union in &unions {
+            self.add(union, &place.writer);
+        }
+        for branch in &read {
+            self.add(&branch.node, &[]);
+        }
+
+        let pairs = pair(&read, &written, budget)?;
+        let kept: HashSet<_> = pairs.iter().map(|(_, branch)| id_of(&branch.item)).collect();
+        let mut items = Vec::new();
+        for Branch { item, .. } in &written {
+            let Some(id) = id_of(item) else { continue };
+            let is_kept = kept.contains(&Some(id));
+            *self.is_kept.entry(id).or_default() |= is_kept;
+            if !is_kept {
+                items.push(item.clone());
+            }
+        }
+        if !items.is_empty() {
+            let item_of_reader = read.first().map(|branch| branch.item.clone());
+            self.lost.push(LostBranches { route: place.route.clone(), items, item_of_reader });
+        }
+        Ok(pairs.into_iter().map(|(read, written)| [read.node.clone(), written.node.clone()]).collect())
+    }
+
+    fn add(&mut self, node: &Node<'a>, counterparts: &[Node<'a>]) {
+        if node.value.is_some() {
+            let unpaired = || Subschema { node: node.clone(), counterparts: Vec::new() };
+            self.of_reader.entry(node.site()).or_insert_with(unpaired).counterparts.extend_from_slice(counterparts);
+        }
+    }
+
+    pub(super) fn has_unpaired_branch(&self) -> bool {
+        !self.lost.is_empty() || self.of_reader.values().any(|subschema| subschema.counterparts.is_empty())
+    }
+
+    /// Whether this item of a union of the writer has no counterpart, wherever that union is used.
+    pub(super) fn is_lost(&self, document: usize, item: Value<'_>) -> bool {
+        self.is_kept.get(&(document, item.id())) == Some(&false)
+    }
+
+    /// Whether the reader's keyword at `site`, which the value at `route` violates, differs from that of a counterpart.
+    pub(super) fn is_edited(&self, site: &Site, route: &[Step]) -> bool {
+        let Some((Subschema { node, counterparts }, keyword)) = self.subschema_around(site) else { return false };
+        let differs_at = |keys: &[&str]| {
+            let spelled = |top: &Node<'_>| spell(keys.iter().fold(top.clone(), |node, key| node.child(key)).value);
+            let own = spelled(node);
+            counterparts.iter().any(|other| spelled(other) != own)
+        };
+
+        match (keyword.as_deref(), route.last()) {
+            (None, _) => differs_at(&[]),
+            (Some(keyword @ "additionalProperties"), Some(Step::Member(name))) => {
+                differs_at(&[keyword]) || differs_at(&["properties", name])
+            }
+            // The walk has not reached this definition, so only a branch without a counterpart uses it.
+            (Some("definitions" | "$defs"), _) => false,
+            (Some(keyword), _) => differs_at(&[keyword]),
+        }
+    }
+
+    /// Returns the innermost subschema around a site, and the keyword that leads to the site.
+    fn subschema_around(&self, site: &Site) -> Option<(&Subschema<'a>, Option<String>)> {
+        let mut around = site.clone();
+        let mut keyword = None;
+        loop {
+            if let Some(subschema) = self.of_reader.get(&around) {
+                return Some((subschema, keyword));
+            }
+            let (parent, step) = around.owner.rsplit_once('/')?;
+            (around.owner, keyword) = (parent.to_owned(), Some(unescape_pointer_step(step)));
+        }
+    }
+}
+
+fn id_of(node: &Node<'_>) -> Option<ValueId> {
+    Some((node.document, node.value?.id()))
+}
+
+fn keywords<'a>(node: &Node<'a>) -> impl Iterator<Item = &'a str> + use<'a> {
+    node.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| !NOTES.contains(key))
+}
+
+/// Replaces each subschema that is only a `$ref` or a union by what it stands for. Also returns those unions.
+fn branches_and_unions<'a>(
+    nodes: &[Node<'a>],
+    budget: &mut Budget,
+) -> Result<(Vec<Branch<'a>>, Vec<Node<'a>>), Exceeded> {
+    let branch_at = |item: Node<'a>| Branch { node: item.clone(), item };
+    let mut waiting: VecDeque<_> = nodes.iter().cloned().map(branch_at).collect();
+    let mut seen = HashSet::new();
+    let (mut branches, mut unions) = (Vec::new(), Vec::new());
+    while let Some(Branch { node, item }) = waiting.pop_front() {
+        budget.spend(STEPS_PER_SUBSCHEMA)?;
+        budget.spend_copying(node.pointer.len())?;
+        if !seen.insert(id_of(&node)) {
+            continue;
+        }
+
+        match (&keywords(&node).collect::<Vec<_>>()[..], node.target()) {
+            ([_], Some(target)) => waiting.push_back(Branch { node: target, item }),
+            ([union @ ("anyOf" | "oneOf")], _) => {
+                waiting.extend(node.child(union).items().map(branch_at));
+                unions.push(node);
+            }
+            _ => branches.push(Branch { node, item }),
+        }
+    }
+    Ok((branches, unions))
+}
+
+fn places_within<'a>(reader: &Node<'a>, writer: &Node<'a>, route: &[Step]) -> Vec<Place<'a>> {
+    let mut places = Vec::new();
+    let mut add = |[reader, writer]: [Vec<Node<'a>>; 2], step: Option<Step>| {
+        places.push(Place { reader, writer, route: route.iter().cloned().chain(step).collect() });
+    };
+
+    for keyword in keywords(reader).chain(keywords(writer)).collect::<BTreeSet<_>>() {
+        let children = [reader, writer].map(|node| node.child(keyword));
+        let is_list = children.iter().any(|child| child.value.is_some_and(|value| value.kind() == JsonKind::Array));
+        match keyword {
+            "const" | "enum" | "required" | "type" => {}
+            "$ref" | "$dynamicRef" => {
+                add([reader, writer].map(|node| vec![node.target().unwrap_or(node.child(keyword))]), None);
+            }
+            "anyOf" | "oneOf" => {
+                add(children.map(|list| if list.value.is_some() { list.items().collect() } else { vec![list] }), None);
+            }
+            _ if is_list || keyword == "dependencies" || NAME_MAPS.contains(&keyword) => {
+                for key in children.iter().flat_map(keys_of).collect::<BTreeSet<_>>() {
+                    let members = children.each_ref().map(|child| vec![child.child(&key)]);
+                    add(members, (keyword == "properties").then_some(Step::Member(key)));
+                }
+            }
+            _ if children.iter().any(|child| keywords(child).next().is_some()) => {
+                let step = matches!(keyword, "items" | "additionalProperties").then(|| step_into(keyword));
+                add(children.map(|child| vec![child]), step);
+            }
+            _ => {}
+        }
+    }
+    places
+}
+
+/// Returns the names of an object's members, or the indexes of an array's items.
+fn keys_of(node: &Node<'_>) -> Vec<String> {
+    let Some(value) = node.value else { return Vec::new() };
+    let indexes = (0..value.items().len()).map(|index| index.to_string());
+    value.members().map(|(name, _)| name.to_owned()).chain(indexes).collect()
+}

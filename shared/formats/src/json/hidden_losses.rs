@@ -1,0 +1,80 @@
+//! The losses that a report leaves out because it has a break, or another loss of the same property.
+
+use super::causes::dotted;
+use super::counterparts::{Counterparts, LostBranches};
+use super::losses::{self, Listing, LossSearch, subject_named};
+use super::model::Graph;
+use super::written::Node;
+use crate::cause::{Cause, Direction, Probe, Site, brief};
+use crate::loss_kind::LossKind;
+use crate::{Budget, Exceeded};
+use registrar_model::Policy;
+
+pub(super) fn find(
+    new: &Graph,
+    old: &Graph,
+    direction: Direction,
+    reported: &[&Cause],
+    budget: &mut Budget,
+) -> Result<Vec<Cause>, Exceeded> {
+    let (reader, writer) = direction.arrange(new, old);
+    let counterparts = Counterparts::of(Node::root(reader), Node::root(writer), budget)?;
+    let listing = Listing::EachKeyword(&counterparts, reported);
+    let search = LossSearch { new, old, former_reader: None, direction, policy: Policy::Lenient, listing };
+    let mut found = Vec::new();
+    losses::find(search, budget, &mut found)?;
+
+    if counterparts.has_unpaired_branch() {
+        let mut edits = Vec::new();
+        let listing = Listing::EditsOfKeptBranches(&counterparts);
+        losses::find(LossSearch { listing, ..search }, budget, &mut edits)?;
+        edits.retain(|edit| !found.iter().any(|loss| loss.site == edit.site && loss.name == edit.name));
+        found.append(&mut edits);
+    }
+
+    // A report has one cause for a property, which need not be about the branches that it has lost.
+    let lost = counterparts.lost.iter().filter_map(|lost| describe(lost, direction));
+    found.extend(lost.filter(|loss| reported.iter().any(|known| is_inside(&loss.name, &known.name))));
+
+    found.retain(|loss| !reported.iter().any(|known| is_part_of(loss, known)));
+    Ok(found)
+}
+
+/// Returns `None` if the new version has no union there, since its remaining keywords then say what is allowed.
+fn describe(lost: &LostBranches<'_>, direction: Direction) -> Option<Cause> {
+    let (new_item, _) = direction.arrange(lost.item_of_reader.as_ref(), lost.items.first());
+    let mut site = new_item?.site();
+    site.owner.truncate(site.owner.rfind('/')?);
+    if !is_union(&site) {
+        return None;
+    }
+
+    let (reader, writer) = direction.arrange("new", "old");
+    let branches: Vec<_> = lost.items.iter().filter_map(Node::text).collect();
+    let name = dotted(&lost.route);
+    let sentence = format!(
+        "{} has branches in the {writer} version that the {reader} one lacks: {}.",
+        subject_named(&name),
+        brief(&branches.join(", "))
+    );
+    let probe = Probe { route: lost.route.clone(), ..Probe::default() };
+    Some(Cause { kind: LossKind::RecordRefused.name(), sentence, name, site, probe, ..Cause::default() })
+}
+
+fn is_union(site: &Site) -> bool {
+    site.owner.ends_with("/anyOf") || site.owner.ends_with("/oneOf")
+}
+
+/// Takes the dotted names of two properties. That of the whole schema is empty.
+fn is_inside(name: &str, outer: &str) -> bool {
+    outer.is_empty() || name.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+fn is_part_of(loss: &Cause, known: &Cause) -> bool {
+    let Some(rest) = loss.site.owner.strip_prefix(&known.site.owner) else { return false };
+    // One `required` or `additionalProperties` is about many properties.
+    let is_shared = known.difference.is_none() && loss.name != known.name;
+    // The cause at a union is about the branches that it has lost, and not about edits of the others.
+    let is_within = rest.is_empty() || (rest.starts_with('/') && !is_union(&known.site));
+    loss.site.reference == known.site.reference && !is_shared && is_within
+}

@@ -1,0 +1,106 @@
+"""An entry for a JSON union that has changed its branches approves no edit of a branch that stays, wherever its text has moved."""
+import random
+
+import pytest
+
+from approving import STEPS, Project, entries
+
+TEXT = {"type": "string"}
+SCALARS = ["null", "boolean", "integer", "array"]
+PLACES = ["inline", "titled", "definition", "renamed", "file"]
+# Under FORWARD, the versions swap their roles, so there the old version has the harmful keyword, and the new one drops it.
+HARMS = [{"type": "integer"}, TEXT | {"maxLength": 3}, TEXT | {"format": "email"}]
+
+
+def closed(**properties):
+    return {"type": "object", "additionalProperties": False, "properties": properties}
+
+
+class Union:
+    """One version of a union: its branches by their names, and where each is written."""
+
+    def __init__(self, names, is_tagged, rng):
+        self.names, self.is_tagged = rng.sample(names, len(names)), is_tagged
+        self.places = {name: rng.choice(PLACES) for name in names}
+
+    def files(self, keyword, leaves, note=""):
+        files, definitions = {}, {}
+
+        def branch(name):
+            if name in SCALARS:
+                return {"type": name}
+            tag = {"kind": {"const": name}} if self.is_tagged else {}
+            schema = closed(**tag, **{f"{name}_id": TEXT, f"{name}_to": closed(zip=leaves.get(name, TEXT))})
+            schema |= {"required": [*tag, f"{name}_id"], "description": note}
+            match self.places[name]:
+                case "inline":
+                    return schema
+                case "titled":
+                    return schema | {"title": name}
+                case "file":
+                    files[f"{name}.json"] = schema
+                    return {"$ref": f"{name}.json"}
+                case place:
+                    definitions[f"{place}_{name}"] = schema
+                    return {"$ref": f"#/definitions/{place}_{name}"}
+
+        branches = [branch(name) for name in self.names]
+        value = {keyword: branches} if len(branches) > 1 else branches[0]
+        return files | {"a.json": closed(event=value) | {"definitions": definitions}}
+
+
+@pytest.mark.parametrize("seed", [*range(6), *(pytest.param(seed, marks=pytest.mark.long)
+                                               for seed in range(6, 40))])
+@pytest.mark.parametrize("level", ["BACKWARD", "FORWARD"])
+def test_an_entry_for_a_lost_branch_lasts_and_hides_no_harm_in_the_others(online, tmp_path, level, seed):
+    rng = random.Random(seed)
+    keyword, is_tagged, harm = rng.choice(["oneOf", "anyOf"]), rng.random() < 0.6, rng.choice(HARMS)
+    victim, *others = ["paid", *rng.sample([*SCALARS, "sent", "lost", "found", "held"], 6)]
+    kept = [victim, *others[:rng.randint(0, 2)]]
+    writer = Union(kept + others[2:rng.randint(3, 4)], is_tagged, rng)
+    reader = Union(kept + others[4:rng.randint(4, 6)], is_tagged, rng)
+    old, new = (writer, reader) if level == "BACKWARD" else (reader, writer)
+    before, after = ({}, {victim: harm}) if level == "BACKWARD" else ({victim: harm}, {})
+
+    settings = f'level = "{level}"\nsubjects = [{{files = "a.json", topic = "a"}}]'
+    # A file that stays where it is would be refused by itself.
+    if old.places[victim] == "file":
+        old.places[victim] = "definition"
+    project = Project(online, tmp_path, old.files(keyword, before), settings)
+    project.write(new.files(keyword, before))
+    project.accept(entries(project.refusal(*STEPS[0])))
+    project.write(new.files(keyword, before, note="Reworded"))
+    project.must(*STEPS[0])
+
+    project.write(new.files(keyword, after))
+    assert f"event.{victim}_to.zip" in project.refusal(*STEPS[0]).stdout
+
+
+@pytest.mark.parametrize("place", [{}, {"type": "array"}])
+def test_an_entry_for_a_nullable_object_lasts_and_approves_no_further_branch(online, tmp_path, place):
+    def files(value):
+        return {"a.json": closed(address=place | {"items": value} if place else value)}
+
+    address, null = closed(zip=TEXT, town=TEXT), {"type": "null"}
+    project = Project(online, tmp_path, files(address), 'level = "FORWARD"')
+    project.write(files({"oneOf": [null, address]}))
+    project.accept(entries(project.refusal("push")))
+    project.write(files({"oneOf": [null, closed(zip=TEXT)]}))
+    project.must(*STEPS[2])
+
+    project.write(files({"oneOf": [null, address, {"type": "boolean"}]}))
+    for step in (STEPS[0], STEPS[2]):
+        assert '{"type":"boolean"}' in project.refusal(*step).stdout
+
+
+def test_an_entry_for_the_type_of_a_branch_approves_no_loss_of_another(online, tmp_path):
+    def files(kind, *others):
+        return {"a.json": closed(code={"oneOf": [{"$ref": "#/definitions/Code"}, *others]}) | {"definitions": {"Code": {"type": kind}}}}
+
+    project = Project(online, tmp_path, files("string", {"type": "null"}, {"type": "array"}))
+    project.write(files("integer", {"type": "null"}, {"type": "array"}))
+    project.accept(entries(project.refusal("push")))
+
+    project.write(files("integer", {"type": "array"}))
+    for step in (STEPS[0], STEPS[2]):
+        assert '{"type":"null"}' in project.refusal(*step).stdout
