@@ -104,3 +104,40 @@ def test_an_entry_for_the_type_of_a_branch_approves_no_loss_of_another(online, t
     project.write(files("integer", {"type": "array"}))
     for step in (STEPS[0], STEPS[2]):
         assert '{"type":"null"}' in project.refusal(*step).stdout
+
+
+def event(kind, is_open=False, **properties):
+    return closed(kind={"const": kind}, **properties) | {"required": ["kind"], "additionalProperties": is_open}
+
+
+def test_an_entry_for_a_removed_event_approves_no_overlap_of_the_others(online, tmp_path):
+    project = Project(online, tmp_path, {"a.json": {"oneOf": [event("paid"), event("sent"), event("lost")]}})
+    project.write({"a.json": {"oneOf": [event("paid"), event("sent")]}})
+    project.accept(entries(project.refusal("push")))
+
+    project.write({"a.json": {"oneOf": [event("paid"), event("sent"), event("paid", reason=TEXT)]}})
+    for step in (STEPS[0], STEPS[2]):
+        assert "may match several branches" in project.refusal(*step).stdout
+
+
+@pytest.mark.parametrize("level", ["BACKWARD", "FORWARD"])
+def test_an_entry_within_a_union_approves_no_other_property_of_an_open_object(online, tmp_path, level):
+    def files(kind, has_note):
+        note = {"note": TEXT} if has_note else {}
+        return {"a.json": {"oneOf": [event("paid", is_open=True, net={"type": kind}, **note), event("sent", is_open=True)]}}
+
+    had_note = level == "FORWARD"
+    project = Project(online, tmp_path, files("integer", had_note), f'level = "{level}"')
+    project.write(files("string", had_note))
+    project.accept(entries(project.refusal("push")))
+    project.must(*STEPS[2])
+
+    project.write(files("string", not had_note))
+    for step in (STEPS[0], STEPS[2]):
+        assert "The property note is declared only" in project.refusal(*step).stdout
+
+
+def test_another_type_of_a_nullable_value_is_one_finding(online, tmp_path):
+    project = Project(online, tmp_path, {"a.json": closed(code={"oneOf": [{"type": "null"}, TEXT]})})
+    project.write({"a.json": closed(code={"oneOf": [{"type": "null"}, {"type": "integer"}]})})
+    assert project.refusal(*STEPS[0]).stdout.count("The property code") == 1

@@ -6,7 +6,7 @@
 
 use super::branch_pairs::{Branch, pair};
 use super::causes::step_into;
-use super::written::{NAME_MAPS, NOTES, Node, spell};
+use super::written::{NAME_MAPS, Node, spell};
 use crate::cause::{Site, Step};
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
@@ -24,6 +24,7 @@ pub(super) struct Counterparts<'a> {
     /// By the items of the writer's unions.
     is_kept: HashMap<ValueId, bool>,
     pub(super) lost: Vec<LostBranches<'a>>,
+    pub(super) in_unions: Vec<Pair<'a>>,
 }
 
 struct Subschema<'a> {
@@ -37,6 +38,13 @@ pub(super) struct LostBranches<'a> {
     pub(super) route: Vec<Step>,
     pub(super) items: Vec<Node<'a>>,
     pub(super) item_of_reader: Option<Node<'a>>,
+    pub(super) has_as_many_branches: bool,
+}
+
+pub(super) struct Pair<'a> {
+    pub(super) route: Vec<Step>,
+    pub(super) reader: Node<'a>,
+    pub(super) writer: Node<'a>,
 }
 
 /// The subschemas that describe one value. A version that lacks them has a node without a value.
@@ -44,19 +52,28 @@ struct Place<'a> {
     reader: Vec<Node<'a>>,
     writer: Vec<Node<'a>>,
     route: Vec<Step>,
+    is_in_union: bool,
 }
 
 impl<'a> Counterparts<'a> {
     pub(super) fn of(reader: Node<'a>, writer: Node<'a>, budget: &mut Budget) -> Result<Self, Exceeded> {
         let mut all = Self::default();
-        let mut waiting = VecDeque::from([Place { reader: vec![reader], writer: vec![writer], route: Vec::new() }]);
+        let mut waiting = VecDeque::from([Place {
+            reader: vec![reader],
+            writer: vec![writer],
+            route: Vec::new(),
+            is_in_union: false,
+        }]);
         let mut seen = HashSet::new();
-        while let Some(place) = waiting.pop_front() {
+        while let Some(mut place) = waiting.pop_front() {
             budget.spend(place.route.len())?;
-            for [reader, writer] in all.add_place(&place, budget)? {
+            for [reader, writer] in all.add_place(&mut place, budget)? {
                 if seen.insert([&reader, &writer].map(id_of)) {
                     all.add(&reader, std::slice::from_ref(&writer));
-                    waiting.extend(places_within(&reader, &writer, &place.route));
+                    waiting.extend(places_within(&reader, &writer, &place));
+                    if place.is_in_union {
+                        all.in_unions.push(Pair { route: place.route.clone(), reader, writer });
+                    }
                 }
             }
         }
@@ -64,9 +81,10 @@ impl<'a> Counterparts<'a> {
     }
 
     /// Returns the pairs of the place's branches.
-    fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<[Node<'a>; 2]>, Exceeded> {
+    fn add_place(&mut self, place: &mut Place<'a>, budget: &mut Budget) -> Result<Vec<[Node<'a>; 2]>, Exceeded> {
         let (read, unions) = branches_and_unions(&place.reader, budget)?;
         let (written, _) = branches_and_unions(&place.writer, budget)?;
+        place.is_in_union |= read.len() > 1 || written.len() > 1;
         for union in &unions {
             self.add(union, &place.writer);
         }
@@ -87,7 +105,8 @@ impl<'a> Counterparts<'a> {
         }
         if !items.is_empty() {
             let item_of_reader = read.first().map(|branch| branch.item.clone());
-            self.lost.push(LostBranches { route: place.route.clone(), items, item_of_reader });
+            let has_as_many_branches = read.len() == written.len();
+            self.lost.push(LostBranches { route: place.route.clone(), items, item_of_reader, has_as_many_branches });
         }
         Ok(pairs.into_iter().map(|(read, written)| [read.node.clone(), written.node.clone()]).collect())
     }
@@ -146,10 +165,6 @@ fn id_of(node: &Node<'_>) -> Option<ValueId> {
     Some((node.document, node.value?.id()))
 }
 
-fn keywords<'a>(node: &Node<'a>) -> impl Iterator<Item = &'a str> + use<'a> {
-    node.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| !NOTES.contains(key))
-}
-
 /// Replaces each subschema that is only a `$ref` or a union by what it stands for. Also returns those unions.
 fn branches_and_unions<'a>(
     nodes: &[Node<'a>],
@@ -166,7 +181,7 @@ fn branches_and_unions<'a>(
             continue;
         }
 
-        match (&keywords(&node).collect::<Vec<_>>()[..], node.target()) {
+        match (&node.keywords().collect::<Vec<_>>()[..], node.target()) {
             ([_], Some(target)) => waiting.push_back(Branch { node: target, item }),
             ([union @ ("anyOf" | "oneOf")], _) => {
                 waiting.extend(node.child(union).items().map(branch_at));
@@ -178,13 +193,14 @@ fn branches_and_unions<'a>(
     Ok((branches, unions))
 }
 
-fn places_within<'a>(reader: &Node<'a>, writer: &Node<'a>, route: &[Step]) -> Vec<Place<'a>> {
+fn places_within<'a>(reader: &Node<'a>, writer: &Node<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
     let mut places = Vec::new();
     let mut add = |[reader, writer]: [Vec<Node<'a>>; 2], step: Option<Step>| {
-        places.push(Place { reader, writer, route: route.iter().cloned().chain(step).collect() });
+        let route = outer.route.iter().cloned().chain(step).collect();
+        places.push(Place { reader, writer, route, is_in_union: outer.is_in_union });
     };
 
-    for keyword in keywords(reader).chain(keywords(writer)).collect::<BTreeSet<_>>() {
+    for keyword in reader.keywords().chain(writer.keywords()).collect::<BTreeSet<_>>() {
         let children = [reader, writer].map(|node| node.child(keyword));
         let is_list = children.iter().any(|child| child.value.is_some_and(|value| value.kind() == JsonKind::Array));
         match keyword {
@@ -201,7 +217,7 @@ fn places_within<'a>(reader: &Node<'a>, writer: &Node<'a>, route: &[Step]) -> Ve
                     add(members, (keyword == "properties").then_some(Step::Member(key)));
                 }
             }
-            _ if children.iter().any(|child| keywords(child).next().is_some()) => {
+            _ if children.iter().any(|child| child.keywords().next().is_some()) => {
                 let step = matches!(keyword, "items" | "additionalProperties").then(|| step_into(keyword));
                 add(children.map(|child| vec![child]), step);
             }

@@ -9,6 +9,7 @@ use super::schema::JsonSchema;
 use super::written::{NAME_MAPS, Node, spell};
 use crate::cause::{Cause, Direction, Step};
 use crate::harm::{Harm, HarmKind};
+use crate::loss_kind::LossKind;
 use registrar_text::{escape_pointer_step, unescape_pointer_step};
 use std::collections::HashSet;
 
@@ -46,8 +47,9 @@ impl<'a> JsonHarms<'a> {
             {
                 vec![place.of_property(name, direction)]
             }
+            ([keyword], _) if is_overlap(cause) => vec![place.child(keyword).change()],
             ([keyword, ..], _) => place.of_keyword(keyword, direction),
-            ([], _) => vec![HarmKind::Keyword.change(&place.element, spell(place.old.value), spell(place.new.value))],
+            ([], _) => vec![place.change()],
         })
     }
 
@@ -60,6 +62,11 @@ impl<'a> JsonHarms<'a> {
         let [new, old] = [self.new, self.old].map(|graph| Node::of_document(graph, reference));
         Subschemas { element: "#".to_owned(), new, old }
     }
+}
+
+/// Whether a loss is about values that match several branches. The search blames a `oneOf` itself for nothing else.
+pub(super) fn is_overlap(cause: &Cause) -> bool {
+    cause.loss_kind() == Some(LossKind::RecordRefused) && cause.site.owner.ends_with("/oneOf")
 }
 
 fn steps_of(pointer: &str) -> Option<Vec<String>> {
@@ -104,6 +111,10 @@ impl<'a> Subschemas<'a> {
             new: self.new.child(key),
             old: self.old.child(key),
         }
+    }
+
+    fn change(&self) -> Harm {
+        HarmKind::Keyword.change(&self.element, spell(self.old.value), spell(self.new.value))
     }
 
     fn branch(&self, index: &str) -> Self {

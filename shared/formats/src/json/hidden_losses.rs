@@ -1,11 +1,13 @@
 //! The losses that a report leaves out because it has a break, or another loss of the same property.
 
-use super::causes::dotted;
-use super::counterparts::{Counterparts, LostBranches};
+use super::causes::{COMBINATIONS, dotted};
+use super::counterparts::{Counterparts, LostBranches, Pair};
+use super::harms::is_overlap;
 use super::losses::{self, Listing, LossSearch, subject_named};
 use super::model::Graph;
 use super::written::Node;
-use crate::cause::{Cause, Direction, Probe, Site, brief};
+use crate::cause::{Cause, Direction, Probe, Site, Step, brief};
+use crate::json_text::Value;
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use registrar_model::Policy;
@@ -14,6 +16,7 @@ pub(super) fn find(
     new: &Graph,
     old: &Graph,
     direction: Direction,
+    policy: Policy,
     reported: &[&Cause],
     budget: &mut Budget,
 ) -> Result<Vec<Cause>, Exceeded> {
@@ -33,15 +36,26 @@ pub(super) fn find(
     }
 
     // A report has one cause for a property, which need not be about the branches that it has lost.
-    let lost = counterparts.lost.iter().filter_map(|lost| describe(lost, direction));
+    let lost = counterparts.lost.iter().filter(|lost| !is_reported_as_retyped(lost, reported));
+    let lost = lost.filter_map(|lost| loss_of_branches(lost, direction));
     found.extend(lost.filter(|loss| reported.iter().any(|known| is_inside(&loss.name, &known.name))));
+
+    // The check has one difference for a whole union. A search by its policy would list each keyword of such a property.
+    if policy != Policy::Lenient {
+        found.extend(counterparts.in_unions.iter().flat_map(|pair| losses_of_undeclared(pair, direction)));
+    }
 
     found.retain(|loss| !reported.iter().any(|known| is_part_of(loss, known)));
     Ok(found)
 }
 
+fn is_reported_as_retyped(lost: &LostBranches<'_>, reported: &[&Cause]) -> bool {
+    let is_reported = |item: &Node<'_>| reported.iter().any(|known| known.site == item.child("type").site());
+    lost.has_as_many_branches && lost.items.iter().all(is_reported)
+}
+
 /// Returns `None` if the new version has no union there, since its remaining keywords then say what is allowed.
-fn describe(lost: &LostBranches<'_>, direction: Direction) -> Option<Cause> {
+fn loss_of_branches(lost: &LostBranches<'_>, direction: Direction) -> Option<Cause> {
     let (new_item, _) = direction.arrange(lost.item_of_reader.as_ref(), lost.items.first());
     let mut site = new_item?.site();
     site.owner.truncate(site.owner.rfind('/')?);
@@ -58,7 +72,42 @@ fn describe(lost: &LostBranches<'_>, direction: Direction) -> Option<Cause> {
         brief(&branches.join(", "))
     );
     let probe = Probe { route: lost.route.clone(), ..Probe::default() };
-    Some(Cause { kind: LossKind::RecordRefused.name(), sentence, name, site, probe, ..Cause::default() })
+    Some(Cause { kind: LossKind::ValueDoesNotFit.name(), sentence, name, site, probe, ..Cause::default() })
+}
+
+/// Returns a loss for each property that the reader restricts, and under whose name the writer allows any value.
+fn losses_of_undeclared(pair: &Pair<'_>, direction: Direction) -> Vec<Cause> {
+    if !is_open_object(&pair.writer) {
+        return Vec::new();
+    }
+    let [read, written] = [&pair.reader, &pair.writer].map(|object| object.child("properties"));
+    let (in_new, _) = direction.arrange(&read, &written);
+    let (reader, writer) = direction.arrange("new", "old");
+
+    let loss_of = |member: &str| {
+        let route = [&pair.route[..], &[Step::Member(member.to_owned())]].concat();
+        let name = dotted(&route);
+        let sentence = format!(
+            "{} is declared only in the {reader} version, and the {writer} one allows any value under its name.",
+            subject_named(&name)
+        );
+        let (site, probe) = (in_new.child(member).site(), Probe { route, ..Probe::default() });
+        Cause { kind: LossKind::RecordRefused.name(), sentence, name, site, probe, ..Cause::default() }
+    };
+    let members = read.value.into_iter().flat_map(Value::members).map(|(member, _)| member);
+    members
+        .filter(|member| written.get(member).is_none() && read.child(member).keywords().next().is_some())
+        .map(loss_of)
+        .collect()
+}
+
+fn is_open_object(node: &Node<'_>) -> bool {
+    let is_open = |keyword| match keyword {
+        "additionalProperties" => node.get(keyword).and_then(Value::as_bool) == Some(true),
+        "$ref" | "patternProperties" | "propertyNames" | "unevaluatedProperties" => false,
+        _ => !COMBINATIONS.contains(&keyword),
+    };
+    node.get("properties").is_some() && node.keywords().all(is_open)
 }
 
 fn is_union(site: &Site) -> bool {
@@ -74,7 +123,11 @@ fn is_part_of(loss: &Cause, known: &Cause) -> bool {
     let Some(rest) = loss.site.owner.strip_prefix(&known.site.owner) else { return false };
     // One `required` or `additionalProperties` is about many properties.
     let is_shared = known.difference.is_none() && loss.name != known.name;
-    // The cause at a union is about the branches that it has lost, and not about edits of the others.
-    let is_within = rest.is_empty() || (rest.starts_with('/') && !is_union(&known.site));
+    // The cause at a union is about the branches that it has lost, and not about edits or overlaps of the others.
+    let is_within = if rest.is_empty() {
+        is_overlap(loss) == is_overlap(known)
+    } else {
+        rest.starts_with('/') && !is_union(&known.site)
+    };
     loss.site.reference == known.site.reference && !is_shared && is_within
 }

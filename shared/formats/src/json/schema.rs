@@ -210,11 +210,12 @@ impl JsonSchema {
         &self,
         old: &Self,
         direction: Direction,
+        policy: Policy,
         reported: &[&Cause],
         budget: &mut Budget,
     ) -> Result<Vec<Cause>, Exceeded> {
         let (Ok(new), Ok(old)) = (self.graph(), old.graph()) else { return Ok(Vec::new()) };
-        hidden_losses::find(new, old, direction, reported, budget)
+        hidden_losses::find(new, old, direction, policy, reported, budget)
     }
 
     /// Adds the changes since `old` after which a validator refuses records. If there is a `former_reader`, only the

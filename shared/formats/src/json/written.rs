@@ -84,6 +84,11 @@ impl<'a> Node<'a> {
         tags.collect::<BTreeSet<_>>().into_iter().reduce(|all, tag| all + " " + &tag)
     }
 
+    /// Returns the keywords that allow or forbid values.
+    pub(super) fn keywords(&self) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| !NOTES.contains(key))
+    }
+
     /// Names a branch of a union apart from its position.
     pub(super) fn label(&self) -> String {
         let reference = self.get("$ref").map(|target| spell(Some(target)));

@@ -95,7 +95,9 @@ impl PairAnalysis<'_> {
     /// type hides all that happens within it.
     pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
         let found = match (self.new.0, self.old.0) {
-            (Schema::Json(new), Schema::Json(old)) => new.find_hidden_losses(old, self.direction, reported, budget),
+            (Schema::Json(new), Schema::Json(old)) => {
+                new.find_hidden_losses(old, self.direction, self.policy, reported, budget)
+            }
             (Schema::Protobuf(new), Schema::Protobuf(old)) => new.find_losses_in_renamed(old, self.direction, budget),
             _ => Ok(Vec::new()),
         };
