@@ -4,12 +4,12 @@
 //! difference for it. A branch is named by its tag or title if it has one, so that others may be inserted before it.
 
 use super::causes::COMBINATIONS;
+use super::losses::is_overlap;
 use super::model::Graph;
 use super::schema::JsonSchema;
 use super::written::{NAME_MAPS, Node, spell};
 use crate::cause::{Cause, Direction, Step};
 use crate::harm::{Harm, HarmKind};
-use crate::loss_kind::LossKind;
 use registrar_text::{escape_pointer_step, unescape_pointer_step};
 use std::collections::HashSet;
 
@@ -62,11 +62,6 @@ impl<'a> JsonHarms<'a> {
         let [new, old] = [self.new, self.old].map(|graph| Node::of_document(graph, reference));
         Subschemas { element: "#".to_owned(), new, old }
     }
-}
-
-/// Whether a loss is about values that match several branches. The search blames a `oneOf` itself for nothing else.
-pub(super) fn is_overlap(cause: &Cause) -> bool {
-    cause.loss_kind() == Some(LossKind::RecordRefused) && cause.site.owner.ends_with("/oneOf")
 }
 
 fn steps_of(pointer: &str) -> Option<Vec<String>> {

@@ -2,8 +2,7 @@
 
 use super::causes::{COMBINATIONS, dotted};
 use super::counterparts::{Counterparts, LostBranches, Pair};
-use super::harms::is_overlap;
-use super::losses::{self, Listing, LossSearch, subject_named};
+use super::losses::{self, Listing, LossSearch, is_overlap, subject_named};
 use super::model::Graph;
 use super::written::Node;
 use crate::cause::{Cause, Direction, Probe, Site, Step, brief};

@@ -135,6 +135,11 @@ fn lost_branches(formulas: &Formulas<'_>, counterparts: &Counterparts<'_>) -> im
     })
 }
 
+/// Whether a loss is about values that match several branches. The search blames a `oneOf` itself for nothing else.
+pub(super) fn is_overlap(cause: &Cause) -> bool {
+    cause.loss_kind() == Some(LossKind::RecordRefused) && cause.site.owner.ends_with("/oneOf")
+}
+
 struct Describer<'d, 'a> {
     formulas: &'d Formulas<'a>,
     reader: &'a Graph,
