@@ -78,13 +78,13 @@ class Executor:
         limit = None if self.limit is None or stage.compiles else self.limit * stage.limit_factor
         deadline = None if limit is None else began + limit
         setup = ["python3 tests/runner/tools.py " + " ".join(stage.tools)] if stage.tools else []
-        with path.open("w") as log:
+        # Another run may remove the log meanwhile, so it is not opened again.
+        with path.open("w") as log, path.open(errors="replace") as printed:
             for command in [*setup, *stage.steps]:
-                start = log.tell()
                 env = of_installers if command in setup or stage.downloads or stage.compiles else of_tests
                 status = self.step(command, stage, env, log, deadline, outcome)
                 is_late = deadline is not None and time.monotonic() > deadline
-                self.judge(outcome, command, status, lines_from(path, start), limit if is_late else None)
+                self.judge(outcome, command, status, printed.read().splitlines(), limit if is_late else None)
                 if is_late or (status != 0 and command in setup):
                     break
         outcome.seconds = time.monotonic() - began
@@ -130,7 +130,3 @@ class Executor:
         elif omissions and outcome.verdict is not Verdict.FAILED:
             outcome.verdict = Verdict.LEFT_OUT if status == LEFT_OUT else outcome.verdict
             outcome.reason = omissions[0]
-
-
-def lines_from(path: Path, start: int = 0) -> list[str]:
-    return path.read_bytes()[start:].decode(errors="replace").splitlines()

@@ -5,7 +5,7 @@ import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from execute import Outcome, Verdict, lines_from
+from execute import Outcome, Verdict
 from stage import Stage
 
 
@@ -37,7 +37,7 @@ class Report:
     def write_coverage(self, outcomes: Mapping[str, Outcome]) -> None:
         """Collects the lines in which the simulations say how much they have tried."""
         logs = [self.logs / f"{name}.log" for name in outcomes]
-        lines = [line for log in logs if log.exists() for line in lines_from(log) if line.startswith("proof: ")]
+        lines = [line for log in logs if log.exists() for line in log.read_text(errors="replace").splitlines() if line.startswith("proof: ")]
         (self.logs / "coverage").write_text("".join(line.removeprefix("proof: ") + "\n" for line in lines))
 
     def print_left_out(self, outcomes: Mapping[str, Outcome]) -> None:

@@ -217,3 +217,9 @@ def test_a_download_with_another_checksum_is_refused(tmp_path):
     (folder / "a.jar").write_text("second")
     with pytest.raises(tools.Unpinned, match=r"a\.jar"):
         tools.check_sums(folder, pins)
+
+
+def test_a_stage_is_judged_although_another_run_has_removed_its_log(run, tmp_path):
+    outcome = run("echo first", f"rm {tmp_path}/one.log; echo second; false")
+    assert outcome.verdict is Verdict.FAILED
+    assert "second" in outcome.reason and "first" not in outcome.reason
