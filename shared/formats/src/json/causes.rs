@@ -3,7 +3,7 @@
 
 use super::break_likelihood::BreakLikelihood;
 use super::model::Graph;
-use super::written::{NOTES, Node};
+use super::written::{NOTES, Node, spell};
 use crate::cause::{Cause, Direction, Edit, Probe, Step, brief};
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Difference, MAX_DIFFERENCES};
@@ -33,6 +33,15 @@ struct Change<'a> {
     /// A property that is removed beside a new one.
     removed: Option<&'a str>,
     suspicion: BreakLikelihood,
+}
+
+impl Change<'_> {
+    /// Returns the document and the pointer of the subschema that has changed.
+    fn subschema(&self) -> (usize, String) {
+        let Node { document, pointer, .. } = &self.place.new;
+        let around = pointer.rsplit_once('/').filter(|_| !matches!(self.keyword, "properties" | "schema"));
+        (*document, around.map_or(pointer.as_str(), |(subschema, _)| subschema).to_owned())
+    }
 }
 
 impl<'a> Place<'a> {
@@ -161,7 +170,9 @@ impl<'a> Place<'a> {
         let is_closed = |node: &Node<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
         let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
             _ if requires(reader) && !requires(writer) => BreakLikelihood::Likely,
-            (None, Some(_)) => BreakLikelihood::likely_if(is_closed(reader)),
+            (None, Some(_)) => {
+                BreakLikelihood::likely_if(may_refuse_undeclared(reader, &writer.child("properties").child(name)))
+            }
             (Some(_), None) if !is_closed(writer) => BreakLikelihood::Possible,
             _ => BreakLikelihood::Harmless,
         };
@@ -268,18 +279,26 @@ impl<'a> Place<'a> {
         place.child(keyword, None).keyword_change(keyword)
     }
 
-    /// Returns the changes at and below this place that are most likely to blame, one for each property.
+    /// Returns the changes at and below this place that are most likely to blame, one for each property of each branch.
     fn suspects(&self, budget: &mut Budget) -> Vec<Change<'a>> {
         let mut changes = self.changes(budget);
         let highest = changes.iter().map(|one| one.suspicion).max();
         changes.sort_by_key(|one| one.keyword != "type");
         let mut seen = HashSet::new();
-        changes.retain(|one| Some(one.suspicion) == highest && seen.insert(dotted(&one.place.route)));
+        changes
+            .retain(|one| Some(one.suspicion) == highest && seen.insert((dotted(&one.place.route), one.subschema())));
         if highest == Some(BreakLikelihood::Harmless) {
             changes.truncate(1);
         }
         changes
     }
+}
+
+/// Whether an object that does not declare a property demands more of it than this declaration does.
+fn may_refuse_undeclared(object: &Node<'_>, declaration: &Node<'_>) -> bool {
+    let Some(others) = object.other_properties() else { return false };
+    let [others, declaration] = [&others, declaration].map(Node::resolved);
+    others.is_false() || others.keywords().any(|keyword| spell(others.get(keyword)) != spell(declaration.get(keyword)))
 }
 
 /// Removes the branches that have equal keys from both lists, and returns them.

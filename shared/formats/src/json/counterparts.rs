@@ -7,13 +7,16 @@
 use super::branch_pairs::{Branch, pair};
 use super::causes::step_into;
 use super::written::{NAME_MAPS, Node, spell};
-use crate::cause::{Site, Step};
+use crate::cause::{Direction, Site, Step};
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use registrar_text::unescape_pointer_step;
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 
 const STEPS_PER_SUBSCHEMA: usize = 16;
+/// The keywords whose subschemas restrict the same value as the one around them.
+const ABOUT_SAME_VALUE: [&str; 9] =
+    ["$ref", "$dynamicRef", "allOf", "anyOf", "oneOf", "then", "else", "dependencies", "dependentSchemas"];
 
 /// A document's number, and the id of a value in it.
 type ValueId = (usize, u32);
@@ -23,8 +26,11 @@ pub(super) struct Counterparts<'a> {
     of_reader: HashMap<Site, Subschema<'a>>,
     /// By the items of the writer's unions.
     is_kept: HashMap<ValueId, bool>,
+    /// The properties that both versions declare, by their sites in the reader and in the writer.
+    common_properties: [HashSet<Site>; 2],
     pub(super) lost: Vec<LostBranches<'a>>,
-    pub(super) in_unions: Vec<Pair<'a>>,
+    /// Without those inside `if` and `not`, which a valid value need not satisfy.
+    pub(super) pairs: Vec<Pair<'a>>,
 }
 
 struct Subschema<'a> {
@@ -45,6 +51,8 @@ pub(super) struct Pair<'a> {
     pub(super) route: Vec<Step>,
     pub(super) reader: Node<'a>,
     pub(super) writer: Node<'a>,
+    /// The writer's outermost subschema for the same value, of which `writer` may be only a part.
+    pub(super) whole_of_writer: Node<'a>,
 }
 
 /// The subschemas that describe one value. A version that lacks them has a node without a value.
@@ -52,7 +60,9 @@ struct Place<'a> {
     reader: Vec<Node<'a>>,
     writer: Vec<Node<'a>>,
     route: Vec<Step>,
-    is_in_union: bool,
+    is_condition: bool,
+    /// The subschema whose `$ref`, combination or condition leads here.
+    whole_of_writer: Option<Node<'a>>,
 }
 
 impl<'a> Counterparts<'a> {
@@ -62,18 +72,21 @@ impl<'a> Counterparts<'a> {
             reader: vec![reader],
             writer: vec![writer],
             route: Vec::new(),
-            is_in_union: false,
+            is_condition: false,
+            whole_of_writer: None,
         }]);
         let mut seen = HashSet::new();
-        while let Some(mut place) = waiting.pop_front() {
+        while let Some(place) = waiting.pop_front() {
             budget.spend(place.route.len())?;
-            for [reader, writer] in all.add_place(&mut place, budget)? {
+            for [reader, writer] in all.add_place(&place, budget)? {
                 if seen.insert([&reader, &writer].map(id_of)) {
                     all.add(&reader, std::slice::from_ref(&writer));
                     waiting.extend(places_within(&reader, &writer, &place));
-                    if place.is_in_union {
-                        all.in_unions.push(Pair { route: place.route.clone(), reader, writer });
-                    }
+                }
+                // A shared part may be closed by one branch, and left open by another.
+                if !place.is_condition {
+                    let whole_of_writer = place.whole_of_writer.as_ref().unwrap_or(&writer).clone();
+                    all.pairs.push(Pair { route: place.route.clone(), reader, writer, whole_of_writer });
                 }
             }
         }
@@ -81,10 +94,10 @@ impl<'a> Counterparts<'a> {
     }
 
     /// Returns the pairs of the place's branches.
-    fn add_place(&mut self, place: &mut Place<'a>, budget: &mut Budget) -> Result<Vec<[Node<'a>; 2]>, Exceeded> {
+    fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<[Node<'a>; 2]>, Exceeded> {
+        self.add_common_property(place);
         let (read, unions) = branches_and_unions(&place.reader, budget)?;
         let (written, _) = branches_and_unions(&place.writer, budget)?;
-        place.is_in_union |= read.len() > 1 || written.len() > 1;
         for union in &unions {
             self.add(union, &place.writer);
         }
@@ -109,6 +122,27 @@ impl<'a> Counterparts<'a> {
             self.lost.push(LostBranches { route: place.route.clone(), items, item_of_reader, has_as_many_branches });
         }
         Ok(pairs.into_iter().map(|(read, written)| [read.node.clone(), written.node.clone()]).collect())
+    }
+
+    fn add_common_property(&mut self, place: &Place<'a>) {
+        let is_property = |node: &Node<'_>| {
+            let list = node.pointer.rsplit('/').nth(1);
+            list == Some("properties") && node.value.is_some() && !node.is_false()
+        };
+        if let ([reader], [writer]) = (&place.reader[..], &place.writer[..])
+            && is_property(reader)
+            && is_property(writer)
+        {
+            let [in_reader, in_writer] = &mut self.common_properties;
+            in_reader.insert(reader.site());
+            in_writer.insert(writer.site());
+        }
+    }
+
+    /// Whether a site of the new version is a property that the old one declares too.
+    pub(super) fn is_in_both(&self, site: &Site, direction: Direction) -> bool {
+        let [in_reader, in_writer] = &self.common_properties;
+        direction.arrange(in_reader, in_writer).0.contains(site)
     }
 
     fn add(&mut self, node: &Node<'a>, counterparts: &[Node<'a>]) {
@@ -195,12 +229,16 @@ fn branches_and_unions<'a>(
 
 fn places_within<'a>(reader: &Node<'a>, writer: &Node<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
     let mut places = Vec::new();
-    let mut add = |[reader, writer]: [Vec<Node<'a>>; 2], step: Option<Step>| {
-        let route = outer.route.iter().cloned().chain(step).collect();
-        places.push(Place { reader, writer, route, is_in_union: outer.is_in_union });
-    };
+    let whole = outer.whole_of_writer.as_ref().unwrap_or(writer);
 
     for keyword in reader.keywords().chain(writer.keywords()).collect::<BTreeSet<_>>() {
+        let mut add = |[reader, writer]: [Vec<Node<'a>>; 2], step: Option<Step>| {
+            let route = outer.route.iter().cloned().chain(step).collect();
+            let is_condition = outer.is_condition || matches!(keyword, "if" | "not");
+            let whole_of_writer = ABOUT_SAME_VALUE.contains(&keyword).then(|| whole.clone());
+            places.push(Place { reader, writer, route, is_condition, whole_of_writer });
+        };
+
         let children = [reader, writer].map(|node| node.child(keyword));
         let is_list = children.iter().any(|child| child.value.is_some_and(|value| value.kind() == JsonKind::Array));
         match keyword {

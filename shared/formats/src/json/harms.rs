@@ -159,7 +159,13 @@ impl<'a> Subschemas<'a> {
 
 /// Names the writer's items that the reader's list lacks. A branch whose text has only moved is not among them.
 fn missing_items(reader: &Node<'_>, writer: &Node<'_>) -> Vec<String> {
-    let names = |item: Node<'_>| [item.tag().unwrap_or_else(|| spell(item.value)), spell(item.resolved().value)];
+    // A constant that several branches have, such as a version, names none of them.
+    let mut tags = HashSet::new();
+    let shared: HashSet<_> =
+        writer.items().filter_map(|item| item.tag()).filter(|tag| !tags.insert(tag.clone())).collect();
+    let own_tag = |item: &Node<'_>| item.tag().filter(|tag| !shared.contains(tag));
+
+    let names = |item: Node<'_>| [own_tag(&item).unwrap_or_else(|| spell(item.value)), spell(item.resolved().value)];
     let known: HashSet<_> = reader.items().flat_map(names).collect();
     let missing = writer.items().map(names).filter(|names| !names.iter().any(|name| known.contains(name)));
     missing.map(|[name, _]| name).collect()

@@ -1,12 +1,12 @@
 //! The losses that a report leaves out because it has a break, or another loss of the same property.
 
-use super::causes::{COMBINATIONS, dotted};
+use super::causes::dotted;
 use super::counterparts::{Counterparts, LostBranches, Pair};
 use super::losses::{self, Listing, LossSearch, is_overlap, subject_named};
 use super::model::Graph;
+use super::undeclared;
 use super::written::Node;
 use crate::cause::{Cause, Direction, Probe, Site, Step, brief};
-use crate::json_text::Value;
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use registrar_model::Policy;
@@ -39,12 +39,19 @@ pub(super) fn find(
     let lost = lost.filter_map(|lost| loss_of_branches(lost, direction));
     found.extend(lost.filter(|loss| reported.iter().any(|known| is_inside(&loss.name, &known.name))));
 
-    // The check has one difference for a whole union. A search by its policy would list each keyword of such a property.
+    // The check has one difference for a whole combination. A search by its policy would list each keyword of such a property.
     if policy != Policy::Lenient {
-        found.extend(counterparts.in_unions.iter().flat_map(|pair| losses_of_undeclared(pair, direction)));
+        for pair in &counterparts.pairs {
+            let members = undeclared::find(pair, budget)?;
+            let losses = members.into_iter().map(|member| loss_of_undeclared(pair, member, direction));
+            found.extend(losses.filter(|loss| !reported.iter().any(|known| is_part_of(known, loss))));
+        }
     }
 
-    found.retain(|loss| !reported.iter().any(|known| is_part_of(loss, known)));
+    // The cause at a property that both versions declare says only that it is required, and nothing of its keywords.
+    for known in reported.iter().filter(|known| !counterparts.is_in_both(&known.site, direction)) {
+        found.retain(|loss| !is_part_of(loss, known));
+    }
     Ok(found)
 }
 
@@ -74,39 +81,18 @@ fn loss_of_branches(lost: &LostBranches<'_>, direction: Direction) -> Option<Cau
     Some(Cause { kind: LossKind::ValueDoesNotFit.name(), sentence, name, site, probe, ..Cause::default() })
 }
 
-/// Returns a loss for each property that the reader restricts, and under whose name the writer allows any value.
-fn losses_of_undeclared(pair: &Pair<'_>, direction: Direction) -> Vec<Cause> {
-    if !is_open_object(&pair.writer) {
-        return Vec::new();
-    }
-    let [read, written] = [&pair.reader, &pair.writer].map(|object| object.child("properties"));
-    let (in_new, _) = direction.arrange(&read, &written);
+fn loss_of_undeclared(pair: &Pair<'_>, member: &str, direction: Direction) -> Cause {
+    let (in_new, _) = direction.arrange(&pair.reader, &pair.writer);
     let (reader, writer) = direction.arrange("new", "old");
+    let route = [&pair.route[..], &[Step::Member(member.to_owned())]].concat();
+    let name = dotted(&route);
+    let sentence = format!(
+        "{} is declared only in the {reader} version, and the {writer} one allows any value under its name.",
+        subject_named(&name)
+    );
 
-    let loss_of = |member: &str| {
-        let route = [&pair.route[..], &[Step::Member(member.to_owned())]].concat();
-        let name = dotted(&route);
-        let sentence = format!(
-            "{} is declared only in the {reader} version, and the {writer} one allows any value under its name.",
-            subject_named(&name)
-        );
-        let (site, probe) = (in_new.child(member).site(), Probe { route, ..Probe::default() });
-        Cause { kind: LossKind::RecordRefused.name(), sentence, name, site, probe, ..Cause::default() }
-    };
-    let members = read.value.into_iter().flat_map(Value::members).map(|(member, _)| member);
-    members
-        .filter(|member| written.get(member).is_none() && read.child(member).keywords().next().is_some())
-        .map(loss_of)
-        .collect()
-}
-
-fn is_open_object(node: &Node<'_>) -> bool {
-    let is_open = |keyword| match keyword {
-        "additionalProperties" => node.get(keyword).and_then(Value::as_bool) == Some(true),
-        "$ref" | "patternProperties" | "propertyNames" | "unevaluatedProperties" => false,
-        _ => !COMBINATIONS.contains(&keyword),
-    };
-    node.get("properties").is_some() && node.keywords().all(is_open)
+    let (site, probe) = (in_new.child("properties").child(member).site(), Probe { route, ..Probe::default() });
+    Cause { kind: LossKind::RecordRefused.name(), sentence, name, site, probe, ..Cause::default() }
 }
 
 fn is_union(site: &Site) -> bool {

@@ -47,6 +47,7 @@ mod subschemas;
 mod tags;
 mod text;
 mod tolerance;
+mod undeclared;
 pub(crate) mod uri;
 mod wide_matching;
 mod written;

@@ -7,6 +7,7 @@ use registrar_text::escape_pointer_step;
 use std::collections::BTreeSet;
 
 const MAX_HOPS: usize = 16;
+const MAX_PARTS: usize = 32;
 /// The keywords that allow or forbid no value.
 pub(super) const NOTES: [&str; 10] = [
     "title",
@@ -74,9 +75,38 @@ impl<'a> Node<'a> {
         std::iter::successors(self.target(), Self::target).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
     }
 
+    /// Returns this subschema, and the nearest of those that `$ref` and `allOf` apply to the same value.
+    pub(super) fn parts(&self) -> Vec<Self> {
+        let mut parts = Vec::from_iter(self.value.map(|_| self.clone()));
+        let mut next = 0;
+        while let Some(part) = parts.get(next) {
+            let (target, list) = (part.target(), part.child("allOf"));
+            parts.extend(target.into_iter().chain(list.items()).take(MAX_PARTS - parts.len()));
+            next += 1;
+        }
+        parts
+    }
+
+    pub(super) fn is_false(&self) -> bool {
+        self.value.and_then(Value::as_bool) == Some(false)
+    }
+
+    /// Whether this subschema may forbid a value.
+    pub(super) fn restricts(&self) -> bool {
+        self.is_false() || self.keywords().next().is_some()
+    }
+
+    /// Returns the subschema for the properties that an object does not declare, unless it allows everything.
+    pub(super) fn other_properties(&self) -> Option<Self> {
+        let keyword =
+            ["additionalProperties", "unevaluatedProperties"].into_iter().find(|key| self.get(key).is_some())?;
+        Some(self.child(keyword)).filter(Self::restricts)
+    }
+
     /// Returns the properties that have only one value, with those values. They tell a branch of a union from the others.
     pub(super) fn tag(&self) -> Option<String> {
-        let tags = self.resolved().get("properties")?.members().filter_map(|(name, property)| {
+        let lists = self.parts().into_iter().filter_map(|part| part.get("properties"));
+        let tags = lists.flat_map(Value::members).filter_map(|(name, property)| {
             let only =
                 property.get("enum").filter(|values| values.items().len() == 1).and_then(|values| values.item(0));
             Some(format!("{name} ={}", property.get("const").or(only)?.to_text(KeyOrder::Kept)))
