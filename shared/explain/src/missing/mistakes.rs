@@ -31,6 +31,15 @@ fn is_json_schema(json: &Value) -> bool {
 impl FailedLookup {
     /// Names the mistake and its fix, if the request has one of them.
     pub async fn usual_mistake<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
+        self.usual_mistake_of_text(registry, !self.schema.references.is_empty()).await
+    }
+
+    /// A file may have imports that are not registered yet, and so have no references.
+    pub async fn usual_mistake_of_text<R: Registry>(
+        &self,
+        registry: &R,
+        has_imports: bool,
+    ) -> Result<Option<Advice>, R::Error> {
         let Some(schema_type) = SchemaType::parse(&self.schema.schema_type) else { return Ok(None) };
         if schema_type == SchemaType::Avro
             && let Some(language) = other_language(&self.schema.schema)
@@ -46,7 +55,7 @@ impl FailedLookup {
             visible(registry, calls::version(&self.subject, "latest").read_as::<SchemaString<'static>>()).await?;
         let Some(latest) = latest.filter(|found| found.schema_type == self.schema.schema_type) else { return Ok(None) };
         if schema_type == SchemaType::Json
-            && self.schema.references.is_empty()
+            && !has_imports
             && !latest.references.is_empty()
             && is_same_json(&self.schema.schema, &latest.schema)
         {

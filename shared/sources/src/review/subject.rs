@@ -219,7 +219,7 @@ impl<'a> SubjectCheck<'a> {
             };
             let sent =
                 FailedLookup { subject: Subject::parse(self.subject), schema, normalize: false, had_contract: false };
-            if let Some(mistake) = sent.usual_mistake(&self.client.typed()).await? {
+            if let Some(mistake) = sent.usual_mistake_of_text(&self.client.typed(), !new.imports.is_empty()).await? {
                 report.advice.ways_out.insert(0, mistake);
             }
         }
