@@ -92,6 +92,9 @@ def test_an_entry_for_a_nullable_object_lasts_and_approves_no_further_branch(onl
     for step in (STEPS[0], STEPS[2]):
         assert '{"type":"boolean"}' in project.refusal(*step).stdout
 
+    project.write(files({"oneOf": [null, address, closed(box=TEXT) | {"required": ["box"]}]}))
+    assert "box" in project.refusal(*STEPS[0]).stdout
+
 
 def test_an_entry_for_the_type_of_a_branch_approves_no_loss_of_another(online, tmp_path):
     def files(kind, *others):
@@ -141,3 +144,71 @@ def test_another_type_of_a_nullable_value_is_one_finding(online, tmp_path):
     project = Project(online, tmp_path, {"a.json": closed(code={"oneOf": [{"type": "null"}, TEXT]})})
     project.write({"a.json": closed(code={"oneOf": [{"type": "null"}, {"type": "integer"}]})})
     assert project.refusal(*STEPS[0]).stdout.count("The property code") == 1
+
+
+@pytest.mark.parametrize("around", [lambda value: value, lambda value: {"allOf": [{"type": "object"}, value]}], ids=["plain", "allOf"])
+@pytest.mark.parametrize("level", ["BACKWARD", "FORWARD"])
+def test_an_entry_for_a_nullable_import_is_about_its_one_use_and_outlasts_harmless_edits(online, tmp_path, level, around):
+    def value(schema, reads_null):
+        return {"oneOf": [{"type": "null"}, schema]} if reads_null == (level == "BACKWARD") else schema
+
+    def files(*changed, is_edited=False):
+        town = {"town": TEXT} if is_edited == (level == "BACKWARD") else {}
+        events = {name: around(closed(address=value({"$ref": "address.json"}, name not in changed), note=value(TEXT, is_edited)))
+                  for name in ("paid.json", "sent.json")}
+        return events | {"address.json": closed(street=TEXT, **town) | {"required": ["street"]}}
+
+    project = Project(online, tmp_path, files(), f'level = "{level}"')
+    project.write(files("paid.json"))
+    refusal = project.refusal(*STEPS[0])
+    assert refusal.stdout.count("The property") == 1, refusal.stdout
+    assert [entry.split('"')[1] for entry in entries(refusal)] == ["paid.json"]
+
+    project.accept(entries(refusal))
+    project.write(files("paid.json", is_edited=True))
+    for step in STEPS:
+        project.must(*step)
+
+    project.write(files("paid.json", "sent.json"))
+    for step in (STEPS[0], STEPS[2]):
+        assert [entry.split('"')[1] for entry in entries(project.refusal(*step))] == ["sent.json"]
+
+
+@pytest.mark.parametrize("kept", [[], ["id"], ["kind"]])
+def test_a_property_that_becomes_optional_is_not_blamed_on_the_envelope(online, tmp_path, kept):
+    def files(*required):
+        own = {"properties": {"kind": TEXT, "net": TEXT}, "required": [*kept, *required]}
+        return {"a.json": {"allOf": [{"$ref": "envelope.json"}, own]}, "envelope.json": {"type": "object", "required": ["id"]}}
+
+    project = Project(online, tmp_path, files("net"), 'level = "FULL"')
+    project.write(files())
+    refusal = project.refusal(*STEPS[0])
+    assert refusal.stdout.count("The property") == 1, refusal.stdout
+
+
+@pytest.mark.parametrize("level", ["BACKWARD", "FORWARD"])
+def test_requiring_what_other_events_require_is_one_finding_and_hides_no_other(online, tmp_path, level):
+    def files(requires, has_format):
+        mail = TEXT | {"format": "email"} if has_format else TEXT
+        required = {"required": ["kind", "id"]}
+        return {"a.json": {"oneOf": [event("paid", id=TEXT) | (required if requires else {}), event("sent", id=TEXT, mail=mail) | required,
+                                    event("lost", id=TEXT) | required]}}
+
+    was_strict = level == "FORWARD"
+    project = Project(online, tmp_path, files(was_strict, was_strict), f'level = "{level}"')
+    project.write(files(not was_strict, was_strict))
+    refusal = project.refusal(*STEPS[0])
+    assert refusal.stdout.count("The property") == 1, refusal.stdout
+
+    project.accept(entries(refusal))
+    project.must(*STEPS[2])
+    project.write(files(not was_strict, not was_strict))
+    assert "The property mail" in project.refusal(*STEPS[0]).stdout
+
+
+def test_a_break_in_an_import_is_not_taken_for_missing_references(online, tmp_path):
+    project = Project(online, tmp_path, {"a.json": {"oneOf": [{"$ref": "paid.json"}, event("sent")]}, "paid.json": event("paid", id=TEXT)})
+    project.must("rules", "delete", "evolution-lint")
+    project.must("config", "paid.json", "--level", "NONE")
+    project.write({"paid.json": event("paid", id={"type": "integer"})})
+    assert "without its references" not in project.refusal(*STEPS[2], "--verbose").stdout

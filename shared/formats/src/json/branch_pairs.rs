@@ -40,6 +40,40 @@ pub(super) fn pair<'b, 'a>(
     Ok(pairs)
 }
 
+/// A union that only one version has, as when an object is no longer nullable.
+pub(super) struct OneSidedUnion<'a> {
+    pub(super) keyword: &'a str,
+    pub(super) is_new: bool,
+    /// The branch that the other version has in place of the union.
+    pub(super) kept: Node<'a>,
+    pub(super) others: Vec<Node<'a>>,
+}
+
+impl<'a> OneSidedUnion<'a> {
+    /// Returns `None` too if the kept branch is in doubt, or if the budget ends.
+    pub(super) fn find(new: &Node<'a>, old: &Node<'a>, budget: &mut Budget) -> Option<Self> {
+        let (keyword, is_new) = match (new.resolved().union_keyword(), old.resolved().union_keyword()) {
+            (Some(keyword), None) => (keyword, true),
+            (None, Some(keyword)) => (keyword, false),
+            _ => return None,
+        };
+        let (union, single) = if is_new { (new, old) } else { (old, new) };
+        let branch_at = |item: Node<'a>| Branch { node: item.resolved(), item };
+        let single = branch_at(single.clone());
+        if single.node.get("anyOf").or(single.node.get("oneOf")).is_some() || ValueKind::of(&single).types.len() > 1 {
+            return None;
+        }
+
+        let branches: Vec<_> = union.resolved().child(keyword).items().map(branch_at).collect();
+        let single = [single];
+        let [(kept, _)] = pair(&branches, &single, budget).ok()?[..] else { return None };
+        let kept = kept.item.clone();
+        let others: Vec<_> =
+            branches.into_iter().map(|branch| branch.item).filter(|item| item.pointer != kept.pointer).collect();
+        (!others.is_empty()).then_some(Self { keyword, is_new, kept, others })
+    }
+}
+
 /// Removes the branches whose key both lists have, and returns all their pairs.
 fn take_equal<'b, 'a>(
     left: &mut Vec<&'b Branch<'a>>,

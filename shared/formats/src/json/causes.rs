@@ -1,6 +1,7 @@
 //! The causes of JSON Schema's differences. A path leads through `$ref` and ends at a combination, so it is followed in the
 //! documents of both versions, and then on to the keyword that has changed.
 
+use super::branch_pairs::OneSidedUnion;
 use super::break_likelihood::BreakLikelihood;
 use super::model::Graph;
 use super::written::{NOTES, Node, spell};
@@ -92,6 +93,40 @@ impl<'a> Place<'a> {
         (pairs.into_iter().map(place).collect(), is_changed)
     }
 
+    /// Follows each `$ref` that has the same target in both versions.
+    fn common_target(&self) -> Self {
+        let step = |place: &Self| {
+            let (new, old) = place.new.target().zip(place.old.target())?;
+            (new.site() == old.site()).then(|| Self { new, old, route: place.route.clone(), ..*place })
+        };
+        std::iter::successors(step(self), step).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
+    }
+
+    /// Adds the change of a union that only one version has, and returns the branch that stays. That branch may be a shared
+    /// definition, which nobody has edited, so the change is where the union stands or stood.
+    fn compare_union(&self, union: OneSidedUnion<'a>, found: &mut Vec<Change<'a>>) -> Self {
+        let mut place = self.common_target();
+        let mut kept = place.clone();
+        if union.is_new {
+            (place.new, kept.new) = (place.new.resolved(), union.kept);
+        } else {
+            (place.old, kept.old) = (place.old.resolved(), union.kept);
+        }
+
+        let is_of_writer = union.is_new == (self.direction == Direction::Forward);
+        let others: Vec<_> = union.others.iter().filter_map(Node::text).collect();
+        let verb = if union.is_new { "now also allows" } else { "no longer allows" };
+        found.push(Change {
+            place: place.child(union.keyword, None),
+            keyword: union.keyword,
+            clause: format!("{verb} {}", brief(&others.join(" or "))),
+            edit: None,
+            removed: None,
+            suspicion: BreakLikelihood::likely_if(is_of_writer),
+        });
+        kept
+    }
+
     fn both_are(&self, kind: JsonKind) -> bool {
         [self.new.value, self.old.value].iter().all(|value| value.is_some_and(|value| value.kind() == kind))
     }
@@ -125,7 +160,7 @@ impl<'a> Place<'a> {
                 [keyword, _, rest @ ..] if COMBINATIONS.contains(keyword) => {
                     let here = self.resolved_for(keyword);
                     if here.new.get(keyword).or(here.old.get(keyword)).is_some() {
-                        return (here, &path[..1]);
+                        return (self, &path[..1]);
                     }
                     (self.clone(), rest)
                 }
@@ -248,6 +283,9 @@ impl<'a> Place<'a> {
         while found.len() < MAX_CHANGES
             && let Some(mut place) = waiting.pop_front()
         {
+            if let Some(union) = OneSidedUnion::find(&place.new, &place.old, budget) {
+                place = place.compare_union(union, &mut found);
+            }
             if place.new.get("$ref").is_some() != place.old.get("$ref").is_some() {
                 place = place.resolved();
             }
@@ -376,7 +414,9 @@ pub(super) fn of(
             return vec![plain];
         }
         let (place, rest) = top.clone().follow(&path);
-        let changes = place.named(plain.kind, rest).map_or_else(|| place.suspects(budget), |change| vec![change]);
+        let is_about_union = rest.is_empty() && OneSidedUnion::find(&place.new, &place.old, budget).is_some();
+        let named = if is_about_union { None } else { place.named(plain.kind, rest) };
+        let changes = named.map_or_else(|| place.suspects(budget), |change| vec![change]);
         if changes.is_empty() {
             let probe = Probe { route: place.route.clone(), ..Probe::default() };
             return vec![Cause { name: dotted(&place.route), site: place.new.site(), probe, ..plain }];

@@ -215,9 +215,9 @@ fn branches_and_unions<'a>(
             continue;
         }
 
-        match (&node.keywords().collect::<Vec<_>>()[..], node.target()) {
-            ([_], Some(target)) => waiting.push_back(Branch { node: target, item }),
-            ([union @ ("anyOf" | "oneOf")], _) => {
+        match (node.union_keyword(), node.target()) {
+            (_, Some(target)) if node.keywords().count() == 1 => waiting.push_back(Branch { node: target, item }),
+            (Some(union), _) => {
                 waiting.extend(node.child(union).items().map(branch_at));
                 unions.push(node);
             }

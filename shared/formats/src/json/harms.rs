@@ -3,11 +3,13 @@
 //! An element is a place in its own document, because each importer reaches it under another name and has another kind of
 //! difference for it. A branch is named by its tag or title if it has one, so that others may be inserted before it.
 
+use super::branch_pairs::OneSidedUnion;
 use super::causes::COMBINATIONS;
 use super::losses::is_overlap;
 use super::model::Graph;
 use super::schema::JsonSchema;
 use super::written::{NAME_MAPS, Node, spell};
+use crate::Budget;
 use crate::cause::{Cause, Direction, Step};
 use crate::harm::{Harm, HarmKind};
 use registrar_text::{escape_pointer_step, unescape_pointer_step};
@@ -147,7 +149,7 @@ impl<'a> Subschemas<'a> {
         let (reader, writer) = direction.arrange(&new, &old);
         let missing = match (keyword, reader.value) {
             ("enum" | "anyOf" | "oneOf", Some(_)) => missing_items(reader, writer),
-            ("anyOf" | "oneOf", None) => other_kinds(direction.arrange(&self.new, &self.old).0, writer),
+            ("anyOf" | "oneOf", None) => other_branches(self),
             _ => Vec::new(),
         };
         if missing.is_empty() {
@@ -159,21 +161,26 @@ impl<'a> Subschemas<'a> {
 
 /// Names the writer's items that the reader's list lacks. A branch whose text has only moved is not among them.
 fn missing_items(reader: &Node<'_>, writer: &Node<'_>) -> Vec<String> {
-    // A constant that several branches have, such as a version, names none of them.
-    let mut tags = HashSet::new();
-    let shared: HashSet<_> =
-        writer.items().filter_map(|item| item.tag()).filter(|tag| !tags.insert(tag.clone())).collect();
-    let own_tag = |item: &Node<'_>| item.tag().filter(|tag| !shared.contains(tag));
-
-    let names = |item: Node<'_>| [own_tag(&item).unwrap_or_else(|| spell(item.value)), spell(item.resolved().value)];
+    let shared = shared_tags(writer.items());
+    let names = |item: Node<'_>| [name_of_item(&item, &shared), spell(item.resolved().value)];
     let known: HashSet<_> = reader.items().flat_map(names).collect();
     let missing = writer.items().map(names).filter(|names| !names.iter().any(|name| known.contains(name)));
     missing.map(|[name, _]| name).collect()
 }
 
-/// Names the branches that have another tag or type than a subschema without a union.
-fn other_kinds(subschema: &Node<'_>, branches: &Node<'_>) -> Vec<String> {
-    let kind_of = |node: &Node<'_>| node.tag().unwrap_or_else(|| spell(node.resolved().get("type")));
-    let own = kind_of(subschema);
-    branches.items().map(|branch| kind_of(&branch)).filter(|kind| *kind != own).collect()
+/// Names the branches of a union that only one version has, except for the one that stays.
+fn other_branches(place: &Subschemas<'_>) -> Vec<String> {
+    let Some(union) = OneSidedUnion::find(&place.new, &place.old, &mut Budget::default()) else { return Vec::new() };
+    let shared = shared_tags(union.others.iter().cloned().chain([union.kept]));
+    union.others.iter().map(|item| name_of_item(item, &shared)).collect()
+}
+
+/// A constant that several branches have, such as a version, names none of them.
+fn shared_tags<'a>(items: impl Iterator<Item = Node<'a>>) -> HashSet<String> {
+    let mut seen = HashSet::new();
+    items.filter_map(|item| item.tag()).filter(|tag| !seen.insert(tag.clone())).collect()
+}
+
+fn name_of_item(item: &Node<'_>, shared_tags: &HashSet<String>) -> String {
+    item.tag().filter(|tag| !shared_tags.contains(tag)).unwrap_or_else(|| spell(item.value))
 }

@@ -23,16 +23,7 @@ pub(super) fn find(
     let counterparts = Counterparts::of(Node::root(reader), Node::root(writer), budget)?;
     let listing = Listing::EachKeyword(&counterparts, reported);
     let search = LossSearch { new, old, former_reader: None, direction, policy: Policy::Lenient, listing };
-    let mut found = Vec::new();
-    losses::find(search, budget, &mut found)?;
-
-    if counterparts.has_unpaired_branch() {
-        let mut edits = Vec::new();
-        let listing = Listing::EditsOfKeptBranches(&counterparts);
-        losses::find(LossSearch { listing, ..search }, budget, &mut edits)?;
-        edits.retain(|edit| !found.iter().any(|loss| loss.site == edit.site && loss.name == edit.name));
-        found.append(&mut edits);
-    }
+    let mut found = violated_keywords(search, &counterparts, budget)?;
 
     // A report has one cause for a property, which need not be about the branches that it has lost.
     let lost = counterparts.lost.iter().filter(|lost| !is_reported_as_retyped(lost, reported));
@@ -52,6 +43,31 @@ pub(super) fn find(
     for known in reported.iter().filter(|known| !counterparts.is_in_both(&known.site, direction)) {
         found.retain(|loss| !is_part_of(loss, known));
     }
+    Ok(found)
+}
+
+/// If edited keywords explain every refused record, no others are listed: a record also violates the branches that it never had.
+fn violated_keywords(
+    search: LossSearch<'_>,
+    counterparts: &Counterparts<'_>,
+    budget: &mut Budget,
+) -> Result<Vec<Cause>, Exceeded> {
+    let mut edits = Vec::new();
+    losses::find(LossSearch { listing: Listing::EditsOfKeptBranches(counterparts), ..search }, budget, &mut edits)?;
+
+    if !counterparts.has_unpaired_branch() {
+        let is_decided = |edit: &Cause| edit.loss_kind() != Some(LossKind::Undecided);
+        if edits.iter().all(is_decided) {
+            return Ok(edits);
+        }
+        // The search below covers the same records, and says itself what it cannot decide.
+        edits.retain(is_decided);
+    }
+
+    let mut found = Vec::new();
+    losses::find(search, budget, &mut found)?;
+    edits.retain(|edit| !found.iter().any(|loss| loss.site == edit.site && loss.name == edit.name));
+    found.append(&mut edits);
     Ok(found)
 }
 

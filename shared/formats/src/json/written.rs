@@ -119,6 +119,12 @@ impl<'a> Node<'a> {
         self.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| !NOTES.contains(key))
     }
 
+    /// Returns `anyOf` or `oneOf`, if this subschema has no other keyword.
+    pub(super) fn union_keyword(&self) -> Option<&'a str> {
+        let mut keywords = self.keywords();
+        keywords.next().filter(|first| matches!(*first, "anyOf" | "oneOf") && keywords.next().is_none())
+    }
+
     /// Names a branch of a union apart from its position.
     pub(super) fn label(&self) -> String {
         let reference = self.get("$ref").map(|target| spell(Some(target)));

@@ -10,6 +10,7 @@
 use super::formula::{ANY_TYPE, ARRAY, Constraint, Formulas, Literal, NULL, OBJECT, STRING, TermId, Types};
 use super::union_index::UnionIndex;
 use crate::cause::Step;
+use crate::json_text::Value;
 use crate::{Budget, Exceeded};
 use registrar_java_regex::Pattern;
 use registrar_model::Policy;
@@ -415,6 +416,24 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(witness.map(|witness| Witness { is_uncertain: witness.is_uncertain || is_opaque, ..witness }))
     }
 
+    /// Returns the writer's term of the same keyword. Each part of an `allOf` may have a `required`, so the lists must share a name.
+    fn counterpart(&self, branch: &Branch<'a>, term: TermId) -> Option<TermId> {
+        let formulas = self.formulas;
+        let keyword = formulas.terms[term].keyword;
+        let names: Option<HashSet<_>> =
+            (keyword.name == "required").then(|| keyword.value.items().filter_map(Value::as_str).collect());
+        let is_counterpart = |other: &&Literal| match (&names, formulas.constraint(**other)) {
+            _ if formulas.is_of_reader(other.term) || formulas.terms[other.term].keyword.name != keyword.name => false,
+            (Some(names), Constraint::Required(name)) => other.holds && names.contains(name),
+            _ => true,
+        };
+
+        let counterparts = branch.literals.iter().filter(is_counterpart).map(|literal| literal.term);
+        counterparts.max_by_key(|&other| {
+            (formulas.is_changed(other), formulas.terms[other].keyword.document == keyword.document)
+        })
+    }
+
     /// Chooses between the violation within the value and those of the value itself.
     fn blame(&self, branch: &Branch<'a>, mut witness: Witness) -> Witness {
         let formulas = self.formulas;
@@ -432,11 +451,7 @@ impl<'s, 'a> Solver<'s, 'a> {
             .iter()
             .filter_map(|&literal| Some((formulas.is_changed(literal.term), rank(literal)?, literal.term)));
         let Some((is_changed, _, term)) = ranked.max() else { return witness };
-        let is_counterpart = |other: &TermId| {
-            !formulas.is_of_reader(*other) && formulas.terms[*other].keyword.name == formulas.terms[term].keyword.name
-        };
-        let counterparts = branch.literals.iter().map(|literal| literal.term).filter(is_counterpart);
-        let counterpart = counterparts.max_by_key(|&other| formulas.is_changed(other));
+        let counterpart = self.counterpart(branch, term);
         let route = match formulas.terms[term].constraint {
             Constraint::Required(name) | Constraint::Property(name) => vec![Step::Member(name.to_owned())],
             _ => Vec::new(),
