@@ -37,8 +37,10 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
             return;
         }
     };
+    // Outside the future, which may first be polled when a write is already on its way.
+    let signals = Signals::new();
     let interrupted = async {
-        match Signals::new() {
+        match signals {
             Ok(mut signals) => signals.wait().await,
             // The default action of a signal then stays, which is to end the process.
             Err(_) => std::future::pending().await,
