@@ -1,7 +1,8 @@
-"""A producer and a consumer of the topic `people`, over stdin and stdout: client.py write|read URL"""
+"""A producer and a consumer of the topic `people`, over stdin and stdout: client.py write|write-misconfigured|read URL"""
 import json
 import logging
 import sys
+from pathlib import Path
 
 from confluent_kafka.schema_registry import SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
@@ -19,6 +20,10 @@ topic = SerializationContext("people", MessageField.VALUE)
 
 if action == "write":
     serialize = AvroSerializer(registry, None, conf={"auto.register.schemas": False, "use.latest.version": True})
+    sys.stdout.buffer.write(serialize(json.load(sys.stdin), topic))
+elif action == "write-misconfigured":
+    # Do not copy this: a serializer that only looks its schema up runs no rules, and writes plain text.
+    serialize = AvroSerializer(registry, Path("person.avsc").read_text(), conf={"auto.register.schemas": False})
     sys.stdout.buffer.write(serialize(json.load(sys.stdin), topic))
 else:
     try:
