@@ -2,7 +2,7 @@
 
     pack.py program TARGET PROGRAM OUT    an archive and a wheel
     pack.py functions SAM-BUILD OUT       a zip for each function of a folder of `sam build`
-    pack.py template OUT                  template.yaml over those zips; needs the SAM CLI
+    pack.py template OUT                  template.yaml over those zips, for their processor; needs the SAM CLI
     pack.py sums OUT                      SHA256SUMS
 """
 import base64
@@ -26,6 +26,8 @@ WHEEL_PLATFORMS = {
     "x86_64-apple-darwin": "macosx_11_0_x86_64",
     "aarch64-apple-darwin": "macosx_11_0_arm64",
 }
+# By the field `e_machine` of an ELF header.
+PROCESSORS = {b"\x3e\x00": "x86_64", b"\xb7\x00": "arm64"}
 CODE_PARAMETERS = {
     "CodeBucket": {"Type": "String", "MinLength": 3, "Description": "S3 bucket with the zips of a release, in this region."},
     "CodeKeyPrefix": {"Type": "String", "MinLength": 1,
@@ -88,6 +90,26 @@ def pack_functions(build, out):
         write_zip(out / zip_name(program.parent.name), {"bootstrap": program.read_bytes()})
 
 
+def processor_of(path):
+    with zipfile.ZipFile(path) as archive, archive.open("bootstrap") as program:
+        header = program.read(20)
+    if not header.startswith(b"\x7fELF") or header[18:] not in PROCESSORS:
+        sys.exit(f"{path} has no Linux program for x86_64 or arm64; run sam build")
+    return PROCESSORS[header[18:]]
+
+
+def architecture(out, default):
+    """Returns the parameter with the zips' processor as its only value, because the functions cannot start on another."""
+    processors = {path.name: processor_of(path) for path in sorted(out.glob("registrar-*.zip"))}
+    if len(set(processors.values())) > 1:
+        sys.exit(f"the zips in {out} are for different processors: {processors}; pack one build into an empty folder")
+    if not processors:
+        print(f"{out} has no zips, so the template is for {default}; for another processor, pack the functions first", file=sys.stderr)
+
+    processor = next(iter(processors.values()), default)
+    return {"Type": "String", "Default": processor, "AllowedValues": [processor], "Description": "Processor for which the zips are compiled."}
+
+
 def pack_template(out):
     """SAM takes a folder or a bucket as `CodeUri`, but no condition between them. So one template cannot offer both."""
     from samcli.yamlhelper import yaml_dump, yaml_parse
@@ -95,6 +117,7 @@ def pack_template(out):
     # The way through JSON writes out the YAML aliases, which CloudFormation does not read.
     template = json.loads(json.dumps(yaml_parse((ROOT / "template.yaml").read_text())))
     template["Parameters"] = CODE_PARAMETERS | template["Parameters"]
+    template["Parameters"]["Architecture"] = architecture(out, template["Parameters"]["Architecture"]["Default"])
     # The same zips under another key give a version a new id, so the function must change too: see template.yaml.
     template["Globals"]["Function"]["Environment"]["Variables"]["STACK_CODE"] = {"Fn::Sub": "${CodeBucket}/${CodeKeyPrefix}"}
     for logical_id, resource in template["Resources"].items():

@@ -45,12 +45,13 @@ def check_template(checks, out):
     built, source = json.loads(json.dumps(yaml_parse(text))), json.loads(packaged("template.yaml"))
     functions = [name for name, resource in source["Resources"].items() if resource["Type"].endswith("::Function")]
     del built["Parameters"]["CodeBucket"], built["Parameters"]["CodeKeyPrefix"]
+    del built["Parameters"]["Architecture"], source["Parameters"]["Architecture"]
     checks.equal(built["Globals"]["Function"]["Environment"]["Variables"].pop("STACK_CODE"), {"Fn::Sub": "${CodeBucket}/${CodeKeyPrefix}"},
                  "template: the same zips under another key change the functions")
     for name in functions:
         del source["Resources"][name]["Metadata"]
         del source["Resources"][name]["Properties"]["CodeUri"], built["Resources"][name]["Properties"]["CodeUri"]
-    checks.true(built == source, "template: only the code differs from template.yaml")
+    checks.true(built == source, "template: only the code and its processor differ from template.yaml")
     old, new = resources("v1/"), resources("v2/")
     checks.equal({name.partition("Version")[0] for name in new.keys() - old.keys()}, set(functions), "template: new keys publish versions")
     return {name: new[name]["Properties"]["Code"]["S3Key"]["Fn::Sub"] for name in functions}
