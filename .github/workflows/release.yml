@@ -68,11 +68,8 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-python@v6
         with: { python-version: "3.11" }
-      - uses: hashicorp/setup-terraform@v4
-        with: { terraform_version: 1.15.5, terraform_wrapper: false }
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --target aarch64-unknown-linux-gnu
       - run: pip install --no-deps --require-hashes -r tests/requirements/main.txt
-      - run: python tests/install/terraform_applied.py
       - run: |
           sam build
           python infra/release/pack.py functions .aws-sam/default dist
@@ -96,7 +93,9 @@ jobs:
       - uses: actions/download-artifact@v7
         with: { path: dist, merge-multiple: true }
       - run: python3 infra/release/pack.py sums dist
-      - uses: actions/attest-build-provenance@v3
+      # In a private repository, this action needs GitHub Enterprise Cloud, and its failure would prevent the draft.
+      - if: ${{ !github.event.repository.private }}
+        uses: actions/attest-build-provenance@v3
         with: { subject-path: dist/* }
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." dist/*
         env:

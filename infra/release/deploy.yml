@@ -28,6 +28,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh release download "$TAG" --repo "$SOURCE" --pattern '*.zip' --pattern template.yaml
+          # The releases of a private repository have no attestations. For those, delete this loop.
           for file in *.zip template.yaml; do
             gh attestation verify "$file" --repo "$SOURCE" --source-ref "refs/tags/$TAG"
           done
