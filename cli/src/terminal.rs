@@ -37,6 +37,12 @@ impl Reporter for Terminal {
         }
     }
 
+    fn snippet(&self, snippet: &[String]) {
+        for line in snippet {
+            write_err(&format!("  {}", lines([line])));
+        }
+    }
+
     fn is_for_person(&self) -> bool {
         std::io::stderr().is_terminal()
     }

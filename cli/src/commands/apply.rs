@@ -85,10 +85,11 @@ async fn find_warnings(client: &RegistryClient, subject: PlannedSubject<'_>) -> 
     let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config).await?;
     let mut lines = Vec::new();
     for version in subject.versions {
-        let warnings = versions.add_request(&version.body, version.referenced)?;
+        let warnings = versions.add_request(&version.body, version.referenced).await?;
         for line in hints::warning_lines(&warnings) {
             lines.push(format!("{} v{}: {line}", subject.name, version.number));
         }
     }
+    lines.extend(versions.encryption_note().map(|line| format!("{}: {line}", subject.name)));
     Ok(lines)
 }

@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::{note, plain};
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect, producers};
 use clap::Args;
 use registrar_client::{RegistryClient, Transport, calls};
 use registrar_text::shell_word;
@@ -64,6 +64,7 @@ impl Delete {
             None => (calls::delete_subject(subject).read_as(), format!("all versions of {subject}")),
         };
         super::usage::warn_of_recent_use(&client, subject, version.as_slice()).await;
+        producers::report_removal(&client, subject.as_str(), version).await;
         if self.permanent && !self.yes {
             confirm("a permanent delete", &format!("Permanently delete {what}? Records may become unreadable."))?;
         }
@@ -132,6 +133,10 @@ impl Delete {
         super::usage::warn_of_recent_use(client, subject, &versions).await;
         let what = format!("{subject}, version {}", plain(&result["versions"]));
         note(&format!("to soft-delete: {what}"));
+        note(
+            "warning: new versions will no longer be compared with these, so their records lose that guard; a producer \
+             of one gets error 40403 at its next start, or registers its old schema as the latest",
+        );
         if !self.yes {
             confirm("--keep-last", "Delete them?")?;
         }

@@ -7,6 +7,7 @@ use crate::flags::SchemaFile;
 use crate::help::online;
 use crate::output::{Output, lines, note};
 use crate::review::hints;
+use crate::subjects::producers::EarlierLatest;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::views::to_json;
 use clap::{Args, Subcommand};
@@ -125,6 +126,7 @@ impl Drafts {
                     Ok(draft) => Ok(reviewed(&client, &subject.to_string(), &json!(draft)).await),
                     Err(failure) => Err(Error::from(failure)),
                 };
+                let earlier = EarlierLatest::read(&client, subject.as_str()).await;
                 let version = match client.extension(call).await {
                     Err(failure) if failure.exit == Exit::Finding => {
                         return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
@@ -134,6 +136,9 @@ impl Drafts {
                 let warnings = report.map(|report| report.unwrap_or_default().warnings);
                 hints::note_warnings(&hints::accepted_warnings(warnings));
                 version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+                if let Some(line) = earlier.compare(&client).await.note {
+                    note(&line);
+                }
                 if let Some(number) = version.version {
                     no_effect::note_if_older(&client, subject.as_str(), number).await;
                 }

@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::AliasFlag;
 use crate::help::online;
 use crate::output::note;
+use crate::subjects::producers::{self, EarlierLatest};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, VersionName};
 use clap::Args;
 use registrar_client::calls;
@@ -30,7 +31,7 @@ pub(crate) struct State {
 
 impl State {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let client = self.server.open().await?;
+        let client = self.server.open().await?.uncounted();
         let intent = if self.set.is_some() { Intent::Change } else { Intent::Read };
         let (subject, version) = self.project.resolver(&client)?.versioned(&self.subject, self.version, intent).await?;
         if self.set.is_some() && version.is_none() {
@@ -48,11 +49,17 @@ impl State {
             note(&format!("nothing changes, because version {} is {wanted} already", present.version));
         }
 
-        let call = match self.set {
-            Some(state) => calls::set_state(&subject, version, &state.to_uppercase()),
-            None => calls::state(&subject, version),
+        let (call, earlier) = match self.set {
+            Some(state) => {
+                let earlier = EarlierLatest::read(&client, subject.as_str()).await;
+                (calls::set_state(&subject, version, &state.to_uppercase()), Some(earlier))
+            }
+            None => (calls::state(&subject, version), None),
         };
         let state = subject.or_suggest(&client, client.extension(call).await).await?;
+        if let Some(earlier) = earlier {
+            producers::report(&earlier.compare(&client).await);
+        }
         if disables {
             note(
                 "warning: consoles and Spring Cloud Stream's consumers fail on a disabled version; \

@@ -45,7 +45,7 @@ impl Tag {
         let kind = if self.records { "sr_record" } else { "sr_field" };
         let entry = |(path, tag): &(String, String)| json!({"schemaEntity": {"entityPath": path, "entityType": kind}, "tags": [tag]});
         let [add, remove] = [&self.add, &self.remove].map(|pairs| pairs.iter().map(entry).collect::<Vec<_>>());
-        let client = self.server.open().await?;
+        let client = self.server.open().await?.uncounted();
         let (subject, version) =
             self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
         let version = version.unwrap_or_default();
@@ -59,8 +59,15 @@ impl Tag {
         };
         let call = calls::tag(&subject, version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
         let version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
-        let warnings = async { before?.add_registered().await }.await;
-        let mut warnings = hints::accepted_warnings(warnings);
+        let review = async {
+            let mut versions = before?;
+            let warnings = versions.add_registered().await?;
+            if let Some(line) = versions.encryption_note() {
+                note(&line);
+            }
+            Ok(warnings)
+        };
+        let mut warnings = hints::accepted_warnings(review.await);
         if !self.remove.is_empty() {
             warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
         }

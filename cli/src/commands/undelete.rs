@@ -5,6 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::help::online;
 use crate::output::{note, plain};
 use crate::review::hints;
+use crate::subjects::producers::{self, EarlierLatest};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName};
 use crate::terminal::Terminal;
 use clap::Args;
@@ -46,9 +47,11 @@ impl Undelete {
             Some(VersionName::Number(version)) => {
                 let was_live =
                     client.call(summary).await.is_ok_and(|known| known.summary.versions.contains(&version.get()));
+                let earlier = EarlierLatest::read(&client, subject.as_str()).await;
                 let call =
                     calls::undelete(&subject, version).flag("force", self.force).read_as::<VersionState<'static>>();
                 let state = Self::explained(&client, &subject, version.get(), client.extension(call).await).await?;
+                producers::report(&earlier.compare(&client).await);
                 if was_live {
                     note(&format!(
                         "nothing changes, because version {version} is not deleted; `registrar state` enables a disabled one"

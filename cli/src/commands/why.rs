@@ -3,17 +3,18 @@
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::help::online;
-use crate::output::{date_time, lines, note};
+use crate::output::{Output, date_time, lines, note, write_out};
 use crate::review::report::style_within;
 use crate::review::{hints, unblock};
 use crate::subjects::{ProjectFlags, SubjectArgument, SubjectName, SubjectResolver, absent};
 use crate::terminal::Terminal;
 use clap::Args;
-use registrar_api::{ErrorCode, Refusals, RefusedRequest};
+use registrar_api::{Refusals, RefusedRequest};
 use registrar_client::{RegistryClient, calls};
+use registrar_explain::hazards::encryption_reminder;
 use registrar_explain::missing::{FailedLookup, refused_imports};
-use registrar_model::Subject;
-use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
+use registrar_model::{SchemaType, Subject};
+use registrar_sources::review::{Review, SchemaReport, Style};
 use serde_json::json;
 
 #[derive(Debug, Args)]
@@ -40,6 +41,12 @@ impl Why {
             let schema = found.refusals.iter().find(|one| one.id == *id).and_then(RefusedRequest::schema);
             let schema = schema
                 .ok_or_else(|| Exit::NotFound.because(format!("no schema is kept of a request {id} for {subject}")))?;
+            // With a final line feed, a descriptor would be no base64 any more.
+            let is_descriptor =
+                schema.schema_type == SchemaType::Protobuf.name() && !schema.schema.contains(char::is_whitespace);
+            if is_descriptor && matches!(self.server.output, Output::Table) && !self.server.output.is_for_person() {
+                return write_out(schema.schema.as_bytes());
+            }
             return super::get::show_text(self.server.output, &json!(schema), &schema.schema);
         }
         let mut entries = Vec::new();
@@ -64,8 +71,10 @@ impl Why {
             text.push(format!("no refusal is known for {subject}{hint}"));
         }
         self.server.output.show(&entries.into(), &lines(text))?;
-        for line in &steps {
-            note(line);
+        steps.print();
+        let encryption = encryption_reminder(&client.typed(), &Subject::parse(&subject)).await;
+        if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
+            note(&reminder);
         }
 
         let imports = refused_imports(&client.typed(), &Subject::parse(&subject)).await;
@@ -114,25 +123,16 @@ async fn explained(
         return (vec![refused.message.clone(), "Its schema is not kept.".to_owned()], None);
     };
     if refused.is_miss() {
-        return (hints::advice_lines(client, "a cause", lookup.explain(&client.typed()).await).await, None);
+        let lines = Box::pin(unblock::explain_miss(client, subject, refused, &lookup)).await;
+        return (hints::or_noted("a cause", lines), None);
     }
-    if refused.error_code == ErrorCode::ContentRuleBroken.number() {
-        let explained = Box::pin(unblock::explain(client, subject, refused, review, style)).await.map(Some);
-        return hints::or_noted("the causes", explained).unwrap_or_else(|| (vec![refused.message.clone()], None));
+
+    let explained = Box::pin(unblock::explain(client, subject, refused, review, style)).await.map(Some);
+    let (lines, report) = hints::or_noted("the causes", explained).unzip();
+    // Neither an edit nor force helps a producer that has the wrong subject or setting.
+    if let Some(mistake) = hints::or_noted("a cause", lookup.misdirected(&client.typed()).await) {
+        return (vec![mistake.line()], report);
     }
-    let mistake = hints::or_noted("a cause", lookup.misdirected(&client.typed()).await);
-    let report = async {
-        let schema = hints::linked(client, subject, lookup.schema.clone(), "its schema, judged now".to_owned()).await?;
-        SubjectCheck::new(client, subject, review).check_compatibility(&schema, None).await.map(Some)
-    };
-    let report = hints::or_noted("the causes", report.await);
-    let lines = match (mistake, &report) {
-        (Some(mistake), _) => vec![mistake.line()],
-        (None, Some(report)) => {
-            let other = hints::or_noted("its other subjects", lookup.also_registered(&client.typed()).await);
-            other.into_iter().chain(report.lines(style)).collect()
-        }
-        (None, None) => vec![refused.message.clone()],
-    };
-    (lines, report)
+    let other = hints::or_noted("its other subjects", lookup.also_registered(&client.typed()).await);
+    (other.into_iter().chain(lines.unwrap_or_else(|| vec![refused.message.clone()])).collect(), report)
 }

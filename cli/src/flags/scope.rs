@@ -4,6 +4,7 @@ use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, note};
+use crate::subjects::producers::EarlierContracts;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect, reach};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -34,7 +35,7 @@ impl ScopeFlags {
         change: Option<Value>,
         force: bool,
     ) -> Result<(), Failure> {
-        let client = self.server.open().await?;
+        let client = self.server.open().await?.uncounted();
         let changes = self.reset || change.is_some();
         let intent = if changes { Intent::Change } else { Intent::Read };
         let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
@@ -48,7 +49,11 @@ impl ScopeFlags {
         if self.reset {
             client.call(calls::reset(setting, &scope)).await?;
         } else if let Some(change) = change {
+            let contracts = EarlierContracts::read(&client, &parsed, &change).await;
             write(&client, setting, &scope, change, force).await?;
+            if let Some(contracts) = contracts {
+                contracts.report(&client).await;
+            }
         }
         let answer = in_force::show(&client, setting, &parsed, self.server.output, changes && !self.reset).await?;
         if changes && parsed.is_context() && reach::is_frozen(&answer) {

@@ -1,14 +1,34 @@
-//! What `why` says about a schema that `Lint` rules have refused. A connector or an engine generates it, so nobody has a file.
+//! How `why` gets a refused schema registered. A connector, an engine or a library may generate it, so that nobody has a file.
 
 use super::hints;
 use crate::terminal::Terminal;
 use registrar_access::Action;
-use registrar_api::RefusedRequest;
+use registrar_api::{ErrorCode, RefusedRequest};
 use registrar_client::{Error, RegistryClient, Reporter, calls};
+use registrar_explain::missing::FailedLookup;
 use registrar_explain::{Advice, REGISTRY_FLAGS};
 use registrar_sources::review::{Review, SchemaReport, Style, SubjectCheck};
 use registrar_text::{Command, shell_word};
 use serde_json::json;
+
+/// Returns the cause of a failed lookup, followed by the commands that register a schema which the subject lacks.
+pub(crate) async fn explain_miss(
+    client: &RegistryClient,
+    subject: &str,
+    refused: &RefusedRequest,
+    lookup: &FailedLookup,
+) -> Result<Vec<String>, Error> {
+    let cause = lookup.find_cause(&client.typed()).await?;
+    let mut lines = hints::advice_lines(client, "a cause", Ok(cause.advice)).await;
+    if lines.is_empty() {
+        lines.push(format!("{}.", lookup.nothing_found()));
+    }
+    if cause.is_new_schema {
+        lines.push("If no file has this schema, you can make it the latest version as it was sent.".to_owned());
+        lines.extend(registering_steps(client, subject, refused, Action::RegisterSchema).await);
+    }
+    Ok(lines)
+}
 
 /// Returns all findings of the schema as it is judged now, followed by the commands that let it through.
 pub(crate) async fn explain(
@@ -17,7 +37,7 @@ pub(crate) async fn explain(
     refused: &RefusedRequest,
     review: &Review,
     style: Style,
-) -> Result<(Vec<String>, Option<SchemaReport>), Error> {
+) -> Result<(Vec<String>, SchemaReport), Error> {
     let dry_run = async |force: bool| {
         let RefusedRequest { schema, schema_type, references, normalize, .. } = refused;
         let pending = json!({"force": force, "permittedWriter": true});
@@ -25,25 +45,41 @@ pub(crate) async fn explain(
         client.extension(calls::rules::validate(subject, body).flag("normalize", *normalize)).await
     };
     let verdict = dry_run(false).await?;
-    if verdict.is_valid {
-        return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], None));
-    }
-
     let sent = refused.schema().ok_or("its schema is not kept")?;
     let schema = hints::linked(client, subject, sent, "its schema, judged now".to_owned()).await?;
-    let mut report = SubjectCheck::new(client, subject, review).explain_dry_run(&schema, &verdict).await;
-    let mut steps = Vec::new();
-    if dry_run(true).await?.is_valid {
-        let way = "If all of this is intended, force this one schema, which also skips the compatibility check.";
-        report.advice.way_past_rules = Some(way.to_owned());
-        steps = forcing_steps(client, subject, refused).await;
+    let check = SubjectCheck::new(client, subject, review);
+    // The dry run of a read-only subject says nothing about the schema.
+    let mut report = if verdict.error_code == Some(ErrorCode::Denied.number()) {
+        check.check_compatibility(&schema, None).await?
+    } else {
+        check.explain_dry_run(&schema, &verdict).await
+    };
+    if verdict.is_valid {
+        return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], report));
+    }
+    if !dry_run(true).await?.is_valid {
+        return Ok((report.lines(style), report));
     }
 
-    let lines = report.lines(style).into_iter().chain(steps.iter().map(|step| format!("  {step}"))).collect();
-    Ok((lines, Some(report)))
+    let way = "If all of this is intended, force this one schema, which also skips the compatibility check.";
+    report.advice.way_past_rules = Some(way.to_owned());
+    // A weaker level would let later breaks through as well, so only the JSON keeps such ways out.
+    for advice in &mut report.advice.ways_out {
+        if let Advice::Fallback { is_on_request, .. } = advice {
+            *is_on_request = true;
+        }
+    }
+    let mut lines = report.lines(style);
+    lines.extend(registering_steps(client, subject, refused, Action::RegisterUnchecked).await);
+    Ok((lines, report))
 }
 
-async fn forcing_steps(client: &RegistryClient, subject: &str, refused: &RefusedRequest) -> Vec<String> {
+async fn registering_steps(
+    client: &RegistryClient,
+    subject: &str,
+    refused: &RefusedRequest,
+    action: Action,
+) -> Vec<String> {
     // With a schema's extension, the file would become a part of the project around it.
     let file = format!("refused-{}.txt", refused.id);
     let language = refused.schema_type.as_deref().unwrap_or_default();
@@ -51,14 +87,15 @@ async fn forcing_steps(client: &RegistryClient, subject: &str, refused: &Refused
     let save = Command::new("why", &[subject]).flag("--schema", &refused.id).flags(&project_flags);
     let save = save.flags(Terminal::Normal.given_flags(&REGISTRY_FLAGS));
 
+    let force = (action == Action::RegisterUnchecked).then_some("--force");
     let mut register =
-        Command::new("register", &[subject, &file]).flag("--type", language).flags(["--force"]).flags(&project_flags);
+        Command::new("register", &[subject, &file]).flag("--type", language).flags(force).flags(&project_flags);
     for reference in &refused.references {
         register =
             register.flag("--reference", &format!("{}={}@{}", reference.name, reference.subject, reference.version));
     }
     let register = register.flags(refused.normalize.then_some("--normalize"));
-    let register = Advice::run("Then register it", register, Action::RegisterUnchecked, subject);
+    let register = Advice::run("Then register it", register, action, subject);
 
     let mut lines = vec![format!("First save it; run: {save} > {}", shell_word(&file))];
     lines.extend(hints::advice_lines(client, "the command", Ok(vec![register])).await);
@@ -67,7 +104,7 @@ async fn forcing_steps(client: &RegistryClient, subject: &str, refused: &Refused
             .to_owned(),
     );
     if refused.had_metadata {
-        lines.push("Its metadata and rules are not kept, so it will register them as one more version.".to_owned());
+        lines.push("Its metadata and rules are not kept, so it must register them as one more version.".to_owned());
     }
-    lines
+    lines.iter().map(|line| format!("  {line}")).collect()
 }

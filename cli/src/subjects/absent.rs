@@ -1,13 +1,34 @@
 //! How a subject that clients ask for comes to exist. A client that only reads leaves no refusal to explain.
 
 use super::no_effect::{self, Search};
+use crate::output::note;
 use crate::review::hints::or_noted;
 use crate::terminal::Terminal;
 use registrar_api::RefusedRequest;
 use registrar_client::{RegistryClient, Reporter};
 use registrar_model::Subject;
 use registrar_sources::{FileSearch, PROJECT_FILE, Project, SubjectSource};
-use serde_json::json;
+
+/// The lines on a missing subject.
+#[derive(Default)]
+pub(crate) struct CreationSteps {
+    lines: Vec<String>,
+    /// The rule that the last line introduces.
+    rule: Vec<String>,
+}
+
+impl CreationSteps {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.lines.is_empty()
+    }
+
+    pub(crate) fn print(&self) {
+        for line in &self.lines {
+            note(line);
+        }
+        Terminal::Normal.snippet(&self.rule);
+    }
+}
 
 /// Returns no lines for a subject that exists.
 pub(crate) async fn steps(
@@ -15,9 +36,9 @@ pub(crate) async fn steps(
     project: Project,
     subject: &str,
     refusals: &[RefusedRequest],
-) -> Vec<String> {
+) -> CreationSteps {
     if no_effect::has_versions(client, subject).await != Some(false) {
-        return Vec::new();
+        return CreationSteps::default();
     }
     let parsed = Subject::parse(subject);
     let search = FileSearch { project, ..FileSearch::default() };
@@ -37,14 +58,13 @@ pub(crate) async fn steps(
         }
         // A refusal has the client's schema, so its own advice is better.
         _ if !refusals.is_empty() => lines.clear(),
-        Some(SubjectSource::NoFile { likeliest, naming_keys }) => {
-            let files = json!(likeliest.as_deref().unwrap_or("FILE"));
-            lines.push(format!("add it to the rule of its file in {PROJECT_FILE}, or give that file a rule such as:"));
-            lines.extend(["  [[subjects]]".to_owned(), format!("  files = {files}")]);
-            lines.extend(naming_keys.iter().map(|line| format!("  {line}")));
-            lines.push(format!("then run: {push}"));
+        Some(SubjectSource::NoFile { rule }) => {
+            lines.push(format!("give it to its file in {PROJECT_FILE}, and then run: {push}"));
+            lines.push("if that file has a rule, extend its `topics`, or replace them with a list `subjects` of all its subjects".to_owned());
+            lines.push("otherwise add this to the rules, with the path in place of FILE:".to_owned());
+            return CreationSteps { lines, rule };
         }
         None => lines.push(format!("to create it, run: {}", no_effect::command("register", &[subject, "FILE"]))),
     }
-    lines
+    CreationSteps { lines, rule: Vec::new() }
 }

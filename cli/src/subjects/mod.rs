@@ -3,6 +3,7 @@
 pub(crate) mod absent;
 mod names;
 pub(crate) mod no_effect;
+pub(crate) mod producers;
 pub(crate) mod reach;
 mod resolver;
 

@@ -15,6 +15,12 @@ pub trait Reporter: Sync {
         }
     }
 
+    /// Takes lines that the user is to paste into a file, and that follow a note or a warning.
+    #[doc(hidden)]
+    fn snippet(&self, lines: &[String]) {
+        self.report(lines);
+    }
+
     /// Returns whether the lines go to a terminal, where no script relies on their form.
     fn is_for_person(&self) -> bool {
         false

@@ -6,7 +6,7 @@ use crate::fix::{Fix, FixCaveat, diffs, join_clauses};
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
-use registrar_formats::review::{Cause, Direction, causes, links, losses, outline};
+use registrar_formats::review::{Cause, ChangedPart, Direction, causes, links, losses, outline};
 use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
@@ -91,6 +91,11 @@ impl<'a> FixSearch<'a> {
     pub(crate) fn is_fixed_by_lenient(&mut self) -> bool {
         let AdviceRequest { new, earlier, level, .. } = *self.question;
         if new.schema.schema_type() != SchemaType::Json || !self.passes(level, Policy::Lenient) {
+            return false;
+        }
+        // No record satisfies an `allOf` of closed objects, so nothing counts as lost there. Producers write them all the same.
+        let changes_type = |(_, cause): &(usize, Cause)| cause.changed_part() == Some(ChangedPart::Type);
+        if self.causes_of(&new.schema).is_some_and(|causes| causes.iter().any(changes_type)) {
             return false;
         }
         earlier.iter().all(|old| {

@@ -88,6 +88,12 @@ impl Rules {
         self.rule_set.iter().flat_map(|rules| &rules.domain_rules).any(|rule| has_type(rule, "ENCRYPT"))
     }
 
+    /// Returns whether a rule is about the encryption of fields or of whole records.
+    pub fn has_encryption(&self) -> bool {
+        let mut rules = self.rule_set.iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
+        rules.any(|rule| has_type(rule, "ENCRYPT") || has_type(rule, "ENCRYPT_PAYLOAD"))
+    }
+
     /// Returns what a registration with these members stores after the version `previous`, under the subject's configuration
     /// (rest-api.md §6.1 C4).
     pub fn effective(&self, previous: Option<&Self>, config: &Value) -> Result<Self, Error> {

@@ -56,6 +56,22 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
     hazards
 }
 
+/// Returns the full names of the fields that `new` encrypts and `old` does not.
+pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<String>, SchemaError> {
+    let new = TaggedFields::build(new)?;
+    let mut fields = encrypted_fields(&new);
+    if let Some(old) = old.filter(|old| old.runs_in_clients()) {
+        let old = TaggedFields::build(old)?;
+        let was_encrypted = encrypted_fields(&old);
+        for (before, after) in pair_fields(&old.graph, &new.graph) {
+            if was_encrypted.contains_key(before.full_name.as_str()) {
+                fields.remove(after.full_name.as_str());
+            }
+        }
+    }
+    Ok(fields.into_keys().map(str::to_owned).collect())
+}
+
 /// Returns, by full name, each plain field of a union's record that has an encrypted namesake in a later one, with that namesake.
 fn shadowing_fields<'a>(
     graph: &'a FieldGraph,

@@ -43,6 +43,8 @@ pub enum HazardKind {
     FirstMessageChanged,
     /// References reach one Avro type in two versions.
     TypeInTwoVersions,
+    /// Other metadata or rules keep lookups from finding live versions.
+    VersionsUnfindable,
 }
 
 impl HazardKind {
@@ -60,6 +62,7 @@ impl HazardKind {
             Self::KeyChanged => "KEY_CHANGED",
             Self::FirstMessageChanged => "FIRST_MESSAGE_CHANGED",
             Self::TypeInTwoVersions => "TYPE_IN_TWO_VERSIONS",
+            Self::VersionsUnfindable => "VERSIONS_UNFINDABLE",
         }
     }
 

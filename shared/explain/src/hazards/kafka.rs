@@ -13,7 +13,7 @@ pub(super) fn check_key(subject: &str, old: Contract<'_>, new: Contract<'_>) -> 
         return None;
     }
     let message = "A new version of a key's schema has a new id, which is part of the key's bytes, so equal keys can move to \
-                   other partitions and compaction no longer joins them; to avoid that, keep producers on the old id.";
+                   other partitions and compaction no longer joins them; to avoid that, leave the key's schema as it is.";
     Some(Hazard::of_schema(HazardKind::KeyChanged, message.to_owned()))
 }
 

@@ -9,15 +9,21 @@ mod contract;
 mod encryption;
 mod hazard;
 mod kafka;
+mod latest;
+mod lookups;
 mod references;
 mod tagged_fields;
 mod tags;
 
 pub use contract::{Contract, Rules};
 pub use hazard::{Hazard, HazardKind};
+pub use latest::{LatestChange, RuledVersion, encryption_reminder};
+pub use lookups::{InheritedRules, find_unfindable};
 pub use references::find_version_conflicts;
 
+use crate::fix::list_names;
 use registrar_formats::SchemaError;
+use registrar_formats::review::ProducerAdvice;
 use std::collections::HashSet;
 use tagged_fields::TaggedFields;
 
@@ -39,6 +45,21 @@ pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contr
 /// Returns a warning for each field that `latest` lacks, and that `new` brings back without the encryption that it has in `older`.
 pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: Contract<'_>) -> Vec<Hazard> {
     encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(HazardKind::RulesUnchecked, &error))
+}
+
+/// Returns the full names of the fields whose encryption begins with `new`.
+pub fn find_newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Vec<String> {
+    if new.active_rules().next().is_none() || !new.runs_in_clients() {
+        return Vec::new();
+    }
+    // `find_hazards` reports a schema that cannot be analysed.
+    encryption::newly_encrypted(old, new).unwrap_or_default()
+}
+
+/// Returns the line on what producers need to encrypt these fields, unless there are none.
+pub fn encryption_note(fields: &[String]) -> Option<String> {
+    let names = list_names(fields.iter().map(String::as_str));
+    (!fields.is_empty()).then(|| format!("{names} must now be encrypted, but {}", ProducerAdvice::Encrypt))
 }
 
 fn unchecked(kind: HazardKind, error: &SchemaError) -> Vec<Hazard> {

@@ -7,6 +7,7 @@ use registrar_client::{calls, next_query};
 use registrar_formats::review::{SubschemaRole, TypeCategory, outline};
 use registrar_formats::{Schema, guid};
 use registrar_model::{ContextName, SchemaContent, Subject};
+use serde_json::json;
 use std::collections::HashSet;
 
 const MAX_TERMS: usize = 12;
@@ -173,19 +174,27 @@ fn topic<'a>(subject: &'a Subject, record: &str) -> &'a str {
 /// Without a rule, `push` names a subject after its record or its file, which no serializer does by default.
 fn rule_for_topic(asked: &Subject, other: &Subject, is_new: bool) -> Option<String> {
     let is_of_topic = |subject: &Subject| subject.name().ends_with("-value") || subject.name().ends_with("-key");
-    if asked.context() != other.context() || !is_of_topic(asked) {
+    if asked.context() != other.context() {
         return None;
     }
-    if is_of_topic(other) {
-        let edit = if asked.name().ends_with("-key") == other.name().ends_with("-key") {
-            format!("add {:?} to the list `topics` of its file's rule", topic(asked, ""))
-        } else {
-            format!("give its file's rule `subjects = {:?}` in place of its topic", [other.name(), asked.name()])
-        };
-        return is_new.then(|| format!("{edit} in registrar.toml and push again, "));
-    }
-    let key = if asked.name().ends_with("-key") { " and `key = true`" } else { "" };
-    Some(format!("give its file a rule with `topic = {:?}`{key} in registrar.toml and push again, ", topic(asked, "")))
+
+    let topic = json!(topic(asked, ""));
+    let is_key = asked.name().ends_with("-key");
+    let both = format!("`subjects = [{}, {}]`", json!(other.name()), json!(asked.name()));
+    let edit = match (is_of_topic(asked), is_of_topic(other)) {
+        (true, false) => {
+            let key = if is_key { " and `key = true`" } else { "" };
+            format!(
+                "give its file a rule with `topic = {topic}`{key}, or its present rule {both} in place of its subject,"
+            )
+        }
+        _ if !is_new => return None,
+        (true, true) if is_key == other.name().ends_with("-key") => {
+            format!("add {topic} to the list `topics` of its file's rule")
+        }
+        _ => format!("give its file's rule {both} in place of its topic or subject"),
+    };
+    Some(format!("{edit} in registrar.toml and push again, "))
 }
 
 fn way_to(asked: &Subject, other: &Subject, record: &str) -> String {

@@ -5,7 +5,8 @@ use crate::advice::Advice;
 use crate::registry::{Registry, visible};
 use registrar_api::SchemaString;
 use registrar_client::calls;
-use registrar_formats::review::{links, outline};
+use registrar_formats::protobuf::built_in_text;
+use registrar_formats::review::{ProducerAdvice, links, outline};
 use registrar_formats::{SchemaType, Strictness, parse};
 use serde_json::Value;
 
@@ -60,7 +61,8 @@ impl FailedLookup {
             && is_same_json(&self.schema.schema, &latest.schema)
         {
             return Ok(Some(Advice::Note(format!(
-                "This is the text of the latest version without its references; set use.latest.version=true in the producer, or give it these: {}",
+                "This is the text of the latest version without its references; {}. The references are: {}",
+                ProducerAdvice::SendReferences,
                 serde_json::json!(latest.references)
             ))));
         }
@@ -70,10 +72,27 @@ impl FailedLookup {
             SchemaType::Json => self.is_json_branch(registry, &latest).await?,
             SchemaType::Protobuf => false,
         };
-        let strictness = if schema_type == SchemaType::Json { ", latest.compatibility.strict=false" } else { "" };
-        Ok(is_branch.then(|| Advice::Note(format!(
-            "The subject is a union of event types, and this schema is one of them; set auto.register.schemas=false{strictness} and use.latest.version=true in the producer."
-        ))))
+        Ok(is_branch.then(|| {
+            Advice::Note(format!(
+                "The subject is a union of event types, and this schema is one of them; {}.",
+                ProducerAdvice::Union(schema_type)
+            ))
+        }))
+    }
+
+    /// Recognizes a producer that treats the built-in Protobuf files as references, which `push` does not.
+    pub(super) async fn built_in_import<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
+        if built_in_text(self.subject.name()).is_some() {
+            return Ok(Some(skip_built_in(self.subject.name())));
+        }
+        let (built_in, others): (Vec<_>, Vec<_>) =
+            self.schema.references.iter().partition(|reference| built_in_text(&reference.name).is_some());
+        let Some(first) = built_in.first() else { return Ok(None) };
+
+        let mut body = self.body();
+        body["references"] = serde_json::json!(others);
+        let found = visible(registry, calls::look_up(&self.subject, body).flag("normalize", self.normalize)).await?;
+        Ok(found.map(|_| skip_built_in(&first.name)))
     }
 
     async fn is_json_branch<R: Registry>(
@@ -106,6 +125,20 @@ impl FailedLookup {
         }
         Ok(false)
     }
+}
+
+pub(super) fn skip_built_in(file: &str) -> Advice {
+    let advice = ProducerAdvice::SkipKnownTypes;
+    Advice::Note(format!("A producer looks up {file}, which is built in and needs no subject; {advice} in it."))
+}
+
+/// Returns whether Kafka Streams has made up the topic of a subject.
+pub(super) fn is_of_streams(subject: &str) -> bool {
+    let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key")).unwrap_or_default();
+    ["-changelog", "-repartition"].iter().any(|end| topic.ends_with(end))
+        || ["-subscription-registration-", "-subscription-response-"]
+            .iter()
+            .any(|part| topic.to_lowercase().contains(part))
 }
 
 fn is_avro_branch(sent: &str, union: &str) -> bool {

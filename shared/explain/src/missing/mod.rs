@@ -7,13 +7,17 @@ pub(crate) mod mistakes;
 pub use id::unknown_id;
 
 use crate::advice::Advice;
+use crate::hazards::encryption_reminder;
 use crate::registry::{Registry, visible};
+use crate::tokens::tokens;
 use registrar_access::Action;
 use registrar_api::{RefusedRequest, SchemaString};
 use registrar_client::calls;
 use registrar_formats::Schema;
+use registrar_formats::protobuf::built_in_text;
+use registrar_formats::review::ProducerAdvice::{AutoRegister, DoNotNormalize, Normalize};
 use registrar_formats::review::{Mismatch, mismatch};
-use registrar_model::{Reference, Subject};
+use registrar_model::{Reference, SchemaType, Subject};
 use registrar_text::Command;
 use serde_json::{Value, json};
 
@@ -33,6 +37,14 @@ pub struct FailedLookup {
     pub had_contract: bool,
 }
 
+/// Why a lookup has failed.
+pub struct MissCause {
+    /// The cause and its fix. It is empty if neither the subject nor the schema is known.
+    pub advice: Vec<Advice>,
+    /// Whether the subject lacks this schema in any spelling, so that registering it is a way on.
+    pub is_new_schema: bool,
+}
+
 fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
     schema.references.iter().cloned().map(Reference::from).collect()
 }
@@ -46,6 +58,7 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
         let Some(next) = subjects.get(at).cloned() else { break };
         let name = next.to_string();
         if at > 0 && visible(registry, calls::refusals(&name)).await?.is_some_and(|found| !found.refusals.is_empty()) {
+            sentences.extend(built_in_text(next.name()).map(|_| mistakes::skip_built_in(next.name())));
             sentences.push(Advice::run(
                 "Requests for an import were refused",
                 Command::new("why", &[&name]),
@@ -54,8 +67,7 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
             ));
         }
         let latest = visible(registry, calls::version(&next, "latest").read_as::<SchemaString<'static>>()).await?;
-        for reference in latest.iter().flat_map(references) {
-            let target = reference.target(next.context());
+        for target in latest.iter().flat_map(|latest| imported_subjects(&next, latest)) {
             if !subjects.contains(&target) {
                 subjects.push(target);
             }
@@ -65,6 +77,16 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
         sentences.push(Advice::Note(format!("Only the first {MAX_PLACES} imports were asked.")));
     }
     Ok(sentences)
+}
+
+/// Includes the built-in Protobuf files, which have no reference, but which some producers look up.
+fn imported_subjects(user: &Subject, schema: &SchemaString<'_>) -> Vec<Subject> {
+    let mut subjects: Vec<_> = references(schema).iter().map(|reference| reference.target(user.context())).collect();
+    if schema.schema_type == SchemaType::Protobuf.name() {
+        let built_in = tokens(&schema.schema).into_iter().filter(|token| built_in_text(token.text).is_some());
+        subjects.extend(built_in.map(|token| Subject::new(user.context().clone(), token.text)));
+    }
+    subjects
 }
 
 impl FailedLookup {
@@ -82,28 +104,53 @@ impl FailedLookup {
         json!({"schema": self.schema.schema, "schemaType": self.schema.schema_type, "references": self.schema.references})
     }
 
-    /// Names the nearest version, how it differs, and the fix.
+    /// Names the nearest version, how it differs, and the fix, for a user who has the schema's text.
     pub async fn explain<R: Registry>(&self, registry: &R) -> Result<Vec<Advice>, R::Error> {
+        let mut advice = self.find_cause(registry).await?.advice;
+        if advice.is_empty() {
+            let subject = self.subject.to_string();
+            let command = Command::new("register", &[&subject, "FILE"]).flags(self.normalize.then_some("--normalize"));
+            advice.push(Advice::run(self.nothing_found(), command, Action::RegisterSchema, &subject));
+        }
+        advice.extend(encryption_reminder(registry, &self.subject).await?.map(Advice::Note));
+        Ok(advice)
+    }
+
+    /// Returns what a cause without advice means, as the beginning of a sentence.
+    pub fn nothing_found(&self) -> String {
+        format!("The subject {} has no live version, and the schema was not found under another", self.subject)
+    }
+
+    /// Looks for the schema in this subject and in others.
+    pub async fn find_cause<R: Registry>(&self, registry: &R) -> Result<MissCause, R::Error> {
+        if let Some(advice) = self.simple_cause(registry).await? {
+            return Ok(MissCause { advice: vec![advice], is_new_schema: false });
+        }
+
+        let sent = registry.parse(&self.subject, self.schema.clone()).await?;
+        let mut cause = self.nearest(registry, &self.as_compared(registry, &sent).await?).await?;
+        if mistakes::is_of_streams(self.subject.name()) {
+            cause.advice.push(Advice::Note(format!("This seems to be an internal topic; {AutoRegister}.")));
+        } else if let Some(elsewhere) = self.elsewhere(registry, &sent).await? {
+            // If both subjects have versions, the producer has probably mixed them up.
+            cause.is_new_schema = cause.advice.is_empty();
+            cause.advice.push(Advice::Note(elsewhere));
+        }
+        Ok(cause)
+    }
+
+    /// Returns a cause that takes no comparison of schemas.
+    async fn simple_cause<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
+        if let Some(import) = self.built_in_import(registry).await? {
+            return Ok(Some(import));
+        }
         if let Some(known) = self.known(registry).await? {
-            return Ok(vec![known]);
+            return Ok(Some(known));
         }
         if let Some(mistake) = self.usual_mistake(registry).await? {
-            return Ok(vec![mistake]);
+            return Ok(Some(mistake));
         }
-        if let Some(other_form) = self.in_other_form(registry).await? {
-            return Ok(vec![Advice::Note(other_form)]);
-        }
-        let sent = registry.parse(&self.subject, self.schema.clone()).await?;
-        let mut all = self.nearest(registry, &self.as_compared(registry, &sent).await?).await?;
-        all.extend(self.elsewhere(registry, &sent).await?);
-        if all.is_empty() {
-            let subject = self.subject.to_string();
-            let purpose =
-                format!("The subject {subject} has no live version, and the schema was not found under another");
-            let command = Command::new("register", &[&subject, "FILE"]).flags(self.normalize.then_some("--normalize"));
-            return Ok(vec![Advice::run(purpose, command, Action::RegisterSchema, &subject)]);
-        }
-        Ok(all.into_iter().map(Advice::Note).collect())
+        Ok(self.in_other_form(registry).await?.map(Advice::Note))
     }
 
     /// Returns the schema in the form that the registry has looked for.
@@ -122,9 +169,11 @@ impl FailedLookup {
     async fn in_other_form<R: Registry>(&self, registry: &R) -> Result<Option<String>, R::Error> {
         let call = calls::look_up(&self.subject, self.body()).flag("normalize", !self.normalize);
         let cause = if self.normalize {
-            "has this text, but was registered without normalization; set normalize.schemas=false in the producer, or register the schema with --normalize"
+            format!(
+                "has this text, but was registered without normalization; {DoNotNormalize} in the producer, or register the schema with --normalize"
+            )
         } else {
-            "is the normalized form of this schema; set normalize.schemas=true in the producer, or give --normalize"
+            format!("is the normalized form of this schema; {Normalize} in the producer, or give --normalize")
         };
         Ok(visible(registry, call).await?.map(|found| format!("Version {} {cause}.", found.version)))
     }
@@ -137,7 +186,7 @@ impl FailedLookup {
         let command = |name| Command::new(name, &[&subject]).flag("--version", &version);
         Ok(Some(match visible(registry, call).await? {
             Some(live) if self.had_contract => Advice::Note(format!(
-                "Version {} has this text, so the metadata or rules of the request may differ; send the same ones, or set use.latest.version=true in the producer.",
+                "Version {} has this text, so the metadata or rules of the request may differ; send the same ones.",
                 live.version
             )),
             Some(live) => Advice::Note(format!("This schema is registered by now, as version {}.", live.version)),
@@ -152,31 +201,28 @@ impl FailedLookup {
         }))
     }
 
-    async fn nearest<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Vec<String>, R::Error> {
+    async fn nearest<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<MissCause, R::Error> {
         let mut versions = visible(registry, calls::versions(&self.subject)).await?.unwrap_or_default();
         versions.sort_unstable();
         let mut nearest: Option<(u32, Mismatch)> = None;
         for &version in versions.iter().rev().take(MAX_VERSIONS) {
             let Some(stored) =
-                visible(registry, calls::version(&self.subject, version).read_as::<SchemaString<'static>>().whole())
-                    .await?
+                visible(registry, calls::version(&self.subject, version).read_as::<SchemaString<'static>>()).await?
             else {
                 continue;
             };
-            let theirs = references(&stored.typed);
-            let schema = registry.parse(&self.subject, stored.typed).await?;
-            let older_id = if Some(&version) == versions.last() { None } else { stored.json["id"].as_u64() };
-            let found = mismatch((sent, &references(&self.schema)), (&schema, &theirs), older_id);
+            let theirs = references(&stored);
+            let schema = registry.parse(&self.subject, stored).await?;
+            let found = mismatch((sent, &references(&self.schema)), (&schema, &theirs), None);
             if nearest.as_ref().is_none_or(|(_, best)| found.distance < best.distance) {
                 nearest = Some((version, found));
             }
         }
         let limit = (versions.len() > MAX_VERSIONS)
             .then(|| format!("Only the newest {MAX_VERSIONS} of {} versions were compared.", versions.len()));
-        Ok(nearest
-            .map(|(version, found)| format!("The nearest is version {version}, which {}.", found.text))
-            .into_iter()
-            .chain(limit)
-            .collect())
+        let is_new_schema = nearest.as_ref().is_none_or(|(_, found)| found.is_other_schema());
+        let nearest =
+            nearest.map(|(version, found)| format!("The nearest is version {version}, which {}.", found.text));
+        Ok(MissCause { advice: nearest.into_iter().chain(limit).map(Advice::Note).collect(), is_new_schema })
     }
 }

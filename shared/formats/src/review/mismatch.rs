@@ -1,13 +1,15 @@
 //! Why a lookup does not find a version, and what fixes that.
 
+use super::producer_advice::ProducerAdvice::{BuildFromFile, KeepJavaStrings, Normalize, RemoveJavaStrings};
 use super::spelling::{JAVA_STRING, remove_java_strings};
-use super::{Change, first_changes, outline};
+use super::{Change, Outline, first_changes, outline};
 use crate::cause::brief;
 use crate::{Schema, SchemaType};
 use registrar_model::Reference;
-use std::cmp::Ordering;
 
 const CHANGE_BYTES: usize = 1 << 20;
+/// The distance of a version with the same fields in another spelling.
+const SAME_FIELDS: usize = 2;
 const NAMED_CHANGES: usize = 3;
 const REGISTER: &str = "register the producer's schema";
 
@@ -20,14 +22,21 @@ pub struct Mismatch {
     pub text: String,
 }
 
-/// Compares the schema of a failed lookup with a version, each with its references. `older_id` is the id of that version,
-/// unless it is the latest.
+impl Mismatch {
+    /// Returns whether the two are of one language, and differ in more than their spelling.
+    #[doc(hidden)]
+    pub fn is_other_schema(&self) -> bool {
+        self.distance > SAME_FIELDS && self.distance < usize::MAX
+    }
+}
+
+/// Compares the schema of a failed lookup with a version, each with its references. The id of that version is ignored, because
+/// a producer with a fixed id writes wrong records once it is upgraded.
 pub fn mismatch(
     (sent, sent_references): (&Schema, &[Reference]),
     (stored, references): (&Schema, &[Reference]),
-    older_id: Option<u64>,
+    _older_id: Option<u64>,
 ) -> Mismatch {
-    let setting = older_id.map_or_else(|| "use.latest.version=true".to_owned(), |id| format!("use.schema.id={id}"));
     let found = |distance, text: &str| Mismatch { distance, text: text.to_owned() };
     if sent.schema_type() != stored.schema_type() {
         let own = stored.schema_type().name();
@@ -43,14 +52,16 @@ pub fn mismatch(
         if sent_references.len() == references.len() && sent_references.iter().all(|one| references.contains(one)) {
             return found(
                 1,
-                "has its references in another order; register the schema with --normalize, and set normalize.schemas=true in the producer",
+                &format!(
+                    "has its references in another order; register the schema with --normalize, and {Normalize} in the producer"
+                ),
             );
         }
         let changes = reference_changes(references, sent_references).join(", ");
         return found(
             1,
             &format!(
-                "has the same text, but in the request {}; send the same references, set {setting} in the producer, or {REGISTER}",
+                "has the same text, but in the request {}; send the same references, or {BuildFromFile}",
                 brief(&changes)
             ),
         );
@@ -59,7 +70,7 @@ pub fn mismatch(
         return found(
             0,
             &format!(
-                "has the same text, but other metadata or rules; send the same ones, or set {setting} in the producer"
+                "has the same text, but other metadata or rules than the request, which by default has those of the latest version; to get that version, {BuildFromFile}"
             ),
         );
     }
@@ -70,7 +81,7 @@ pub fn mismatch(
     if sent_normal.text() == stored.text() {
         return found(
             1,
-            "is the normalized form of this schema; set normalize.schemas=true in the producer, or give --normalize",
+            &format!("is the normalized form of this schema; {Normalize} in the producer, or give --normalize"),
         );
     }
     let (sent, stored) =
@@ -84,41 +95,55 @@ pub fn mismatch(
     if sent_normal.text() == normal.text() {
         return found(
             1,
-            "differs only in spelling or order, and was not normalized; register the schema with --normalize, and set normalize.schemas=true in the producer",
+            &format!(
+                "differs only in spelling or order, and was not normalized; register the schema with --normalize, and {Normalize} in the producer"
+            ),
         );
     }
-    by_changes(&changes.changes, changes.count, sent_java_strings.cmp(&stored_java_strings), &setting)
+    if changes.count == 0 && sent_java_strings != stored_java_strings {
+        let text = if stored_java_strings == 0 {
+            format!("lacks only {JAVA_STRING}; {RemoveJavaStrings} in the producer")
+        } else if sent_java_strings == 0 {
+            format!("differs only in having {JAVA_STRING}; leave avro.remove.java.properties off, {BuildFromFile}")
+        } else {
+            format!("has {JAVA_STRING} in other places; {KeepJavaStrings}")
+        };
+        return Mismatch { distance: SAME_FIELDS, text };
+    }
+    by_changes(&changes.changes, changes.count, &new)
 }
 
-/// `java_strings` says whether the request has [`JAVA_STRING`] in more places than the version.
-fn by_changes(changes: &[Change], count: usize, java_strings: Ordering, setting: &str) -> Mismatch {
+fn by_changes(changes: &[Change], count: usize, sent: &Outline) -> Mismatch {
+    // The order of a record is that of its fields. The order of a field is an attribute for sorting.
+    let is_of_type = |change: &Change| sent.types.iter().any(|one| one.head.name == change.path);
     let are_all = |aspects: &[&str]| {
         changes.iter().all(|one| one.aspect.as_deref().is_some_and(|aspect| aspects.contains(&aspect)))
     };
     let text = match changes.first().map(|first| brief(&first.path)) {
-        None if java_strings.is_eq() => format!("has the same fields in another text; {REGISTER}"),
-        None if java_strings.is_gt() => {
-            format!("lacks only {JAVA_STRING}; set avro.remove.java.properties=true in the producer")
-        }
-        None => {
-            format!("differs only in having {JAVA_STRING}; set {setting} in the producer, or {REGISTER}")
-        }
+        None => format!("has the same fields in another text; {REGISTER}"),
         Some(path) if are_all(&["doc", "description"]) => {
-            format!("differs in the doc of {path}; set {setting} in the producer, or {REGISTER}")
+            format!(
+                "differs in the doc of {path}; {BuildFromFile}. If its generator drops that doc, remove it from the file"
+            )
         }
-        Some(path) if are_all(&["order"]) => {
+        Some(path) if are_all(&["order"]) && !changes.iter().any(is_of_type) => {
+            format!(
+                "differs in the sorting attribute \"order\" of {path}; {BuildFromFile}. If its generator drops that attribute, as .NET's does, remove it from the file"
+            )
+        }
+        Some(path) if are_all(&["order"]) && changes.iter().all(is_of_type) => {
             format!("has the fields of {path} in another order; use that order, or {REGISTER}")
         }
         Some(_) => {
             let mut named: Vec<_> = changes.iter().take(NAMED_CHANGES).map(clause).collect();
             named.extend((count > NAMED_CHANGES).then(|| format!("and makes {} more changes", count - NAMED_CHANGES)));
             return Mismatch {
-                distance: 2 + count,
+                distance: SAME_FIELDS + count,
                 text: format!("is another schema, since the request {}; {REGISTER}", named.join(", ")),
             };
         }
     };
-    Mismatch { distance: 2, text }
+    Mismatch { distance: SAME_FIELDS, text }
 }
 
 fn clause(Change { path, aspect, old, new }: &Change) -> String {

@@ -27,6 +27,7 @@ mod losses;
 mod mismatch;
 mod normal_form;
 mod pairing;
+mod producer_advice;
 mod protobuf_scope;
 mod remedy;
 mod review_error;
@@ -58,6 +59,7 @@ pub use {
     change_scope::ChangeScope,
     file_paths::resolve_uri,
     finding_ids::FindingIds,
+    producer_advice::ProducerAdvice,
     review_error::ReviewError,
 };
 

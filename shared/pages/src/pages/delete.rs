@@ -5,12 +5,14 @@ use crate::api::name_of;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, text_field};
 use crate::html::links;
-use crate::html::notice::SuccessNotice;
+use crate::html::notice::{SuccessNotice, part};
 use crate::page::{Page, PageResult};
 use http::StatusCode;
-use maud::html;
+use maud::{Markup, html};
 use registrar_access::Action;
 use registrar_client::calls;
+use registrar_explain::hazards::LatestChange;
+use registrar_model::Subject;
 
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
@@ -27,6 +29,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let title = if is_permanent { "Delete permanently" } else { "Soft-delete" };
     let back = page.to_subject(subject);
     let recent_use = super::usage::warning(page, subject, version).await?;
+    let encryption = if is_permanent { Markup::default() } else { encryption_warning(page, subject, version).await? };
     let referrers = registrar_explain::affected::referrers(
         &page.api,
         subject,
@@ -69,11 +72,22 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
                     "You can undelete what is soft-deleted, or then delete it permanently."
                 }
             }
+            (encryption)
             (recent_use)
             (crate::html::verdicts::messages(page, &referrers))
             (post(page, PageName::Delete, &form))
         }
     }))
+}
+
+/// Warns if fields become plain text without this version, or without any.
+pub(super) async fn encryption_warning(
+    page: &Page<'_>,
+    subject: &Subject,
+    version: Option<u32>,
+) -> Result<Markup, PageError> {
+    let change = Box::pin(LatestChange::by_removal(&page.api, subject, version)).await;
+    part(change.map(|change| html! { @if let Some(warning) = change.warning { p.notice.warn { samp { (warning) } } } }))
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {

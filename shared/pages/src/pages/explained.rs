@@ -4,7 +4,7 @@ use super::difference;
 use super::posted::SchemaForm;
 use crate::api::answers::{Content, Summary, Violation};
 use crate::api::name_of;
-use crate::comparison::{CheckRules, Comparison, ComparisonRequest, LevelResult};
+use crate::comparison::{CheckRules, Comparison, ComparisonRequest, Incompatibilities, LevelResult};
 use crate::error::PageError;
 use crate::html::notice::part;
 use crate::html::{changes, code, cut, diff, verdicts};
@@ -12,7 +12,9 @@ use crate::page::Page;
 use maud::{Markup, html};
 use registrar_api::SchemaReference;
 use registrar_client::calls;
-use registrar_explain::hazards::{Contract, Rules, find_hazards};
+use registrar_explain::hazards::{
+    Contract, InheritedRules, Rules, encryption_note, find_hazards, find_newly_encrypted, find_unfindable,
+};
 use registrar_explain::violations::has_check_for;
 use registrar_explain::{
     Advice, Fix, FixCaveat, Rename, SettingPlace, SettingSources, Suggestions, Version, affected, for_caller,
@@ -20,7 +22,7 @@ use registrar_explain::{
 };
 use registrar_formats::Budget;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
-use registrar_model::{Level, Subject};
+use registrar_model::{Level, SchemaType, Subject};
 use serde_json::{Value, json};
 
 /// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to read them.
@@ -57,6 +59,7 @@ pub(super) async fn changes(
         @if let LevelResult::Incompatible(incompatibilities) = comparison.verdict(level) {
             h2 { "Why " (level.name()) " refuses it" }
             (changes::incompatibilities(page, &summary.subject, &incompatibilities))
+            (omissions(summary, level, content, &incompatibilities))
         }
         (losses(page, &comparison, level, violations))
         (hazards)
@@ -66,6 +69,19 @@ pub(super) async fn changes(
             (code::plain("What else you can do", &others.join("\n")))
         }
     })
+}
+
+/// Says what the page has not looked for, since it stops at the first incompatible version.
+fn omissions(summary: &Summary, level: Level, content: &Content, found: &[&Incompatibilities]) -> Markup {
+    let has_older = |one: &&Incompatibilities| summary.versions.first().is_some_and(|&oldest| oldest < one.against);
+    let omitted = if level.is_transitive() && found.iter().any(has_older) {
+        "This list leaves out the older versions, against which there may be more breaks."
+    } else if content.schema_type == SchemaType::Json {
+        "These breaks can hide values that are lost."
+    } else {
+        return Markup::default();
+    };
+    html! { p.notice { (omitted) " The command registrar check lists them all." } }
 }
 
 fn suggested(page: &Page<'_>, content: &Content, fix: &Fix) -> Markup {
@@ -135,9 +151,20 @@ async fn hazards(
     let old = Contract::from(&old_schema).with_rules(&old_rules);
     let new = Contract::from(schema).with_rules(&new_rules);
     page.ui_request.admit(usize::MAX).await;
-    let lines: Vec<_> =
-        find_hazards(Some(subject.name()), Some(old), new).into_iter().map(|hazard| hazard.message).collect();
-    Ok(section(page, "Warnings", &lines))
+    let mut hazards = find_hazards(Some(subject.name()), Some(old), new);
+    let note = Vec::from_iter(encryption_note(&find_newly_encrypted(Some(old), new)));
+
+    let before = InheritedRules::new(&old_rules, config).map_err(PageError::unfit)?;
+    let after = InheritedRules::new(&new_rules, config).map_err(PageError::unfit)?.of_next_version(false);
+    // A long history can exceed the limits of a page, which must not hide the other warnings.
+    let unfindable = Box::pin(find_unfindable(&page.api, subject, &before, &after, Some(&schema.schema))).await;
+    let unchecked = part(unfindable.map(|hazard| {
+        hazards.extend(hazard);
+        Markup::default()
+    }))?;
+
+    let lines: Vec<_> = hazards.into_iter().map(|hazard| hazard.message).collect();
+    Ok(html! { (section(page, "Warnings", &lines)) (unchecked) (section(page, "What producers need", &note)) })
 }
 
 pub(super) async fn affected(page: &Page<'_>, subject: &Subject, schema: &Version) -> Result<Markup, PageError> {

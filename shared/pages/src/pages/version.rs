@@ -47,9 +47,10 @@ pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) 
 }
 
 /// Asks before a version is disabled.
-pub(crate) fn confirm_disabling(page: &Page<'_>) -> PageResult {
+pub(crate) async fn confirm_disabling(page: &Page<'_>) -> PageResult {
     let (subject, number): (_, u32) = (page.fields.subject()?, page.fields.needed("version")?);
     page.require_permission(Action::ChangeVersionState, &subject)?;
+    let encryption = super::delete::encryption_warning(page, &subject, Some(number)).await?;
     let form = html! {
         (hidden("subject", &subject))
         (hidden("version", &number))
@@ -65,6 +66,7 @@ pub(crate) fn confirm_disabling(page: &Page<'_>) -> PageResult {
                 "Consoles such as Kafbat UI and AKHQ also fail on a disabled version, and so do Spring Cloud Stream's consumers. "
                 "To only warn its users, deprecate it instead."
             }
+            (encryption)
             (post(page, PageName::State, &form))
         }
     };

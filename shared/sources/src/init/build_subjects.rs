@@ -52,8 +52,8 @@ pub(super) struct BuildSubjects {
     by_file: BTreeMap<PathBuf, BTreeSet<String>>,
     owners: HashMap<String, PathBuf>,
     levels: HashMap<PathBuf, Level>,
-    /// The build files that make Avro's compiler add `avro.java.string` to the schemas of its classes.
-    pub(super) java_strings_in: Vec<String>,
+    /// Whether a build makes Avro's compiler add `avro.java.string` to the schemas of its classes.
+    pub(super) has_java_strings: bool,
 }
 
 impl BuildSubjects {
@@ -67,7 +67,7 @@ impl BuildSubjects {
         let mut builds = Vec::new();
         for file in files.iter().filter(is_build) {
             let label = relative(file, top);
-            match found.read_file(file, &label) {
+            match found.read_file(file) {
                 Ok(settings) => builds.push((file, label, settings)),
                 Err(why) => reporter.warn(&format!("the subjects of {label} are not taken: {why}")),
             }
@@ -98,11 +98,9 @@ impl BuildSubjects {
         found
     }
 
-    fn read_file(&mut self, file: &Path, label: &str) -> Result<PluginSettings, String> {
+    fn read_file(&mut self, file: &Path) -> Result<PluginSettings, String> {
         let text = registrar_text::read_latin1(file, registrar_text::MAX_BYTES).map_err(|error| error.to_string())?;
-        if generates_java_strings(&text) {
-            self.java_strings_in.push(label.to_owned());
-        }
+        self.has_java_strings |= generates_java_strings(&text);
         if file.ends_with("pom.xml") {
             return maven::read(&text).map_err(|error| error.to_string());
         }

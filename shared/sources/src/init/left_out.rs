@@ -89,7 +89,7 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
 }
 
 /// Returns the nearest folder with a build file or a program's source.
-pub(super) fn module_of<'a>(file: &'a Path, top: &Path) -> Option<&'a Path> {
+fn module_of<'a>(file: &'a Path, top: &Path) -> Option<&'a Path> {
     const ENDINGS: [&str; 15] = [
         "pom.xml",
         "build.gradle",

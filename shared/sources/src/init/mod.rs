@@ -42,11 +42,16 @@ use roots::{likely_roots, roots_of};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use steps::NextSteps;
-use subjects::{Subjects, note_changes, note_unimported, rules_for_shared_subjects, subjects_of};
+use steps::{CODE_RECIPE, NextSteps};
+use subjects::{
+    Subjects, changed_subjects, comment_on_changes, note_unimported, rules_for_shared_subjects, subjects_of,
+};
 
 const WITH_ROOTS: &str =
     "# `registrar push` and `registrar check` read these folders. Paths of subjects begin at them.\n";
+
+const WITHOUT_ROOTS: &str =
+    "# Without `roots`, they begin at this folder, so set it if you have pushed from another.\n";
 
 const HINTS: &str = r#"# context = "shop"
 # level = "BACKWARD"
@@ -62,15 +67,18 @@ const UNWRAP: &str = "
 unwrap_type_lists = true
 ";
 const RULE_HINTS: &str = r#"
-# The first rule that matches a file gives its subjects. Without one, a file has its import path, its full record name or its path.
-# [[subjects]]
-# files = "order.avsc"
-# topics = ["orders", "orders-retry"]
-# key = true # for TOPIC-key, and not TOPIC-value
-
 # [environments.production]
 # level = "FULL_TRANSITIVE"
+
+# The first rule that matches a file gives its subjects. Without one, a file has its import path, its full record name or its path.
+# List all topics of a schema in the `topics` of one rule, also those for retries and dead letters.
+# The rule for a key needs `key = true`. Even a key's "string" needs a file.
+# For TopicRecordNameStrategy, add `strategy = "topic-record"`. RecordNameStrategy takes "record", and no topics.
+# If clients use other names too, list all subjects of the file in `subjects`, in place of `topics`.
 "#;
+
+/// How many of the files that are left out get a line of their own.
+const MAX_LEFT_OUT_LINES: usize = 3;
 
 /// What the user tells `init`.
 pub struct InitOptions {
@@ -101,6 +109,8 @@ pub fn first_project_file(
         draft.leave_out(found);
     }
 
+    draft.require_schemas()?;
+
     // Roots and subjects depend on the files that stay.
     loop {
         let found = read_tree(&draft.search()?, &[folder.to_owned()], &Silent)?;
@@ -115,13 +125,13 @@ pub fn first_project_file(
         refused.retain(|file, _| file.starts_with(&draft.top) && !draft.left_out.contains_key(file));
         let stays = |file: &Path| !refused.contains_key(file) && !search.project.excludes(file, &draft.top);
         if refused.is_empty() || !inside.iter().any(|unit| stays(unit.schema.own.path())) {
-            draft.warn_of(&refused, "cannot be pushed yet");
+            draft.warn_of_rest(&refused);
             missing.warn(reporter);
             note_unimported(&inside, &graph.units, reporter);
             draft.note_layout(&inside);
             draft.note_proposals(&inside, &breaks);
-            note_changes(&draft.subjects_before(&units)?, &subjects_of(&graph.units), reporter);
-            let next_steps = NextSteps {
+            let changes = draft.changed_subjects(&units, &subjects_of(&graph.units))?;
+            let (candidate_rules, next_steps) = NextSteps {
                 project: &search.project,
                 nodes: &graph.units,
                 build: &draft.build_subjects,
@@ -129,7 +139,8 @@ pub fn first_project_file(
                 folder,
                 top: &draft.top,
             }
-            .lines();
+            .rules_and_lines();
+            let text = text + &comment_on_changes(&changes) + &candidate_rules;
             return Ok(ProjectFile { text, next_steps, schema_count: inside.len(), replaces: draft.replaces });
         }
         draft.leave_out(refused);
@@ -333,14 +344,33 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
+    fn require_schemas(&self) -> Result<(), Error> {
+        let search = self.search()?;
+        let listing = search.list(&FileTree::Disk, "", self.folder)?;
+        if listing.schemas.is_empty() {
+            let advise =
+                |why: Error| why.kind.because(format!("{why}; export schemas from your code as in {CODE_RECIPE}"));
+            listing.rest.filled(self.folder).map_err(advise)?;
+        }
+        Ok(())
+    }
+
     fn leave_out(&mut self, found: LeftOut) {
-        self.warn_of(&found, "is left out");
+        for (file, why) in found.iter().take(MAX_LEFT_OUT_LINES.saturating_sub(self.left_out.len())) {
+            self.reporter.warn(&format!("{} is left out: {why}", path_below(file, &self.top)));
+        }
         self.left_out.extend(found);
     }
 
-    fn warn_of(&self, found: &LeftOut, what: &str) {
-        for (file, why) in found {
-            self.reporter.warn(&format!("{} {what}: {why}", path_below(file, &self.top)));
+    /// Counts the files that [`Self::leave_out`] has not named, and names those that stay although they are refused.
+    fn warn_of_rest(&self, refused: &LeftOut) {
+        if self.left_out.len() > MAX_LEFT_OUT_LINES {
+            let count = self.left_out.len();
+            self.reporter
+                .warn(&format!("{count} paths are left out in all; `exclude` in {PROJECT_FILE} has the reasons"));
+        }
+        for (file, why) in refused {
+            self.reporter.warn(&format!("{} cannot be pushed yet: {why}", path_below(file, &self.top)));
         }
     }
 
@@ -411,7 +441,7 @@ impl<'a> ProposedConfig<'a> {
         roots.extend(self.replaces.iter().filter_map(|file| file.parent()).map(Path::to_owned));
         // Another module of the repository must be a root, or it would count as a copy and lose the project's settings.
         let has_modules = !self.build.roots.is_empty() || !roots.is_disjoint(&self.include);
-        let has_roots = has_modules || self.nested_subject(inside).is_none();
+        let has_roots = has_modules || !self.has_nested_subject(inside);
         // Where import paths begin above the project, a root would shorten them.
         if !above.is_empty() {
             roots.clear();
@@ -420,7 +450,7 @@ impl<'a> ProposedConfig<'a> {
         let roots_line = if has_roots {
             line("roots", names(&roots), ".")
         } else {
-            format!("# {}", line("roots", names(&likely_roots(&own, top)), "."))
+            format!("{WITHOUT_ROOTS}# {}", line("roots", names(&likely_roots(&own, top)), "."))
         };
         let include = outside
             .iter()
@@ -433,22 +463,17 @@ impl<'a> ProposedConfig<'a> {
     }
 
     /// Such a file has another subject if a folder between was pushed, and a root would take that from it.
-    fn nested_subject<'u>(&self, units: &[&'u SchemaNode]) -> Option<&'u String> {
-        let is_nested = |unit: &&&SchemaNode| {
+    fn has_nested_subject(&self, units: &[&SchemaNode]) -> bool {
+        let is_nested = |unit: &&SchemaNode| {
             let own = &unit.schema.own;
             !unit.has_listed_subjects
                 && own.path().parent() != Some(&self.top)
                 && unit.subjects[0] == path_below(own.path(), &self.top)
         };
-        units.iter().find(is_nested).map(|unit| &unit.subjects[0])
+        units.iter().any(is_nested)
     }
 
     fn note_layout(&self, units: &[&SchemaNode]) {
-        if let Some(subject) = self.nested_subject(units) {
-            self.reporter.note(&format!(
-                "paths in subjects begin at this folder, as in {subject}; set `roots` if you have pushed from another"
-            ));
-        }
         if let Some(unit) =
             units.iter().find(|unit| unit.settings.version.is_none() && number_of(unit.schema.own.path()).is_some())
         {
@@ -459,23 +484,26 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
-    fn subjects_before(&self, units: &[SchemaNode]) -> Result<Subjects, Error> {
-        let outer = Project::find(None, self.folder, None)?;
-        let search = match outer.file().filter(|file| file.parent() != Some(&self.top)) {
-            Some(file) => {
-                self.reporter.warn(&format!("{} will no longer apply to {}", file.display(), self.folder.display()));
-                FileSearch { project: outer, ..FileSearch::default() }
-            }
-            None if self.build.roots.is_empty() && self.named_files.is_empty() => return Ok(subjects_of(units)),
-            None => self.search_by(&(self.exclusions() + &self.declared_rules(false)))?,
+    /// Compares with the subjects of a push without the new file. Only a project around the folder has probably made one.
+    fn changed_subjects(&self, units: &[SchemaNode], after: &Subjects) -> Result<Vec<String>, Error> {
+        let compare = |search: &FileSearch| match read_tree(search, &[self.folder.to_owned()], &Silent) {
+            Ok(graph) => changed_subjects(&subjects_of(&graph.units), after),
+            Err(why) => vec![format!("the subjects of an earlier push are unknown: {why}")],
         };
-        match read_tree(&search, &[self.folder.to_owned()], &Silent) {
-            Ok(graph) => Ok(subjects_of(&graph.units)),
-            Err(why) => {
-                self.reporter.note(&format!("the subjects of an earlier push are unknown: {why}"));
-                Ok(Subjects::new())
+
+        let outer = Project::find(None, self.folder, None)?;
+        if let Some(file) = outer.file().filter(|file| file.parent() != Some(&self.top)) {
+            self.reporter.warn(&format!("{} will no longer apply to {}", file.display(), self.folder.display()));
+            let changes = compare(&FileSearch { project: outer, ..FileSearch::default() });
+            if !changes.is_empty() {
+                self.reporter.note(&name_some(&changes));
             }
+            return Ok(changes);
         }
+        if self.build.roots.is_empty() && self.named_files.is_empty() {
+            return Ok(changed_subjects(&subjects_of(units), after));
+        }
+        Ok(compare(&self.search_by(&(self.exclusions() + &self.declared_rules(false)))?))
     }
 }
 

@@ -31,19 +31,27 @@ pub(super) fn note_unimported(before: &[&SchemaNode], after: &[SchemaNode], repo
     }
 }
 
-pub(super) fn note_changes(before: &Subjects, after: &Subjects, reporter: &'static dyn Reporter) {
+/// Returns a clause for each file that gets other subjects.
+pub(super) fn changed_subjects(before: &Subjects, after: &Subjects) -> Vec<String> {
     let mut changes = Vec::new();
     for (key, (label, old)) in before {
         if let Some((_, new)) = after.get(key).filter(|(_, new)| new != old) {
             changes.push(format!("the subject of {label} changes from {} to {}", old.join(", "), new.join(", ")));
         }
     }
-    if !changes.is_empty() {
-        reporter.note(&format!("only if you have pushed this folder before: {}", name_some(&changes)));
-    }
+    changes
 }
 
-pub(super) fn naming_lines(subjects: &[String]) -> Vec<String> {
+/// Returns a comment with those changes. They matter to few users, since most folders have never been pushed.
+pub(super) fn comment_on_changes(changes: &[String]) -> String {
+    if changes.is_empty() {
+        return String::new();
+    }
+    let lines: Vec<_> = changes.iter().map(|change| registrar_text::printable_line(change)).collect();
+    format!("\n# If you have pushed this folder before:\n# - {}\n", lines.join("\n# - "))
+}
+
+fn naming_lines(subjects: &[String]) -> Vec<String> {
     naming_keys(subjects).iter().map(|(key, value)| format!("{key} = {value}")).collect()
 }
 

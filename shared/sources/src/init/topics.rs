@@ -1,13 +1,11 @@
 //! The schemas that a producer may send, and that have no topic yet.
 
-use super::subjects::naming_lines;
 use crate::project::ExactPatterns;
 use crate::push::graph::SchemaNode;
 use crate::push::read_tree;
 use crate::search::FileSearch;
 use crate::subjects::record_of;
 use crate::text::SchemaText;
-use crate::tree::FileTree;
 use registrar_client::{Error, Silent};
 use registrar_model::{SchemaType, Subject};
 use std::collections::HashSet;
@@ -71,17 +69,17 @@ pub enum SubjectSource {
     File(String),
     /// No file has the subject.
     NoFile {
-        /// The value of `files` for the schema without a topic whose name is most similar.
-        likeliest: Option<String>,
-        /// The further lines of a rule that gives the subject.
-        naming_keys: Vec<String>,
+        /// The lines of a rule that gives it to the placeholder `FILE`.
+        rule: Vec<String>,
     },
 }
 
 impl SubjectSource {
     /// Returns `None` outside a project.
     pub fn find(search: &FileSearch, subject: &Subject) -> Result<Option<Self>, Error> {
-        let Some(top) = search.project.folder() else { return Ok(None) };
+        if search.project.folder().is_none() {
+            return Ok(None);
+        }
         let nodes = read_tree(search, &search.project.default_paths(), &Silent)?.units;
         let has_name =
             |node: &&SchemaNode| node.subjects.iter().any(|own| Subject::parse(own).name() == subject.name());
@@ -89,13 +87,6 @@ impl SubjectSource {
             return Ok(Some(Self::File(node.schema.own.label.clone())));
         }
 
-        let mut candidates = find_candidates(&nodes, top, &ExactPatterns::new(top, &FileTree::Disk.files_below(top)?));
-        candidates.retain(|candidate| search.project.rule(&*candidate.node.schema.own, top).is_none());
-        candidates.sort_by_cached_key(|candidate| {
-            let name = candidate.pattern.rsplit(['/', '#']).next().unwrap_or_default().to_lowercase();
-            (candidate.is_key != subject.name().ends_with("-key"), strsim::osa_distance(&name, subject.name()))
-        });
-        let likeliest = candidates.into_iter().next().map(|candidate| candidate.pattern);
-        Ok(Some(Self::NoFile { likeliest, naming_keys: naming_lines(&[subject.name().to_owned()]) }))
+        Ok(Some(Self::NoFile { rule: search.project.rule_for("FILE", subject.name())? }))
     }
 }

@@ -6,35 +6,74 @@ use crate::input::lower_name;
 use crate::text::SchemaText;
 use glob::Pattern;
 use registrar_client::Error;
+use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use std::collections::{BTreeSet, HashSet};
-use std::fmt;
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::Path;
+use toml::Spanned;
 
 /// The keys of a rule that decide its subjects.
 const NAMING_KEYS: [&str; 6] = ["subject", "subjects", "strategy", "topic", "topics", "key"];
+const HEADING: &str = "[[subjects]]";
 const MAX_TYPING_ERRORS: usize = 2;
 
-/// The keys of a rule as the file has them. It is displayed as an inline table of TOML.
+/// The keys of a rule as the file has them.
 #[derive(Clone)]
 pub(super) struct WrittenRule {
     keys: Map<String, Value>,
+    /// The heading of its table; `None` for a rule in braces.
+    heading: Option<String>,
     pub(super) is_of_environment: bool,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct WrittenSection {
+    subjects: Vec<Spanned<toml::Table>>,
+    environments: BTreeMap<String, WrittenSection>,
+}
+
+impl Project {
+    /// Returns the lines of a further rule for a subject, in the form that the other rules have.
+    pub(crate) fn rule_for(&self, files: &str, subject: &str) -> Result<Vec<String>, Error> {
+        let heading = WrittenRule::all_of(self)?.pop().map_or(Some(HEADING.to_owned()), |last| last.heading);
+        let mut rule = WrittenRule { keys: Map::new(), heading, is_of_environment: false }.with("files", files);
+        rule.keys.extend(naming_keys(&[subject.to_owned()]).into_iter().map(|(key, value)| (key.to_owned(), value)));
+        Ok(rule.inserted_lines())
+    }
 }
 
 impl WrittenRule {
     /// Returns the rules in the order in which they are tried.
     pub(super) fn all_of(project: &Project) -> Result<Vec<Self>, Error> {
-        let file = json!(project.text().parse::<toml::Table>().map_err(|error| error.to_string())?);
-        let environment = project.environment().map_or(&Value::Null, |name| &file["environments"][name]);
+        let file: WrittenSection = toml::from_str(project.text()).map_err(|error| error.to_string())?;
+        let environment = project.environment().and_then(|name| {
+            Some((file.environments.get(name)?, format!("[[environments.{}.subjects]]", key_text(name)), true))
+        });
 
         let mut rules = Vec::new();
-        for (section, is_of_environment) in [(environment, true), (&file, false)] {
-            for rule in section["subjects"].as_array().into_iter().flatten() {
-                rules.push(Self { keys: rule.as_object().cloned().unwrap_or_default(), is_of_environment });
+        for (section, heading, is_of_environment) in environment.into_iter().chain([(&file, HEADING.to_owned(), false)])
+        {
+            for rule in &section.subjects {
+                let keys = rule.get_ref().iter().map(|(key, value)| (key.clone(), json!(value))).collect();
+                let has_braces = project.text().as_bytes().get(rule.span().start) == Some(&b'{');
+                rules.push(Self { keys, heading: (!has_braces).then(|| heading.clone()), is_of_environment });
             }
         }
         Ok(rules)
+    }
+
+    /// Returns the text that can take the place of a rule in its section.
+    pub(super) fn lines(&self) -> Vec<String> {
+        match &self.heading {
+            Some(heading) => std::iter::once(heading.clone()).chain(self.keys.iter().map(entry)).collect(),
+            None => vec![inline_table(&self.keys)],
+        }
+    }
+
+    /// Returns the text that can stand before another rule.
+    pub(super) fn inserted_lines(&self) -> Vec<String> {
+        if self.heading.is_some() { self.lines() } else { vec![inline_table(&self.keys) + ","] }
     }
 
     pub(super) fn with(&self, key: &str, value: impl Into<Value>) -> Self {
@@ -44,17 +83,16 @@ impl WrittenRule {
     }
 }
 
-impl fmt::Display for WrittenRule {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&inline_table(&self.keys))
-    }
+fn key_text(key: &str) -> String {
+    let is_bare = !key.is_empty() && key.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
+    if is_bare { key.to_owned() } else { json!(key).to_string() }
+}
+
+fn entry((key, value): (&String, &Value)) -> String {
+    format!("{} = {}", key_text(key), inline_value(value))
 }
 
 fn inline_table(table: &Map<String, Value>) -> String {
-    let entry = |(key, value): (&String, &Value)| {
-        let is_bare = !key.is_empty() && key.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '_');
-        format!("{} = {}", if is_bare { key.clone() } else { json!(key).to_string() }, inline_value(value))
-    };
     format!("{{{}}}", table.iter().map(entry).collect::<Vec<_>>().join(", "))
 }
 

@@ -33,6 +33,31 @@ struct Row<'a> {
     unread: Option<Unread>,
 }
 
+/// What is said about a rule without an effect.
+#[derive(Clone)]
+struct RuleWarning {
+    text: String,
+    /// The corrected rule, if it needs lines of its own.
+    snippet: Vec<String>,
+}
+
+impl RuleWarning {
+    fn plain(text: impl Into<String>) -> Self {
+        Self { text: text.into(), snippet: Vec::new() }
+    }
+
+    fn with_rule(text: &str, rule: Vec<String>) -> Self {
+        match &rule[..] {
+            [only] => Self::plain(format!("{text}: {only}")),
+            _ => Self { text: format!("{text}:"), snippet: rule },
+        }
+    }
+
+    fn replace(cause: &str, corrected: &WrittenRule) -> Self {
+        Self::with_rule(&format!("{cause}; replace it with"), corrected.lines())
+    }
+}
+
 pub(crate) struct RuleTable<'a> {
     project: &'a Project,
     top: &'a Path,
@@ -160,7 +185,7 @@ impl<'a> RuleTable<'a> {
                 }
                 Some(_) if self.rule(position).has_key_without_topic() => {
                     let corrected = rule.with("topics", vec!["TOPIC"]);
-                    messages.insert(position, format!("has `key`, but no topic; replace it with: {corrected}"));
+                    messages.insert(position, RuleWarning::replace("has `key`, but no topic", &corrected));
                 }
                 Some(_) => {}
             }
@@ -168,21 +193,24 @@ impl<'a> RuleTable<'a> {
         for ((winner, _), losers) in hidden {
             let cause = format!("has no effect, because the rule in line {} comes first", self.line(winner));
             let remedy = self.unhide(winner, &losers, &written);
-            messages.extend(losers.into_iter().map(|position| (position, format!("{cause}; {remedy}"))));
+            let warning = RuleWarning { text: format!("{cause}; {}", remedy.text), ..remedy };
+            messages.extend(losers.into_iter().map(|position| (position, warning.clone())));
         }
 
         let file = self.project.label().unwrap_or_else(|| PROJECT_FILE.to_owned());
         let mut annotations = Vec::new();
-        for (position, message) in messages {
+        for (position, RuleWarning { text, snippet }) in messages {
             let line = self.line(position);
-            let message = format!("the rule for {} {message}", self.rule(position).files().written);
+            let message = format!("the rule for {} {text}", self.rule(position).files().written);
             reporter.warn(&format!("{file}:{line}: {message}"));
+            reporter.snippet(&snippet);
+            let message = [vec![message], snippet].concat().join("\n");
             annotations.push(Annotation { file: file.clone(), line: Some(line), kind: "UNUSED_RULE", message });
         }
         Ok(annotations)
     }
 
-    fn explain_unmatched(&self, position: usize, written: &WrittenRule) -> String {
+    fn explain_unmatched(&self, position: usize, written: &WrittenRule) -> RuleWarning {
         let rule = self.rule(position);
         let files = rule.files();
         let near: Vec<_> = self.rows_of(position).collect();
@@ -194,30 +222,29 @@ impl<'a> RuleTable<'a> {
 
         for key in ["exclude", "roots"] {
             if let Some(names) = named(Unread::OmittedBy(key)) {
-                return format!(
+                return RuleWarning::plain(format!(
                     "has no effect, because `{key}` leaves out {names}; change `{key}`, or remove the rule"
-                );
+                ));
             }
         }
         if let Some(names) = named(Unread::NoSchema) {
-            return format!("has no effect, because {names} contains no schema; correct the file, or remove the rule");
+            return RuleWarning::plain(format!(
+                "has no effect, because {names} contains no schema; correct the file, or remove the rule"
+            ));
         }
         if let Some(names) = named(Unread::UnknownExtension) {
-            return format!(
+            return RuleWarning::plain(format!(
                 "matches no {EXTENSIONS} file; to read {names}, add `type = \"json\"`, \"avro\" or \"protobuf\""
-            );
+            ));
         }
         if let Some(given) = &files.type_name
             && let Some(row) = near.iter().min_by_key(|row| corrections::type_distance(given, row.type_name.as_deref()))
         {
             let corrected = written.with("files", self.patterns().of_type(row.file, row.type_name.as_deref()));
-            return format!("matches no Avro type of that file; replace it with: {corrected}");
+            return RuleWarning::replace("matches no Avro type of that file", &corrected);
         }
         if rule.versions && !near.is_empty() {
-            return format!(
-                "matches no file with a version number; replace it with: {}",
-                written.with("versions", false)
-            );
+            return RuleWarning::replace("matches no file with a version number", &written.with("versions", false));
         }
 
         // A file that has moved may have fallen to a later, more general rule.
@@ -227,19 +254,18 @@ impl<'a> RuleTable<'a> {
         };
         let free: Vec<_> = self.rows.iter().filter(is_free).map(|row| row.file).collect();
         match corrections::likely_pattern(files, &free, self.patterns()) {
-            Some(pattern) => format!("matches no file; replace it with: {}", written.with("files", pattern)),
-            None => {
-                "matches no file; if a file has moved, change `files` to keep its subjects, or else remove the rule"
-                    .to_owned()
-            }
+            Some(pattern) => RuleWarning::replace("matches no file", &written.with("files", pattern)),
+            None => RuleWarning::plain(
+                "matches no file; if a file has moved, change `files` to keep its subjects, or else remove the rule",
+            ),
         }
     }
 
     /// Says how the `losers`, which all match the same schemas, get their effect without the loss of a subject.
-    fn unhide(&self, winner: usize, losers: &[usize], written: &[WrittenRule]) -> String {
+    fn unhide(&self, winner: usize, losers: &[usize], written: &[WrittenRule]) -> RuleWarning {
         let rows: Vec<_> = self.matched_by(losers[0]).collect();
         if rows.iter().any(|row| !row.rules.contains(&winner)) {
-            return "add its keys to the earlier rules for its files, and remove it".to_owned();
+            return RuleWarning::plain("add its keys to the earlier rules for its files, and remove it");
         }
 
         let positions = [&[winner], losers].concat();
@@ -250,14 +276,17 @@ impl<'a> RuleTable<'a> {
         };
         let line = self.line(winner);
         let Some(merged) = corrections::merge(&rules, subjects_by) else {
-            return format!("remove it, or move it above line {line} so that it applies instead");
+            return RuleWarning::plain(format!("remove it, or move it above line {line} so that it applies instead"));
         };
 
         if self.decided_by(winner).all(|row| row.rules.contains(&losers[0])) {
-            return format!("remove it, and replace the rule in line {line} with: {merged}");
+            return RuleWarning::with_rule(
+                &format!("remove it, and replace the rule in line {line} with"),
+                merged.lines(),
+            );
         }
         let narrow = merged.with("files", self.rule(losers[0]).files().written.as_str());
-        format!("remove it, and add above the rule in line {line}: {narrow}")
+        RuleWarning::with_rule(&format!("remove it, and add above the rule in line {line}"), narrow.inserted_lines())
     }
 
     /// Returns `None` if the names depend on more than one valid schema.

@@ -65,6 +65,7 @@ impl Push<'_> {
         self.warn_of_first_references(plan);
         self.warn_of_unnormalized(plan);
         self.warn_of_type_lists(plan);
+        self.note_new_encryption(plan);
         if let count @ 1.. = requests.untried.get() {
             self.options.reporter.note(&format!("the registry made no dry run for {count} of the schemas, so its own rules, limits and accepted formats are not checked"));
         }

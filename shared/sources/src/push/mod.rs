@@ -38,7 +38,7 @@ use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::Value;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -51,6 +51,8 @@ pub struct Push<'a> {
     versions: RefCell<HashMap<(usize, String), u32>>,
     /// The versions of each subject that has a series of files.
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
+    /// The fields whose encryption the plan begins.
+    newly_encrypted: RefCell<BTreeSet<String>>,
     /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
     is_push_command: bool,
     options: PushOptions,
@@ -148,6 +150,7 @@ impl<'a> Push<'a> {
             graph,
             versions: RefCell::default(),
             alignments: RefCell::default(),
+            newly_encrypted: RefCell::default(),
             is_push_command: true,
             options,
             review: Review::new(options.reporter),

@@ -10,7 +10,7 @@ use super::warnings::first_references_warning;
 use super::{Push, PushOptions};
 use crate::registered::{self, cause_first};
 use crate::review::{
-    Approval, Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, find_subject_hazards,
+    Approval, Finding, Review, SchemaReport, SchemaResult, Style, SubjectCheck, breaks_rules, review_contract,
 };
 use crate::search::{FileSearch, Listing, outermost};
 use crate::settings::Settings;
@@ -20,6 +20,7 @@ use registrar_api::{ErrorCode, RegisterSchemaResponse, SchemaReference, Validati
 use registrar_client::{
     Call, Error, ErrorKind, RegistryClient, Reporter, Silent, Transport, Workers, calls, is_unknown_route,
 };
+use registrar_explain::hazards::encryption_note;
 use registrar_explain::missing::FailedLookup;
 use registrar_formats::review::DATA_LOSS_RULE;
 use registrar_formats::succession::Reach;
@@ -41,6 +42,8 @@ pub struct Submission<'a> {
     series: Option<Push<'a>>,
     /// Whether [`Self::warnings`] has given the losses that the registry's response repeats.
     has_found_losses: bool,
+    /// The fields whose encryption a registration begins, as [`Self::warnings`] has found them.
+    newly_encrypted: Vec<String>,
 }
 
 fn only_schema(listing: &Listing<'_>) -> Result<Rc<SchemaText>, Error> {
@@ -129,6 +132,7 @@ impl<'a> Submission<'a> {
             imports,
             settings,
             has_found_losses: false,
+            newly_encrypted: Vec::new(),
             series,
         })
     }
@@ -215,7 +219,9 @@ impl<'a> Submission<'a> {
         }
         schema.registered = if self.body().is_some() { self.references() } else { self.given.clone() };
         let mut warnings = self.imports.find_subject_losses(&self.subject, &schema, &settings, Reach::Verdict).await?;
-        warnings.extend(find_subject_hazards(self.imports.client, &self.subject, &schema, &settings).await?);
+        let contract = review_contract(self.imports.client, &self.subject, &schema, &settings, false).await?;
+        warnings.extend(contract.warnings);
+        self.newly_encrypted = contract.newly_encrypted;
         self.has_found_losses = true;
         Ok(warnings)
     }
@@ -437,7 +443,12 @@ impl<'a> Submission<'a> {
                 reporter.warn(text);
             }
         }
-        Ok(client.typed().read(&call.whole(), &response).map_err(cause_first)?.json)
+
+        let registered = client.typed().read(&call.whole(), &response).map_err(cause_first)?.json;
+        if let Some(note) = encryption_note(&self.newly_encrypted) {
+            reporter.note(&note);
+        }
+        Ok(registered)
     }
 
     fn check_converted(&self) -> Result<(), Error> {

@@ -2,15 +2,16 @@
 
 use super::graph::SchemaNode;
 use super::status::FileLookup;
-use super::{Push, Step};
+use super::{Action, Push, Step};
 use crate::exclusions::name_some;
 use crate::input::type_list;
 use crate::registered::{self, is_denied_or_missing};
-use crate::review::{Approval, ConfiguredSubject, Finding, SchemaResult, find_losses, find_subject_hazards};
+use crate::review::{Approval, ConfiguredSubject, Finding, SchemaResult, find_losses, review_contract};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, calls};
-use registrar_formats::review::Checks;
+use registrar_explain::hazards::encryption_note;
+use registrar_formats::review::{Checks, ProducerAdvice};
 use registrar_formats::succession::Reach;
 use registrar_model::SchemaType;
 use serde_json::Value;
@@ -18,7 +19,7 @@ use std::collections::BTreeSet;
 
 pub(super) fn first_references_warning(subjects: &[&str]) -> String {
     format!(
-        "{} will have Avro references, which ClickHouse, Telegraf and some other consumers cannot follow; set `inline = true` in registrar.toml to store whole schemas, or `inline = false` to keep references",
+        "{} will have Avro references, which ClickHouse, Telegraf and some other consumers cannot follow; set `inline = true` at the top of registrar.toml to store whole schemas, or `inline = false` to keep references",
         name_some(subjects)
     )
 }
@@ -49,15 +50,18 @@ impl Push<'_> {
                 losses => step.warnings = losses?,
             }
         }
-        let hazards = match find_subject_hazards(self.client, &step.subject, &unit.schema, &unit.settings).await {
-            Err(why) if is_denied_or_missing(&why) && !step.had_rules => {
-                unchecked("its tags and rules", &why);
-                return Ok(());
-            }
-            hazards => hazards?,
-        };
+        let names_version = step.restores.is_some() || step.explicit_version.is_some();
+        let contract =
+            match review_contract(self.client, &step.subject, &unit.schema, &unit.settings, names_version).await {
+                Err(why) if is_denied_or_missing(&why) && !step.had_rules => {
+                    unchecked("its tags and rules", &why);
+                    return Ok(());
+                }
+                contract => contract?,
+            };
+        self.newly_encrypted.borrow_mut().extend(contract.newly_encrypted);
         let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
-        let (ended, others): (Vec<_>, Vec<_>) = hazards.into_iter().partition(is_refusal);
+        let (ended, others): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
         step.warnings.extend(others);
         if ended.is_empty() && (step.is_compared || step.warnings.is_empty()) {
             return Ok(());
@@ -94,11 +98,19 @@ impl Push<'_> {
             && found.json["ruleSet"].is_null()
         {
             self.options.reporter.warn(&format!(
-                "{} changes only in its metadata or rules, so producers will go on referring to version {}, and will not find later versions of the files that import it; set use.latest.version=true in those producers",
-                step.file, found.typed.version
+                "{} changes only in its metadata or rules, so producers will go on referring to version {}, and will not find later versions of the files that import it; {}",
+                step.file, found.typed.version, ProducerAdvice::DistinguishImport
             ));
         }
         Ok(())
+    }
+
+    pub(super) fn note_new_encryption(&self, plan: &[Step]) {
+        if plan.iter().all(|step| step.action != Action::Refused)
+            && let Some(note) = encryption_note(&Vec::from_iter(self.newly_encrypted.take()))
+        {
+            self.options.reporter.note(&note);
+        }
     }
 
     pub(super) fn warn_of_first_references(&self, plan: &[Step]) {
@@ -137,8 +149,8 @@ impl Push<'_> {
                 None => continue,
             };
             self.options.reporter.warn(&format!(
-                "{} is a list of types, so {} is a union, and its producers need use.latest.version=true; for a producer of one record, {remedy}",
-                step.file, step.subject
+                "{} is a list of types, so {} is a union; for a producer of one record, {remedy}. For several events, {}",
+                step.file, step.subject, ProducerAdvice::Union(SchemaType::Avro)
             ));
         }
     }
@@ -153,7 +165,7 @@ impl Push<'_> {
         files.dedup();
         if self.is_push_command && !files.is_empty() {
             self.options.reporter.warn(&format!(
-                "producers with normalize.schemas=true do not find {}; set `normalize = true` for these files in registrar.toml to register the normalized form too",
+                "producers with normalize.schemas=true do not find {}; set `normalize = true` in the rules of these files in registrar.toml to register the normalized form too",
                 name_some(&files)
             ));
         }

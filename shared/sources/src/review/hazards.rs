@@ -9,9 +9,10 @@ use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient, Whole, calls};
 use registrar_explain::hazards::{
-    Contract, Hazard, HazardKind, Rules, find_hazards, find_returned_fields, find_version_conflicts,
+    Contract, Hazard, HazardKind, InheritedRules, Rules, find_hazards, find_newly_encrypted, find_returned_fields,
+    find_unfindable, find_version_conflicts,
 };
-use registrar_model::SchemaType;
+use registrar_model::{SchemaType, Subject};
 use serde_json::{Value, json};
 
 /// A schema with the metadata and rules that hold for it.
@@ -67,20 +68,72 @@ pub async fn find_subject_hazards(
     new: &LinkedSchema,
     settings: &Settings,
 ) -> Result<Vec<Finding>, Error> {
+    Ok(review_contract(client, subject, new, settings, false).await?.warnings)
+}
+
+/// What a new version does to the tags and rules of a subject.
+pub(crate) struct ContractReview {
+    pub(crate) warnings: Vec<Finding>,
+    /// The full names of the fields whose encryption begins.
+    pub(crate) newly_encrypted: Vec<String>,
+}
+
+/// `names_version` says whether the request has the member `version`.
+pub(crate) async fn review_contract(
+    client: &RegistryClient,
+    subject: &str,
+    new: &LinkedSchema,
+    settings: &Settings,
+    names_version: bool,
+) -> Result<ContractReview, Error> {
     let latest = read_latest(client, subject).await?;
     let old = latest.as_ref().map(|(schema, rules)| RuledSchema { schema, rules });
     let config = ConfiguredSubject::read(client, subject, settings).await?.config;
     let rules = effective_rules(&settings.complete(json!({})), old.map(|old| old.rules), &config)?;
 
-    let mut hazards = compare(&[subject], old, RuledSchema { schema: new, rules: &rules })?;
+    let ruled = RuledSchema { schema: new, rules: &rules };
+    let mut hazards = compare(&[subject], old, ruled)?;
     if let Some(old) = old.filter(|old| old.rules.has_field_encryption()) {
         let versions = registered::versions(client, subject, HistoryDepth::Live).await?;
-        hazards.extend(compare_with_older(versions.iter(), old, RuledSchema { schema: new, rules: &rules })?);
+        hazards.extend(compare_with_older(versions.iter(), old, ruled)?);
     }
     if new.own.schema_type == SchemaType::Avro {
         hazards.extend(find_version_conflicts(&client.typed(), subject, &new.registered).await?);
     }
-    Ok(into_warnings(hazards, new))
+    if let Some(old) = old {
+        hazards.extend(check_lookups(client, subject, &config, old.rules, ruled, names_version).await?);
+    }
+    Ok(ContractReview { warnings: into_warnings(hazards, new), newly_encrypted: newly_encrypted(old, ruled)? })
+}
+
+/// Returns a hazard if producers no longer find their versions once `new` follows a version with the rules `old`.
+pub(super) async fn check_lookups(
+    client: &RegistryClient,
+    subject: &str,
+    config: &Value,
+    old: &Rules,
+    new: RuledSchema<'_>,
+    names_version: bool,
+) -> Result<Option<Hazard>, Error> {
+    if *old == Rules::default() {
+        return Ok(None);
+    }
+    // An invalid schema has a report of its own.
+    let Ok(schema) = new.schema.parsed() else { return Ok(None) };
+    let inherited = |rules| InheritedRules::new(rules, config).map_err(|error| error.to_string());
+    let before = inherited(old)?;
+    let after = inherited(new.rules)?.of_next_version(names_version);
+    Box::pin(find_unfindable(&client.typed(), &Subject::parse(subject), &before, &after, Some(&schema))).await
+}
+
+pub(super) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<String>, Error> {
+    if !new.rules.has_encryption() {
+        return Ok(Vec::new());
+    }
+    let Ok(schema) = new.schema.parsed() else { return Ok(Vec::new()) };
+    let old_schema = old.map(|old| old.schema.parsed()).transpose()?;
+    let old = old_schema.as_ref().zip(old).map(|(schema, old)| Contract::new(schema, &[]).with_rules(old.rules));
+    Ok(find_newly_encrypted(old, Contract::new(&schema, &[]).with_rules(new.rules)))
 }
 
 pub(super) async fn read_latest(

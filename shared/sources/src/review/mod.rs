@@ -30,6 +30,7 @@ pub use finding::{Finding, Place};
 pub(crate) use finding::{is_repeated, merge_causes};
 pub use fix::FixError;
 pub use hazards::find_subject_hazards;
+pub(crate) use hazards::review_contract;
 pub use history::{Histories, History, Purpose, against_sets};
 pub use lint::Linter;
 pub(crate) use locate::place_of_import;

@@ -1,7 +1,7 @@
 //! The losses and hazards of versions that come from no project's file, as those of `apply` and `tag`.
 
 use super::finding::Finding;
-use super::hazards::{RuledSchema, compare, effective_rules, read_latest};
+use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly_encrypted, read_latest};
 use super::history::History;
 use super::losses::find_losses;
 use super::verdict::Review;
@@ -11,7 +11,7 @@ use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
 use registrar_client::{Error, RegistryClient, Silent};
 use registrar_explain::CheckConfig;
-use registrar_explain::hazards::Rules;
+use registrar_explain::hazards::{Rules, encryption_note};
 use registrar_formats::NamedText;
 use registrar_formats::review::Checks;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
@@ -26,6 +26,7 @@ pub struct SuccessiveVersions<'a> {
     config: Value,
     /// The latest registered version, followed by the new ones.
     versions: Vec<(LinkedSchema, Rules)>,
+    newly_encrypted: Vec<String>,
 }
 
 impl<'a> SuccessiveVersions<'a> {
@@ -35,28 +36,34 @@ impl<'a> SuccessiveVersions<'a> {
             Some(config) => config.clone(),
             None => registered::config(client, subject).await?,
         };
-        Ok(Self { client, subject, config, versions: Vec::from_iter(read_latest(client, subject).await?) })
+        let versions = Vec::from_iter(read_latest(client, subject).await?);
+        Ok(Self { client, subject, config, versions, newly_encrypted: Vec::new() })
     }
 
     /// Returns the warnings of a registration with this body. `referenced` has the texts of all that it refers to.
-    pub fn add_request(&mut self, body: &Value, referenced: Vec<NamedText>) -> Result<Vec<Finding>, Error> {
+    pub async fn add_request(&mut self, body: &Value, referenced: Vec<NamedText>) -> Result<Vec<Finding>, Error> {
         let request: SchemaString<'static> = serde_json::from_value(body.clone()).map_err(|error| error.to_string())?;
         let text = registered::text_of(&request, self.subject.to_owned())?;
         let rules = effective_rules(body, self.latest().map(|latest| latest.rules), &self.config)?;
-        self.add(LinkedSchema::with_registered(Rc::new(text), request.references, referenced), rules)
+        self.add(LinkedSchema::with_registered(Rc::new(text), request.references, referenced), rules).await
     }
 
     /// Returns the warnings of the version that has become the latest in the registry.
     pub async fn add_registered(&mut self) -> Result<Vec<Finding>, Error> {
         let Some((schema, rules)) = read_latest(self.client, self.subject).await? else { return Ok(Vec::new()) };
-        self.add(schema, rules)
+        self.add(schema, rules).await
+    }
+
+    /// Returns what producers need for the fields that the added versions begin to encrypt.
+    pub fn encryption_note(&self) -> Option<String> {
+        encryption_note(&self.newly_encrypted)
     }
 
     fn latest(&self) -> Option<RuledSchema<'_>> {
         self.versions.last().map(|(schema, rules)| RuledSchema { schema, rules })
     }
 
-    fn add(&mut self, schema: LinkedSchema, rules: Rules) -> Result<Vec<Finding>, Error> {
+    async fn add(&mut self, schema: LinkedSchema, rules: Rules) -> Result<Vec<Finding>, Error> {
         let config = CheckConfig::read(&self.config);
         let level = config.level.unwrap_or(Level::Backward);
         let mut selector = VersionSelector::new(level, config.group_of(rules.metadata.as_ref()), Reach::Verdict);
@@ -73,7 +80,12 @@ impl<'a> SuccessiveVersions<'a> {
             }
         }
 
-        let hazards = compare(&[self.subject], self.latest(), RuledSchema { schema: &schema, rules: &rules })?;
+        let new = RuledSchema { schema: &schema, rules: &rules };
+        let mut hazards = compare(&[self.subject], self.latest(), new)?;
+        if let Some(old) = self.latest() {
+            hazards.extend(check_lookups(self.client, self.subject, &self.config, old.rules, new, false).await?);
+        }
+        self.newly_encrypted.extend(newly_encrypted(self.latest(), new)?);
         warnings.extend(hazards.into_iter().map(Finding::hazard));
         self.versions.push((schema, rules));
         Ok(warnings)

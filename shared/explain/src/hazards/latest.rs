@@ -1,0 +1,153 @@
+//! What happens to encryption if another stored version becomes the latest, as by a delete.
+
+use super::{Contract, HazardKind, Rules, encryption_note, find_hazards, find_newly_encrypted};
+use crate::fix::list_names;
+use crate::registry::{Registry, visible};
+use registrar_api::SchemaString;
+use registrar_client::calls;
+use registrar_formats::review::ProducerAdvice;
+use registrar_model::Subject;
+use serde::Deserialize;
+use serde_json::Value;
+
+/// A stored version with its metadata and rules.
+#[derive(Deserialize)]
+#[serde(try_from = "Value")]
+pub struct RuledVersion {
+    pub(super) number: u32,
+    pub(super) text: SchemaString<'static>,
+    pub(super) rules: Rules,
+}
+
+impl TryFrom<Value> for RuledVersion {
+    type Error = serde_json::Error;
+
+    fn try_from(json: Value) -> Result<Self, Self::Error> {
+        let number = u32::deserialize(&json["version"])?;
+        let rules = Rules::from_json(&json)?;
+        Ok(Self { number, rules, text: serde_json::from_value(json)? })
+    }
+}
+
+impl RuledVersion {
+    /// Reads the version that clients get as the latest.
+    pub async fn latest<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<Self>, R::Error> {
+        Self::read(registry, subject, "latest").await
+    }
+
+    /// Returns `None` for a disabled version too.
+    pub(super) async fn read<R: Registry>(
+        registry: &R,
+        subject: &Subject,
+        version: &str,
+    ) -> Result<Option<Self>, R::Error> {
+        visible(registry, calls::version(subject, version).read_as()).await
+    }
+
+    async fn predecessor<R: Registry>(&self, registry: &R, subject: &Subject) -> Result<Option<Self>, R::Error> {
+        let mut numbers = visible(registry, calls::versions(subject)).await?.unwrap_or_default();
+        numbers.retain(|&number| number < self.number);
+        numbers.sort_unstable();
+        while let Some(number) = numbers.pop() {
+            if let Some(found) = Self::read(registry, subject, &number.to_string()).await? {
+                return Ok(Some(found));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// The lines on a change of the latest version.
+#[derive(Default)]
+pub struct LatestChange {
+    /// A sentence on the fields that are no longer encrypted.
+    pub warning: Option<String>,
+    /// What producers need for the fields whose encryption begins.
+    pub note: Option<String>,
+}
+
+impl LatestChange {
+    /// Predicts the effect of deleting or disabling a version, or all of them.
+    pub async fn by_removal<R: Registry>(
+        registry: &R,
+        subject: &Subject,
+        version: Option<u32>,
+    ) -> Result<Self, R::Error> {
+        let Some(latest) = RuledVersion::latest(registry, subject).await? else { return Ok(Self::default()) };
+        if !latest.rules.has_encryption() || version.is_some_and(|number| number != latest.number) {
+            return Ok(Self::default());
+        }
+        if version.is_some()
+            && let Some(next) = latest.predecessor(registry, subject).await?
+        {
+            return Self::between(registry, subject, Some(&latest), &next).await;
+        }
+
+        let fields = encrypted_by(registry, subject, &latest).await?;
+        let warning = fields.map(|fields| {
+            format!("No version is left that encrypts {fields}, so producers that register their own schema can write plain text.")
+        });
+        Ok(Self { warning, note: None })
+    }
+
+    /// Compares the version that was the latest with the one that takes its place.
+    pub async fn between<R: Registry>(
+        registry: &R,
+        subject: &Subject,
+        old: Option<&RuledVersion>,
+        new: &RuledVersion,
+    ) -> Result<Self, R::Error> {
+        if !new.rules.has_encryption() && !old.is_some_and(|old| old.rules.has_encryption()) {
+            return Ok(Self::default());
+        }
+        let old = match old {
+            Some(old) => Some((registry.parse(subject, old.text.clone()).await?, &old.rules)),
+            None => None,
+        };
+        let schema = registry.parse(subject, new.text.clone()).await?;
+        let before = old.as_ref().map(|(schema, rules)| Contract::new(schema, &[]).with_rules(rules));
+        let after = Contract::new(&schema, &[]).with_rules(&new.rules);
+
+        let mut exposed = find_hazards(None, before, after);
+        exposed.retain(|hazard| hazard.kind.is_refusal() || hazard.kind == HazardKind::EncryptionAtRisk);
+        let warning = exposed.first().map(|first| {
+            let number = new.number;
+            if first.kind == HazardKind::EncryptionUnchecked {
+                return format!("Version {number} becomes the latest, and may encrypt less. {}", first.message);
+            }
+            let fields = list_names(exposed.iter().map(|hazard| hazard.name.as_str()));
+            format!(
+                "Version {number} becomes the latest and does not encrypt {fields}, so producers will write plain text; to keep \
+                 the encryption, register a version with the tags and the rule."
+            )
+        });
+        Ok(Self { warning, note: encryption_note(&find_newly_encrypted(before, after)) })
+    }
+}
+
+/// Returns a sentence if the subject encrypts fields. A producer that is only helped to find its schema would write plain text.
+pub async fn encryption_reminder<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<String>, R::Error> {
+    let Some(latest) = RuledVersion::latest(registry, subject).await? else { return Ok(None) };
+    let fields = encrypted_by(registry, subject, &latest).await?;
+    Ok(fields.map(|fields| {
+        format!(
+            "Version {} encrypts {fields}, so register no schema that lacks its tags. Also, {}.",
+            latest.number,
+            ProducerAdvice::Encrypt
+        )
+    }))
+}
+
+/// Names the fields that a version encrypts, if there are any.
+async fn encrypted_by<R: Registry>(
+    registry: &R,
+    subject: &Subject,
+    version: &RuledVersion,
+) -> Result<Option<String>, R::Error> {
+    if !version.rules.has_encryption() {
+        return Ok(None);
+    }
+    let schema = registry.parse(subject, version.text.clone()).await?;
+    let fields = find_newly_encrypted(None, Contract::new(&schema, &[]).with_rules(&version.rules));
+    Ok((!fields.is_empty()).then(|| list_names(fields.iter().map(String::as_str))))
+}

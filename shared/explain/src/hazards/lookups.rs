@@ -1,0 +1,89 @@
+//! The live versions that producers no longer find once a subject has other metadata or rules.
+//!
+//! A producer sends only a text. That finds a version without metadata and rules, or one with exactly those that the request
+//! inherits from the latest version and the configuration (rest-api.md §6.2).
+
+use super::{Hazard, HazardKind, RuledVersion, Rules};
+use crate::fix::list_names;
+use crate::registry::{Registry, visible};
+use registrar_client::calls;
+use registrar_formats::Schema;
+use registrar_formats::review::ProducerAdvice;
+use registrar_model::{Metadata, Subject};
+use serde_json::Value;
+use std::collections::HashSet;
+
+/// The metadata and rules that a lookup inherits.
+#[derive(PartialEq, Eq)]
+pub struct InheritedRules {
+    rules: Rules,
+    /// The property `confluent:version`, with which a lookup finds only that version.
+    number: Option<u32>,
+}
+
+impl InheritedRules {
+    /// Takes those of the latest version, and the subject's configuration.
+    pub fn new(latest: &Rules, config: &Value) -> Result<Self, serde_json::Error> {
+        let rules = Rules::default().effective(Some(latest), config)?;
+        let number = rules.metadata.as_ref().and_then(|metadata| metadata.property("confluent:version")?.parse().ok());
+        Ok(Self { rules: without_number(&rules), number })
+    }
+
+    /// The same for a version that is not stored yet. It gets its own number if it inherits one, or if its request names a version.
+    #[must_use]
+    pub fn of_next_version(self, names_version: bool) -> Self {
+        Self { number: (names_version || self.number.is_some()).then_some(u32::MAX), ..self }
+    }
+
+    fn finds(&self, version: &RuledVersion) -> bool {
+        let own = without_number(&version.rules);
+        own == Rules::default() || (own == self.rules && self.number.is_none_or(|number| number == version.number))
+    }
+}
+
+fn without_number(rules: &Rules) -> Rules {
+    Rules { metadata: Metadata::filed(rules.metadata.as_ref()), rule_set: rules.rule_set.clone() }
+}
+
+/// Returns a hazard if a text is found before a change and not after it. `added` is the schema of the version that it adds.
+pub async fn find_unfindable<R: Registry>(
+    registry: &R,
+    subject: &Subject,
+    before: &InheritedRules,
+    after: &InheritedRules,
+    added: Option<&Schema>,
+) -> Result<Option<Hazard>, R::Error> {
+    if before == after || before.rules == Rules::default() {
+        return Ok(None);
+    }
+    let mut found_texts = HashSet::new();
+    let mut lost = Vec::new();
+    for number in visible(registry, calls::versions(subject)).await?.unwrap_or_default() {
+        match RuledVersion::read(registry, subject, &number.to_string()).await? {
+            Some(version) if after.finds(&version) => _ = found_texts.insert(version.text.schema),
+            Some(version) if before.finds(&version) => lost.push(version),
+            _ => {}
+        }
+    }
+    lost.retain(|version| !found_texts.contains(&version.text.schema));
+
+    let normalized = added.and_then(|schema| schema.normalized().ok());
+    let mut numbers = Vec::new();
+    for version in lost {
+        let schema = registry.parse(subject, version.text).await?;
+        if !added.into_iter().chain(&normalized).any(|new| new.equality_text() == schema.equality_text()) {
+            numbers.push(version.number.to_string());
+        }
+    }
+    if numbers.is_empty() {
+        return Ok(None);
+    }
+
+    let message = format!(
+        "With the new metadata or rules, a producer of version {} gets error 40403 at its next start, or registers its old schema \
+         as the latest; {}.",
+        list_names(numbers.iter().map(String::as_str)),
+        ProducerAdvice::BuildFromFile
+    );
+    Ok(Some(Hazard::of_schema(HazardKind::VersionsUnfindable, message)))
+}

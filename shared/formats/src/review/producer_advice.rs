@@ -1,0 +1,94 @@
+//! All advice on the settings of a producer. "Choose a producer's settings" in `docs/guides/clients.md` has the same facts.
+//!
+//! A producer is safe if it looks up the schema that it was built from. `use.latest.version` and `use.schema.id` let it write under
+//! the id of another one, so they are named only together with their danger.
+
+use crate::SchemaType;
+use std::fmt;
+
+/// What to do about a producer. It is displayed as the end of a sentence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ProducerAdvice {
+    /// The normal way to get the right schema into a producer.
+    BuildFromFile,
+    /// The normal setting once a project pushes the schemas.
+    LookUp,
+    /// Kafka Streams makes up the names of its internal topics.
+    AutoRegister,
+    /// The version is normalized.
+    Normalize,
+    /// The version is not normalized.
+    DoNotNormalize,
+    /// Only the generated classes have `avro.java.string`.
+    RemoveJavaStrings,
+    /// The files have `avro.java.string` too.
+    KeepJavaStrings,
+    /// The producer looks up built-in Protobuf files.
+    SkipKnownTypes,
+    /// A JSON serializer does not find references by itself.
+    SendReferences,
+    /// An imported Protobuf file has one text with and without metadata.
+    DistinguishImport,
+    /// The subject is a union of event types.
+    Union(SchemaType),
+    /// A rule encrypts fields.
+    Encrypt,
+}
+
+impl ProducerAdvice {
+    /// Returns the safest step.
+    pub fn step(self) -> &'static str {
+        match self {
+            Self::BuildFromFile => "build the producer from the pushed file, and push before you deploy it",
+            Self::LookUp => "set auto.register.schemas=false, except in Kafka Streams",
+            Self::AutoRegister => "leave auto.register.schemas on in Kafka Streams",
+            Self::Normalize => "set normalize.schemas=true",
+            Self::DoNotNormalize => "set normalize.schemas=false",
+            Self::RemoveJavaStrings => "set avro.remove.java.properties=true",
+            Self::KeepJavaStrings => "give every string and map avro.java.string, in the files and in the classes",
+            Self::SkipKnownTypes => "set skip.known.types=true (SkipKnownTypes in .NET)",
+            Self::SendReferences => "give the serializer the schema's references",
+            Self::DistinguishImport => "give that file metadata or rules only together with a change of its fields",
+            Self::Union(_) => {
+                "give each event its own subject, with `strategy = \"topic-record\"` in its rule and TopicRecordNameStrategy in the producer"
+            }
+            Self::Encrypt => {
+                "producers with only auto.register.schemas=false write plain text, so give Python use.latest.version=true, and each \
+                 build of a generated Java class the use.schema.id of its own version"
+            }
+        }
+    }
+
+    /// Returns a sentence, without its full stop, on the dangerous setting that the situation may call for.
+    pub fn danger(self) -> Option<&'static str> {
+        Some(match self {
+            Self::SendReferences => {
+                "With use.latest.version=true instead, old JSON producers fail or mislabel records after a push"
+            }
+            Self::DistinguishImport => {
+                "With use.latest.version=true instead, an old producer mislabels its records once a message is inserted before its own"
+            }
+            Self::Union(SchemaType::Avro) => {
+                "The union itself needs auto.register.schemas=false and use.latest.version=true, with which generated Java and .NET \
+                 classes can write values into the wrong fields, and other producers drop the fields that the latest version lacks"
+            }
+            Self::Union(_) => {
+                "The union itself needs auto.register.schemas=false, latest.compatibility.strict=false and use.latest.version=true, \
+                 with which old producers fail or mislabel records after a push"
+            }
+            Self::Encrypt => {
+                "Under another version's id, a generated class writes values into the wrong fields, and Python drops the fields \
+                 that this version lacks; verify a record as in docs/guides/field-encryption.md"
+            }
+            _ => return None,
+        })
+    }
+}
+
+impl fmt::Display for ProducerAdvice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.step())?;
+        self.danger().map_or(Ok(()), |danger| write!(f, ". {danger}"))
+    }
+}
