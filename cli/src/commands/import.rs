@@ -4,8 +4,12 @@ use crate::client::{Destination, Profile, ServerFlags, aws_reader};
 use crate::failure::{Exit, Failure};
 use crate::flags::WorkerFlags;
 use crate::help::online;
+use crate::import_advice::ImportAdvice;
 use crate::output::{Output, listed, note, table};
+use crate::subjects::no_effect;
+use crate::terminal::Terminal;
 use clap::{ArgGroup, Args};
+use registrar_client::Reporter;
 use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
 use registrar_transfer::{Comparison, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
@@ -16,6 +20,29 @@ use std::time::{Duration, Instant};
 /// Stands before the variables of the source, so that it never gets the credentials of the target.
 const PREFIX: &str = "SOURCE_";
 const DEFAULT_STATE: &str = "registrar-import.json";
+/// The flags with a value that a printed command repeats, beside those of the target.
+const REPEATED_FLAGS: [&str; 20] = [
+    "--from",
+    "--from-profile",
+    "--from-topic-dump",
+    "--from-bundle",
+    "--from-glue",
+    "--id-table",
+    "--glue-suffix",
+    "--public-key",
+    "--also",
+    "--skip",
+    "--skip-file",
+    "--keep-config",
+    "--keep-mode",
+    "--rename",
+    "--map-context",
+    "--state",
+    "--first-id",
+    "--parallel",
+    "--timeout",
+    "--retries",
+];
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar import --from https://old.example.com --url http://localhost:8081 --dry-run", "registrar import --from-bundle backup.jsonl --complete --first-id 100000", "registrar import --from-bundle backup.jsonl --only 'orders-*'"]))]
@@ -97,7 +124,7 @@ struct SourceFlags {
 #[derive(Args, Debug, Default)]
 #[command(next_help_heading = "Renaming and filtering")]
 struct MappingFlags {
-    /// Copy only these subjects and the versions that they refer to, also into subjects that exist; `*` stands for any text
+    /// Copy only these subjects and the versions that they refer to, with their soft deletes and states; `*` stands for any text within one context, and `:*:*` is every subject
     #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "watch")]
     only: Vec<String>,
     /// Leave out a subject of the source with its settings; a `*` at the end stands for any text
@@ -149,7 +176,21 @@ impl Import {
         }
     }
 
+    fn advice(&self) -> ImportAdvice {
+        let mut plain_command = no_effect::command("import", &[])
+            .flags(Terminal::Normal.given_flags(&REPEATED_FLAGS))
+            .flags(self.source.complete.then_some("--complete"))
+            .flags(self.source.accept_new_guids.then_some("--accept-new-guids"));
+        // `apply --keep-ids` names its folder without this flag.
+        if let Some(folder) = &self.source.from_folder {
+            plain_command = plain_command.flag("--from-folder", &folder.to_string_lossy());
+        }
+        let skips_subjects = !self.mapping.skip.is_empty() || self.mapping.skip_file.is_some();
+        ImportAdvice { plain_command, is_part: !self.mapping.only.is_empty(), skips_subjects }
+    }
+
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        let advice = self.advice();
         let output = self.target.output;
         let MappingFlags { only, skip, skip_file, keep_config, keep_mode, rename, map_context } = self.mapping;
         let mapping = Mapping { skip, skip_file, keep_config, keep_mode, rename, map_context };
@@ -179,8 +220,8 @@ impl Import {
         };
         let began = Instant::now();
         match Box::pin(import.run(source, listen)).await? {
-            ImportOutcome::Planned(plan) => print_plan(output, &plan),
-            ImportOutcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed()),
+            ImportOutcome::Planned(plan) => print_plan(output, &plan, &advice),
+            ImportOutcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed(), &advice),
         }
     }
 }
@@ -204,22 +245,30 @@ impl SourceFlags {
     }
 }
 
-fn print_plan(output: Output, plan: &PlanSummary) -> Result<(), Failure> {
+fn print_plan(output: Output, plan: &PlanSummary, advice: &ImportAdvice) -> Result<(), Failure> {
     let PlanSummary { versions, deletes, settings, conflicts, .. } = plan;
     let summary = format!(
         "to write: {versions} versions, {deletes} deletes, {settings} settings; conflicts: {}",
         conflicts.len()
     );
     output.print(&json!(plan), &listed(conflicts, &summary))?;
+
+    advice.note_gaps(&plan.cutover, false);
     if conflicts.is_empty() {
+        advice.note_verdict(&plan.cutover, false);
         return Ok(());
     }
-    Err(Exit::Finding.because(
-        "nothing is written; resolve the conflicts with --map-context, --rename, --skip, --keep-config, --keep-mode",
-    ))
+    advice.note_remedies(&plan.remedies);
+    Err(Exit::Finding
+        .because("nothing is written, and clients cannot switch yet; resolve the conflicts, and import again"))
 }
 
-fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> Result<(), Failure> {
+fn print_comparison(
+    output: Output,
+    comparison: &Comparison,
+    time: Duration,
+    advice: &ImportAdvice,
+) -> Result<(), Failure> {
     let Comparison { counts, differences, written, .. } = comparison;
     let seconds = time.as_secs_f64();
     let rate = *written as u128 * 1_000 / time.as_millis().max(1);
@@ -235,5 +284,11 @@ fn print_comparison(output: Output, comparison: &Comparison, time: Duration) -> 
     let mut response = json!(comparison);
     response["seconds"] = seconds.into();
     output.print(&response, &listed(differences, &summary))?;
-    if differences.is_empty() { Ok(()) } else { Err(Exit::Finding.because("the target differs from the source")) }
+
+    advice.note_gaps(&comparison.cutover, true);
+    if !differences.is_empty() {
+        return Err(Exit::Finding.because("the target differs from the source, so clients cannot switch yet"));
+    }
+    advice.note_verdict(&comparison.cutover, true);
+    Ok(())
 }

@@ -9,6 +9,7 @@ mod idle;
 mod invalidation;
 mod lists;
 mod lookups;
+mod mode;
 mod probe;
 mod reading;
 mod refusals;
@@ -52,6 +53,7 @@ pub(crate) async fn run(client: &RegistryClient, addresses: &[RegistryClient], e
         return report;
     }
     if extras.may_write {
+        mode::check(&probe, &mut report).await;
         Box::pin(writing::check(&probe, &extras, &mut report)).await;
     } else {
         report.note("writes", CheckOutcome::LeftOut("--write checks them in a scratch context".to_owned()));

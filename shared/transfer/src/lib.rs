@@ -26,7 +26,9 @@ pub use api::Api;
 pub use apply::{FolderApply, PlannedSubject, PlannedVersion, SchemaFolder};
 pub use export::{Export, Exported};
 pub use finding::Finding;
-pub use import::{Comparison, Count, Import, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
+pub use import::{
+    Comparison, Count, Cutover, Import, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Remedy, Source,
+};
 pub use import::{CopyChecksums, DeleteEvent, MarkStore, NotCopied, SubjectCopy, copy_keys, note_ending};
 pub use origins::folder::ReadSchema;
 pub use verify::{VerifyReport, verify};

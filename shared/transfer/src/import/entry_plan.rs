@@ -47,11 +47,11 @@ impl EntryPlan {
     }
 
     /// Turns the deletes and undeletes of DEKs into conflicts where their subject has left IMPORT. A KEK with a live DEK stays by itself.
-    pub(super) async fn spare_taken_over(&mut self, target: &Api) -> Result<(), Error> {
+    pub(super) async fn spare_taken_over(&mut self, target: &Api, switches: &BTreeSet<Subject>) -> Result<(), Error> {
         let is_change = |(key, step): &(EntryKey, Step)| key.kind == EntryKind::Dek && *step != Step::Create;
         let subjects: BTreeSet<_> =
             self.steps.iter().filter(|one| is_change(one)).map(|(key, _)| key.scope.clone()).collect();
-        for subject in subjects {
+        for subject in subjects.into_iter().filter(|subject| !switches.contains(subject)) {
             let found = Box::pin(one_subject::read_with_mode(target, &subject)).await?;
             if found.has_versions(&subject) && found.mode(&subject) != IMPORT {
                 let spared = self.steps.extract_if(.., |one| is_change(one) && one.0.scope == subject);

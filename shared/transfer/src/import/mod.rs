@@ -1,6 +1,7 @@
 //! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
 
 mod conditions;
+mod cutover;
 mod descriptors;
 mod entry_plan;
 mod evidence;
@@ -13,6 +14,7 @@ mod mapping;
 mod modes;
 pub(crate) mod partial_read;
 mod preflight;
+mod remedies;
 mod report;
 mod reservation;
 pub(crate) mod selection;
@@ -24,9 +26,11 @@ mod source_history;
 mod texts;
 mod writer;
 
+pub use cutover::Cutover;
 pub use evidence::DeleteEvent;
 pub use key_copy::copy_keys;
 pub use mapping::Mapping;
+pub use remedies::Remedy;
 pub use report::{Comparison, Count};
 pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_ending};
 pub use source::{Origin, Source};
@@ -37,7 +41,7 @@ use registrar_client::{Error, ErrorKind};
 use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
 use session::{Round, Session};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -97,6 +101,12 @@ pub struct PlanSummary {
     pub not_copied: BTreeMap<String, u64>,
     /// What keeps it from writing.
     pub conflicts: Vec<Finding>,
+    /// What resolves them.
+    #[serde(skip)]
+    pub remedies: BTreeSet<Remedy>,
+    /// What else would matter before clients switch.
+    #[serde(flatten)]
+    pub cutover: Cutover,
 }
 
 /// An import into one registry. It holds the lock of its state file.

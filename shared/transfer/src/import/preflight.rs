@@ -12,16 +12,21 @@ use crate::order::waves;
 use crate::version::{StoredVersion, VersionKey};
 use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 const ABSENT: &str = "the source does not show it, and has not said that it was deleted";
 const CHANGED: &str = "another writer has changed it on the target";
+const ONLY_ON_TARGET: &str = "only the target has it, so it was registered there or permanently deleted in the source";
 pub(super) const TAKEN_OVER: &str = "it differs, and the subject is not in IMPORT on the target";
 
 /// The writes that make the target agree with the source. None of them touches what is in conflict.
 #[derive(Default)]
 pub(super) struct ImportPlan {
     pub(super) conflicts: Vec<Finding>,
+    /// The subjects that are in conflict only because their existing versions would change.
+    pub(super) closed: BTreeSet<Subject>,
+    /// The versions of the target that have an id which means another schema in the source.
+    pub(super) id_holders: BTreeSet<VersionKey>,
     /// Versions that a watch has copied, and the source has permanently deleted since.
     pub(super) removals: BTreeSet<VersionKey>,
     /// Versions that are removed once the version that takes over their id is written.
@@ -76,6 +81,17 @@ impl ImportPlan {
     }
 }
 
+/// What may happen to a subject that has versions on the target, and is not in IMPORT there.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ExistingSubjects {
+    /// Another writer has taken it over.
+    Stay,
+    /// It gets the later versions that it lacks.
+    Extend,
+    /// It is also switched to IMPORT if it lacks nothing, so that a watch can follow it.
+    Adopt,
+}
+
 pub(super) struct Preflight<'a> {
     pub(super) source: &'a Inventory,
     pub(super) target: &'a Inventory,
@@ -83,6 +99,7 @@ pub(super) struct Preflight<'a> {
     pub(super) journal: &'a mut Journal,
     /// Whether permanent deletes of the source are repeated.
     pub(super) follows: bool,
+    pub(super) existing: ExistingSubjects,
     pub(super) evidence: &'a DeleteEvidence,
     /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in between.
     pub(super) can_undelete: bool,
@@ -105,12 +122,15 @@ impl Preflight<'_> {
         self.check_associated_deletes(&mut plan);
         self.check_configured_deletes(&mut plan);
         self.check_associations(&mut plan);
-        let changed: BTreeSet<_> = plan.changed_versions().chain(&plan.removals).map(|key| &key.subject).collect();
-        let obstacles: Vec<_> = changed.into_iter().filter_map(|subject| self.obstacle(subject)).collect();
-        plan.conflicts.extend(obstacles);
+        self.check_changed_subjects(&mut plan);
         let blocked = self.leave_out_conflicts(&mut plan);
         let opened = plan.changed_versions().filter(|key| self.source.is_part || plan.writes.contains(key));
         plan.switches = opened.map(|key| &key.subject).filter(|one| self.target.mode(one) != IMPORT).cloned().collect();
+        if self.existing == ExistingSubjects::Adopt {
+            let adopted =
+                self.source.subjects().into_iter().filter(|one| !blocked.contains(one) && self.may_adopt(one));
+            plan.switches.extend(adopted.cloned());
+        }
         plan.forced = plan.switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
         self.plan_settings(&blocked, &mut plan);
         self.note_writes(&plan);
@@ -145,7 +165,7 @@ impl Preflight<'_> {
             (_, Some(found)) if is_expected => return self.plan_ended(key, found, plan),
             (Some(wanted), Some(found)) => return Err(difference(wanted, found)),
             (None, _) if self.source.has_versions(&key.subject) && !self.source.is_part => {
-                return Err("only the target has it".to_owned());
+                return Err(ONLY_ON_TARGET.to_owned());
             }
             (None, _) => {}
         }
@@ -227,6 +247,7 @@ impl Preflight<'_> {
                     let message =
                         format!("{kind} {name} of version {} is another schema on the target: {other}", key.number);
                     plan.conflicts.push(Finding::new(kind, &key.subject, message));
+                    plan.id_holders.extend((kind == "id").then(|| (*other).clone()));
                 }
             }
         }
@@ -277,24 +298,75 @@ impl Preflight<'_> {
         }
     }
 
-    /// Returns why the versions of a subject cannot be changed.
+    fn check_changed_subjects(&self, plan: &mut ImportPlan) {
+        let mut changed = BTreeMap::<_, BTreeSet<_>>::new();
+        for key in plan.changed_versions().chain(&plan.removals) {
+            changed.entry(key.subject.clone()).or_default().insert(key.clone());
+        }
+        let in_conflict: BTreeSet<_> =
+            plan.conflicts.iter().filter(|one| one.kind == "version").map(|one| one.subject.clone()).collect();
+
+        for (subject, keys) in changed {
+            if let Some(obstacle) = self.obstacle(&subject) {
+                plan.conflicts.push(obstacle);
+            } else if !self.may_import(&subject)
+                && !in_conflict.contains(&subject)
+                && let Some(why) = keys.iter().find_map(|key| self.beyond_extension(key))
+            {
+                plan.conflicts.push(Finding::new("mode", &subject, why));
+                plan.closed.insert(subject);
+            }
+        }
+    }
+
+    /// Returns why the change of a version is more than a later version for a subject that may get one.
+    fn beyond_extension(&self, key: &VersionKey) -> Option<String> {
+        let wanted = match self.source.versions.get(key) {
+            Some(wanted) if !self.is_taken_over(&key.subject) => wanted,
+            _ => return Some(TAKEN_OVER.to_owned()),
+        };
+        let mut existing = self.target.versions_of(&key.subject);
+        let why = if let Some(found) = self.target.versions.get(key) {
+            difference(wanted, found)
+        } else if existing.clone().next_back().is_some_and(|(last, _)| last.number > key.number) {
+            "the target lacks it, but has later ones".to_owned()
+        } else {
+            // rest-api.md §6.1 C15
+            let (twin, _) = existing.find(|(_, found)| found.deleted && found.id == wanted.id)?;
+            format!("it can replace the soft-deleted version {}, which has the same id", twin.number)
+        };
+        Some(format!("version {}: {why}", key.number))
+    }
+
+    /// Takes a subject that is not in IMPORT.
+    fn is_taken_over(&self, subject: &Subject) -> bool {
+        match self.existing {
+            ExistingSubjects::Stay => true,
+            ExistingSubjects::Extend => false,
+            ExistingSubjects::Adopt => self.journal.holds(subject),
+        }
+    }
+
+    fn may_adopt(&self, subject: &Subject) -> bool {
+        self.target.has_versions(subject)
+            && self.target.mode(subject) != IMPORT
+            && !self.is_taken_over(subject)
+            && self.obstacle(subject).is_none()
+    }
+
+    /// Returns why the versions of a subject cannot be changed in any mode.
     fn obstacle(&self, subject: &Subject) -> Option<Finding> {
         if subject.is_context() || subject.check().is_err() {
             return Some(Finding::new("name", subject, "a subject of this name cannot be imported; use --rename"));
         }
-        if self.target.is_alias(subject) {
-            return Some(Finding::new("alias", subject, "it is an alias on the target"));
-        }
-        let why =
-            "its versions differ, and a subject that has versions on the target is switched to IMPORT only by --only";
-        (!self.may_import(subject)).then(|| Finding::new("mode", subject, why))
+        self.target.is_alias(subject).then(|| Finding::new("alias", subject, "it is an alias on the target"))
     }
 
     fn may_import(&self, subject: &Subject) -> bool {
         self.target.mode(subject) == IMPORT || !self.target.has_versions(subject) || self.may_force(subject)
     }
 
-    /// Returns whether the user has asked to add to a subject: by `--only`, or by putting its context or the top level into IMPORT,
+    /// Returns whether the user has asked for any change of a subject: by `--only`, or by putting its context or the top level into IMPORT,
     /// which the own mode of a subject or context overrides.
     fn may_force(&self, subject: &Subject) -> bool {
         let is_open = |scope: Subject| self.target.mode(&scope) == IMPORT && !self.journal.holds(&scope);

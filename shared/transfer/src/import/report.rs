@@ -1,5 +1,6 @@
 //! The comparison at the end of an import. It uses what the target answers, and nothing that the writer remembers.
 
+use super::cutover::Cutover;
 use super::entry_plan;
 use super::preflight::{agrees, difference};
 use crate::api::Api;
@@ -32,6 +33,9 @@ pub struct Comparison {
     pub written: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
+    /// What else matters before clients switch.
+    #[serde(flatten)]
+    pub cutover: Cutover,
 }
 
 impl Comparison {
@@ -73,6 +77,9 @@ impl Comparison {
         {
             let why = match entry_plan::counterpart(key, source, target) {
                 None => Some("the target lacks it"),
+                Some(found) if wanted["deleted"] == true && found["deleted"] != true => {
+                    Some("it is soft-deleted only on the source; delete it on the target too")
+                }
                 Some(found) if !entry_plan::agrees(wanted, found) => Some("it differs on the target"),
                 Some(found) if !source.is_part && wanted[HISTORY] != found[HISTORY] => {
                     Some("it has another time or author")

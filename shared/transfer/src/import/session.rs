@@ -3,10 +3,10 @@
 use super::entry_plan::{self, EntryPlan};
 use super::following::WatchState;
 use super::journal::{Journal, JournalFile, Mark};
-use super::preflight::{ImportPlan, Preflight, scopes_around};
+use super::preflight::{ExistingSubjects, ImportPlan, Preflight, scopes_around};
 use super::report::Comparison;
 use super::source::{DesiredState, Source};
-use super::{ImportOptions, PlanSummary, id_table, modes, reservation, selection, texts, writer};
+use super::{Cutover, ImportOptions, PlanSummary, id_table, modes, remedies, reservation, selection, texts, writer};
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind};
 use crate::finding::Finding;
@@ -46,6 +46,8 @@ pub(super) struct Session<'a> {
     /// The KEKs and DEKs that the source has had in any round.
     keys: BTreeSet<EntryKey>,
     following: WatchState,
+    /// A watch adopts subjects only until its first write.
+    existing: ExistingSubjects,
     /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
     is_between: bool,
     /// What the last scan of the target has found.
@@ -74,6 +76,7 @@ impl<'a> Session<'a> {
             unsettled: BTreeSet::new(),
             keys: BTreeSet::new(),
             following: WatchState::default(),
+            existing: if options.watch.is_some() { ExistingSubjects::Adopt } else { ExistingSubjects::Extend },
             is_between: false,
             catalog: None,
         }
@@ -150,10 +153,11 @@ impl<'a> Session<'a> {
         let source = &wanted.inventory;
         let mapping = &self.options.mapping;
         let follows = self.options.follows();
+        let existing = self.existing;
         let evidence = &wanted.evidence;
         let faults = [wanted.faults.clone(), soundness::check(source)].concat();
         let mut preflight = |can_undelete| {
-            Preflight { source, target, mapping, journal: &mut self.journal, follows, evidence, can_undelete }
+            Preflight { source, target, mapping, journal: &mut self.journal, follows, existing, evidence, can_undelete }
                 .plan(&faults)
         };
         *plan = preflight(true);
@@ -164,7 +168,7 @@ impl<'a> Session<'a> {
         }
         *entries = EntryPlan::new(source, target, follows);
         if self.options.watch.is_some() {
-            entries.spare_taken_over(&self.api).await?;
+            entries.spare_taken_over(&self.api, &plan.switches).await?;
         }
         plan.conflicts.append(&mut entries.conflicts);
         plan.conflicts.sort();
@@ -178,10 +182,21 @@ impl<'a> Session<'a> {
         if needs_import && target.catalog.is_none() { modes::check_support(&self.api).await } else { Ok(()) }
     }
 
-    pub(super) fn summary(&mut self, Round { wanted, plan, entries, .. }: Round) -> PlanSummary {
+    pub(super) fn summary(&mut self, Round { wanted, mut target, plan, entries }: Round) -> PlanSummary {
         self.say_once(wanted.inventory.not_copied());
         self.say_once(plan.missing.iter().map(|one| format!("not deleted: {one}")));
+        let remedies = remedies::find(&plan, &wanted.inventory, &target);
+        // An unfinished import will give these their old modes back.
+        for scope in self.journal.held() {
+            let old = self.journal.old_mode(&scope);
+            let key = (SettingKind::Mode, scope);
+            target.settings.remove(&key);
+            target.settings.extend(old.map(|mode| (key, mode.into())));
+        }
+
         PlanSummary {
+            remedies,
+            cutover: Cutover::of(&wanted, &target, &plan.modes, self.options),
             versions: plan.writes.len() + plan.undeletes.len(),
             deletes: plan.soft_deletes.len() + plan.removals.len(),
             settings: plan.settings.len() + plan.modes.len() + entries.len(),
@@ -227,6 +242,8 @@ impl<'a> Session<'a> {
         self.remove(round).await?;
         if self.options.watch.is_none() {
             modes::widen(&self.api, &mut round.plan, &round.target).await?;
+        } else {
+            self.existing = ExistingSubjects::Stay;
         }
         for subject in &round.plan.switches {
             self.journal.hold(subject, round.target.own_mode(subject));
@@ -344,6 +361,7 @@ impl<'a> Session<'a> {
         }
         let mut comparison = Comparison::of(&self.api, source, &target).await?;
         comparison.written = self.written;
+        comparison.cutover = Cutover::of(&wanted, &target, &[], self.options);
         comparison
             .differences
             .extend(plan.conflicts.into_iter().chain(plan.missing).chain(refused).chain(self.refused.drain(..)));

@@ -3,7 +3,7 @@
 use super::evidence::{DeleteEvent, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};
 use super::mapping::{Mapping, alias_targets};
-use super::preflight::{ImportPlan, Preflight};
+use super::preflight::{ExistingSubjects, ImportPlan, Preflight};
 use super::texts::{self, Texts};
 use super::writer;
 use crate::api::Api;
@@ -176,9 +176,17 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         let evidence = &evidence(copied, target, self.deletes_missing);
         let preflight = |can_undelete| {
             let mut journal = restored(copied, target);
-            let plan =
-                Preflight { source, target, mapping, journal: &mut journal, follows: true, evidence, can_undelete }
-                    .plan(&faults);
+            let plan = Preflight {
+                source,
+                target,
+                mapping,
+                journal: &mut journal,
+                follows: true,
+                existing: ExistingSubjects::Stay,
+                evidence,
+                can_undelete,
+            }
+            .plan(&faults);
             (plan, journal)
         };
         let planned = preflight(true);

@@ -5,7 +5,7 @@ use super::floor::GivenIds;
 use super::following::WatchState;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::texts::{self, Texts};
-use super::{ImportOptions, selection};
+use super::{ImportOptions, cutover, selection};
 use crate::api::Api;
 use crate::entries::{EntryKind, HISTORY};
 use crate::files::{self, at};
@@ -103,6 +103,8 @@ pub(super) struct DesiredState {
     pub(super) uuids: Option<Uuids>,
     /// The subjects that `--only` has not chosen, but that chosen ones refer to.
     pub(super) referred: BTreeSet<Subject>,
+    /// The contexts of the source of which no subject is chosen.
+    pub(super) left_out_contexts: Vec<String>,
     pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
     texts: Texts,
@@ -180,6 +182,7 @@ impl Source {
         let is_doubtful = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let given = GivenIds { floor: inventory.first_id, highest: mapping.highest_ids(&inventory.highest_ids) };
+        let left_out_contexts = cutover::left_out_contexts(&inventory, options);
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
         inventory.leave_out_unknown_members();
@@ -197,7 +200,7 @@ impl Source {
         let faults = texts.settle(&mut inventory);
         let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
-        Ok(DesiredState { inventory, faults, uuids, referred, evidence, given, texts })
+        Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, texts })
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::journal::Journal;
 use super::mapping::Mapping;
-use super::preflight::{ImportPlan, Preflight};
+use super::preflight::{ExistingSubjects, ImportPlan, Preflight};
 use crate::inventory::{Inventory, LEVEL, SettingKind};
 use crate::soundness;
 use crate::version::VersionKey;
@@ -48,6 +48,7 @@ fn plan(source: &str, target: &str) -> ImportPlan {
         mapping: &Mapping::default(),
         journal: &mut Journal::default(),
         follows: false,
+        existing: ExistingSubjects::Extend,
         can_undelete: true,
     };
     preflight.plan(&soundness::check(source))
@@ -72,7 +73,11 @@ fn the_plan_writes_what_is_missing_and_nothing_that_is_in_conflict() {
         ("a 1 #1 int deleted; a 2 #2 long disabled", "", "write a 1; write a 2; state a 2; delete a 1", false),
         ("a 1 #1 int; a level FULL", "", "write a 1; configure a", false),
         ("a 1 #1 int; a 2 #2 long", "a 1 #1 int; a mode IMPORT", "write a 2", false),
-        ("a 1 #1 int; a 2 #2 long", "a 1 #1 int", "mode conflict in a", true),
+        ("a 1 #1 int; a 2 #2 long", "a 1 #1 int", "write a 2", false),
+        ("a 1 #1 int; a 2 #2 long deleted", "a 1 #1 int", "write a 2; delete a 2", false),
+        ("a 1 #1 int; a 2 #2 long", "a 2 #2 long", "mode conflict in a", true),
+        ("a 1 #1 int deleted; a 2 #2 long", "a 1 #1 int", "mode conflict in a", true),
+        ("a 1 #1 int deleted; a 2 #1 int", "a 1 #1 int deleted", "mode conflict in a", true),
         ("a 1 #1 int", "a 1 #1 int disabled", "mode conflict in a", true),
         ("a 1 #1 int", "a 1 #2 int", "version conflict in a", true),
         ("a 1 #1 int", "a 1 #1 int deleted", "version conflict in a", true),

@@ -91,7 +91,7 @@ impl Preflight<'_> {
             return Err("it differs, and the target is read-only there".to_owned());
         }
         // Whoever takes a subject out of IMPORT takes it over.
-        if self.follows && *kind == SettingKind::Config && !self.may_import(scope) {
+        if self.follows && *kind == SettingKind::Config && !self.may_import(scope) && !plan.forced.contains(scope) {
             return Err(TAKEN_OVER.to_owned());
         }
         Ok(true)

@@ -1,0 +1,21 @@
+//! The mode that ordinary clients meet. The scratch context does not inherit it.
+
+use super::probe::DoctorClient;
+use super::report::{CheckOutcome, DoctorReport};
+use registrar_client::calls::{self, Setting};
+use registrar_model::Mode;
+
+/// Adds a line only if new schemas are refused, or if that is unknown.
+pub(super) async fn check(probe: &DoctorClient<'_>, report: &mut DoctorReport) {
+    let mode = match probe.optional(calls::setting(Setting::Mode, "").flag("defaultToGlobal", true)).await {
+        Ok(response) => response.and_then(|response| Mode::parse(response["mode"].as_str()?)),
+        Err(problem) => return report.note("mode", CheckOutcome::LeftOut(problem.seen)),
+    };
+    if let Some(mode) = mode.filter(|mode| mode.is_read_only() || mode.takes_ids()) {
+        let warning = format!(
+            "the default context refuses new schemas, because its mode is {}; `registrar mode` says where that is set, and --set READWRITE ends it",
+            mode.name()
+        );
+        report.note("mode", CheckOutcome::Warning(warning));
+    }
+}

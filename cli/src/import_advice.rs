@@ -1,0 +1,126 @@
+//! The last lines of an import: how to resolve its conflicts, and whether clients can switch.
+
+use crate::output::note;
+use crate::subjects::no_effect::command;
+use crate::subjects::reach::qualified_name;
+use registrar_model::{Mode, Subject};
+use registrar_sources::name_some;
+use registrar_text::{Command, shell_word};
+use registrar_transfer::{Cutover, Remedy};
+use std::collections::BTreeSet;
+
+/// How many commands of one kind are printed.
+const MAX_COMMANDS: usize = 10;
+
+pub(crate) struct ImportAdvice {
+    /// The same import, without the flags that make it a dry run, a watch or a part.
+    pub(crate) plain_command: Command,
+    pub(crate) is_part: bool,
+    pub(crate) skips_subjects: bool,
+}
+
+impl ImportAdvice {
+    pub(crate) fn note_remedies(&self, remedies: &BTreeSet<Remedy>) {
+        let remedies = Vec::from_iter(remedies);
+        for same in remedies.chunk_by(|left, right| std::mem::discriminant(*left) == std::mem::discriminant(*right)) {
+            if matches!(same[0], Remedy::DeleteVersion { .. }) {
+                note(
+                    "a version that the source lacks was registered on the target, or permanently deleted in the source",
+                );
+            }
+            same.iter().take(MAX_COMMANDS).for_each(|remedy| note(&self.describe(remedy)));
+            if same.len() > MAX_COMMANDS {
+                note(&format!("the same holds for {} more, which the next run names", same.len() - MAX_COMMANDS));
+            }
+        }
+    }
+
+    fn describe(&self, remedy: &Remedy) -> String {
+        // These flags know a subject of the default context only without that context.
+        let word =
+            |scope: &Subject| shell_word(&if scope.is_context() { qualified_name(scope) } else { scope.to_string() });
+        match remedy {
+            Remedy::DeleteVersion { id, subject, version } => {
+                let delete = command("delete", &[&qualified_name(subject)]).flag("--version", &version.to_string());
+                format!("if no record needs the target's id {}, run: {}", id.0, delete.flags(["--permanent"]))
+            }
+            Remedy::ResetConfig(scope) => {
+                let reset = command("config", &[&qualified_name(scope)]).flags(["--reset"]);
+                format!("to let the source's configuration replace the target's, first run: {reset}")
+            }
+            Remedy::KeepConfig(scope) => {
+                format!("to keep the target's configuration, add: --keep-config {}", word(scope))
+            }
+            Remedy::KeepMode(scope) => format!("to keep the target's mode, add: --keep-mode {}", word(scope)),
+            Remedy::CopyChanges => format!(
+                "to copy soft deletes and the other changes of existing versions too, run: {}",
+                self.plain_command.clone().flag("--only", ":*:*")
+            ),
+            Remedy::MapContext => {
+                "to keep the ids of both registries, import into another context with --map-context".to_owned()
+            }
+            Remedy::Rename => "to import a subject under another name, use --rename".to_owned(),
+            Remedy::Skip => {
+                "to leave a subject as it is, use --skip; the target may then misread the source's records of it"
+                    .to_owned()
+            }
+            Remedy::Align(kind) => format!("an import replaces no {kind}, so change or delete it on one side"),
+        }
+    }
+
+    /// Names what is left out or closed. `is_done` is false if nothing has been written.
+    pub(crate) fn note_gaps(&self, cutover: &Cutover, is_done: bool) {
+        if !cutover.only_on_target.is_empty() {
+            note(&format!(
+                "only the target has {}; such a subject was registered there or permanently deleted in the source, and stays unless you delete it",
+                name_some(&cutover.only_on_target)
+            ));
+        }
+        if !cutover.left_out_contexts.is_empty() {
+            let scopes: Vec<_> = cutover.left_out_contexts.iter().map(|context| format!(":{context}:")).collect();
+            let hint =
+                if self.is_part { "; a pattern of --only stays in one context, unless it begins with :*:" } else { "" };
+            note(&format!("this leaves out the contexts {}{hint}", scopes.join(", ")));
+        }
+
+        let closed = cutover.closed_scopes.iter().map(|(name, mode)| (Subject::parse(name), name, mode));
+        let (contexts, subjects): (Vec<_>, Vec<_>) = closed.partition(|(scope, ..)| scope.is_context());
+        let verb = if is_done { "is" } else { "will be" };
+        for (scope, name, mode) in contexts.iter().chain(subjects.iter().take(MAX_COMMANDS)) {
+            note(&format!(
+                "{name} {verb} in {mode} mode on the target; to accept new schemas there, run: {}",
+                thaw(scope)
+            ));
+        }
+        if subjects.len() > MAX_COMMANDS {
+            note(&format!(
+                "the same holds for {} more subjects, which --output json lists",
+                subjects.len() - MAX_COMMANDS
+            ));
+        }
+    }
+
+    /// Ends an import that has no conflict and no difference.
+    pub(crate) fn note_verdict(&self, cutover: &Cutover, is_done: bool) {
+        if self.is_part {
+            return note(
+                "--only omits the settings and highest ids of contexts, so import without it before clients switch",
+            );
+        }
+        let when = if is_done { "unless the source has changed since," } else { "after this import," };
+        let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
+        let limit =
+            if cutover.closed_scopes.is_empty() { "" } else { " only if they need no new schema in those scopes" };
+        note(&format!("{when} {who} can switch{limit}"));
+    }
+}
+
+/// A narrower scope gets no mode of its own, because a later freeze would miss it.
+fn thaw(scope: &Subject) -> Command {
+    let mode = command("mode", &[&qualified_name(scope)]);
+    if scope.is_context() && (scope.context().is_default() || scope.context().is_global()) {
+        mode.flag("--set", Mode::ReadWrite.name())
+    } else {
+        mode.flags(["--reset"])
+    }
+}

@@ -1,0 +1,61 @@
+//! What the clients of the source would miss on the target, although the import has found no difference.
+
+use super::preflight::scopes_around;
+use super::source::DesiredState;
+use super::{ImportOptions, reservation};
+use crate::inventory::{Inventory, SettingKind, shown};
+use registrar_model::{Mode, Subject};
+use serde::Serialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The state of the target after an import, as far as it decides whether clients can switch.
+#[derive(Debug, Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Cutover {
+    /// The contexts of the source of which no subject is chosen.
+    pub left_out_contexts: Vec<String>,
+    /// The scopes in which clients cannot register a new schema, each with its mode.
+    pub closed_scopes: BTreeMap<String, String>,
+    /// The subjects that only the target has, in the contexts of the source.
+    pub only_on_target: Vec<String>,
+}
+
+impl Cutover {
+    /// `pending` has the scopes that are still to get the mode of the source.
+    pub(super) fn of(wanted: &DesiredState, target: &Inventory, pending: &[Subject], options: &ImportOptions) -> Self {
+        let source = &wanted.inventory;
+        let scopes = source.scopes();
+        let mut closed_scopes = BTreeMap::new();
+        let mut modes: BTreeMap<_, _> = target.settings_of(SettingKind::Mode).collect();
+        modes.extend(pending.iter().filter_map(|scope| Some((scope, source.setting(SettingKind::Mode, scope)?))));
+        for scope in scopes_around(scopes.iter().collect()) {
+            let mode = modes.get(&scope).and_then(|mode| Mode::parse(mode.as_str()?));
+            if let Some(mode) = mode.filter(|mode| mode.is_read_only() || mode.takes_ids()) {
+                closed_scopes.insert(shown(&scope), mode.name().to_owned());
+            }
+        }
+
+        let contexts: BTreeSet<_> = scopes.iter().map(Subject::context).collect();
+        let mut others = if source.is_part { BTreeSet::new() } else { target.subjects() };
+        others.retain(|subject| contexts.contains(subject.context()) && !source.has_versions(subject));
+        others.retain(|subject| subject.name() != reservation::SUBJECT && !options.mapping.skips(subject));
+        Self {
+            left_out_contexts: wanted.left_out_contexts.clone(),
+            closed_scopes,
+            only_on_target: others.into_iter().map(shown).collect(),
+        }
+    }
+}
+
+/// Takes the whole source, with its own names.
+pub(super) fn left_out_contexts(
+    source: &Inventory,
+    ImportOptions { only, mapping, .. }: &ImportOptions,
+) -> Vec<String> {
+    let mut is_chosen = BTreeMap::<_, bool>::new();
+    for subject in source.subjects().into_iter().chain(&source.skipped).filter(|subject| !subject.is_context()) {
+        let matches = only.is_empty() || only.iter().any(|glob| glob.matches(subject));
+        *is_chosen.entry(subject.context()).or_default() |= matches && !mapping.skips(subject);
+    }
+    is_chosen.into_iter().filter(|(_, is_chosen)| !is_chosen).map(|(context, _)| context.as_str().to_owned()).collect()
+}

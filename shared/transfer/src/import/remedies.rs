@@ -1,0 +1,111 @@
+//! The ways out of the conflicts of a plan.
+
+use super::preflight::ImportPlan;
+use crate::entries::EntryKind;
+use crate::finding::{ConflictScope, Finding};
+use crate::inventory::{Inventory, SettingKind};
+use crate::version::VersionKey;
+use registrar_model::Subject;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// One way to resolve conflicts. The order is that in which they are best tried.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Remedy {
+    /// Permanently delete a version of the target.
+    DeleteVersion {
+        /// Its id. A referrer usually has a higher one than its references, and must go first.
+        id: Reverse<u32>,
+        /// Its subject.
+        subject: Subject,
+        /// Its number.
+        version: u32,
+    },
+    /// Remove the configuration of this scope of the target.
+    ResetConfig(Subject),
+    /// `--keep-config` for this scope.
+    KeepConfig(Subject),
+    /// `--keep-mode` for this scope.
+    KeepMode(Subject),
+    /// `--only`, which may change the versions that the target has.
+    CopyChanges,
+    /// `--map-context`.
+    MapContext,
+    /// `--rename`.
+    Rename,
+    /// `--skip`.
+    Skip,
+    /// Change the things of this kind on one side, since an import replaces none.
+    Align(&'static str),
+}
+
+struct RemedySearch<'a> {
+    plan: &'a ImportPlan,
+    source: &'a Inventory,
+    target: &'a Inventory,
+    /// Whether the target has a copy of some version. Otherwise its versions are its own, and nobody should delete them.
+    is_repeated: bool,
+}
+
+/// Returns the remedies that apply.
+pub(super) fn find(plan: &ImportPlan, source: &Inventory, target: &Inventory) -> BTreeSet<Remedy> {
+    let is_repeated = target.versions.keys().any(|key| is_copy(key, source, target));
+    let search = RemedySearch { plan, source, target, is_repeated };
+    let is_blocked = plan.is_blocked();
+    // The others may only follow from these.
+    let deciding = plan.conflicts.iter().filter(|conflict| !is_blocked || conflict.reach == ConflictScope::Import);
+
+    let mut seen = BTreeSet::new();
+    let distinct = deciding.filter(|conflict| seen.insert((&conflict.subject, conflict.kind)));
+    let mut remedies: BTreeSet<_> = distinct.flat_map(|conflict| search.of_conflict(conflict)).collect();
+    if is_repeated {
+        remedies.extend(plan.id_holders.iter().map(|key| search.delete(key)));
+    }
+    remedies
+}
+
+fn is_copy(key: &VersionKey, source: &Inventory, target: &Inventory) -> bool {
+    source.versions.get(key).is_some_and(|wanted| wanted.is_same_schema(&target.versions[key]))
+}
+
+impl RemedySearch<'_> {
+    fn of_conflict(&self, Finding { subject, kind, .. }: &Finding) -> Vec<Remedy> {
+        match *kind {
+            "mode" if self.plan.closed.contains(subject) => vec![Remedy::CopyChanges],
+            "mode" => vec![Remedy::KeepMode(subject.clone())],
+            "config" | "alias" => self.of_config(subject),
+            "version" => self.of_versions(subject),
+            "id" => vec![Remedy::MapContext, Remedy::Skip],
+            "name" => vec![Remedy::Rename, Remedy::Skip],
+            _ if *kind == EntryKind::Rule.name() => vec![Remedy::KeepConfig(Subject::parse("")), Remedy::Align(kind)],
+            _ if subject.is_context() => vec![Remedy::Align(kind)],
+            _ => vec![Remedy::Skip],
+        }
+    }
+
+    fn of_config(&self, scope: &Subject) -> Vec<Remedy> {
+        if self.target.is_alias(scope) && self.source.has_versions(scope) {
+            return vec![Remedy::ResetConfig(scope.clone()), Remedy::Rename, Remedy::Skip];
+        }
+        let reset = self.target.setting(SettingKind::Config, scope).map(|_| Remedy::ResetConfig(scope.clone()));
+        reset.into_iter().chain([Remedy::KeepConfig(scope.clone())]).collect()
+    }
+
+    fn of_versions(&self, subject: &Subject) -> Vec<Remedy> {
+        let keys = self.target.versions_of(subject).map(|(key, _)| key);
+        let regarded = keys.filter(|key| !self.source.is_part || self.source.versions.contains_key(key));
+        let strangers: Vec<_> = regarded.filter(|key| !is_copy(key, self.source, self.target)).collect();
+        if strangers.is_empty() {
+            return vec![if self.source.is_part { Remedy::Skip } else { Remedy::CopyChanges }];
+        }
+        if self.is_repeated || strangers.iter().all(|key| !self.source.versions.contains_key(key)) {
+            return strangers.into_iter().map(|key| self.delete(key)).chain([Remedy::Skip]).collect();
+        }
+        vec![Remedy::MapContext, Remedy::Rename, Remedy::Skip]
+    }
+
+    fn delete(&self, key: &VersionKey) -> Remedy {
+        let id = Reverse(self.target.versions[key].id);
+        Remedy::DeleteVersion { id, subject: key.subject.clone(), version: key.number }
+    }
+}
