@@ -208,7 +208,7 @@ async function a_context_is_created_and_deleted(person, { ann }) {
 async function settings_and_modes_hold_at_every_level_and_name_their_source(person, { ann }) {
   for (const [scope, source, subject, level, mode] of [
     [':.__GLOBAL:', 'all contexts', ':.staging:returns-value', 'FORWARD', 'READWRITE'],
-    ['', 'the top level', 'money', 'FULL', 'READWRITE'],
+    ['', 'the default context', 'money', 'FULL', 'READWRITE'],
     [':.staging:', 'context .staging', ':.staging:returns-value', 'NONE', 'IMPORT'],
     ['money', 'subject money', 'money', 'FULL_TRANSITIVE', 'READONLY'],
   ]) {
@@ -229,7 +229,7 @@ async function settings_and_modes_hold_at_every_level_and_name_their_source(pers
   await person.choose('Compatibility level', 'Not set')
   await person.submit('Save the configuration')
   const inherited = (await person.rows('Settings in force')).slice(0, 2).map(row => row.slice(1))
-  assert.deepEqual(inherited, [['READWRITE', 'the top level'], ['FULL', 'the top level']])
+  assert.deepEqual(inherited, [['READWRITE', 'the default context'], ['FULL', 'the default context']])
 }
 
 module.exports = [

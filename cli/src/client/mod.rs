@@ -77,9 +77,12 @@ impl Destination {
         Ok(match self {
             Self::Server(profile) => {
                 let remote = Box::pin(network::remote(profile)).await;
-                RegistryClient::Remote(
-                    remote.map_err(|why| Exit::Usage.because(why))?.reporting(&Terminal::Normal).into(),
-                )
+                let remote = remote.map_err(|why| Exit::Usage.because(why))?;
+                let client = RegistryClient::Remote(remote.reporting(&Terminal::Normal).into());
+                if client.url_context().is_some_and(|context| context.is_default()) {
+                    client.keep_to_default_context();
+                }
+                client
             }
             Self::Data(place) => RegistryClient::InProcess(Box::new(Box::pin(DirectTransport::open(place)).await?)),
         })

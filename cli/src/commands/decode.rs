@@ -50,13 +50,9 @@ impl Decode {
     fn decode(&self, runtime: &Handle) -> Result<(), Failure> {
         let id_table = self.id_table.as_deref().map(read_id_table).transpose()?;
         let output = self.server.output;
-        let mut schema = self.schema.clone();
-        if schema.needs_resolving() {
-            runtime.block_on(async { schema.resolve(&self.server.open().await?).await })?;
-        }
         let mut decoder = Decoder {
             flags: &self.record,
-            catalog: SchemaCache::new(&schema, &self.server, runtime, id_table),
+            catalog: SchemaCache::open(self.schema.clone(), &self.server, runtime, id_table)?,
             options: self.record.applied_to(self.messages.options()),
             output,
             is_indented: matches!(output, Output::Table) && std::io::stdout().is_terminal(),

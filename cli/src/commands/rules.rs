@@ -1,12 +1,13 @@
 //! `registrar rules`: the content rules.
 
 use crate::client::ServerFlags;
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
 use crate::output::note;
 use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, reach};
 use clap::{ArgGroup, Args, Subcommand};
+use registrar_api::ContentRule;
 use registrar_client::RegistryClient;
 use registrar_client::calls::rules;
 use serde_json::{Value, json};
@@ -120,20 +121,31 @@ impl Rules {
             }
             RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
             RulesCommand::Add { name, rule } => {
-                let call = rules::add(rule.body(name.as_deref(), json!({}))?);
-                let added = client.extension(call.with_each("context", context)).await?;
+                let body = rule.body(name.as_deref(), json!({}))?;
+                let added = match client.extension(rules::add(body.clone()).with_each("context", context)).await {
+                    Err(failure) if failure.exit == Exit::Finding => {
+                        return Err(explain_taken_name(&client, &resolver, &body, failure).await);
+                    }
+                    added => added?,
+                };
                 reach::note_missed_by_rule(&client, &resolver, &added).await;
                 output.members(&added)
             }
             RulesCommand::Set { name, rule } => {
-                let stored =
-                    if rule.is_whole() { json!({}) } else { json!(client.extension(rules::get(&name)).await?) };
+                let before = match client.extension(rules::get(&name)).await {
+                    Err(failure) if rule.is_whole() && matches!(failure.exit, Exit::NotFound | Exit::Denied) => None,
+                    before => Some(before?),
+                };
+                let stored = if rule.is_whole() { json!({}) } else { json!(before) };
                 let body = rule.body(Some(&name), stored.clone())?;
                 if body == stored {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
                 }
                 let changed = client.extension(rules::set(&name, body).with_each("context", context)).await?;
                 reach::note_missed_by_rule(&client, &resolver, &changed).await;
+                if let Some(before) = &before {
+                    reach::note_dropped_by_rule(before, &changed);
+                }
                 output.members(&changed)
             }
             RulesCommand::Delete { name } => {
@@ -158,6 +170,40 @@ impl Rules {
         }
         Ok(resolver.of_environment().map(|context| context.as_str().to_owned()))
     }
+}
+
+/// The registry advises replacing the rule, which would end the guard of its present subjects.
+async fn explain_taken_name(
+    client: &RegistryClient,
+    resolver: &SubjectResolver<'_>,
+    body: &Value,
+    refusal: Failure,
+) -> Failure {
+    let name = body["name"].as_str().or(body["preset"].as_str()).unwrap_or_default();
+    let Ok(stored) = client.extension(rules::get(name)).await else { return refusal };
+    let old: Vec<&str> = stored.subjects.iter().map(|pattern| &**pattern).collect();
+    let given = body["subjects"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let new: Vec<_> = given.filter(|pattern| !old.contains(pattern)).collect();
+
+    // Within one context, the registry refuses to change a rule of another.
+    let advice = if resolver.chosen().is_none() && !old.is_empty() && !new.is_empty() && is_same_preset(body, &stored) {
+        let set = no_effect::command("rules set", &[name]);
+        let set = old.iter().chain(&new).fold(set, |set, pattern| set.flag("--subject", pattern));
+        format!("to apply it to {} too, run: {set}", new.join(", "))
+    } else {
+        "to keep it and add a second rule, write another name after `rules add`".to_owned()
+    };
+    let subjects = if old.is_empty() { "all subjects".to_owned() } else { old.join(", ") };
+    refusal.exit.because(format!("the rule {name} exists already, for {subjects} (409); {advice}"))
+}
+
+/// Returns whether a request differs from a stored preset only in its subjects.
+fn is_same_preset(body: &Value, stored: &ContentRule<'_>) -> bool {
+    let stored = json!(stored);
+    body["preset"] == stored["name"]
+        && stored["level"] == body["level"].as_str().unwrap_or("ERROR")
+        && stored["active"] == body["active"].as_bool().unwrap_or(true)
+        && (body["schema_types"].is_null() || body["schema_types"] == stored["schema_types"])
 }
 
 impl RuleFlags {

@@ -212,7 +212,7 @@ impl<'a> Decoder<'a> {
         'a: 'm,
     {
         let flags = self.flags;
-        let chosen = self.catalog.flags;
+        let chosen = &self.catalog.flags;
         let header = if is_key { header } else { header.or(flags.header.as_deref()) };
         let (named, content) = if flags.bare && !is_key {
             (

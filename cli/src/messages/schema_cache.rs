@@ -27,7 +27,7 @@ pub(crate) enum SchemaSelector {
 type Topic = Option<Rc<str>>;
 
 pub(crate) struct SchemaCache<'a> {
-    pub(crate) flags: &'a SchemaFlags,
+    pub(crate) flags: SchemaFlags,
     server: &'a ServerFlags,
     runtime: &'a Handle,
     /// A container file needs no registry, so it is opened at its first use.
@@ -40,13 +40,20 @@ pub(crate) struct SchemaCache<'a> {
 }
 
 impl<'a> SchemaCache<'a> {
-    pub(crate) fn new(
-        flags: &'a SchemaFlags,
+    /// Opens the one client of the command at once if the flags choose its context.
+    pub(crate) fn open(
+        flags: SchemaFlags,
         server: &'a ServerFlags,
         runtime: &'a Handle,
         id_table: Option<IdTable>,
-    ) -> Self {
-        Self { flags, server, runtime, client: None, id_table, topic: None, known: HashMap::new(), reader: None }
+    ) -> Result<Self, Failure> {
+        let mut cache =
+            Self { flags, server, runtime, client: None, id_table, topic: None, known: HashMap::new(), reader: None };
+        if cache.flags.needs_resolving() {
+            let client = cache.client()?;
+            runtime.block_on(cache.flags.resolve(&client))?;
+        }
+        Ok(cache)
     }
 
     fn client(&mut self) -> Result<Rc<RegistryClient>, Failure> {

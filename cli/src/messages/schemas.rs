@@ -30,9 +30,6 @@ pub(crate) struct SchemaFlags {
     guid: Option<Guid>,
     #[command(flatten)]
     project: ProjectFlags,
-    /// What [`Self::resolve`] has decided, for the clients that are opened later.
-    #[arg(skip)]
-    keeps_to_default_context: bool,
 }
 
 pub(crate) fn id(text: &str) -> Result<SchemaId, &'static str> {
@@ -93,7 +90,6 @@ impl SchemaFlags {
             id: None,
             guid: None,
             project: ProjectFlags::default(),
-            keeps_to_default_context: false,
         }
     }
 
@@ -105,7 +101,7 @@ impl SchemaFlags {
         self.subject.is_some() || self.project.environment.is_some()
     }
 
-    /// Puts `--subject` into its context, and reads `SUBJECT@VERSION`.
+    /// Puts `--subject` into its context, and reads `SUBJECT@VERSION`. Only this client knows the choice of the default context.
     pub(crate) async fn resolve(&mut self, client: &RegistryClient) -> Result<(), Failure> {
         let resolver = self.project.resolver(client)?;
         if let Some(Ok(given)) = self.subject.as_deref().map(str::parse) {
@@ -118,7 +114,6 @@ impl SchemaFlags {
         } else if let Some(context) = resolver.of_environment() {
             self.subject = (!context.is_default()).then(|| context.qualified());
         }
-        self.keeps_to_default_context = client.keeps_to_default_context();
         Ok(())
     }
 
@@ -137,9 +132,6 @@ impl SchemaFlags {
         client: &RegistryClient,
         key: Option<SchemaKey>,
     ) -> Result<FetchedSchema, Failure> {
-        if self.keeps_to_default_context {
-            client.keep_to_default_context();
-        }
         let (response, id) = match (key, self.subject.as_deref()) {
             (Some(SchemaKey::Id(id)), subject) => match client.typed().schema_of_id(id, subject).await {
                 Err(error) if !HAS_SEARCHED.swap(true, Ordering::Relaxed) => {

@@ -107,6 +107,22 @@ pub(crate) async fn note_missed_by_rule(
     }
 }
 
+/// `--subject` replaces the patterns of a rule, although it reads like an addition.
+pub(crate) fn note_dropped_by_rule(before: &ContentRule<'_>, after: &ContentRule<'_>) {
+    let kept = globs_of(after);
+    let is_kept = |pattern: &str| kept.iter().any(|glob| glob.0 == pattern || glob.matches(&Subject::parse(pattern)));
+    let mut dropped: Vec<_> = globs_of(before).into_iter().map(|glob| glob.0).filter(|old| !is_kept(old)).collect();
+    if before.subjects.is_empty() && !kept.iter().any(|glob| glob.0 == ":*:*") {
+        dropped.push("any other subject".to_owned());
+    }
+    if before.active && !kept.is_empty() && !dropped.is_empty() {
+        note(&format!(
+            "warning: the rule no longer covers {}; repeat --subject for each pattern that it is to keep",
+            dropped.join(", ")
+        ));
+    }
+}
+
 /// Returns the rules that can apply in the chosen context, and counts the others.
 pub(crate) fn rules_of_context<'a>(rules: Vec<ContentRule<'a>>, context: Option<&ContextName>) -> Vec<ContentRule<'a>> {
     let Some(context) = context else { return rules };

@@ -46,7 +46,7 @@ impl RegistryClient {
 fn searching_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
     let segments: Vec<_> = request.uri().path().split('/').skip(1).collect();
     let (name, code) = match (request.method(), &segments[..]) {
-        (&Method::GET, ["subjects", name, "versions", _]) => (*name, ErrorCode::VersionNotFound),
+        (&Method::GET, ["subjects", name, "versions", _, ..]) => (*name, ErrorCode::VersionNotFound),
         (&Method::POST, ["subjects", name]) => (*name, ErrorCode::SchemaNotFound),
         (&Method::GET, ["schemas", "ids", ..]) => (
             request.uri().query()?.split('&').find_map(|pair| pair.strip_prefix("subject="))?,
@@ -58,6 +58,15 @@ fn searching_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
     subject.context().is_default().then_some((subject, code))
 }
 
+/// Returns the path of a read that finds the same version and names its subject, if the response to this one does not.
+fn naming_read(request: &Request<Bytes>) -> Option<String> {
+    let (start, last) = request.uri().path().rsplit_once('/')?;
+    let is_unnamed = request.method() == Method::GET && matches!(last, "schema" | "referencedby" | "subjects");
+    let pairs = request.uri().query().unwrap_or_default().split('&');
+    let kept: Vec<_> = pairs.filter(|pair| pair.starts_with("subject=") || pair.starts_with("deleted=")).collect();
+    is_unnamed.then(|| format!("{start}?{}", kept.join("&")))
+}
+
 impl Remote {
     /// Replaces a response from another context with the one that any other context would give.
     pub(crate) async fn without_other_contexts(
@@ -66,8 +75,12 @@ impl Remote {
         response: Response<Bytes>,
     ) -> Result<Response<Bytes>, Error> {
         let Some((asked, mut code)) = searching_read(request) else { return Ok(response) };
+        let naming = match naming_read(request) {
+            Some(path) if response.status().is_success() => self.get(&path).await?.into_body(),
+            _ => response.body().clone(),
+        };
         // The caller reports a response that is no JSON.
-        let body: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        let body: Value = serde_json::from_slice(&naming).unwrap_or_default();
         let found = Subject::parse(body.get(0).unwrap_or(&body)["subject"].as_str().unwrap_or_default());
         if found.context().is_default() {
             return Ok(response);

@@ -44,11 +44,13 @@ pub use error::{Error, ErrorKind};
 pub use failure::{Exit, Failure};
 #[cfg(feature = "aws")]
 pub use iam::Iam;
-#[doc(hidden)]
 pub use in_force::{SettingInForce, scopes_above};
 pub use inherited::carry_inherited;
 pub use oauth::TokenSource;
 pub use page_reader::{PageReader, next_query};
+#[doc(hidden)]
+#[doc(hidden)]
+pub use refusal::without_quoted_schema;
 pub use registrar_net::Symptom;
 pub use registry::{InProcess, RegistryClient};
 pub use remote::Remote;

@@ -32,6 +32,25 @@ impl<'a> RegistryRefusal<'a> {
     }
 }
 
+/// Removes the schemas that Confluent's messages quote: an invalid one, or the earlier version of an incompatible one.
+#[doc(hidden)]
+pub fn without_quoted_schema(message: &str) -> String {
+    let invalid = || {
+        let (head, quoted) = message.split_once("Invalid schema {")?;
+        let details = match quoted.rsplit_once("} with refs [") {
+            Some((_, rest)) => rest.split_once(", details: "),
+            None => quoted.rsplit_once("}, details: "),
+        };
+        Some(format!("{head}Invalid schema, details: {}", details?.1))
+    };
+    let incompatible = || {
+        let (head, quoted) = message.split_once(", {oldSchema: '")?;
+        let end = ["'}, {validateFields", "'}, {compatibility", "'}"].iter().find_map(|end| quoted.rfind(end))?;
+        Some(format!("{head}{}", &quoted[end + "'}".len()..]))
+    };
+    incompatible().or_else(invalid).unwrap_or_else(|| message.to_owned())
+}
+
 /// Replaces Confluent's key of a version, if a message has one.
 pub(crate) fn with_version_in_words(message: &str) -> Option<String> {
     let (before, key) = message.split_once("the schema {magic=1,keytype=SCHEMA,subject=")?;

@@ -1,6 +1,6 @@
 //! The transport whose errors have their kind. It is the one place that reads the refusal of a registry.
 
-use crate::refusal::RegistryRefusal;
+use crate::refusal::{RegistryRefusal, without_quoted_schema};
 use crate::{Call, Error, ErrorKind, RegistryClient, Transport, plain};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
@@ -69,7 +69,7 @@ impl Transport for TypedClient<'_> {
         };
         // A gateway has a message and no error code. A response without either may be the proxy's own.
         let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
-        let cause = body.get("message").map(plain);
+        let cause = body.get("message").map(|message| without_quoted_schema(&plain(message)));
         let refusal = RegistryRefusal { status, cause: cause.as_deref() };
         let is_for_person = match self.0 {
             RegistryClient::Remote(remote) => remote.reporter.is_for_person(),

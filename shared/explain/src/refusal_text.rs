@@ -1,12 +1,15 @@
 //! The messages in which Confluent's API quotes whole schemas.
 
-use registrar_client::Error;
+use registrar_client::{Error, without_quoted_schema};
 
 /// Rewrites a refusal, which has the whole schema in front of its cause or behind it.
 pub fn cause_first(refusal: impl Into<Error>) -> Error {
     let Error { kind, message } = refusal.into();
-    let invalid = message.split_once("Invalid schema ").and_then(|(status, rest)| {
-        let (_, details) = rest.rsplit_once(" with refs ")?.1.split_once(", details: ")?;
+    let message = without_quoted_schema(&message);
+    let invalid = message.split_once("Invalid schema").and_then(|(status, rest)| {
+        let (_, outer) = rest.split_once(", details: ")?;
+        let inner = outer.strip_prefix("Invalid schema").and_then(|rest| rest.split_once(", details: "));
+        let details = inner.map_or(outer, |(_, details)| details);
         Some(format!("{details} ({status}the schema is invalid)"))
     });
     let incompatible = || {

@@ -44,11 +44,15 @@ impl PageError {
     pub(crate) fn of(answer: &Response<Bytes>) -> Self {
         let error = serde_json::from_slice(answer.body());
         let error = error.unwrap_or_else(|_| Self::new(answer.status(), answer.status().to_string()));
-        Self { status: answer.status(), ..error }
+        Self {
+            status: answer.status(),
+            code: error.code,
+            message: registrar_client::without_quoted_schema(&error.message),
+        }
     }
 
-    /// The message of a refused schema quotes all of it, or all of the earlier one. The page explains the causes instead.
-    pub(crate) fn without_quoted_schema(mut self) -> Self {
+    /// Shortens the refusal of a schema, for a page that explains the causes itself.
+    pub(crate) fn summarized(mut self) -> Self {
         match self.code.and_then(ErrorCode::from_number) {
             Some(ErrorCode::Incompatible | ErrorCode::LegacyIncompatible) => {
                 "The schema is incompatible with an earlier version of this subject.".clone_into(&mut self.message);

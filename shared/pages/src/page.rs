@@ -103,6 +103,11 @@ impl Page<'_> {
         self.may_change(Action::RegisterSchema, Resource::Subject(subject)) && self.may_skip_approval(subject)
     }
 
+    /// Whether to offer a draft in place of a registration.
+    pub(crate) fn may_propose(&self, subject: &Subject) -> bool {
+        self.ui_request.settings().require_approval && self.may_change(Action::ChangeDrafts, Resource::Subject(subject))
+    }
+
     /// Refuses a page that only offers a change, if the visitor may not make it.
     pub(crate) fn require_permission(&self, action: Action, subject: &Subject) -> Result<(), PageError> {
         if self.ui_request.options().replica {

@@ -120,6 +120,15 @@ impl Registry {
         .await
     }
 
+    /// Writes the audit event of a restore, which has reserved the ids that its backup lacks.
+    pub async fn record_restore(&self, detail: &str) -> Result<(), RegistryError> {
+        self.retry("record a restore", || async {
+            let effect = Effect::new(&Subject::parse(""), ChangeKind::IdsReserved).detailed(detail.to_owned());
+            self.commit_change(Plan::new(PlanName::SetKey), vec![effect]).await
+        })
+        .await
+    }
+
     fn sees_scope(&self, scope: &Subject) -> bool {
         if scope.is_context() { self.shows(Action::ReadConfig, Resource::of_scope(scope)) } else { self.sees(scope) }
     }

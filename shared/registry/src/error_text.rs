@@ -198,9 +198,9 @@ fn incompatible(subject: &Subject, messages: &[String]) -> String {
     )
 }
 
-fn forbidden(Forbidden { action, resource, grants }: &Forbidden) -> String {
+fn forbidden(Forbidden { action, resource, grants, own_context }: &Forbidden) -> String {
     let action = action.name();
-    match (resource, &grants[..]) {
+    let denial = match (resource, &grants[..]) {
         (Some(resource), []) => format!("User is denied operation {action} on {resource}"),
         (Some(resource), [only]) => {
             format!("User is denied operation {action} on {resource}; it needs the grant {only}")
@@ -209,7 +209,12 @@ fn forbidden(Forbidden { action, resource, grants }: &Forbidden) -> String {
             "User is denied operation {action} on {resource}; it needs the grant {full}, or {lesser} to use a schema that is there already"
         ),
         (None, _) => format!("User is denied operation {action} on a subject that the request reaches"),
-    }
+    };
+    let Some(context) = own_context else { return denial };
+    let context = context.as_str();
+    format!(
+        "{denial}. The user may do this in the context :{context}:, so the registry URL may only lack /contexts/{context}"
+    )
 }
 
 fn invalid_mode(reason: InvalidMode) -> &'static str {

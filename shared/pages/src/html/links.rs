@@ -41,7 +41,7 @@ pub(crate) fn scope(page: &Page<'_>, scope: &Subject) -> Markup {
 pub(crate) fn scope_name(scope: &Subject) -> String {
     match scope.context() {
         _ if !scope.is_context() => format!("subject {scope}"),
-        context if context.is_default() => "the top level".to_owned(),
+        context if context.is_default() => "the default context".to_owned(),
         context if context.is_global() => "all contexts".to_owned(),
         context => format!("context {}", context.as_str()),
     }

@@ -16,6 +16,7 @@ use strum::{EnumString, IntoStaticStr};
 #[strum(serialize_all = "kebab-case")]
 pub(crate) enum SuccessNotice {
     Registered,
+    RegisteredWithoutComments,
     RegisteredWithLoss,
     RegisteredBefore,
     Proposed,
@@ -39,6 +40,7 @@ impl Render for SuccessNotice {
     fn render(&self) -> Markup {
         let text = match self {
             Self::Registered => "The schema is registered.",
+            Self::RegisteredWithoutComments => "The schema is registered. Its comments are not stored.",
             Self::RegisteredWithLoss => "The schema is registered, but it can lose or misread data.",
             Self::RegisteredBefore => {
                 "Nothing was added: this older version has the schema already, and a newer one stays the latest. To roll back, delete the newer versions."

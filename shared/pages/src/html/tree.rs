@@ -2,12 +2,14 @@
 
 use super::cut::{self, TruncatedList, visible};
 use super::large_tree::{self, Entry};
+use super::notice::badge;
 use crate::address::PageName;
 use crate::error::PageError;
 use crate::page::Page;
 use crate::type_names::{Definition, Imported, TypeNames, labels};
 use maud::{Markup, html};
-use registrar_formats::review::{Declaration, Outline, TreeRow, field_tree};
+use registrar_explain::tokens;
+use registrar_formats::review::{Declaration, Outline, SubschemaRole, TreeRow, field_tree};
 use registrar_model::Subject;
 use serde_json::Value;
 use std::collections::HashMap;
@@ -18,6 +20,30 @@ const UNFOLDED_ROWS: usize = 50;
 /// More uses of a type are folded.
 const UNFOLDED_USES: usize = 3;
 const MAX_USES: usize = 100;
+/// The attributes that say which values are valid.
+const SHOWN_ATTRIBUTES: [&str; 21] = [
+    "format",
+    "enum",
+    "const",
+    "default",
+    "oneof",
+    "size",
+    "pattern",
+    "minLength",
+    "maxLength",
+    "minimum",
+    "exclusiveMinimum",
+    "maximum",
+    "exclusiveMaximum",
+    "multipleOf",
+    "minItems",
+    "maxItems",
+    "uniqueItems",
+    "minContains",
+    "maxContains",
+    "minProperties",
+    "maxProperties",
+];
 
 /// A row that names a type.
 pub(crate) struct TypeUse {
@@ -131,22 +157,45 @@ pub(crate) fn of(
     })
 }
 
+/// A branch or an item of JSON Schema has no other name than its place.
+fn title_of_part(row: &TreeRow<'_>) -> Option<String> {
+    if row.depth == 0 || row.declaration.facts.role != SubschemaRole::Part {
+        return None;
+    }
+    serde_json::from_str(row.declaration.attributes.get("title")?).ok()
+}
+
+/// It is a keyword of JSON Schema, an option of Protobuf, and in Avro a custom property whose value may be the reason.
+fn is_deprecated(declared: &Declaration) -> bool {
+    let has_option = |options: &String| {
+        let tokens = tokens(options);
+        let mut each = tokens.split(|token| token.is_sign && token.text == "," && token.depth == 0);
+        each.any(|option| option.iter().map(|token| token.text).eq(["deprecated", "=", "true"]))
+    };
+    declared.attributes.get("deprecated").is_some_and(|value| !matches!(value.trim_matches('"'), "false" | "null"))
+        || declared.attributes.get("options").is_some_and(has_option)
+}
+
 fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, uses: &Uses) -> Markup {
     let keys = types.keys(row);
     let uses: Vec<_> = keys.iter().filter_map(|key| uses.get(key)).flatten().collect();
     // A named type stands right below the field of its first use.
     let is_evident = !types.is_json() && matches!(uses[..], [only] if only.version.is_none() && only.row + 1 == at);
     let declared = row.declaration;
+    let title = if types.is_json() { title_of_part(row) } else { None };
     let search = |tag: &str| page.to_here(PageName::Subjects).with("q", format!("tag:\"{}\"", tag.replace('"', "")));
     html! {
-        a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (at) } { bdi { (visible(&row.name)) } }
+        a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (at) } {
+            @if let Some(title) = title { bdi { (cut::line(&title)) } " " }
+            bdi { (visible(&row.name)) }
+        }
         " "
         div {
             @if types.is_json() {
                 @for key in &keys { span id=(anchor(key)) {} }
             }
             code.kind { (linked_kind(row, types)) }
-            @for name in ["format", "enum", "const", "default", "oneof", "size"] {
+            @for name in SHOWN_ATTRIBUTES {
                 @if let Some(value) = declared.attributes.get(name) {
                     " "
                     span.muted {
@@ -160,6 +209,7 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, use
                 " "
                 span.badge.plain { "required" }
             }
+            @if is_deprecated(declared) { " " (badge("deprecated")) }
             @for tag in &row.tags {
                 " "
                 a.badge.tag href=(search(tag)) {
@@ -168,8 +218,8 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, use
                 }
             }
             @if let Some(doc) = &declared.facts.doc {
-                p.muted {
-                    bdi { (cut::line(doc)) }
+                p.muted.doc {
+                    bdi { (cut::line(doc.trim())) }
                 }
             }
             @if !is_evident { (used_by(page, uses)) }

@@ -10,7 +10,6 @@ use crate::html::links;
 use crate::page::{Page, PageResult};
 use http::Method;
 use maud::{Markup, html};
-use registrar_access::{Action, Resource};
 use registrar_client::calls::Setting;
 use registrar_model::Subject;
 
@@ -78,8 +77,7 @@ async fn target(page: &Page<'_>) -> Result<Option<Subject>, PageError> {
 /// The button that stores the schema, once the subject is known and the visitor may use it.
 async fn offer(page: &Page<'_>, subject: Option<&Subject>) -> Result<Markup, PageError> {
     let Some(subject) = subject else { return Ok(Markup::default()) };
-    let proposes = page.ui_request.settings().require_approval
-        && page.may_change(Action::ChangeDrafts, Resource::Subject(subject));
+    let proposes = page.may_propose(subject);
     let registers = page.may_register(subject);
     let is_open = (registers || proposes) && !mode::is_read_only(page, subject).await?;
     Ok(html! {

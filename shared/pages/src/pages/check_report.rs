@@ -151,10 +151,12 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
         (rules.note("violations", "Use the API for the full list."))
         @if let Some(way) = way_forward { p { "If this is intended, " samp { (cut::line(way)) } } }
     };
+    let mut errors = other_errors(validation).to_vec();
+    errors.retain(|error| !error.starts_with("{oldSchema:"));
     let messages = html! {
         details {
             summary { "The registry's messages" }
-            (verdicts::messages(page, other_errors(validation)))
+            (verdicts::messages(page, &errors))
         }
     };
     vec![

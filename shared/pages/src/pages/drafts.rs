@@ -222,13 +222,20 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let subject = page.fields.subject()?;
     let number = page.fields.needed("draft")?;
     let done = if page.fields.flag("approve") {
-        register::make_version(page, page.api, &subject, calls::drafts::approve(name_of(&subject), number)).await
+        register::make_version(
+            page,
+            page.api,
+            &subject,
+            calls::drafts::approve(name_of(&subject), number),
+            SuccessNotice::Registered,
+        )
+        .await
     } else {
         let discarded = page.api.change(calls::drafts::discard(name_of(&subject), number)).await;
         discarded.map(|()| SuccessNotice::Discarded.at(page.to_subject(&subject)))
     };
     match done {
-        Err(error) => show(page, Some(error.for_form()?.without_quoted_schema())).await,
+        Err(error) => show(page, Some(error.for_form()?.summarized())).await,
         done => done,
     }
 }

@@ -114,6 +114,26 @@ impl SchemaForm {
         }
     }
 
+    /// Whether it is a Protobuf file with a comment. A list of its tokens would take many times its memory.
+    pub(super) fn has_comments(&self) -> bool {
+        // A descriptor in base64 has slashes, but no spaces.
+        if self.schema_type != SchemaType::Protobuf || !self.schema.contains(' ') {
+            return false;
+        }
+        let mut quote = None;
+        let mut letters = self.schema.chars().peekable();
+        while let Some(letter) = letters.next() {
+            match (quote, letter) {
+                (None, '/') if matches!(letters.peek(), Some('/' | '*')) => return true,
+                (None, '"' | '\'') => quote = Some(letter),
+                (Some(_), '\\') => _ = letters.next(),
+                (Some(open), _) if open == letter => quote = None,
+                _ => {}
+            }
+        }
+        false
+    }
+
     /// The body of a registration.
     pub(crate) fn body(&self, page: &Page<'_>) -> Result<Value, PageError> {
         if self.schema.trim().is_empty() {
@@ -183,6 +203,9 @@ impl SchemaForm {
                     })
                 }
                 (imports)
+                @if self.has_comments() {
+                    p.notice { "This file has comments, which the registry does not store. Keep the file itself in Git." }
+                }
                 (long_text_area(page, "Schema", "schema", &self.schema, 16))
                 div.field {
                     label for="file" { "Or choose or drop a file" }

@@ -14,7 +14,7 @@ use registrar_model::Subject;
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     let posted = SchemaForm::read(page).await?;
     let error = match store(page, &posted).await {
-        Err(error) => error.for_form()?.without_quoted_schema(),
+        Err(error) => error.for_form()?.summarized(),
         stored => return stored,
     };
     // The refusal is shown in any case. The report only adds to it.
@@ -32,7 +32,9 @@ async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
             .at(page.to(PageName::Draft).with("subject", &draft.subject).with("draft", draft.draft)));
     }
     let call = calls::register(name_of(&subject), body).flag("normalize", posted.normalizes(page).await?);
-    make_version(page, page.api.through_alias(), &subject, call).await
+    let notice =
+        if posted.has_comments() { SuccessNotice::RegisteredWithoutComments } else { SuccessNotice::Registered };
+    make_version(page, page.api.through_alias(), &subject, call, notice).await
 }
 
 /// Makes a registration or an approval, and shows the version. One that loses data is shown beside the version before it.
@@ -41,6 +43,7 @@ pub(super) async fn make_version(
     api: Api<'_>,
     subject: &Subject,
     call: Call<RegisterSchemaResponse<'static>>,
+    usual_notice: SuccessNotice,
 ) -> PageResult {
     let (registered, loss) = api.fetch_with_loss(call).await?;
     if loss.is_some() {
@@ -51,6 +54,6 @@ pub(super) async fn make_version(
     // The registration has succeeded, so a summary that cannot be read must not turn it into an error.
     let latest = api.summary(subject).await.ok().and_then(|summary| summary.latest_version);
     let is_older = registered.version.zip(latest).is_some_and(|(version, latest)| version < latest);
-    let notice = if is_older { SuccessNotice::RegisteredBefore } else { SuccessNotice::Registered };
+    let notice = if is_older { SuccessNotice::RegisteredBefore } else { usual_notice };
     Ok(notice.at(page.to(PageName::Version).with("subject", subject).with_some("version", registered.version)))
 }

@@ -1,4 +1,4 @@
-//! The configuration of a subject, a context, the top level or all contexts.
+//! The configuration of a subject, a context, the default context or all contexts.
 
 use super::in_force::{self, MEMBERS, MemberKind};
 use super::mode;
@@ -9,7 +9,7 @@ use crate::byte_budget;
 use crate::error::PageError;
 use crate::fields::MAX_LINE_FIELD_BYTES;
 use crate::html::controls::{hidden, long_table, post, select, text_area, text_field};
-use crate::html::notice::{SuccessNotice, badge};
+use crate::html::notice::{SuccessNotice, badge, part};
 use crate::html::{command, cut, links};
 use crate::page::{Page, PageResult};
 use bytes::Bytes;
@@ -36,29 +36,35 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let in_force = in_force::of(page, &scope).await?;
     let shown = ShownSetting::read(page, Setting::Config, &scope).await?;
     let is_read_only = mode::is_read_only(page, &scope).await?;
+    let missed = if is_read_only && scope.is_context() {
+        part(mode::missed_by_freeze(page, &scope).await)?
+    } else {
+        Markup::default()
+    };
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
     let rules = if scope.to_string().is_empty() { permitted(content_rules(page).await)? } else { None };
     let is_repeated = error.is_some() && page.name == PageName::Settings && shown.is_posted(page);
-    let mut levels = registrar_client::scopes_above(&scope);
-    levels.extend((!levels.contains(&Subject::parse(""))).then(|| Subject::parse("")));
+    let mut scopes = registrar_client::scopes_above(&scope);
+    scopes.extend((!scopes.contains(&Subject::parse(""))).then(|| Subject::parse("")));
     Ok(page.show_with(
         error.as_ref(),
         &format!("Settings of {}", links::scope_name(&scope)),
         &html! {
             p {
                 @if !scope.is_context() { "Back to " (links::subject(page, &scope)) ". " }
-                "Other levels: "
-                @for (at, level) in levels.iter().skip(1).enumerate() {
+                "Other scopes: "
+                @for (at, other) in scopes.iter().skip(1).enumerate() {
                     @if at > 0 { ", " }
-                    (links::scope(page, level))
+                    (links::scope(page, other))
                 }
                 "."
             }
+            (missed)
             h2 { "In force" }
             (in_force)
             (mode::form(page, &scope).await?)
             @if may_change {
-                h2 { "Configuration at this level" }
+                h2 { "Configuration of this scope" }
                 @if is_read_only {
                     p.notice { "The mode is read-only, so the configuration cannot be changed." }
                 } @else { (form(page, &scope, &shown, is_repeated)) }
@@ -111,10 +117,9 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
             (hidden("scope", scope))
             (shown.field())
             p.muted {
-                "Unless the server inherits each option, the nearest configuration applies as a whole. "
-                "The first one that you save here therefore gets a copy of the inherited level, metadata and rules, "
-                "and later changes above no longer reach it. "
-                "With nothing set, this level has no configuration."
+                "Once you save settings here, they replace the inherited ones and stop following them, unless the server inherits each option. "
+                "The first save therefore copies the inherited level, metadata and rules. "
+                "With nothing set, this scope has no configuration."
             }
             div.fields {
                 @for member in short { (control(member)) }
@@ -169,6 +174,18 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
     }
 }
 
+/// The subjects and languages that a rule applies to.
+fn reach_of(rule: &Value) -> Markup {
+    let listed = |name: &str| {
+        let items: Vec<_> = rule[name].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        (!items.is_empty()).then(|| html! { code { (cut::line(&items.join(", "))) } })
+    };
+    html! {
+        @if let Some(patterns) = listed("subjects") { (patterns) } @else { "All, in every context" }
+        @if let Some(languages) = listed("schema_types") { " (only " (languages) ")" }
+    }
+}
+
 async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
     let rules: Vec<Value> = page.api.fetch(calls::rules::list()).await?;
     if rules.is_empty() {
@@ -188,6 +205,7 @@ async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
                 (badge(text("level")))
                 @if rule["active"] == false { " " (badge("off")) }
             },
+            reach_of(rule),
             html! {
                 (text("rule_type"))
                 " "
@@ -198,7 +216,7 @@ async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
     Ok(long_table(
         page,
         "Content rules",
-        ["Name", "Level", "Rule"],
+        ["Name", "Severity", "Subjects", "Rule"],
         rules.len(),
         rules.iter().map(row),
         "Use the API for the full list.",

@@ -12,7 +12,10 @@ use http::StatusCode;
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_model::Subject;
+use registrar_text::shorten;
 
+/// The view Text has all metadata.
+const MAX_OWNER_CHARS: usize = 80;
 const VIEWS: [(&str, &str); 7] = [
     ("", "Fields"),
     ("text", "Text"),
@@ -78,12 +81,24 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
             div { dt { "Type" } dd { (links::language(stored.content.schema_type)) } }
             div { dt { "Schema" } dd { (links::id(page, stored.subject.context(), stored.id)) } }
             @if let Some(level) = &summary.compatibility_level { div { dt { "Level" } dd { (level) } } }
+            @if let Some(owner) = owner(stored) { div { dt { "Owner" } dd { bdi { (owner) } } } }
             div { dt { "State" } dd { (badge(summary.state_of(stored.version))) } }
             @if let Some(mode) = summary.unusual_mode() { div { dt { "Mode" } dd { (badge(mode)) } } }
             div { dt { "By" } dd { (links::author(stored.created_by.as_deref())) } }
             div { dt { "Written" } dd { (links::written(page, stored)) } }
         }
     }
+}
+
+/// Returns the values that a search by owner finds: those of `owner` and `owner_…`, unless they are sensitive.
+fn owner(stored: &StoredVersion) -> Option<String> {
+    let metadata = stored.content.metadata.as_ref()?;
+    let is_sensitive =
+        |name: &str| metadata["sensitive"].as_array().is_some_and(|all| all.iter().any(|one| one == name));
+    let properties = metadata["properties"].as_object()?.iter();
+    let owners = properties.filter(|(name, _)| name.split('_').next() == Some("owner") && !is_sensitive(name));
+    let values: Vec<_> = owners.filter_map(|(_, value)| value.as_str()).collect();
+    (!values.is_empty()).then(|| shorten(&values.join(", "), MAX_OWNER_CHARS))
 }
 
 /// A subject may have settings and drafts before it has a version.

@@ -12,6 +12,7 @@ use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_client::{Transport, calls};
+use registrar_http::UiPermissions;
 use registrar_model::{ContextName, Subject};
 
 /// The switch has these, and the page of contexts all.
@@ -87,8 +88,6 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
     }
     let kept = ["q", "by", "context", "state", "older", "scattered"].into_iter();
     let first = kept.fold(page.to(PageName::Subjects), |address, name| address.with(name, fields.text(name)));
-    // A grant for all subjects of a context covers the empty name, too.
-    let registers = page.may_register(&Subject::new(fields.context(), ""));
     Ok(html! {
         div.actions.total {
             p {
@@ -100,7 +99,9 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
                     }
                 }
             }
-            @if registers { a.button.quiet href=(page.to_here(PageName::Register)) { "New subject" } }
+            @if let Some(context) = context_for_new_subject(page) {
+                a.button.quiet href=(page.to(PageName::Register).within(&context)) { "New subject" }
+            }
         }
         @if subject_search::is_too_short(page) {
             p.muted { "Only the starts of names were searched. To search the schemas, type a third letter or add a star." }
@@ -114,6 +115,22 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
         } @else if all == 0 { (nothing(page, &first)) }
         (subject_list::of(page, &hits, &first).await?)
     })
+}
+
+/// Returns a context in which the visitor may register or propose some name, if possible the one that is shown.
+fn context_for_new_subject(page: &Page<'_>) -> Option<ContextName> {
+    let shown = page.fields.context();
+    // A pattern covers its own beginning, which for all subjects is the empty name.
+    let mut samples = vec![Subject::new(shown.clone(), "")];
+    for grant in page.ui_permissions.iter().flat_map(UiPermissions::grants) {
+        let contexts = [shown.clone()].into_iter().chain(ContextName::parse_lenient(grant.contexts.stem()));
+        samples.extend(contexts.map(|context| Subject::new(context, grant.subjects.stem())));
+    }
+    samples.sort_by_key(|sample| *sample.context() != shown);
+    samples
+        .iter()
+        .find(|sample| page.may_register(sample) || page.may_propose(sample))
+        .map(|sample| sample.context().clone())
 }
 
 /// As after a first sign-in. The registry would otherwise look empty.

@@ -19,20 +19,26 @@ async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
     let mut browser = site.signed_in(&["operator"]).await;
     for (saved, field, value, scope, expected) in [
         ("other", "compatibilityLevel", "NONE", "s", "Compatibility level BACKWARD the server's default"),
-        ("", "compatibilityLevel", "BACKWARD", "s", "Compatibility level BACKWARD the top level"),
+        ("", "compatibilityLevel", "BACKWARD", "s", "Compatibility level BACKWARD the default context"),
         ("", "compatibilityLevel", "FULL", ":.c:s", "Compatibility level BACKWARD the server's default"),
         (":.__GLOBAL:", "compatibilityLevel", "FORWARD", ":.c:s", "Compatibility level FORWARD all contexts"),
         (":.c:", "compatibilityLevel", "NONE", ":.c:s", "Compatibility level NONE context .c"),
         (":.c:s", "normalize", "true", ":.c:s", "Compatibility level NONE subject :.c:s"),
-        ("", "validateFields", "true", ":.c:s", "Normalize true subject :.c:s Validate fields true the top level"),
+        (
+            "",
+            "validateFields",
+            "true",
+            ":.c:s",
+            "Normalize true subject :.c:s Validate fields true the default context",
+        ),
         (":.c:s", "normalize", "", ":.c:s", "Compatibility level NONE context .c"),
         ("", "validateFields", "", "s", "Compatibility level FORWARD all contexts"),
         (":.d:", "mode", "IMPORT", "s", "Mode READWRITE the server's default"),
         (":.__GLOBAL:", "mode", "IMPORT", "s", "Mode IMPORT all contexts"),
-        ("", "mode", "READONLY", "s", "Mode READONLY the top level"),
+        ("", "mode", "READONLY", "s", "Mode READONLY the default context"),
         (":.c:", "mode", "READWRITE", ":.c:s", "Mode READWRITE context .c"),
         ("s", "mode", "READWRITE", "s", "Mode READWRITE subject s"),
-        ("s", "mode", "", "s", "Mode READONLY the top level"),
+        ("s", "mode", "", "s", "Mode READONLY the default context"),
     ] {
         let form = if field == "mode" { "mode" } else { "settings" };
         let shown = shown_in(&mut browser, form, saved).await;
@@ -55,7 +61,7 @@ async fn the_source_of_a_setting_is_where_its_value_was_set(table: TestTable) {
 /// The field by which the form of a scope says what it has shown.
 async fn shown_in(browser: &mut Browser, form: &str, scope: &str) -> String {
     let page = browser.get(&format!("settings?scope={scope}")).await;
-    let heading = if form == "mode" { "Mode at this level" } else { "Configuration at this level" };
+    let heading = if form == "mode" { "Mode of this scope" } else { "Configuration of this scope" };
     between(page.body().split_once(heading).unwrap().1, "name=\"shown\" value=\"", "\"").unwrap_or_default().to_owned()
 }
 

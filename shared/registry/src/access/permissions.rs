@@ -26,6 +26,8 @@ pub struct Forbidden {
     pub resource: Option<String>,
     /// The grant that permits it, and then a lesser one that is enough for an import which exists.
     pub grants: Vec<Grant>,
+    /// A context in which the caller may do the same, if the request names none.
+    pub own_context: Option<ContextName>,
 }
 
 impl Registry {
@@ -76,11 +78,28 @@ impl Registry {
     /// Keeps the first denial of the request for the log and the audit.
     pub(crate) fn denial(&self, action: Action, resource: Option<Resource<'_>>) -> RegistryError {
         let grants = resource.map(|resource| self.missing_grants(action, resource)).unwrap_or_default();
-        let forbidden = Forbidden { action, resource: resource.map(|one| one.to_string()), grants };
+        let own_context = resource.and_then(|resource| self.own_context(action, resource));
+        let forbidden = Forbidden { action, resource: resource.map(|one| one.to_string()), grants, own_context };
         if let Some(permissions) = self.permissions() {
             permissions.denial.get_or_init(|| forbidden.clone());
         }
         RegistryError::Forbidden(forbidden)
+    }
+
+    /// A team that has forgotten its context needs no further grant.
+    fn own_context(&self, action: Action, resource: Resource<'_>) -> Option<ContextName> {
+        let name = match resource {
+            Resource::Subject(subject) if subject.context().is_default() => subject.name(),
+            Resource::Context(context) if context.is_default() => "",
+            Resource::Registry if matches!(action, Action::UpdateConfig | Action::UpdateMode) => "",
+            _ => return None,
+        };
+        let effective = &self.permissions()?.effective;
+        effective.principal.grants.iter().find_map(|grant| {
+            let NamePattern::Exactly(context) = &grant.contexts else { return None };
+            let context = ContextName::parse_lenient(context).filter(|context| !context.is_default())?;
+            effective.allow(action, Resource::of_scope(&Subject::new(context.clone(), name))).then_some(context)
+        })
     }
 
     fn missing_grants(&self, action: Action, resource: Resource<'_>) -> Vec<Grant> {

@@ -69,6 +69,7 @@ impl Registry {
             Box::pin(self.texts_of(context, &content.references, &mut cache, refusal)).await?;
         if !is_readable {
             return Err(RegistryError::Forbidden(Forbidden {
+                own_context: None,
                 action: Action::ReadSubject,
                 resource: None,
                 grants: Vec::new(),

@@ -62,7 +62,12 @@ impl UnparsedSchema<'_> {
         if self.is_readable {
             self.schema()
         } else {
-            Err(RegistryError::Forbidden(Forbidden { action: Action::ReadSubject, resource: None, grants: Vec::new() }))
+            Err(RegistryError::Forbidden(Forbidden {
+                own_context: None,
+                action: Action::ReadSubject,
+                resource: None,
+                grants: Vec::new(),
+            }))
         }
     }
 

@@ -34,6 +34,9 @@ pub enum RestoreError {
     FirstIdBelowRange { id: SchemaId, least: SchemaId },
     #[error("authentication was not turned on: {0}")]
     Authentication(#[source] RegistryError),
+    /// The audit event cannot be written.
+    #[error("its audit event cannot be written: {0}")]
+    Audit(#[source] RegistryError),
     #[error("exporter {name} was not paused: {source}")]
     Pause { name: String, source: RegistryError },
     #[error("{error}; the unfinished copy, which no server opens, was not removed: {source}")]

@@ -16,7 +16,7 @@ use futures_util::future::try_join_all;
 use old_data::OldData;
 use registrar_embedded::{Marker, RestoreCopy, is_data_folder};
 use registrar_formats::search::hint_of;
-use registrar_model::{IdRange, SchemaId};
+use registrar_model::{ChangeKind, IdRange, SchemaId};
 use registrar_registry::{ExporterChange, Registry, Settings};
 use registrar_store::{EventRange, Keyring, Lineage, RepairReport, Store, StoreError};
 use std::path::{Path, PathBuf};
@@ -24,6 +24,8 @@ use std::sync::Arc;
 
 /// How many heads are written at a time. Those of a folder share one sync.
 const SIDE_BY_SIDE: usize = 30;
+/// How many events are searched for the last change.
+const NEWEST_EVENTS: usize = 20;
 
 /// What tells where ids go on. A backup cannot know the ids that were assigned after it.
 #[derive(Debug)]
@@ -121,8 +123,11 @@ impl Restore {
 
     async fn prepare(&self, store: Store, old: &OldData) -> Result<RestoreReport, RestoreError> {
         let own = own_lineage(&store).await?;
-        let newest = store.for_step().events(&EventRange { subject: None, after: None, backward: true }, 1).await?;
-        let last_change = newest.first().map(|event| event.id.micros / 1_000).max(own.last_written);
+        let newest =
+            store.for_step().events(&EventRange { subject: None, after: None, backward: true }, NEWEST_EVENTS).await?;
+        // A repeated restore is no change of the data.
+        let newest = newest.iter().find(|event| event.effect.outcome != ChangeKind::IdsReserved.name());
+        let last_change = newest.map(|event| event.id.micros / 1_000).max(own.last_written);
 
         let is_folder = matches!(self.place, DataLocation::Folder(_));
         let IdFloor { ids, first_id, warnings } = match &self.next_ids {
@@ -140,6 +145,7 @@ impl Restore {
             require_authentication(&store).await?;
         }
         let paused = pause_exporters(&store).await?;
+        record(&store, first_id).await?;
         store.for_step().forget_history().await?;
         store.for_step().end_fetches().await?;
         store.for_step().end_restore().await?;
@@ -170,6 +176,13 @@ async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), Sto
         try_join_all(group.iter().map(|&(subject, version)| store.retire_versions(subject, version))).await?;
     }
     Ok(())
+}
+
+/// The trail would otherwise not show why changes are undone, such as the revocation of a key.
+async fn record(store: &Store, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
+    let ids = first_id.map_or_else(|| "where the old data stopped".to_owned(), |id| format!("from {id}"));
+    let detail = format!("restored from a backup, which undoes all later changes; ids go on {ids}");
+    Registry::new(store.for_step(), Settings::default()).record_restore(&detail).await.map_err(RestoreError::Audit)
 }
 
 /// A backup from before the first key must not open the registry to everybody.

@@ -10,7 +10,7 @@ use futures_util::future::BoxFuture;
 use http::header::{CONTENT_TYPE, HeaderName, HeaderValue, IF_MATCH, IF_NONE_MATCH};
 use http::request::Parts;
 use http::{Method, Request, Response, Uri};
-use registrar_access::{Action, AuthMethod, Resource};
+use registrar_access::{Action, AuthMethod, Grant, Resource};
 use registrar_registry::{Registry, Settings};
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
@@ -36,6 +36,11 @@ impl UiPermissions {
     /// Whether a call that needs this right would be let through.
     pub fn may(&self, action: Action, resource: Resource<'_>) -> bool {
         self.0.require_permission(action, resource).is_ok()
+    }
+
+    /// The roles of the visitor, each with its subjects.
+    pub fn grants(&self) -> impl Iterator<Item = &Grant> {
+        self.0.permissions().into_iter().flat_map(|permissions| permissions.effective.principal.grants.iter())
     }
 
     /// Whether the visitor may read the audit events of anything.
