@@ -1,4 +1,5 @@
 """`registrar doctor` against a sound server, and against fronts that are wrong in one way each."""
+import base64
 import contextlib
 import itertools
 import json
@@ -201,6 +202,25 @@ def test_a_front_that_drops_the_query_of_a_delete(serve, doctor, stub):
 
     status, checks = doctor(stub(without_query).url, "--write")
     assert (status, statuses(checks, "failed")) == (3, ["clean-up"]) and "is still listed" in checks["clean-up"]["detail"]
+
+
+def test_a_front_that_leaves_base64_for_a_client_without_accept(serve, doctor, stub):
+    server, pairs = serve(), set()
+    is_strict = False
+
+    def front(request):
+        response = forward(server.url, request)
+        if request.method == "GET" and request.path.endswith("gzip/versions/1"):
+            pairs.add((request.headers.get("Accept"), request.headers.get("Accept-Encoding")))
+        if is_strict and not request.headers.get("Accept") and response.body.startswith(b"\x1f\x8b"):
+            return replace(response, body=base64.b64encode(response.body))
+        return response
+
+    assert doctor(stub(front).url, "--write")[0] == 0
+    assert len(pairs) == 12 and {(None, "gzip"), (None, None)} <= pairs
+    is_strict = True
+    status, checks = doctor(stub(front).url, "--write")
+    assert (status, statuses(checks, "failed")) == (3, ["gzip"]) and "confluent-kafka-go" in checks["gzip"]["detail"]
 
 
 def test_a_front_that_reads_gzip_as_text(serve, doctor, stub):

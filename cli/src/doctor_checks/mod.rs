@@ -2,6 +2,7 @@
 
 mod burst;
 mod causes;
+mod encodings;
 mod feed;
 mod formats;
 mod function;

@@ -1,26 +1,20 @@
 //! The checks that register schemas, in a context of their own that is removed afterwards.
 
-use super::causes::{FRONT_DECODES, refused};
+use super::causes::FRONT_DECODES;
 use super::probe::{DoctorClient, millis};
 use super::report::{CheckOutcome, DoctorReport, Problem};
-use super::sample::has_doc;
 use super::scratch::{COMMON, ScratchContext, ScratchKey, TWO_DOCS, TWO_VERSIONS};
-use super::{OptionalChecks, feed, formats, invalidation, lists, lookups, refusals, web_ui};
-use bytes::Bytes;
-use flate2::read::GzDecoder;
+use super::{OptionalChecks, encodings, feed, formats, invalidation, lists, lookups, refusals, web_ui};
 use futures_util::future::join_all;
-use http::Request;
-use http::header::{ACCEPT, ACCEPT_ENCODING, CONTENT_ENCODING};
 use registrar_api::ErrorCode;
 use registrar_client::{ErrorKind, calls};
 use registrar_server::Signals;
 use std::collections::BTreeSet;
-use std::io::Read;
 use std::time::Instant;
 
 /// More than one item of DynamoDB holds even after compression, and less than a load balancer lets through in base64.
 const LARGE_BYTES: usize = 650_000;
-const OVER_LIMIT: &str = "a content rule or a size limit of the registry refuses it";
+pub(super) const OVER_LIMIT: &str = "a content rule or a size limit of the registry refuses it";
 const WRITERS: usize = 8;
 /// Each new version is an event for webhooks, so there are few.
 const CONCURRENT_VERSIONS: usize = 4;
@@ -63,7 +57,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
 }
 
 /// Whether the whole request has reached the registry, and a limit that the operator has chosen refuses it.
-fn is_chosen_limit(problem: &Problem) -> bool {
+pub(super) fn is_chosen_limit(problem: &Problem) -> bool {
     matches!(problem.code(), Some(ErrorCode::SchemaTooLarge | ErrorCode::ContentRuleBroken))
 }
 
@@ -78,7 +72,7 @@ impl ScratchContext<'_> {
         report.add("read-your-writes", self.read_your_writes().await);
         report.add("encoded subjects", self.encoded_subjects().await);
         report.add("large schema", self.large_schema().await);
-        report.add("gzip", self.gzip().await);
+        report.add("gzip", encodings::check(self).await);
         report.add("concurrency", self.concurrency().await);
         report.add("lookup", lookups::check_lookup(self).await);
         report.add("compatibility", lookups::check_compatibility(self).await);
@@ -171,36 +165,6 @@ impl ScratchContext<'_> {
         };
         self.read_back("large", id, &doc, FRONT_RECODES).await?;
         Ok(CheckOutcome::Passed(format!("{} KB were registered and read back", LARGE_BYTES / 1_000)))
-    }
-
-    async fn gzip(&self) -> Result<CheckOutcome, Problem> {
-        let doc = "This text can be compressed. ".repeat(500);
-        match self.register("gzip", &doc).await {
-            Err(problem) if is_chosen_limit(&problem) => return Ok(CheckOutcome::left_out(OVER_LIMIT)),
-            registered => registered?,
-        };
-        let request = Request::get(calls::version(self.named("gzip"), 1).path).header(ACCEPT_ENCODING, "gzip");
-        // A REST API chooses by this header whether it passes a binary response on.
-        let request = request.header(ACCEPT, "application/json");
-        let request =
-            request.body(Bytes::new()).map_err(|error| Problem::wrong(error.to_string(), "a fault of this program"))?;
-        let response = self.probe.exchange(request).await?;
-        if !response.status().is_success() {
-            return Err(refused(&response));
-        }
-        let is_compressed = response.headers().get(CONTENT_ENCODING).is_some_and(|coding| coding == "gzip");
-        let sent = &response.body()[..];
-        let body: Box<dyn Read> = if is_compressed { Box::new(GzDecoder::new(sent)) } else { Box::new(sent) };
-        match serde_json::from_reader(body.take(LARGE_BYTES as u64)) {
-            Ok(version) if has_doc(&version, &doc) && is_compressed => {
-                Ok(CheckOutcome::Passed("a compressed response arrives whole".to_owned()))
-            }
-            Ok(version) if has_doc(&version, &doc) => {
-                Ok(CheckOutcome::LeftOut("the registry does not compress its responses".to_owned()))
-            }
-            Ok(_) => Err(Problem::wrong("the response is not the registered schema", FRONT_RECODES)),
-            Err(error) => Err(Problem::wrong(format!("the response cannot be read: {error}"), FRONT_RECODES)),
-        }
     }
 
     /// Writers of one schema must all get one id, and writers of different schemas a version and an id each.

@@ -1,13 +1,14 @@
 //! From an event to the request the client sent, its path and query still encoded.
 //!
 //! The conversion of `lambda_http` is not used, because it drops parts of an event that our checks need, and panics on
-//! input that it does not expect (`docs/internals/architecture.md#lambda_http-and-aws-config`).
+//! input that it does not expect (`docs/internals/architecture.md#lambda_http`).
 
 use crate::EventConfig;
 use crate::event::{Error, Event, EventSource, Query};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
+use http::header::{ACCEPT, ACCEPT_ENCODING};
 use http::{Request, StatusCode, Uri};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use registrar_http::{Mount, PAGES_PATH, ROUTES, strip_base};
@@ -95,6 +96,12 @@ pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Even
     *request.method_mut() = event.method;
     *request.uri_mut() = Uri::try_from(target).map_err(|_| EventError::UriTooLong)?;
     *request.headers_mut() = event.headers;
+
+    // A REST API may decode a binary response only if `Accept` names a binary type. Go's clients ask for gzip without that
+    // header, and would get the base64 text.
+    if event.source == EventSource::Rest && !request.headers().contains_key(ACCEPT) {
+        request.headers_mut().remove(ACCEPT_ENCODING);
+    }
     Ok(request)
 }
 

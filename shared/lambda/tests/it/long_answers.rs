@@ -53,7 +53,7 @@ fn event(method: &str, path: &str, body: &Value) -> Value {
 }
 
 fn gzip(mut event: Value) -> Value {
-    event["headers"] = json!({"accept-encoding": "gzip"});
+    event["headers"] = json!({"accept": "*/*", "accept-encoding": "gzip"});
     event
 }
 

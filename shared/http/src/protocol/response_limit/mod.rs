@@ -57,8 +57,8 @@ impl ResponseLimit {
 
 fn too_long(limit: usize) -> String {
     format!(
-        "The response is longer than the {limit} bytes that Lambda can send here. Send Accept-Encoding: gzip (REGISTRAR_GZIP), or \
-         ask for a list in pages: with limit, then with offset or the cursor in the header Link: rel=\"next\""
+        "The response is longer than the {limit} bytes that Lambda can send here. Send Accept-Encoding: gzip (REGISTRAR_GZIP) \
+         with an Accept header, or ask for a list in pages: with limit, then with offset or the cursor in the header Link: rel=\"next\""
     )
 }
 
@@ -66,7 +66,7 @@ fn too_long(limit: usize) -> String {
 pub(crate) fn not_written(limit: usize) -> String {
     format!(
         "The change was not made, because its response would be longer than the {limit} bytes that Lambda can send here. Send \
-         Accept-Encoding: gzip (REGISTRAR_GZIP), or change less in one request"
+         Accept-Encoding: gzip (REGISTRAR_GZIP) with an Accept header, or change less in one request"
     )
 }
 
