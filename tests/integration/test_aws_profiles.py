@@ -137,3 +137,15 @@ def test_glue_and_signed_requests_warn_only_without_a_region(service, region, se
     assert done.returncode == 0, done.stderr
     assert services[1] == {("STATIC", used, "sts"), ("ASSUMED", used, service)}
     assert done.stderr.count("no AWS region is set, so us-east-1 is used") == (region is None)
+
+
+@pytest.mark.parametrize("command", ["keys list --table schemas", "subjects"])
+def test_a_profile_with_mfa_is_told_how_to_go_on(command, stub, registrar, tmp_path):
+    denial = "<ErrorResponse><Error><Code>AccessDenied</Code><Message>MFA is required</Message></Error></ErrorResponse>"
+    url = stub(lambda _: Response(denial, 403)).url
+    (tmp_path / "config").write_text(f"[default]\nmfa_serial = arn:aws:iam::{ACCOUNT}:mfa/admin\n" + ROLE)
+    env = {"AWS_ACCESS_KEY_ID": None, "AWS_SECRET_ACCESS_KEY": None, "AWS_CONFIG_FILE": str(tmp_path / "config"), "AWS_ENDPOINT_URL": url}
+    signed = {"SCHEMA_REGISTRY_URL": url, "REGISTRAR_SIGV4_SERVICE": "execute-api"} if command == "subjects" else {}
+    done = registrar(*command.split(), env=env | signed)
+    assert done.returncode != 0 and "aws configure export-credentials" in done.stderr and "AWS_CA_BUNDLE" in done.stderr, done
+    assert "MFA is required" in done.stderr and "ErrorMetadata" not in done.stderr and "Error {" not in done.stderr, done.stderr

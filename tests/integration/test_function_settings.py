@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from serve.process import binary
+from serve.stub import Response
 from tables import Tables
 from test_dead_connections import function
 
@@ -36,3 +37,14 @@ def test_an_endpoint_variable_takes_effect_without_a_warning():
            "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1"}
     done = subprocess.run([Path(binary()).with_name("registrar-read")], env=env, capture_output=True, text=True, timeout=60)
     assert "AWS_USE_FIPS_ENDPOINT is not true or false" in done.stderr and "ignored" not in done.stdout + done.stderr, done
+
+
+@pytest.mark.parametrize("missing", ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"])
+def test_a_function_without_credentials_names_them_and_asks_no_other_source(missing, stub):
+    asked = []
+    url = stub(lambda request: asked.append(request.path) or Response("", 404)).url
+    env = {"REGISTRAR_TABLE": "schemas", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_ENDPOINT_URL": url,
+           "AWS_CONTAINER_CREDENTIALS_FULL_URI": url, "AWS_EC2_METADATA_SERVICE_ENDPOINT": url, "AWS_EC2_METADATA_DISABLED": "true"}
+    del env[missing]
+    done = subprocess.run([Path(binary()).with_name("registrar-read")], env=env, capture_output=True, text=True, timeout=60)
+    assert done.returncode != 0 and missing in done.stderr and not asked, done

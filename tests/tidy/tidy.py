@@ -98,7 +98,7 @@ MAY_USE_OTHERS = {
 }
 # Crates that must not be part of the functions, tests left aside.
 NOT_IN_FUNCTIONS = {"apache-avro", "prost-reflect", "registrar-sources", "saphyr-parser",
-                    "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-config", "clap", "toml", "aws-lc-sys"}
+                    "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-sdk-sso", "clap", "toml", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
 CODECS_OF_FUNCTIONS["registrar-changes"] = set()
@@ -239,14 +239,6 @@ def check_closures(meta):
             problem("serde_json", "is built with %s" % ", ".join(NO_SERDE_JSON_FEATURES & set(node["features"])))
 
 
-def check_aws_config_requires_sts(meta):
-    """That dependency is the reason for keeping the crate out of the functions."""
-    (package,) = (package for package in meta["packages"] if package["name"] == "aws-config")
-    required = {used["name"] for used in package["dependencies"] if used["kind"] is None and not used["optional"]}
-    if "aws-sdk-sts" not in required:
-        problem("aws-config", "no longer requires aws-sdk-sts; revise docs/internals/architecture.md#lambda_http-and-aws-config")
-
-
 def check_generators():
     """No program compiles what only writes documents. `cargo metadata` adds the features that tests ask for, so `cargo tree` tells."""
     programs = [argument for name in [*CODECS_OF_FUNCTIONS, "registrar"] for argument in ("--package", name)]
@@ -321,7 +313,6 @@ def main():
     check_directions(meta)
     check_circles()
     check_closures(meta)
-    check_aws_config_requires_sts(meta)
     check_generators()
     check_one_build()
     check_dependencies_are_explained(meta)

@@ -1,5 +1,6 @@
 //! A log group of CloudWatch as the second sink of audit events.
 
+use crate::AwsIdentity;
 use crate::aws::{AwsClient, AwsError, AwsService};
 use registrar_http::audit::{AuditCopy, AuditSink};
 use registrar_settings::declared;
@@ -20,9 +21,13 @@ pub(crate) struct AuditLog {
 }
 
 impl AuditLog {
-    pub(crate) fn new(lookup: &impl Fn(&str) -> Option<String>, delay_seconds: u64) -> Result<Self, String> {
+    pub(crate) fn new(
+        identity: &AwsIdentity,
+        lookup: &impl Fn(&str) -> Option<String>,
+        delay_seconds: u64,
+    ) -> Result<Self, String> {
         let group = lookup(VARIABLE).ok_or_else(|| format!("the event source audit-schedule needs {VARIABLE}"))?;
-        Ok(Self { client: AwsClient::new(SERVICE, lookup)?, group, delay_seconds })
+        Ok(Self { client: AwsClient::new(SERVICE, identity, lookup)?, group, delay_seconds })
     }
 
     /// Copies the events that this group lacks, within the time of the store. The next run goes on where this one ends.

@@ -1,5 +1,6 @@
 //! The calls of a function to KMS, Secrets Manager and CloudWatch Logs, with the credentials of its role.
 
+use crate::AwsIdentity;
 use aws_credential_types::Credentials;
 use bytes::Bytes;
 use http::Request;
@@ -53,22 +54,18 @@ impl fmt::Display for AwsError {
     }
 }
 
-/// Reads the credentials of the function's role.
-pub(crate) fn credentials(lookup: &impl Fn(&str) -> Option<String>) -> Result<Credentials, String> {
-    let needed = |name| lookup(name).ok_or_else(|| format!("{name} is not set"));
-    let id = needed("AWS_ACCESS_KEY_ID")?;
-    let secret = needed("AWS_SECRET_ACCESS_KEY")?;
-    Ok(Credentials::new(id, secret, lookup("AWS_SESSION_TOKEN"), None, "environment"))
-}
-
 impl AwsClient {
     /// Returns a client for the function's own region. It connects at each call.
-    pub(crate) fn new(service: AwsService, lookup: &impl Fn(&str) -> Option<String>) -> Result<Self, String> {
+    pub(crate) fn new(
+        service: AwsService,
+        identity: &AwsIdentity,
+        lookup: &impl Fn(&str) -> Option<String>,
+    ) -> Result<Self, String> {
         Ok(Self {
             service,
-            region: lookup("AWS_REGION").or_else(|| lookup("AWS_DEFAULT_REGION")).ok_or("AWS_REGION is not set")?,
+            region: identity.region.clone().ok_or("AWS_REGION is not set")?,
             endpoint: AwsEndpoint::from_variables(service.name, lookup)?.unless(lookup(service.endpoint_variable)),
-            credentials: credentials(lookup)?,
+            credentials: identity.credentials.clone(),
             trust: Trust::AmazonFirst.unless_aws_bundle(lookup)?,
             proxies: Proxies::read(lookup),
             runtime: Runtime::system(),

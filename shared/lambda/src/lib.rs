@@ -12,6 +12,7 @@
 mod after_invocation;
 mod audit_log;
 mod aws;
+mod aws_identity;
 mod credential_headers;
 mod embedded_metrics;
 mod event;
@@ -33,6 +34,7 @@ mod signing_key;
 mod time;
 mod worker;
 
+pub use aws_identity::AwsIdentity;
 pub use event::Error;
 pub use event_response::EventResponse;
 pub use event_sources::AcceptedSource;

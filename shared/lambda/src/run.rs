@@ -2,7 +2,7 @@
 
 use crate::after_invocation::AfterInvocation;
 use crate::audit_log::AuditLog;
-use crate::aws::{self, AwsClient};
+use crate::aws::AwsClient;
 use crate::embedded_metrics::EmbeddedMetrics;
 use crate::function::Function;
 use crate::kek_keys::{self, KekKeys};
@@ -10,7 +10,7 @@ use crate::keys::DataKeys;
 use crate::secrets::{self, Secrets};
 use crate::setup_hint::{self, SetupHint};
 use crate::signing_key::{self, SecretKey};
-use crate::{AcceptedSource, extra_settings, keys, kms, settings, time};
+use crate::{AcceptedSource, AwsIdentity, extra_settings, keys, kms, settings, time};
 use aws_credential_types::provider::SharedCredentialsProvider;
 use futures_util::future::LocalBoxFuture;
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
@@ -47,9 +47,7 @@ impl std::error::Error for InitError {}
 
 /// Runs a function until Lambda ends it.
 ///
-/// `docs/reference/settings.md` lists its settings.
-/// Credentials are read from the environment only: they do not change while an instance lives, and `aws-config`
-/// would add its client for STS to every function. `AWS_CA_BUNDLE` holds for every service of AWS.
+/// `docs/reference/settings.md` lists its settings. `AWS_CA_BUNDLE` holds for every service of AWS.
 /// `docs/operate/aws-access.md` has the settings of the fronts.
 pub fn run(access: RouteSet, codecs: CodecOptions) -> LocalBoxFuture<'static, Result<(), lambda_runtime::Error>> {
     Box::pin(async move { run_with(access, codecs, None).await })
@@ -114,12 +112,14 @@ pub(crate) async fn init(
     let end = Instant::now() + INIT_TIMEOUT;
     extra_settings::validate(environment_variable).map_err(InitError)?;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
+    let identity = &AwsIdentity::of_function().await.map_err(InitError)?;
     settings.http.codecs = codecs;
-    settings.http.pages.served = pages.map(|pages| served(pages, !config.is_sam_local, &lookup)).transpose()?;
-    let secrets = secrets_of(settings.http.auth.issuers.clone(), pages.is_some(), &lookup)?;
-    let audit_log = || AuditLog::new(&lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
+    settings.http.pages.served =
+        pages.map(|pages| served(pages, !config.is_sam_local, identity, &lookup)).transpose()?;
+    let secrets = secrets_of(settings.http.auth.issuers.clone(), pages.is_some(), identity, &lookup)?;
+    let audit_log = || AuditLog::new(identity, &lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
     let audit_log = config.fronts.contains(&AcceptedSource::AuditSchedule).then(audit_log).transpose()?;
-    let connection = connection(&lookup)?;
+    let connection = connection(identity, &lookup)?;
     let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
     let after_invocation = AfterInvocation { metrics, traces: settings.http.telemetry.traces.clone() };
     let missing = SetupHint::default();
@@ -129,8 +129,8 @@ pub(crate) async fn init(
     let store =
         Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&name, Concurrency::OneRequest);
     let writes = access == RouteSet::All && !settings.http.replica;
-    let keys = both_waits(end, data_keys(&store, &lookup), store.check_layout(writes)).await?;
-    if let Some(listed) = listed_keys(&keys, &lookup)? {
+    let keys = both_waits(end, data_keys(&store, identity, &lookup), store.check_layout(writes)).await?;
+    if let Some(listed) = listed_keys(&keys, identity, &lookup)? {
         settings.registry.key_providers.push(Arc::new(listed));
     }
     let store = store.with_keys(keys.keyring);
@@ -164,9 +164,10 @@ async fn turn_feed_on(service: &HttpService, store: &Store) -> Result<(), InitEr
 fn served(
     pages: &'static dyn Pages,
     has_tls: bool,
+    identity: &AwsIdentity,
     lookup: &impl Fn(&str) -> Option<String>,
 ) -> Result<ServedPages, InitError> {
-    let client = AwsClient::new(secrets::SERVICE, lookup).map_err(InitError)?;
+    let client = AwsClient::new(secrets::SERVICE, identity, lookup).map_err(InitError)?;
     let signing_key = Arc::new(SecretKey::new(client, needed(lookup, signing_key::VARIABLE)?));
     Ok(ServedPages { pages, signing_key, are_alone: true, has_tls })
 }
@@ -174,31 +175,48 @@ fn served(
 fn secrets_of(
     issuers: Option<Arc<Issuers>>,
     are_for_pages: bool,
+    identity: &AwsIdentity,
     lookup: &impl Fn(&str) -> Option<String>,
 ) -> Result<Option<Secrets>, InitError> {
     let Some(issuers) = issuers.filter(|issuers| !secrets::arns(issuers, are_for_pages).is_empty()) else {
         return Ok(None);
     };
-    Ok(Some(Secrets::new(AwsClient::new(secrets::SERVICE, lookup).map_err(InitError)?, issuers, are_for_pages)))
+    Ok(Some(Secrets::new(
+        AwsClient::new(secrets::SERVICE, identity, lookup).map_err(InitError)?,
+        issuers,
+        are_for_pages,
+    )))
 }
 
 /// Reads the keys for sensitive metadata. A function that cannot read its keys must not start, because it would store
 /// sensitive values unencrypted.
-async fn data_keys(store: &Store, lookup: &impl Fn(&str) -> Option<String>) -> Result<DataKeys, InitError> {
-    let kms = || AwsClient::new(kms::SERVICE, lookup);
+async fn data_keys(
+    store: &Store,
+    identity: &AwsIdentity,
+    lookup: &impl Fn(&str) -> Option<String>,
+) -> Result<DataKeys, InitError> {
+    let kms = || AwsClient::new(kms::SERVICE, identity, lookup);
     let value = lookup(keys::VARIABLE);
     let read = keys::read(value.as_deref(), kms, || store.retry_budget()).await;
     read.map_err(|why| InitError(format!("{}: {why}", keys::VARIABLE)))
 }
 
 /// Decrypts the data keys of a stack, for a command that works on its table. `lookup` has the variables of a function.
-pub async fn keyring(store: &Store, lookup: &impl Fn(&str) -> Option<String>) -> Result<Keyring, InitError> {
-    Ok(data_keys(store, lookup).await?.keyring)
+pub async fn keyring(
+    store: &Store,
+    identity: &AwsIdentity,
+    lookup: &impl Fn(&str) -> Option<String>,
+) -> Result<Keyring, InitError> {
+    Ok(data_keys(store, identity, lookup).await?.keyring)
 }
 
 /// Reads the KMS keys for shared KEKs, without a call of KMS.
-fn listed_keys(data_keys: &DataKeys, lookup: &impl Fn(&str) -> Option<String>) -> Result<Option<KekKeys>, InitError> {
-    let kms = || AwsClient::new(kms::SERVICE, lookup);
+fn listed_keys(
+    data_keys: &DataKeys,
+    identity: &AwsIdentity,
+    lookup: &impl Fn(&str) -> Option<String>,
+) -> Result<Option<KekKeys>, InitError> {
+    let kms = || AwsClient::new(kms::SERVICE, identity, lookup);
     let read = KekKeys::read(lookup(kek_keys::VARIABLE).as_deref(), &data_keys.kms_key_arns, kms);
     read.map_err(|why| InitError(format!("{}: {why}", kek_keys::VARIABLE)))
 }
@@ -207,16 +225,17 @@ fn needed(lookup: &impl Fn(&str) -> Option<String>, name: &str) -> Result<String
     lookup(name).ok_or_else(|| InitError(format!("{name} is not set")))
 }
 
-fn connection(lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, InitError> {
-    let credentials = aws::credentials(lookup).map_err(InitError)?;
+fn connection(identity: &AwsIdentity, lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, InitError> {
     let pool = CaCertificates::from_environment(lookup).map_err(InitError)?.pool_for_function();
+    let mut endpoint = AwsEndpoint::from_variables("dynamodb", lookup).map_err(InitError)?;
+    // With `AWS_ACCOUNT_ID`, the SDK would choose another host than the one that a stack's firewall or `NO_PROXY` names.
+    endpoint.account_id_mode.get_or_insert_with(|| "disabled".to_owned());
+
     Ok(Connection {
         table: needed(lookup, declared::REGISTRAR_TABLE.name())?,
-        endpoint: AwsEndpoint::from_variables("dynamodb", lookup)
-            .map_err(InitError)?
-            .unless(lookup(declared::REGISTRAR_ENDPOINT.name())),
-        region: [declared::REGISTRAR_REGION.name(), "AWS_REGION", "AWS_DEFAULT_REGION"].into_iter().find_map(lookup),
-        credentials: Some(SharedCredentialsProvider::new(credentials)),
+        endpoint: endpoint.unless(lookup(declared::REGISTRAR_ENDPOINT.name())),
+        region: lookup(declared::REGISTRAR_REGION.name()).or_else(|| identity.region.clone()),
+        credentials: Some(SharedCredentialsProvider::new(identity.credentials.clone())),
         pool,
         http_client: None,
     })
@@ -248,18 +267,7 @@ async fn both_waits(
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn environment(without: &'static str) -> impl Fn(&str) -> Option<String> {
-        move |name| {
-            let value = match name {
-                "AWS_ACCESS_KEY_ID" | "AWS_SECRET_ACCESS_KEY" => "test",
-                "REGISTRAR_TABLE" => "registrar",
-                "AWS_REGION" => "eu-west-1",
-                _ => return None,
-            };
-            (name != without).then(|| value.to_owned())
-        }
-    }
+    use aws_credential_types::Credentials;
 
     #[tokio::test(start_paused = true)]
     async fn the_table_gets_the_time_that_kms_has_left() {
@@ -276,11 +284,14 @@ mod tests {
 
     #[test]
     fn what_is_missing_is_named() {
-        for name in ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "REGISTRAR_TABLE"] {
-            let error = connection(&environment(name)).unwrap_err();
-            assert_eq!(error, InitError(format!("{name} is not set")));
-        }
-        let connection = connection(&environment("")).unwrap();
+        let identity =
+            AwsIdentity { credentials: Credentials::from_keys("test", "test", None), region: Some("eu-west-1".into()) };
+        let error = connection(&identity, &|_| None).unwrap_err();
+        assert_eq!(error, InitError("REGISTRAR_TABLE is not set".to_owned()));
+
+        let connection =
+            connection(&identity, &|name| (name == "REGISTRAR_TABLE").then(|| "registrar".into())).unwrap();
+        assert_eq!(connection.endpoint.account_id_mode.as_deref(), Some("disabled"));
         assert_eq!(connection.table, "registrar");
         assert_eq!(connection.region.as_deref(), Some("eu-west-1"));
     }

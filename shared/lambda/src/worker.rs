@@ -3,7 +3,7 @@
 use crate::aws::{AwsClient, AwsService};
 use crate::function::Function;
 use crate::run::{InitError, init, start_logging, variable};
-use crate::secrets;
+use crate::{AwsIdentity, secrets};
 use registrar_http::{CodecOptions, HttpService, RouteSet};
 use registrar_settings::{SettingInfo, Values, declared};
 use registrar_store::Store;
@@ -43,12 +43,16 @@ impl Worker {
 
     /// Reads the current value of a secret of Secrets Manager, in one attempt.
     pub async fn secret(&self, arn: &str) -> Result<Vec<u8>, String> {
-        secrets::value(&AwsClient::new(secrets::SERVICE, &variable)?, arn).await
+        secrets::value(&client_of(secrets::SERVICE).await?, arn).await
     }
 }
 
 /// Calls an operation of EventBridge, in one attempt.
 pub async fn call_event_bridge(operation: &str, request: &Value) -> Result<Value, String> {
-    let response = timeout(TIMEOUT, AwsClient::new(EVENTS, &variable)?.call(operation, request)).await;
+    let response = timeout(TIMEOUT, client_of(EVENTS).await?.call(operation, request)).await;
     response.map_err(|_| "EventBridge did not respond in time")?.map_err(|error| error.to_string())
+}
+
+async fn client_of(service: AwsService) -> Result<AwsClient, String> {
+    AwsClient::new(service, &AwsIdentity::of_function().await?, &variable)
 }

@@ -7,9 +7,9 @@ use aws_credential_types::Credentials;
 use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider, future};
 use futures_util::TryFutureExt;
+use registrar_net::aws::root_cause;
 use registrar_store::table::{AttemptError, Observer, Operation, TableCall};
 use registrar_store::{RefusalCause, StoreError};
-use std::error::Error;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use std::time::{Duration, SystemTime};
 use tokio::time::{sleep, timeout};
@@ -128,10 +128,6 @@ async fn keep_renewing(source: SharedCredentialsProvider, shared: Weak<Mutex<Loa
             }
         }
     }
-}
-
-pub(crate) fn root_cause(error: &dyn Error) -> String {
-    std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error).to_string()
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! The start over DynamoDB: credentials, certificates, and the creation of the table.
 
 use crate::PlaceError;
-use crate::credentials::{RenewedCredentials, SOURCE_TIMEOUT, root_cause};
+use crate::credentials::{RenewedCredentials, SOURCE_TIMEOUT};
 use crate::trace::traced;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
 use aws_credential_types::Credentials;
@@ -9,8 +9,9 @@ use aws_credential_types::credential_fn::provide_credentials_fn;
 use aws_credential_types::provider::error::CredentialsError;
 use aws_credential_types::provider::{ProvideCredentials, SharedCredentialsProvider};
 use registrar_dynamodb::{AwsEndpoint, CaCertificates, Connection, DynamoDb, default_region, is_missing_table};
+use registrar_lambda::AwsIdentity;
 use registrar_net::ClientOptions;
-use registrar_net::aws::sdk_client;
+use registrar_net::aws::{root_cause, sdk_client};
 use registrar_settings::declared;
 use registrar_store::{Deadline, Keyring, Runtime, Store, StoreError, TimeLimit};
 use std::sync::Arc;
@@ -76,15 +77,8 @@ pub(crate) async fn data_keys(connected: &ConnectedTable, store: &Store) -> Resu
         return Ok(Keyring::default());
     }
 
-    let credentials = connected.credentials.current();
-    let lookup = |name: &str| match name {
-        "AWS_ACCESS_KEY_ID" => Some(credentials.access_key_id().to_owned()),
-        "AWS_SECRET_ACCESS_KEY" => Some(credentials.secret_access_key().to_owned()),
-        "AWS_SESSION_TOKEN" => credentials.session_token().map(str::to_owned),
-        "AWS_REGION" => Some(connected.region.clone()),
-        _ => variable(name),
-    };
-    registrar_lambda::keyring(store, &lookup).await.map_err(PlaceError::DataKeys)
+    let identity = AwsIdentity { credentials: connected.credentials.current(), region: Some(connected.region.clone()) };
+    registrar_lambda::keyring(store, &identity, &variable).await.map_err(PlaceError::DataKeys)
 }
 
 /// Starts a probe every second while the table is down. They overlap, since a table that comes back may be slow.

@@ -19,6 +19,7 @@ mod handshakes;
 mod hosted;
 mod key_file;
 mod long_work;
+mod open_files;
 mod options;
 mod place;
 mod place_error;

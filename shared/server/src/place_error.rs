@@ -3,6 +3,7 @@
 use crate::RestoreError;
 use registrar_embedded::OpenError;
 use registrar_lambda::InitError;
+use registrar_net::aws::PROFILE_ADVICE;
 use registrar_store::StoreError;
 use std::path::PathBuf;
 
@@ -31,7 +32,7 @@ pub enum PlaceError {
     #[error("{0}")]
     CaBundle(String),
     #[error(
-        "no AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or use a role ({cause})"
+        "no AWS credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or use a role ({cause}). {PROFILE_ADVICE}"
     )]
     NoCredentials { cause: String },
     #[error(transparent)]

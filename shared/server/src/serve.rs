@@ -9,7 +9,7 @@ use crate::shutdown::Signals;
 use crate::signing_key::GeneratedKey;
 use crate::telemetry::Background;
 use crate::tls::Tls;
-use crate::{access, audit, changes, telemetry};
+use crate::{access, audit, changes, open_files, telemetry};
 use futures_util::future::LocalBoxFuture;
 use hyper_util::server::graceful::GracefulShutdown;
 use registrar_http::FeedOptions;
@@ -41,6 +41,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         tracing::warn!("{warning}");
     }
     settings.http.telemetry.log_warning();
+    settings.http.transport.max_connections = open_files::fit_connections(settings.http.transport.max_connections);
     if !settings.registry.key_providers.is_empty() {
         tracing::warn!(
             "the local key provider is for development and tests: REGISTRAR_LOCAL_KMS_SECRET opens every DEK"

@@ -10,6 +10,7 @@ use crate::{HttpsClient, NoResponse};
 use aws_credential_types::Credentials;
 use aws_sigv4::http_request::{SignableBody, SignableRequest, SigningSettings, sign};
 use aws_sigv4::sign::v4::SigningParams;
+use aws_smithy_types::error::ErrorMetadata;
 use bytes::Bytes;
 use http::header::CONTENT_TYPE;
 use http::{Request, StatusCode};
@@ -19,6 +20,23 @@ use std::fmt;
 use std::time::SystemTime;
 
 const TARGET: &str = "x-amz-target";
+
+/// Follows each error about missing credentials, because `aws-config` ignores these two settings of a profile in silence.
+#[doc(hidden)]
+pub const PROFILE_ADVICE: &str = "If the profile has mfa_serial, first run: eval \"$(aws configure export-credentials --format env)\". \
+     If it has ca_bundle, set AWS_CA_BUNDLE to that file";
+
+/// Returns the innermost cause of a missing credential. The SDK would print a service's refusal as a structure.
+#[doc(hidden)]
+pub fn root_cause(error: &(dyn Error + 'static)) -> String {
+    let root = std::iter::successors(Some(error), |&error| error.source()).last().unwrap_or(error);
+    match root.downcast_ref::<ErrorMetadata>() {
+        Some(refusal) => {
+            format!("{}: {}", refusal.code().unwrap_or("refused"), refusal.message().unwrap_or("no message"))
+        }
+        None => root.to_string(),
+    }
+}
 
 /// What a signature of version 4 is made with.
 #[derive(Debug)]

@@ -24,6 +24,8 @@ pub fn start_log(values: &Values) {
     // The SDK describes the profile at each renewal of the credentials, and complains that it cannot close our client's connections.
     if levels == declared::RUST_LOG.kind.default {
         levels.push_str(",aws_config=warn,aws_smithy_runtime::client::http::connection_poisoning=off");
+        // These dump the structure of an error whose cause we print in a sentence.
+        levels.push_str(",aws_config::profile::credentials=error,aws_config::meta::credentials=error");
     }
 
     if values.get(&declared::REGISTRAR_LOG_FORMAT) == "json" {

@@ -49,7 +49,7 @@ settings! {
     /// The bodies and responses of all requests together may take this many bytes of memory.
     REGISTRAR_MAX_BYTES_IN_FLIGHT: Number<usize> = Number { default: 32_000_000, least: 1, most: None }, read_by(Serve);
 
-    /// The server holds this many connections. Further ones wait.
+    /// The server holds this many connections, or fewer if its hard limit of open files is too low. Further ones wait.
     REGISTRAR_MAX_CONNECTIONS: Number<usize> = Number { default: 1_000, least: 1, most: None }, read_by(Serve);
 
     /// This many requests with a body run at a time, and as many may wait for a thread for long requests. Further ones wait before any
