@@ -3,11 +3,6 @@
 pub(crate) use registrar_client::{Exit, Failure};
 
 pub(crate) const EXIT_HELP: &str = "Exit status:
-  0  success
-  1  any other failure, such as a content rule that refuses `register`
-  2  bad arguments or settings
-  3  a finding of a check: incompatible, different, or against a rule
-  4  the subject, version or schema does not exist
-  5  the credentials are refused, or lack the permission
-  6  the registry cannot be reached, or fails
-  7  the command needs a registrar";
+  0 success; 1 another failure, such as a content rule that refuses `register`; 2 bad arguments or settings;
+  3 a finding of a check; 4 not found; 5 credentials or permission refused; 6 the registry is unreachable or fails;
+  7 the server is another product, and the command needs a registrar";

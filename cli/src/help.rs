@@ -10,7 +10,10 @@ const CREDENTIALS_HELP: &str = "Credentials come from a profile, or from the fir
 HTTP_PROXY, HTTPS_PROXY, ALL_PROXY and NO_PROXY name a proxy, in upper or lower case.
 docs/reference/command-line.md describes profiles, OAuth, client certificates and SigV4.";
 
-const EVERYDAY: [&str; 9] = ["serve", "register", "get", "subjects", "search", "check", "push", "decode", "doctor"];
+const EVERYDAY: [&str; 13] = [
+    "serve", "register", "get", "subjects", "search", "init", "check", "lint", "push", "why", "decode", "import",
+    "doctor",
+];
 
 const EVERYDAY_SETTINGS: [&str; 9] =
     ["listen", "data", "in-memory", "table", "access", "config", "tls-cert", "tls-key", "metrics-listen"];
@@ -18,12 +21,12 @@ const RARE_FLAGS: [&str; 6] = ["ca-file", "timeout", "retries", "endpoint", "reg
 
 /// A command that is in no group is listed under "Other".
 const GROUPS: [(&str, &str); 8] = [
-    ("Files", "init pull lint diff validate inspect infer encode"),
-    ("Find", "versions summary lookup locate why referrers usage unused"),
+    ("Files", "pull diff validate inspect infer encode"),
+    ("Find", "versions summary lookup locate referrers usage unused"),
     ("Change", "config mode state tag delete undelete contexts associations"),
     ("Govern", "rules drafts audit watch changes webhooks"),
     ("Access", "whoami keys policy auth keks deks"),
-    ("Copy", "import export apply exporters backup restore"),
+    ("Copy", "export apply exporters backup restore"),
     ("Operate", "health info stats verify upgrade table"),
     ("Other", ""),
 ];
@@ -64,7 +67,8 @@ fn with_short_help(command: Command) -> Command {
 pub(crate) fn program() -> String {
     let first_steps = offline(&[
         "registrar serve --data registrar-data",
-        "registrar register orders-value order.avsc --url http://localhost:8081",
+        "export SCHEMA_REGISTRY_URL=http://localhost:8081   # or give each command --url",
+        "registrar register orders-value order.avsc",
     ]);
     format!("{first_steps}\n\n{EXIT_HELP}")
 }

@@ -25,7 +25,7 @@ pub(crate) struct Apply {
     /// Restore the folder with its ids, version numbers and modes, as `registrar import --from-folder` does
     #[arg(long)]
     keep_ids: bool,
-    /// Take only these subjects and the versions that they refer to; `*` stands for any text
+    /// Take only these subjects and the versions that they refer to; `*` stands for any text within one context, and `:*:*` is every subject
     #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "keep_ids")]
     only: Vec<String>,
     #[command(flatten)]

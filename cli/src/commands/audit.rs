@@ -13,7 +13,7 @@ use time::{Date, Month};
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar audit --subject orders-value", "registrar audit --from 2026-01-31 --limit 10000 --output json"]))]
 pub(crate) struct Audit {
-    /// Only the events of this subject, or of a context such as :.team:
+    /// Only the events of this subject, or of the settings of a context such as :.team:, without those of its subjects
     #[arg(long)]
     subject: Option<String>,
     /// List forward from this day in UTC, or from these milliseconds since 1970 [default: backward from now]

@@ -32,7 +32,7 @@ pub(crate) struct Export {
     /// Also read a subject or context that has settings and no version; only a registrar lists these
     #[arg(long, value_name = "SCOPE")]
     also: Vec<String>,
-    /// Take only these subjects and the versions that they refer to; `*` stands for any text
+    /// Take only these subjects and the versions that they refer to; `*` stands for any text within one context, and `:*:*` is every subject
     #[arg(long, alias = "subject", value_name = "GLOB", conflicts_with = "bundle")]
     only: Vec<String>,
     #[command(flatten)]

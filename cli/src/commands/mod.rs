@@ -83,7 +83,7 @@ pub(crate) enum ToolCommand {
     Apply(apply::Apply),
     /// Check that the data of a registry is consistent
     ///
-    /// Use `check` for compatibility, `lint` for risky changes, `validate` for a dry run of `register`, and `verify` for stored data.
+    /// Run it after a restore or a crash. It judges no new schema: for that, take `check` for compatibility, `lint` for lost values, or `validate` for a dry run of `register`.
     Verify(verify::Verify),
     /// Check that the registry responds and accepts the credentials
     Health(health::Health),
@@ -113,7 +113,7 @@ pub(crate) enum ToolCommand {
     Lookup(lookup::Lookup),
     /// Ask a registrar whether it would accept a schema, with all its rules
     ///
-    /// Use `check` for compatibility, `lint` for risky changes, `validate` for a dry run of `register`, and `verify` for stored data.
+    /// It is a dry run of `register` for one file. For a folder, or without a registry, take `check`. To fail on lost values that no rule forbids, take `lint`. To test the registry's stored data, take `verify`.
     Validate(validate::Validate),
     /// Create, review and approve drafts
     Drafts(drafts::Drafts),
@@ -141,12 +141,12 @@ pub(crate) enum ToolCommand {
     Associations(associations::Associations),
     /// Check compatibility with a subject, or offline with files, folders or git revisions
     ///
-    /// Use `check` for compatibility, `lint` for risky changes, `validate` for a dry run of `register`, and `verify` for stored data.
+    /// It only warns of a compatible change that loses values; to fail on that, run `lint` too. For a dry run of `register`, take `validate`. To test the registry's stored data, take `verify`.
     #[command(alias = "compat")]
     Check(check::Check),
     /// Find mistakes that a compatibility check lets through
     ///
-    /// Use `check` for compatibility, `lint` for risky changes, `validate` for a dry run of `register`, and `verify` for stored data.
+    /// It fails on lost or misread values, but not on every incompatible change, so run `check` too. To try a registry's own rules, take `validate`. To test the registry's stored data, take `verify`.
     Lint(lint::Lint),
     /// Show what changed between two schemas or folders, field by field
     Diff(diff::Diff),

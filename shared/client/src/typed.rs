@@ -111,7 +111,9 @@ pub(crate) fn needs_registrar(path: &str, response: &Response<Bytes>) -> Error {
         return ErrorKind::NeedsRegistrar.because(plain(&error.message.into()));
     }
     let route = path.split('?').next().unwrap_or(path);
-    ErrorKind::NeedsRegistrar.because(format!("this command needs a registrar; the server has no {route}"))
+    ErrorKind::NeedsRegistrar.because(format!(
+        "this command needs a registrar; the server has no {route}, so it is another product or an older release"
+    ))
 }
 
 pub(crate) fn lacks(member: &str) -> Error {
