@@ -154,7 +154,7 @@ impl Check {
         let client = sources.server.open().await?.uncounted().with_reference_cache();
         let search = sources.search(source.path(), &[])?;
         let subject =
-            &SubjectResolver::new(&client, &search.project).subject(subject, Intent::CompareFile).await?.to_string();
+            &SubjectResolver::new(&client, &search.project).subject(subject, Intent::PredictWrite).await?.to_string();
         no_effect::note_if_mistaken(&client, subject, "the schema is compared with nothing").await;
 
         let (new, mut report) = if let SchemaSource::Path(path) = source {

@@ -4,7 +4,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
-use crate::output::note;
+use crate::output::{Output, note};
 use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, reach};
 use clap::{ArgGroup, Args, Subcommand};
 use registrar_api::ContentRule;
@@ -112,10 +112,15 @@ impl Rules {
         let rule_type = ("TYPE", "rule_type");
         let description = ("DESCRIPTION", "description");
         match self.command {
-            RulesCommand::List => output.rows(
-                &reach::rules_of_context(client.extension(rules::list()).await?, resolver.chosen()),
-                [name, rule_type, ("LEVEL", "level"), ("ACTIVE", "active"), ("SUBJECTS", "subjects"), description],
-            ),
+            RulesCommand::List => {
+                // A script that saves the rules gets all that the API returns at its URL.
+                let context =
+                    if matches!(output, Output::Json) { resolver.of_environment() } else { resolver.chosen() };
+                output.rows(
+                    &reach::rules_of_context(client.extension(rules::list()).await?, context),
+                    [name, rule_type, ("LEVEL", "level"), ("ACTIVE", "active"), ("SUBJECTS", "subjects"), description],
+                )
+            }
             RulesCommand::Presets => {
                 output.rows(&client.extension(rules::presets()).await?, [name, rule_type, description])
             }

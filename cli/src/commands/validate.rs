@@ -35,7 +35,7 @@ impl Validate {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, body, mut schema) =
-            self.schema.request(&client, &self.project, &self.subject, Intent::CompareFile).await?;
+            self.schema.request(&client, &self.project, &self.subject, Intent::PredictWrite).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
         let is_about_change = result.is_compatible == Some(false)
             || refusing(&result).any(|violation| check_in(&violation.message).is_some());

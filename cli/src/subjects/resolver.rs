@@ -26,6 +26,8 @@ pub(crate) enum Intent {
     Change,
     /// It compares a file of the project with its subject.
     CompareFile,
+    /// It says whether a registration of the file would pass, and so is refused where that is.
+    PredictWrite,
     /// It registers a file of the project.
     SendFile,
 }
@@ -123,7 +125,9 @@ impl<'a> SubjectResolver<'a> {
 
     /// Scripts may rely on a URL that wins over the default context, so such a change must not silently get another target.
     pub(crate) fn check_target(&self, intent: Intent) -> Result<(), Failure> {
-        if matches!(intent, Intent::Change | Intent::SendFile) && self.chosen().is_some_and(ContextName::is_default) {
+        if matches!(intent, Intent::Change | Intent::SendFile | Intent::PredictWrite)
+            && self.chosen().is_some_and(ContextName::is_default)
+        {
             self.refuse_other_url_context()?;
         }
         Ok(())
@@ -171,7 +175,7 @@ impl<'a> SubjectResolver<'a> {
 
     /// Returns the subject of a command that takes no version.
     pub(crate) async fn subject(&self, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
-        if matches!(intent, Intent::Read | Intent::CompareFile) {
+        if matches!(intent, Intent::Read | Intent::CompareFile | Intent::PredictWrite) {
             match self.versioned(given, None, intent).await? {
                 (subject, None) => return Ok(subject),
                 (subject, Some(version)) if self.exists(subject.as_str()).await? => {
@@ -229,11 +233,11 @@ impl<'a> SubjectResolver<'a> {
         let in_project = within(project, name);
 
         Ok(SubjectName(match (intent, self.chosen()) {
-            (Intent::SendFile, _) | (Intent::CompareFile, None) => {
+            (Intent::SendFile, _) | (Intent::CompareFile | Intent::PredictWrite, None) => {
                 self.warn_of_other_url_context();
                 in_project
             }
-            (Intent::CompareFile, Some(chosen)) if chosen != project => {
+            (Intent::CompareFile | Intent::PredictWrite, Some(chosen)) if chosen != project => {
                 let in_url = self.pattern(name);
                 note(&format!(
                     "warning: this compares with {in_url} of the URL, but push and register write to {in_project}"
