@@ -24,7 +24,7 @@ pub(super) fn compare<'a>(
 
     // Matched branches have no incompatible difference, so only their number matters here.
     if size >= wide_matching::MIN_BRANCHES && checker.wanted == DifferenceFilter::Incompatible {
-        if wide_matching::count(checker, &old.distinct, &new.distinct, swapped).is_some_and(|count| count < size) {
+        if wide_matching::is_complete(checker, &old.distinct, &new.distinct, swapped) == Some(false) {
             report.add(JsonDifferenceKind::CombinedTypeSubschemasChanged, PathStep::Here);
         }
         return;

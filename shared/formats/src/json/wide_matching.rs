@@ -1,4 +1,4 @@
-//! The size of a maximum matching between two long lists of branches, without comparing every pair.
+//! Whether each branch of the shorter of two long lists has a partner in the other, without comparing every pair.
 //!
 //! Each old branch is first compared only with the new branch that has its constants. A branch that stays unmatched is
 //! then compared with all new ones, and so is each branch whose partner it could take. Once there is no further such
@@ -16,7 +16,7 @@ pub(super) const MIN_BRANCHES: usize = 8;
 const MAX_ROUNDS: usize = 3;
 
 /// Returns `None` while the outcome of some pair is not known.
-pub(super) fn count(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], swapped: bool) -> Option<usize> {
+pub(super) fn is_complete(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], swapped: bool) -> Option<bool> {
     let guesses = guess_partners(checker, old, new, swapped);
     let fits = |checker: &mut Checker<'_>, row: usize, column: usize| {
         checker.ask(old[row], new[column], swapped).is_some_and(|outcome| outcome.compatible)
@@ -24,6 +24,25 @@ pub(super) fn count(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], s
     let mut edges: Vec<Vec<usize>> = Vec::new();
     for (row, guess) in guesses.into_iter().enumerate() {
         edges.push(guess.into_iter().filter(|&column| fits(checker, row, column)).collect());
+    }
+
+    if checker.needs_more() {
+        return None;
+    }
+
+    // A break in a shared definition leaves every branch unmatched. The first few that fit nothing decide already.
+    let needed = old.len().min(new.len());
+    let spare = old.len() - needed;
+    let unmatched: Vec<_> = (0..old.len()).filter(|&row| edges[row].is_empty()).collect();
+    let mut hopeless = 0;
+    for &row in unmatched.get(..=spare).unwrap_or_default() {
+        if checker.is_exhausted() {
+            return None;
+        }
+        hopeless += usize::from(!(0..new.len()).any(|column| fits(checker, row, column)));
+    }
+    if hopeless > spare && !checker.needs_more() {
+        return Some(false);
     }
 
     let mut incomplete: Vec<_> = (0..old.len()).collect();
@@ -35,8 +54,8 @@ pub(super) fn count(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], s
         let may_gain =
             |row: &mut usize| round == MAX_ROUNDS || partners[*row].is_none_or(|column| contested.contains(&column));
         let rows: Vec<_> = incomplete.extract_if(.., may_gain).collect();
-        if count == old.len().min(new.len()) || rows.is_empty() {
-            return Some(count);
+        if count == needed || rows.is_empty() {
+            return Some(count == needed);
         }
 
         for row in rows {

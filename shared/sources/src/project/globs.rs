@@ -3,7 +3,7 @@
 use crate::subjects::path_below;
 use glob::{MatchOptions, Pattern};
 use serde::Deserialize;
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -38,7 +38,7 @@ impl fmt::Display for Glob {
 
 impl Glob {
     /// Returns the last part of the pattern, unless that has a wildcard.
-    fn literal_name(&self) -> Option<&str> {
+    pub(super) fn literal_name(&self) -> Option<&str> {
         Some(last_part(self.pattern.as_str())).filter(|name| !name.contains(WILDCARDS))
     }
 
@@ -47,10 +47,22 @@ impl Glob {
         self.literal_name().is_some_and(|name| file.ends_with(name))
     }
 
+    /// Returns what each matching path contains. `**/` may match nothing, so a slash beside a wildcard does not count.
+    fn trigrams(&self) -> impl Iterator<Item = Trigram> {
+        let before_class = self.pattern.as_str().split('[').next().unwrap_or_default();
+        before_class.split(WILDCARDS).flat_map(|literal| trigrams(literal.trim_matches('/')))
+    }
+
     fn matches(&self, path: &RelativePath) -> bool {
         let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
         (path.is_from_top || !self.is_from_top) && self.pattern.matches_with(&path.text, options)
     }
+}
+
+type Trigram = u32;
+
+fn trigrams(text: &str) -> impl Iterator<Item = Trigram> {
+    text.as_bytes().windows(3).map(|bytes| u32::from_be_bytes([0, bytes[0], bytes[1], bytes[2]]))
 }
 
 fn last_part(path: &str) -> &str {
@@ -64,27 +76,32 @@ pub(super) struct RelativePath {
     pub(super) is_from_top: bool,
 }
 
-/// `init` and `pull` write a pattern for each file, so trying every pattern on every file would take quadratic time.
+/// Trying every pattern on every file would take quadratic time. So a pattern with wildcards is filed under the rarest three
+/// bytes of its literal parts, and is tried only on the paths that contain them.
 #[derive(Default)]
 pub(super) struct GlobIndex {
     globs: Vec<Glob>,
     by_path: HashMap<String, Vec<usize>>,
-    by_name: HashMap<String, Vec<usize>>,
-    with_wildcard: Vec<usize>,
+    by_trigram: BTreeMap<Trigram, Vec<usize>>,
+    without_trigram: Vec<usize>,
 }
 
 impl GlobIndex {
     pub(super) fn new<'a>(globs: impl Iterator<Item = &'a Glob>) -> Self {
-        let mut index = Self::default();
-        for (position, glob) in globs.enumerate() {
-            match glob.literal_name() {
-                Some(_) if !glob.pattern.as_str().contains(WILDCARDS) => {
-                    index.by_path.entry(glob.to_string()).or_default().push(position);
-                }
-                Some(name) => index.by_name.entry(name.to_owned()).or_default().push(position),
-                None => index.with_wildcard.push(position),
+        let mut index = Self { globs: globs.cloned().collect(), ..Self::default() };
+        let mut counts = HashMap::<_, usize>::new();
+        for trigram in index.globs.iter().flat_map(Glob::trigrams) {
+            *counts.entry(trigram).or_default() += 1;
+        }
+
+        for (position, glob) in index.globs.iter().enumerate() {
+            if !glob.pattern.as_str().contains(WILDCARDS) {
+                index.by_path.entry(glob.to_string()).or_default().push(position);
+            } else if let Some(rarest) = glob.trigrams().min_by_key(|trigram| counts[trigram]) {
+                index.by_trigram.entry(rarest).or_default().push(position);
+            } else {
+                index.without_trigram.push(position);
             }
-            index.globs.push(glob.clone());
         }
         index
     }
@@ -96,8 +113,8 @@ impl GlobIndex {
             return positions;
         }
         for path in paths() {
-            let literal = self.by_path.get(&path.text).into_iter().chain(self.by_name.get(last_part(&path.text)));
-            let candidates = literal.flatten().chain(&self.with_wildcard);
+            let similar = trigrams(&path.text).filter_map(|trigram| self.by_trigram.get(&trigram));
+            let candidates = similar.chain(self.by_path.get(&path.text)).flatten().chain(&self.without_trigram);
             positions.extend(candidates.copied().filter(|&position| self.globs[position].matches(&path)));
         }
         positions

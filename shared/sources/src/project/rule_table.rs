@@ -2,7 +2,7 @@
 
 use super::corrections::{self, WrittenRule};
 use super::rule::{RuleTarget, SubjectRule};
-use super::{ExactPatterns, Names, PROJECT_FILE, Project};
+use super::{ExactPatterns, Glob, Names, PROJECT_FILE, Project};
 use crate::annotation::Annotation;
 use crate::exclusions::name_some;
 use crate::imports::Reader;
@@ -11,9 +11,13 @@ use crate::search::FileSearch;
 use crate::subjects::{ImportRoots, path_below, record_of};
 use crate::tree::{FileTree, relative};
 use registrar_client::{Error, Reporter};
-use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
+
+/// So many rules without a file are compared with all files. For the others, only a file of the very name is suggested.
+const MAX_FULL_SEARCHES: usize = 20;
 
 /// Why no rule can have an effect on a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -67,6 +71,8 @@ pub(crate) struct RuleTable<'a> {
     rows: Vec<Row<'a>>,
     /// For each rule, the rows whose path its pattern matches.
     rows_by_rule: Vec<Vec<usize>>,
+    rows_by_name: HashMap<&'a OsStr, Vec<usize>>,
+    full_searches: Cell<usize>,
 }
 
 impl<'a> RuleTable<'a> {
@@ -82,6 +88,8 @@ impl<'a> RuleTable<'a> {
             patterns: OnceCell::new(),
             rows: Vec::new(),
             rows_by_rule: vec![Vec::new(); project.section.subjects.len()],
+            rows_by_name: HashMap::new(),
+            full_searches: Cell::new(0),
         };
 
         let paths: BTreeSet<_> = paths.iter().map(PathBuf::as_path).collect();
@@ -136,6 +144,7 @@ impl<'a> RuleTable<'a> {
             }
             let target = RuleTarget { file, type_name: type_name.as_deref() };
             let rules = if positions.is_empty() { Vec::new() } else { self.project.matching_rules(target, root) };
+            self.rows_by_name.entry(file.file_name().unwrap_or_default()).or_default().push(self.rows.len());
             self.rows.push(Row { file, type_name, rules, unread });
         }
     }
@@ -252,12 +261,26 @@ impl<'a> RuleTable<'a> {
             let is_taken_by = |&other: &usize| other < position || self.rule(other).files().glob.spells_out(row.file);
             row.unread.is_none() && !row.rules.first().is_some_and(is_taken_by)
         };
-        let free: Vec<_> = self.rows.iter().filter(is_free).map(|row| row.file).collect();
+        let free: Vec<_> = self.candidates_for(&files.glob).into_iter().filter(is_free).map(|row| row.file).collect();
         match corrections::likely_pattern(files, &free, self.patterns()) {
             Some(pattern) => RuleWarning::replace("matches no file", &written.with("files", pattern)),
             None => RuleWarning::plain(
                 "matches no file; if a file has moved, change `files` to keep its subjects, or else remove the rule",
             ),
+        }
+    }
+
+    /// Returns the rows that a pattern without a match may have meant.
+    fn candidates_for(&self, glob: &Glob) -> Vec<&Row<'a>> {
+        self.full_searches.update(|count| count + 1);
+        if self.full_searches.get() <= MAX_FULL_SEARCHES {
+            return self.rows.iter().collect();
+        }
+        match glob.literal_name().and_then(|name| self.rows_by_name.get(OsStr::new(name))) {
+            Some(namesakes) if namesakes.len() <= MAX_FULL_SEARCHES => {
+                namesakes.iter().map(|&row| &self.rows[row]).collect()
+            }
+            _ => Vec::new(),
         }
     }
 
