@@ -3,6 +3,7 @@
 //! A report shows only the safest advice: the policy LENIENT if that is the fix, or else the best edit. Other edits, weaker
 //! levels and a new subject appear with `--verbose`, in JSON and in the web UI.
 
+use crate::accept_advice::{AcceptEntry, AcceptForm};
 use crate::explanation::MAX_LINE_CHARS;
 use crate::fix::{Fix, FixCaveat, join_clauses};
 use crate::registry::{Registry, visible};
@@ -104,6 +105,7 @@ pub async fn for_caller<R: Registry>(registry: &R, flags: &[String], advice: &mu
 
 /// All advice on one schema.
 #[derive(Clone, Debug, Default)]
+#[allow(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct Suggestions {
     /// The edits that pass, the best first.
     pub edits: Vec<Fix>,
@@ -118,7 +120,11 @@ pub struct Suggestions {
     /// How an intended change gets past a content rule, if no entry is offered.
     pub way_past_rules: Option<String>,
     /// The entries for `accept` in `registrar.toml` that let exactly these findings pass.
-    pub accept_entry: Option<String>,
+    pub accept_entries: Vec<AcceptEntry>,
+    /// How that file writes them.
+    pub accept_form: AcceptForm,
+    /// Whether the edits leave an approved finding as it is, so that a registry takes them only by force.
+    pub keeps_approved: bool,
     /// The check that applies the best edit once it gets `--fix`.
     pub check_command: Option<Command>,
     /// Whether the user has asked for every detail and way out.
@@ -154,15 +160,20 @@ impl Suggestions {
     }
 
     /// Returns the sentence that offers entries for `accept`.
-    pub fn acceptance_line(entries: &[String]) -> String {
-        format!("If this is intended, add to `accept` in registrar.toml, with your reason: {}", entries.join(", "))
+    pub fn offer(&self, entries: &[AcceptEntry]) -> String {
+        format!("If this is intended, {}", self.accept_form.instruction(entries))
     }
 
     /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the schema as it is.
     pub async fn confirm<R: Registry>(&mut self, registry: &R, dry_run: &Call<Validation>) -> Result<(), R::Error> {
         for fix in std::mem::take(&mut self.edits) {
             let mut call = dry_run.clone();
-            call.body.get_or_insert_default()["schema"] = fix.schema.as_str().into();
+            let body = call.body.get_or_insert_default();
+            body["schema"] = fix.schema.as_str().into();
+            if self.keeps_approved {
+                body["pending"]["force"] = true.into();
+                body["pending"]["permittedWriter"] = true.into();
+            }
             // Other registries have no dry run, and a read-only subject says nothing about the text.
             let verdict = visible(registry, call).await?;
             if verdict.is_none_or(|found| found.is_valid || found.error_code == Some(ErrorCode::Denied.number())) {
@@ -210,7 +221,8 @@ impl Suggestions {
         if self.is_verbose {
             return self.other_edits().chain(self.fallbacks()).collect();
         }
-        let has_better_way = self.accept_entry.is_some() || self.edits.first().is_some_and(|fix| !fix.has_effects());
+        let has_better_way =
+            !self.accept_entries.is_empty() || self.edits.first().is_some_and(|fix| !fix.has_effects());
         match self.ways_out.first() {
             Some(Advice::Fallback { advice, is_on_request: false }) if !has_better_way => vec![advice.line()],
             _ => Vec::new(),
@@ -294,9 +306,9 @@ impl Serialize for Suggestions {
             members.serialize_entry("otherEdits", &others)?;
         }
         let mut steps: Vec<_> = self.safe_ways_out().collect();
-        if let Some(entry) = &self.accept_entry {
-            members.serialize_entry("accept", entry)?;
-            steps.push(Self::acceptance_line(std::slice::from_ref(entry)));
+        if !self.accept_entries.is_empty() {
+            members.serialize_entry("accept", &AcceptEntry::join(&self.accept_entries))?;
+            steps.push(self.offer(&self.accept_entries));
         }
         steps.extend(self.way_past_rules.clone());
         steps.extend(self.fallbacks());

@@ -281,9 +281,9 @@ impl Explainer {
         self.policy = Some(policy);
     }
 
-    /// Takes one comparison of a verdict, for the commands and the web UI alike. A version before the latest has only
+    /// Explains one comparison of a verdict, for the commands and the web UI alike. A version before the latest has only
     /// breaks, since its losses are those of earlier changes, or drift.
-    pub fn add(
+    pub fn explain_in_history(
         &mut self,
         new: &Version,
         old: &Version,
@@ -295,7 +295,6 @@ impl Explainer {
         if !is_latest {
             found.losses.clear();
         }
-        self.safety.regard(direction, &found);
         found
     }
 

@@ -6,7 +6,7 @@ use crate::fix::{Fix, FixCaveat, diffs, join_clauses};
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
-use registrar_formats::review::{Cause, ChangedPart, Direction, causes, links, losses, outline};
+use registrar_formats::review::{Cause, ChangedPart, Direction, Site, causes, links, losses, outline};
 use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
@@ -155,6 +155,7 @@ impl<'a> FixSearch<'a> {
                 }
             }
         }
+        all.retain(|(age, cause)| !self.question.approved.contains(*age, cause));
         Some(all)
     }
 
@@ -219,7 +220,8 @@ impl<'a> FixSearch<'a> {
     /// This comes before other edits, because a field that has taken another's number looks like a change of type.
     fn restore_numbers(&mut self, original: &CandidateFix) -> Option<CandidateFix> {
         let earlier = self.question.earlier.iter().map(|old| outline(&old.schema).ok()).collect::<Option<Vec<_>>>()?;
-        let planned_edits = edits::plan_old_numbers(&outline(&original.schema).ok()?, &earlier);
+        let is_approved = |site: &Site| self.question.approved.has_site(0, site);
+        let planned_edits = edits::plan_old_numbers(&outline(&original.schema).ok()?, &earlier, &is_approved);
         let count = planned_edits.len();
         // With only some of these edits, two fields would share a number.
         self.apply_edits(original, planned_edits).filter(|draft| draft.planned_edits.len() == count)

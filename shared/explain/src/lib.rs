@@ -5,6 +5,7 @@
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
+mod accept_advice;
 mod advice;
 pub mod affected;
 mod check_config;
@@ -27,6 +28,7 @@ mod safe_steps;
 mod tokens;
 pub mod violations;
 
+pub use accept_advice::{AcceptEntry, AcceptForm};
 pub use advice::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS, Suggestions, for_caller};
 pub use check_config::CheckConfig;
 pub use declarations::Declarations;
@@ -36,7 +38,7 @@ pub use order::{UpgradeOrder, UpgradeSafety};
 pub use refusal_text::cause_first;
 pub use registry::Registry;
 pub use rename::Rename;
-pub use request::{AdviceRequest, SettingPlace, SettingSources};
+pub use request::{AdviceRequest, ApprovedCauses, SettingPlace, SettingSources};
 pub use tokens::{Token, tokens};
 
 #[cfg(test)]

@@ -7,9 +7,11 @@ use crate::fix_search::FixSearch;
 use crate::rename::Rename;
 use crate::renamed_properties::find_renamed_properties;
 use registrar_access::Action;
+use registrar_formats::review::{Cause, Site};
 use registrar_formats::{Policy, ProtobufRules};
 use registrar_model::Level;
 use registrar_text::{Command, shorten};
+use std::collections::{HashMap, HashSet};
 
 /// A check of one schema.
 pub struct AdviceRequest<'a> {
@@ -29,8 +31,31 @@ pub struct AdviceRequest<'a> {
     pub protobuf: ProtobufRules,
     /// The renames that the user has named.
     pub renames: &'a [Rename],
+    /// What no edit should touch.
+    pub approved: &'a ApprovedCauses,
     /// What the user can change besides the schema.
     pub situation: &'a SettingSources,
+}
+
+/// The causes that a project approves, by the age of the earlier version, which is 0 for the latest.
+#[derive(Default)]
+pub struct ApprovedCauses(HashMap<(usize, Site), HashSet<&'static str>>);
+
+impl ApprovedCauses {
+    /// Adds one.
+    pub fn insert(&mut self, age: usize, cause: &Cause) {
+        self.0.entry((age, cause.site.clone())).or_default().insert(cause.kind);
+    }
+
+    /// Whether this cause is approved.
+    pub fn contains(&self, age: usize, cause: &Cause) -> bool {
+        self.0.get(&(age, cause.site.clone())).is_some_and(|kinds| kinds.contains(cause.kind))
+    }
+
+    /// Whether any change of this declaration is approved.
+    pub fn has_site(&self, age: usize, site: &Site) -> bool {
+        self.0.contains_key(&(age, site.clone()))
+    }
 }
 
 /// Where the settings of a check come from.
@@ -74,7 +99,8 @@ impl AdviceRequest<'_> {
         let mut search = FixSearch::new(self);
         let advice =
             if search.passes(self.level, self.policy) { Suggestions::default() } else { self.ways_out(&mut search) };
-        Suggestions { edits: search.edits(), is_cut_short: search.is_cut_short, ..advice }
+        let keeps_approved = !self.approved.0.is_empty();
+        Suggestions { edits: search.edits(), is_cut_short: search.is_cut_short, keeps_approved, ..advice }
     }
 
     /// The same for a schema that is refused for a change in an import, which no edit of its own text fixes.

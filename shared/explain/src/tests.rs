@@ -40,6 +40,7 @@ fn advice(earlier: &[&str], new: &str, level: Level, renames: &[(&str, &str)]) -
         policy: Policy::Strict,
         protobuf: ProtobufRules::default(),
         renames: &renames.iter().map(|&(old, new)| Rename { old: old.into(), new: new.into() }).collect::<Vec<_>>(),
+        approved: &crate::ApprovedCauses::default(),
         situation: &situation,
     };
     question.advice()

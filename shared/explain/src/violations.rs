@@ -24,6 +24,14 @@ pub fn split_way_forward(message: &str) -> (&str, Option<&str>) {
     message.rsplit_once(WAY_FORWARD).map_or((message, None), |(finding, way)| (finding, Some(way)))
 }
 
+/// Returns how an intended change gets past all these violations, unless one of their rules cannot be forced.
+pub fn way_past<'v>(violations: &[&'v Violation]) -> Option<&'v str> {
+    let rules = violations.chunk_by(|one, other| one.rule == other.rule);
+    let ways: Option<Vec<_>> = rules.map(|of_rule| split_way_forward(&of_rule.last()?.message).1).collect();
+    // While one rule lacks that option, forcing does not help.
+    ways?.into_iter().max_by_key(|way| way.contains("allow_force"))
+}
+
 /// Returns the lint rule that a message names.
 pub fn check_in(message: &str) -> Option<&'static str> {
     let name = split_way_forward(message).0.rsplit_once(" (")?.1.split([',', ')']).next()?;

@@ -157,3 +157,27 @@ pub(crate) fn brief(text: &str) -> String {
     const MAX_CHARS: usize = 120;
     registrar_text::shorten(text, MAX_CHARS)
 }
+
+/// Cuts two versions of a text so that their first difference stays.
+pub(crate) fn brief_pair(one: &str, other: &str) -> [String; 2] {
+    const CONTEXT_CHARS: usize = 30;
+    let common = one.chars().zip(other.chars()).take_while(|(one, other)| one == other).count();
+    let fits = [one, other].iter().all(|text| brief(text) == *text);
+    if fits || common <= 2 * CONTEXT_CHARS {
+        return [one, other].map(brief);
+    }
+    [one, other].map(|text| format!("...{}", brief(&text.chars().skip(common - CONTEXT_CHARS).collect::<String>())))
+}
+
+/// Joins whole names for as long as a sentence can hold them, and counts the rest. A command prints those too.
+pub(crate) fn list_items(names: &[impl AsRef<str>]) -> String {
+    const MAX_BYTES: usize = 400;
+    let mut list = names.first().map(|name| registrar_text::shorten(name.as_ref(), MAX_BYTES)).unwrap_or_default();
+    for (position, name) in names.iter().map(AsRef::as_ref).enumerate().skip(1) {
+        if list.len() + name.len() > MAX_BYTES {
+            return format!("{list} and {} more", names.len() - position);
+        }
+        list.extend([", ", name]);
+    }
+    list
+}

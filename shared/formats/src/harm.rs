@@ -4,7 +4,7 @@
 //! absent in between. All three are one [`Harm`], and have one [`FindingId`]. Users store these ids in `registrar.toml`, so
 //! **the names of the kinds, the spelling of the values and the hash must never change**.
 
-use crate::cause::{Cause, Direction, Edit};
+use crate::cause::{Cause, Direction, Edit, Site};
 use sha2::{Digest, Sha256};
 use std::fmt;
 
@@ -41,6 +41,42 @@ pub(crate) struct Harm {
     element: String,
     old: String,
     new: String,
+    /// What tells it from the other harms of its finding, such as one lost value.
+    pub(crate) item: Option<String>,
+}
+
+/// The harms of one finding: the ids that an entry stores, and what a report must print for them.
+#[derive(Clone, Debug, Default)]
+pub struct NamedHarms {
+    /// Empty if the finding has no certain name, so that only the texts of the change can be approved.
+    pub ids: Vec<FindingId>,
+    /// Other ids that release 0.8.0 has given the same finding. They approve it, but are not offered.
+    pub released_ids: Vec<FindingId>,
+    /// The ids of what its sentence says besides, such as the rename behind a missing default.
+    pub implied_ids: Vec<FindingId>,
+    /// The values, branches or fields that have an id each.
+    pub items: Vec<String>,
+    /// Equal for findings that make the same edit to different elements.
+    pub edit: String,
+    /// The `$ref` that was edited, if the cause stands in another document.
+    pub edited_site: Option<Site>,
+}
+
+impl NamedHarms {
+    pub(crate) fn of(harms: Vec<Harm>, direction: Direction) -> Self {
+        let mut named = Self::default();
+        for harm in harms {
+            named.ids.push(harm.id(direction));
+            named.edit.extend([harm.kind.into(), "\0", harm.old.as_str(), "\0", harm.new.as_str(), "\0"]);
+            named.items.extend(harm.item);
+        }
+        named
+    }
+
+    /// Names a field that is no longer encrypted.
+    pub fn of_ended_encryption(field: &str) -> Self {
+        Self::of(vec![HarmKind::EncryptionEnds.at(field)], Direction::Backward)
+    }
 }
 
 impl HarmKind {
@@ -49,11 +85,19 @@ impl HarmKind {
     }
 
     pub(crate) fn change(self, element: &str, old: impl fmt::Display, new: impl fmt::Display) -> Harm {
-        Harm { kind: self, element: element.to_owned(), old: format!("{old}"), new: format!("{new}") }
+        Harm { kind: self, element: element.to_owned(), old: format!("{old}"), new: format!("{new}"), item: None }
     }
 }
 
 impl Harm {
+    pub(crate) fn for_item(self, item: impl Into<String>) -> Self {
+        Self { item: Some(item.into()), ..self }
+    }
+
+    pub(crate) fn is_change(&self) -> bool {
+        self.kind != HarmKind::Keyword || self.old != self.new
+    }
+
     pub(crate) fn of_guessed_rename(cause: &Cause) -> Option<Self> {
         let Some(Edit::Alias(old_name)) = &cause.edit else { return None };
         Some(HarmKind::Rename.change(&cause.name, old_name.trim_start_matches('.'), ""))
@@ -86,16 +130,6 @@ impl FindingId {
     /// Whether another harm in another file may have this id too.
     pub fn is_of_one_file(self) -> bool {
         self.is_of_one_file
-    }
-
-    /// The id of the rename that an Avro cause names as the reason for itself.
-    pub fn of_guessed_rename(cause: &Cause) -> Option<Self> {
-        Some(Harm::of_guessed_rename(cause)?.id(Direction::Backward))
-    }
-
-    /// The id of a field that is no longer encrypted.
-    pub fn of_ended_encryption(field: &str) -> Self {
-        HarmKind::EncryptionEnds.at(field).id(Direction::Backward)
     }
 }
 

@@ -25,7 +25,7 @@ pub enum LossKind {
     BytesReadAsText,
     /// The reader's type lacks some of the writer's values.
     ValueDoesNotFit,
-    /// A Protobuf field or constant has another number.
+    /// A Protobuf field or constant has another number, or a name of JSON Schema's `x-enumNames` has.
     NumberChanged,
     /// The number of a removed Protobuf field returns under another name.
     NumberReused,

@@ -268,7 +268,8 @@ async fn incompatibilities(
             compatibility_within(budget, rules.config.policy, api.ui_request.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
         let mut explained =
-            comparison.explainer.add(new, &old, direction, &differences, comparison.compared.is_empty());
+            comparison.explainer.explain_in_history(new, &old, direction, &differences, comparison.compared.is_empty());
+        comparison.explainer.safety.regard(direction, &explained);
         let count = explained.breaks.len();
         for shown in [&mut explained.breaks, &mut explained.losses] {
             shown.truncate(MOST_DESCRIBED);

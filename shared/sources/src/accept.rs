@@ -6,9 +6,9 @@
 
 use crate::text::LinkedSchema;
 use crate::tree::relative;
+use registrar_explain::{AcceptEntry, AcceptForm};
 use registrar_model::Sha256Hash;
 use serde::Deserialize;
-use serde_json::json;
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
@@ -41,6 +41,7 @@ impl TryFrom<String> for Reason {
 #[derive(Default)]
 pub(crate) struct AcceptList {
     folder: PathBuf,
+    pub(crate) form: AcceptForm,
     /// The reasons, by the file and by each word of the change.
     reasons: HashMap<String, HashMap<String, String>>,
     /// The files of entries that no longer exist, by their names without the folder.
@@ -48,19 +49,19 @@ pub(crate) struct AcceptList {
 }
 
 impl AcceptList {
-    pub(crate) fn new(folder: Option<&Path>, entries: &[Acceptance]) -> Self {
+    pub(crate) fn new(folder: Option<&Path>, entries: &[Acceptance], text: &str) -> Self {
+        let folder = folder.map(Path::to_owned).unwrap_or_default();
         let mut reasons = HashMap::<String, HashMap<_, _>>::new();
         for Acceptance { file, change, reason } in entries.iter().rev() {
             let words = change.split(SEPARATOR).map(|word| (word.to_owned(), reason.0.clone()));
-            reasons.entry(file.clone()).or_default().extend(words);
+            reasons.entry(plain_path(file, &folder)).or_default().extend(words);
         }
 
-        let folder = folder.map(Path::to_owned).unwrap_or_default();
         let mut moved = HashMap::<_, Vec<_>>::new();
         for file in reasons.keys().filter(|file| !folder.join(file).exists()).collect::<BTreeSet<_>>() {
             moved.entry(file_name(file).to_owned()).or_default().push(file.clone());
         }
-        Self { folder, reasons, moved }
+        Self { folder, form: form_in(text, entries), reasons, moved }
     }
 
     /// Returns a file as an entry names it.
@@ -83,6 +84,25 @@ impl AcceptList {
     }
 }
 
+fn form_in(text: &str, entries: &[Acceptance]) -> AcceptForm {
+    if text.lines().any(|line| line.replace([' ', '\t'], "").starts_with("[[accept]]")) {
+        return AcceptForm::Tables;
+    }
+    let has_list = !entries.is_empty() || text.parse::<toml::Table>().is_ok_and(|top| top.contains_key("accept"));
+    if has_list { AcceptForm::List } else { AcceptForm::Absent }
+}
+
+/// People also write a file as they do in a rule: with `./` or `/` in front, with backslashes, or with `#TYPE`.
+fn plain_path(written: &str, folder: &Path) -> String {
+    let path = written.trim_start_matches("./").trim_start_matches('/');
+    if folder.join(path).exists() {
+        return path.to_owned();
+    }
+    let path = path.replace('\\', "/");
+    let whole = path.rsplit_once('#').map(|(file, _)| file).filter(|file| folder.join(file).is_file());
+    whole.unwrap_or(&path).trim_start_matches("./").to_owned()
+}
+
 fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
@@ -102,14 +122,12 @@ impl OfferedEntries {
         }
     }
 
-    /// Returns each entry with an empty reason.
-    pub(crate) fn texts(self) -> Vec<String> {
-        self.0.into_iter().map(|(file, words)| entry(&file, &Vec::from_iter(words).join(SEPARATOR), "")).collect()
+    pub(crate) fn into_entries(self) -> Vec<AcceptEntry> {
+        self.0
+            .into_iter()
+            .map(|(file, words)| AcceptEntry { file, change: Vec::from_iter(words).join(SEPARATOR) })
+            .collect()
     }
-}
-
-pub(crate) fn entry(file: &str, change: &str, reason: &str) -> String {
-    format!("{{file = {}, change = \"{change}\", reason = {}}}", json!(file), json!(reason))
 }
 
 /// Returns a text that a file shares with the version that was made of it.

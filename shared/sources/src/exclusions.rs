@@ -1,6 +1,7 @@
 //! Says which files `registrar.toml` keeps out of a command, so that none drops out of CI unseen.
 
 mod changes;
+mod checkout;
 
 use crate::annotation::Annotation;
 use crate::imports::Reader;
@@ -82,17 +83,18 @@ impl FileSearch {
         Ok(())
     }
 
-    /// Counts the excluded files, and warns of each rule that has no effect. `paths` are those of the command.
+    /// Counts the excluded files, and warns of an incomplete checkout and of each rule that has no effect. `paths` are those of the command.
     pub fn report_project(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
-        let Some(top) = self.project.folder().filter(|_| self.project.has_rules_or_exclusions()) else {
-            return Ok(Vec::new());
-        };
         let paths = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
+        let mut annotations = self.report_checkout(&paths, reporter);
+        let Some(top) = self.project.folder().filter(|_| self.project.has_rules_or_exclusions()) else {
+            return Ok(annotations);
+        };
         let files = self.list_project_files(top, &paths)?;
         self.warn_of_unnumbered_versions(&files, top, reporter);
 
         let table = RuleTable::new(self, top, &files, &paths);
-        let annotations = table.report(reporter)?;
+        annotations.extend(table.report(reporter)?);
         let names = table.singled_out();
         if !names.is_empty() {
             reporter.note(&format!("excluded, although a rule would give them subjects: {}", name_some(&names)));

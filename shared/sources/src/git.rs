@@ -17,8 +17,8 @@ pub(crate) struct Repository {
     pub(crate) top: PathBuf,
     /// Contents by object id. Most files are the same in most revisions.
     contents: RefCell<HashMap<String, Rc<[u8]>>>,
-    /// The submodules that lack the commit which a listed revision has for them.
-    unfetched: RefCell<BTreeSet<PathBuf>>,
+    /// The submodules that cannot be read at the commit which a listed revision has for them, and why.
+    unfetched: RefCell<BTreeMap<PathBuf, Error>>,
     /// One for the repository, and one for each submodule.
     readers: RefCell<HashMap<Rc<Path>, BlobReader>>,
     /// The revision that was listed last.
@@ -176,7 +176,7 @@ impl Repository {
                 // Many submodules have no schemas, so a missing commit is an error only in `check_fetched`.
                 [_, "commit", id] if path.join(".git").exists() => match self.files_of(&Rc::from(path.as_path()), id) {
                     Ok(inner) => files.extend(inner),
-                    Err(_) => drop(self.unfetched.borrow_mut().insert(path)),
+                    Err(why) => drop(self.unfetched.borrow_mut().insert(path, why)),
                 },
                 _ => {}
             }
@@ -186,13 +186,14 @@ impl Repository {
 
     /// Refuses a file of a submodule that could not be listed, which would pass as new.
     pub(crate) fn check_fetched(&self, file: &Path) -> Result<(), Error> {
-        let Some(folder) = self.unfetched.borrow().iter().find(|folder| file.starts_with(folder)).cloned() else {
-            return Ok(());
-        };
-        Err(ErrorKind::Usage.because(format!(
-            "the submodule {} lacks the commit with the earlier versions; fetch its history, or leave it out with --exclude",
-            folder.display()
-        )))
+        let unfetched = self.unfetched.borrow();
+        let Some((folder, why)) = unfetched.iter().find(|(folder, _)| file.starts_with(folder)) else { return Ok(()) };
+        let name = folder.display();
+        Err(ErrorKind::Usage.because(if git(folder, &["rev-parse", "--git-dir"]).is_ok() {
+            format!("the submodule {name} lacks the commit with the earlier versions; fetch its history, or leave it out with --exclude")
+        } else {
+            format!("the submodule {name} cannot be read: {why}")
+        }))
     }
 
     pub(crate) fn content(&self, blob: &Blob) -> io::Result<Rc<[u8]>> {
@@ -287,6 +288,25 @@ pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
         return Vec::new();
     }
     listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
+}
+
+/// Returns the submodules below `folder` that are not checked out. Unlike [`ignored`], it fails if git does within a repository.
+pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Error> {
+    let is_checkout = |folder: &Path| folder.join(".git").exists();
+    let mut waiting = Vec::from_iter(folder.ancestors().any(is_checkout).then(|| folder.to_owned()));
+    let mut empty = Vec::new();
+    while let Some(folder) = waiting.pop() {
+        let index = git(&folder, &["ls-files", "-z", "--stage"])?;
+        let submodules = index.split('\0').filter_map(|line| line.strip_prefix("160000 ")?.split_once('\t'));
+        for path in submodules.map(|(_, name)| folder.join(name)) {
+            if is_checkout(&path) {
+                waiting.push(path);
+            } else if path.read_dir().is_ok_and(|mut entries| entries.next().is_none()) {
+                empty.push(path);
+            }
+        }
+    }
+    Ok(empty)
 }
 
 /// Returns the files below `folder` that git tracks. Outside a repository there are none.

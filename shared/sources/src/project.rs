@@ -26,9 +26,10 @@ use registrar_text::Comments;
 use rule::{RuleTarget, SubjectRule};
 use serde::Deserialize;
 use serde_json::{Map, Value};
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock};
 use toml::Spanned;
 
 /// The name of the configuration file.
@@ -84,6 +85,8 @@ pub struct Project {
     /// The exclusions of the file, followed by those of the command line.
     exclusion_index: OnceLock<GlobIndex>,
     rule_index: OnceLock<GlobIndex>,
+    /// The rules whose pattern matches a file below a root. A command asks many times about each file.
+    matched_rules: Mutex<HashMap<[OsString; 2], BTreeSet<usize>>>,
     declares_languages: OnceLock<bool>,
     root_index: OnceLock<HashSet<PathBuf>>,
     /// The offsets of the line ends in the text.
@@ -470,7 +473,8 @@ impl Project {
             lint: all.lint.and(rule.map(|rule| &rule.lint)),
             exposed_fields: BTreeSet::new(),
             accepted: Arc::clone(
-                self.accept_list.get_or_init(|| AcceptList::new(self.folder.as_deref(), &all.accept).into()),
+                self.accept_list
+                    .get_or_init(|| AcceptList::new(self.folder.as_deref(), &all.accept, &self.text).into()),
             ),
             name,
             normalize: rule.and_then(|rule| rule.normalize).or(all.normalize),

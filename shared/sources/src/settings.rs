@@ -1,9 +1,9 @@
 //! What `registrar.toml` says about one schema.
 
-use crate::accept::{AcceptList, digest, entry};
+use crate::accept::{AcceptList, digest};
 use crate::text::LinkedSchema;
 use crate::versions::FileVersion;
-use registrar_explain::SettingPlace;
+use registrar_explain::{AcceptEntry, SettingPlace};
 use registrar_formats::review::{DATA_LOSS_RULE, LintRule};
 use registrar_model::{Level, Policy, SchemaType};
 use serde::Deserialize;
@@ -120,21 +120,12 @@ impl Settings {
 
     /// Returns how a project accepts this text; `None` without a configuration.
     pub fn how_to_accept(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
-        Some(format!("if this is intended, add to `accept` in registrar.toml: {}", self.accept_entry(old, schema)?))
+        Some(format!("if this is intended, {}", self.accepted.form.instruction(&[self.accept_entry(old, schema)?])))
     }
 
-    /// Returns the entry of `accept` for this text, with an empty reason; `None` without a configuration.
-    pub(crate) fn accept_entry(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<String> {
-        self.accept_entry_with_reason(old, schema, "")
-    }
-
-    pub(crate) fn accept_entry_with_reason(
-        &self,
-        old: Option<&LinkedSchema>,
-        schema: &LinkedSchema,
-        reason: &str,
-    ) -> Option<String> {
-        Some(entry(self.name.as_ref()?, &self.digest(old, schema), reason))
+    /// Returns the entry of `accept` for this text; `None` without a configuration.
+    pub(crate) fn accept_entry(&self, old: Option<&LinkedSchema>, schema: &LinkedSchema) -> Option<AcceptEntry> {
+        Some(AcceptEntry { file: self.name.clone()?, change: self.digest(old, schema) })
     }
 
     /// Returns whether `lint` leaves out what a rule finds at a path.

@@ -77,9 +77,9 @@ pub(crate) fn report_out_of_order(file: &LinkedSchema, settings: &Settings, newe
         "this text would replace the newer {} as the latest version; put the change into a file with a higher number{alternative}",
         newer.own.label
     );
-    let remedy = settings
-        .accept_entry(None, file)
-        .map(|entry| format!("to keep this text without registering it, add to `accept` in registrar.toml: {entry}"));
+    let remedy = settings.accept_entry(None, file).map(|entry| {
+        format!("to keep this text without registering it, {}", settings.accepted.form.instruction(&[entry]))
+    });
     SchemaReport::failed(
         &file.own.label,
         SchemaResult::Refused,

@@ -11,19 +11,29 @@ use std::ops::RangeInclusive;
 const RESERVED_BY_PROTOBUF: RangeInclusive<i32> = 19_000..=19_999;
 
 /// Plans the edits that restore the numbers of the latest version. `earlier` has the newest version first.
-pub(crate) fn plan_old_numbers(new: &Outline, earlier: &[Outline]) -> Vec<PlannedEdit> {
+pub(crate) fn plan_old_numbers(
+    new: &Outline,
+    earlier: &[Outline],
+    is_approved: &dyn Fn(&Site) -> bool,
+) -> Vec<PlannedEdit> {
     let mut histories = HashMap::<&str, Vec<&TypeOutline>>::new();
     for old_type in earlier.iter().flat_map(|outline| &outline.types) {
         histories.entry(&old_type.head.name).or_default().push(old_type);
     }
-    let plan = |new_type: &TypeOutline| plan_type(new_type, histories.get(new_type.head.name.as_str())?);
+    let plan = |new_type: &TypeOutline| plan_type(new_type, histories.get(new_type.head.name.as_str())?, is_approved);
     new.types.iter().filter_map(plan).flatten().collect()
 }
 
 /// Returns `None` if no field of the type has moved, or no number is left.
-fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<PlannedEdit>> {
+fn plan_type(
+    new: &TypeOutline,
+    history: &[&TypeOutline],
+    is_approved: &dyn Fn(&Site) -> bool,
+) -> Option<Vec<PlannedEdit>> {
     let old = *history.first()?;
-    let moved = find_moved_fields(new, old);
+    let site_of = |name: &str| Site { reference: None, owner: new.head.name.clone(), member: Some(name.to_owned()) };
+    let mut moved = find_moved_fields(new, old);
+    moved.retain(|name, _| !is_approved(&site_of(name)));
     if moved.is_empty() {
         return None;
     }
@@ -46,7 +56,7 @@ fn plan_type(new: &TypeOutline, history: &[&TypeOutline]) -> Option<Vec<PlannedE
             continue;
         };
         planned_edits.push(PlannedEdit {
-            site: Site { reference: None, owner: new.head.name.clone(), member: Some(field.name.clone()) },
+            site: site_of(&field.name),
             name: new.path_of(field),
             edit_kind: EditKind::SetNumber { number, is_moved_last },
             age: 0,

@@ -3,11 +3,12 @@
 
 use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
+use super::lost_items::{branches, has_alternatives, lost_branches, lost_symbols};
 use super::meaning::{AnnotatedType, Misreading, find_misreading, find_shadowed_branch};
 use super::model::{Field, Graph, NodeId, Record, SchemaKind};
 use super::outline::{prop, short_kind_text};
-use super::unreadable_default::find_fault;
-use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief};
+use super::unreadable_default::{describe_fault, find_fault};
+use crate::cause::{Cause, Direction, Edit, Probe, Site, Step, brief_pair, list_items};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet};
@@ -63,6 +64,7 @@ pub(super) fn of(
     let reader = reader.graph;
     let writer = writer.graph;
     let mut seen = HashSet::new();
+    let mut narrowed_unions = HashSet::new();
     let mut walk = CauseFinder {
         reader,
         writer,
@@ -92,7 +94,10 @@ pub(super) fn of(
         walk.visits.push(visit.clone());
         let children = walk.children(&visit);
         for finding in by_pair.get(&visit.pair).into_iter().flatten() {
-            if !matches!(finding.cause, findings::Cause::Branch) || children.is_empty() {
+            // One sentence names all branches that a union has lost.
+            let is_branch = matches!(finding.cause, findings::Cause::Branch);
+            let union = visit.parent.filter(|_| matches!(visit.step, Some(Step::Branch(_))));
+            if !is_branch || (children.is_empty() && union.is_none_or(|union| narrowed_unions.insert(union))) {
                 walk.add_break(&visit, finding);
             }
         }
@@ -210,16 +215,38 @@ impl<'a> CauseFinder<'a> {
             }
             None => (Cause::default(), self.visits[0].pair),
         };
-        let text = |graph, id| brief(&short_kind_text(graph, id).unwrap_or_default());
-        let (read, written) = annotations.unwrap_or_else(|| (text(self.reader, reader), text(self.writer, writer)));
-        let (new, old) = self.direction.arrange(read, written);
         let what = if cause.name.is_empty() { "the schema" } else { &cause.name };
+        if effect.is_empty()
+            && let Some(clause) = self.describe_lost_branches((reader, writer))
+        {
+            cause.sentence = format!("The type of {what} {clause}.");
+            return cause;
+        }
+
+        let text = |graph, id| short_kind_text(graph, id).unwrap_or_default();
+        let (read, written) =
+            annotations.unwrap_or_else(|| brief_pair(&text(self.reader, reader), &text(self.writer, writer)).into());
+        let (new, old) = self.direction.arrange(read, written);
         cause.sentence = if new == old {
             format!("The type {new} of {what} changes{effect}.")
         } else {
             format!("The type of {what} changes from {old} to {new}{effect}.")
         };
         cause
+    }
+
+    fn describe_lost_branches(&self, (reader, writer): TypePair) -> Option<String> {
+        let (read, written) = (branches(self.reader, reader), branches(self.writer, writer));
+        let lost = lost_branches(&read, &written);
+        if lost.is_empty() || !has_alternatives(&written) {
+            return None;
+        }
+
+        let (verb, opposite) = self.direction.arrange("loses", "gains");
+        let others = lost_branches(&written, &read);
+        let besides =
+            if others.is_empty() { String::new() } else { format!(", and {opposite} {}", list_items(&others)) };
+        Some(format!("{verb} {}{besides}", list_items(&lost)))
     }
 
     fn missing_field(&self, pair: TypePair, field: &Field) -> Cause {
@@ -253,16 +280,14 @@ impl<'a> CauseFinder<'a> {
         else {
             return None;
         };
-        let known: HashSet<_> = reader.symbols.iter().collect();
-        let missing: Vec<_> =
-            writer.symbols.iter().filter(|symbol| !known.contains(symbol)).map(String::as_str).collect();
+        let missing = lost_symbols(reader, writer);
         let mut cause = self.at_type(pair, None);
         cause.probe.value = Some(format!("\"{}\"", missing.first()?));
         let (verb, role) = self.direction.arrange(("loses", "new"), ("gains", "old")).0;
         let effect =
             reader.default.as_ref().map_or_else(|| "do not know".to_owned(), |default| format!("read as {default}"));
         cause.sentence =
-            format!("The enum {} {verb} {}, which {role} readers {effect}.", cause.name, brief(&missing.join(", ")));
+            format!("The enum {} {verb} {}, which {role} readers {effect}.", cause.name, list_items(&missing));
         let fallback = reader.symbols.iter().find(|symbol| symbol.contains("UNKNOWN")).or(reader.symbols.first());
         if reader.default.is_none() {
             cause.edit = fallback.cloned().map(Edit::EnumDefault);
@@ -389,8 +414,7 @@ impl<'a> CauseFinder<'a> {
                 && let Some(fault) = find_fault(self.reader, field.schema, default.root(), budget)?
             {
                 let cause = self.at_type(pair, Some(&field.name));
-                let reader = self.direction.arrange("new", "old").0;
-                let sentence = format!("In the {reader} default of {}, {fault}.", cause.name);
+                let sentence = describe_fault(&cause.name, &fault, self.direction);
                 let field = Some(field.name.clone());
                 self.add(Cause { kind: LossKind::DefaultUnreadable.name(), sentence, field, ..cause });
             }

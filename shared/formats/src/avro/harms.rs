@@ -2,17 +2,14 @@
 
 use super::causes::{OldNames, partner};
 use super::compat::Side;
+use super::lost_items::{branches, has_alternatives, lost_branches, lost_symbols};
 use super::model::{Field, Graph, NodeId, SchemaKind};
-use super::outline::prop;
 use super::schema::AvroSchema;
 use crate::cause::{Cause, Direction};
 use crate::harm::{Harm, HarmKind};
 use crate::json_text::KeyOrder;
 use crate::loss_kind::LossKind;
-use std::collections::{BTreeMap, HashMap, HashSet};
-
-/// The properties that decide what the bytes of a value mean.
-const MEANINGS: [&str; 6] = ["logicalType", "precision", "scale", "connect.name", "connect.type", "connect.parameters"];
+use std::collections::HashMap;
 
 pub(crate) struct AvroHarms<'a> {
     new: Side<'a>,
@@ -116,10 +113,9 @@ impl<'a> AvroHarms<'a> {
             // Only a missing symbol has a value that shows it.
             (SchemaKind::Enum(new), SchemaKind::Enum(old)) if cause.probe.value.is_some() => {
                 let (reader, writer) = direction.arrange(new, old);
-                let known: HashSet<_> = reader.symbols.iter().collect();
                 let read_as = reader.default.as_deref().unwrap_or_default();
-                let missing = writer.symbols.iter().filter(|symbol| !known.contains(symbol));
-                missing.map(|symbol| HarmKind::MissingValue.change(name, symbol, read_as)).collect()
+                let missing = lost_symbols(reader, writer).into_iter();
+                missing.map(|symbol| HarmKind::MissingValue.change(name, symbol, read_as).for_item(symbol)).collect()
             }
             (SchemaKind::Fixed(new), SchemaKind::Fixed(old)) if new.size != old.size => {
                 vec![HarmKind::Size.change(name, old.size, new.size)]
@@ -149,37 +145,15 @@ impl<'a> AvroHarms<'a> {
         let replacements: Vec<_> = read.iter().filter(is_replacement).map(|(text, _)| text.as_str()).collect();
         let replacements = replacements.join(" ");
 
-        let mut missing: Vec<_> = written.keys().filter(|text| !read.contains_key(*text)).map(String::as_str).collect();
-        if missing.is_empty() {
-            missing.push("");
+        let harm = |text: &str| HarmKind::Type.change(element, text, &replacements);
+        match lost_branches(&read, &written) {
+            lost if lost.is_empty() => vec![harm("")],
+            lost if has_alternatives(&written) => lost.into_iter().map(|text| harm(text).for_item(text)).collect(),
+            lost => lost.into_iter().map(harm).collect(),
         }
-        missing.into_iter().map(|text| HarmKind::Type.change(element, text, &replacements)).collect()
     }
 }
 
 fn named_types(graph: &Graph, id: NodeId) -> Vec<NodeId> {
     branches(graph, id).into_values().filter(|&id| graph.named(id).is_some()).collect()
-}
-
-/// Returns the types within unions, arrays and maps, by texts such as `array long "timestamp-millis"`.
-fn branches(graph: &Graph, id: NodeId) -> BTreeMap<String, NodeId> {
-    let mut found = BTreeMap::new();
-    let mut waiting = vec![(String::new(), id)];
-    while let Some((mut text, id)) = waiting.pop() {
-        let node = graph.node(id);
-        match &node.kind {
-            SchemaKind::Union(branches) => waiting.extend(branches.iter().map(|&branch| (text.clone(), branch))),
-            SchemaKind::Array(inner) | SchemaKind::Map(inner) => {
-                waiting.push((text + node.kind.type_name() + " ", *inner));
-            }
-            kind => {
-                text.push_str(kind.named().map_or(kind.type_name(), |named| named.name.full()));
-                for value in MEANINGS.iter().filter_map(|name| prop(&node.props, name)) {
-                    text.extend([" ", &value.to_text(KeyOrder::Sorted)]);
-                }
-                found.insert(text, id);
-            }
-        }
-    }
-    found
 }

@@ -14,6 +14,7 @@ mod findings;
 pub(crate) mod harms;
 pub(crate) mod links;
 mod logical;
+mod lost_items;
 mod meaning;
 mod model;
 pub(crate) mod name;

@@ -5,7 +5,7 @@ use super::logical;
 use super::model::{Graph, NodeId, SchemaKind};
 use super::outline::prop;
 use super::primitive::Primitive;
-use crate::cause::brief;
+use crate::cause::{Direction, brief};
 use crate::json_text::{JsonKind, KeyOrder, Value};
 use crate::{Budget, Exceeded};
 
@@ -49,6 +49,17 @@ pub(super) fn find_fault(
         }
     }
     Ok(None)
+}
+
+/// An old version cannot be edited, so its default takes a version of its own before the field can go.
+pub(super) fn describe_fault(field: &str, fault: &str, direction: Direction) -> String {
+    match direction {
+        Direction::Backward => format!("In the new default of {field}, {fault}."),
+        Direction::Forward => format!(
+            "Keep {field} until all consumers have a version that corrects its default, and only then remove it. \
+             In the old default of {field}, {fault}."
+        ),
+    }
 }
 
 /// Before Avro 1.12, a default had to be a value of the first branch.

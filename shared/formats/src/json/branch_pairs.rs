@@ -1,4 +1,7 @@
-//! Pairs the branches of a union in two versions. In doubt, a branch is paired with several, so that no edit is missed.
+//! Pairs the branches of a combination in two versions, for sentences, ids and the search for hidden losses alike.
+//!
+//! A branch is *kept* if only one branch of each version has its text, its name or its properties. For the rest, a search takes
+//! every pair that is *possible*, so that no edit is missed, and a sentence takes the one that seems to be a *replacement*.
 
 use super::written::{Node, spell};
 use crate::json_text::Value;
@@ -12,32 +15,131 @@ pub(super) struct Branch<'a> {
     pub(super) item: Node<'a>,
 }
 
-/// Pairs equal branches, then those of one label, and then the others wherever a value may fit both.
-pub(super) fn pair<'b, 'a>(
-    left: &'b [Branch<'a>],
-    right: &'b [Branch<'a>],
-    budget: &mut Budget,
-) -> Result<Vec<(&'b Branch<'a>, &'b Branch<'a>)>, Exceeded> {
-    if let ([left], [right]) = (left, right) {
-        return Ok(vec![(left, right)]);
+impl<'a> Branch<'a> {
+    pub(super) fn at(item: Node<'a>) -> Self {
+        Self { node: item.resolved(), item }
     }
-    let [mut left_rest, mut right_rest] = [left, right].map(|list| list.iter().collect::<Vec<_>>());
-    let mut pairs = take_equal(&mut left_rest, &mut right_rest, |branch| spell(branch.node.value), budget)?;
-    pairs.extend(take_equal(&mut left_rest, &mut right_rest, |branch| branch.item.label(), budget)?);
 
-    budget.spend(left_rest.len() * right_rest.len())?;
-    let [left_kinds, right_kinds] =
-        [left_rest, right_rest].map(|list| list.into_iter().map(ValueKind::of).collect::<Vec<_>>());
-    let candidates = || left_kinds.iter().flat_map(|left| right_kinds.iter().map(move |right| (left, right)));
-    pairs.extend(
-        candidates().filter(|(left, right)| left.overlaps(right)).map(|(left, right)| (left.branch, right.branch)),
-    );
-
-    // A subschema that stands alone is never an added or a removed branch.
-    if pairs.is_empty() && (left.len() == 1 || right.len() == 1) {
-        pairs.extend(candidates().map(|(left, right)| (left.branch, right.branch)));
+    pub(super) fn all_in(list: &Node<'a>) -> Vec<Self> {
+        list.items().map(Self::at).collect()
     }
-    Ok(pairs)
+
+    fn property_names(&self) -> Option<String> {
+        let mut names: Vec<_> = self.node.names_in("properties").collect();
+        names.sort_unstable();
+        (!names.is_empty()).then(|| names.join("\0"))
+    }
+}
+
+type Pairs<'b, 'a> = Vec<(&'b Branch<'a>, &'b Branch<'a>)>;
+
+/// Which of the branches that share a key are paired.
+#[derive(Clone, Copy)]
+enum Ties {
+    /// None are, unless each side has only one.
+    Unpaired,
+    /// They are paired in their order if both sides have as many.
+    InOrderIfEven,
+    InOrder,
+}
+
+pub(super) struct BranchPairs<'b, 'a> {
+    pub(super) pairs: Pairs<'b, 'a>,
+    /// The branches of the left and of the right list that are in no pair.
+    pub(super) unpaired: [Vec<&'b Branch<'a>>; 2],
+}
+
+impl<'b, 'a> BranchPairs<'b, 'a> {
+    pub(super) fn kept(left: &'b [Branch<'a>], right: &'b [Branch<'a>], budget: &mut Budget) -> Result<Self, Exceeded> {
+        let mut all = Self { pairs: Vec::new(), unpaired: [left, right].map(|list| list.iter().collect()) };
+        let tag_and_names =
+            |branch: &Branch<'_>| Some(branch.property_names()? + &branch.node.tag().unwrap_or_default());
+
+        all.pair_by(|branch| Some(branch.item.label() + &spell(branch.node.value)), Ties::InOrder, budget)?;
+        all.pair_by(|branch| Some(spell(branch.node.value)), Ties::InOrder, budget)?;
+        all.pair_by(|branch| branch.item.name(), Ties::Unpaired, budget)?;
+        all.pair_by(|branch| branch.node.tag(), Ties::Unpaired, budget)?;
+        all.pair_by(tag_and_names, Ties::Unpaired, budget)?;
+        all.pair_by(|branch| Some(branch.item.label()), Ties::Unpaired, budget)?;
+        Ok(all)
+    }
+
+    /// Returns the kept pairs, and all others that a value may fit.
+    pub(super) fn possible(
+        left: &'b [Branch<'a>],
+        right: &'b [Branch<'a>],
+        budget: &mut Budget,
+    ) -> Result<Pairs<'b, 'a>, Exceeded> {
+        if let ([left], [right]) = (left, right) {
+            return Ok(vec![(left, right)]);
+        }
+        let Self { mut pairs, unpaired } = Self::kept(left, right, budget)?;
+
+        budget.spend(unpaired[0].len() * unpaired[1].len())?;
+        let [left_kinds, right_kinds] = unpaired.map(|list| list.into_iter().map(ValueKind::of).collect::<Vec<_>>());
+        let candidates = || left_kinds.iter().flat_map(|left| right_kinds.iter().map(move |right| (left, right)));
+        pairs.extend(
+            candidates().filter(|(left, right)| left.overlaps(right)).map(|(left, right)| (left.branch, right.branch)),
+        );
+
+        // A subschema that stands alone is never an added or a removed branch.
+        if pairs.is_empty() && (left.len() == 1 || right.len() == 1) {
+            pairs.extend(candidates().map(|(left, right)| (left.branch, right.branch)));
+        }
+        Ok(pairs)
+    }
+
+    /// Adds the branches that seem to take each other's place in the combination `keyword`.
+    pub(super) fn with_replacements(mut self, keyword: &str, budget: &mut Budget) -> Result<Self, Exceeded> {
+        self.pair_by(
+            |branch| Some(branch.node.tag().unwrap_or_else(|| branch.item.label())),
+            Ties::InOrderIfEven,
+            budget,
+        )?;
+        if self.are_events(keyword) {
+            self.pair_by(Branch::property_names, Ties::InOrder, budget)?;
+        } else {
+            self.pair_by(|_| Some(String::new()), Ties::InOrderIfEven, budget)?;
+        }
+        Ok(self)
+    }
+
+    /// Whether each unpaired branch of a union has a tag, and so is an event of its own.
+    pub(super) fn are_events(&self, keyword: &str) -> bool {
+        keyword != "allOf" && self.unpaired.iter().flatten().all(|branch| branch.node.tag().is_some())
+    }
+
+    fn pair_by(
+        &mut self,
+        key: impl Fn(&Branch<'a>) -> Option<String>,
+        ties: Ties,
+        budget: &mut Budget,
+    ) -> Result<(), Exceeded> {
+        if self.unpaired.iter().any(Vec::is_empty) {
+            return Ok(());
+        }
+        let mut groups = BTreeMap::<String, [Vec<usize>; 2]>::new();
+        for (side, list) in self.unpaired.iter().enumerate() {
+            for (position, branch) in list.iter().enumerate() {
+                let Some(key) = key(branch) else { continue };
+                budget.spend_reading(key.len())?;
+                groups.entry(key).or_default()[side].push(position);
+            }
+        }
+
+        groups.retain(|_, [left, right]| match ties {
+            Ties::Unpaired => left.len() == 1 && right.len() == 1,
+            Ties::InOrderIfEven => left.len() == right.len(),
+            Ties::InOrder => true,
+        });
+        let positions: BTreeMap<_, _> =
+            groups.into_values().flat_map(|[left, right]| left.into_iter().zip(right)).collect();
+        let [mut left, mut right] =
+            std::mem::take(&mut self.unpaired).map(|list| list.into_iter().map(Some).collect::<Vec<_>>());
+        self.pairs.extend(positions.into_iter().filter_map(|(one, other)| left[one].take().zip(right[other].take())));
+        self.unpaired = [left, right].map(|list| list.into_iter().flatten().collect());
+        Ok(())
+    }
 }
 
 /// A union that only one version has, as when an object is no longer nullable.
@@ -58,49 +160,19 @@ impl<'a> OneSidedUnion<'a> {
             _ => return None,
         };
         let (union, single) = if is_new { (new, old) } else { (old, new) };
-        let branch_at = |item: Node<'a>| Branch { node: item.resolved(), item };
-        let single = branch_at(single.clone());
+        let single = Branch::at(single.clone());
         if single.node.get("anyOf").or(single.node.get("oneOf")).is_some() || ValueKind::of(&single).types.len() > 1 {
             return None;
         }
 
-        let branches: Vec<_> = union.resolved().child(keyword).items().map(branch_at).collect();
+        let branches = Branch::all_in(&union.resolved().child(keyword));
         let single = [single];
-        let [(kept, _)] = pair(&branches, &single, budget).ok()?[..] else { return None };
+        let [(kept, _)] = BranchPairs::possible(&branches, &single, budget).ok()?[..] else { return None };
         let kept = kept.item.clone();
         let others: Vec<_> =
             branches.into_iter().map(|branch| branch.item).filter(|item| item.pointer != kept.pointer).collect();
         (!others.is_empty()).then_some(Self { keyword, is_new, kept, others })
     }
-}
-
-/// Removes the branches whose key both lists have, and returns all their pairs.
-fn take_equal<'b, 'a>(
-    left: &mut Vec<&'b Branch<'a>>,
-    right: &mut Vec<&'b Branch<'a>>,
-    key: impl Fn(&Branch<'a>) -> String,
-    budget: &mut Budget,
-) -> Result<Vec<(&'b Branch<'a>, &'b Branch<'a>)>, Exceeded> {
-    let mut groups = BTreeMap::<String, [Vec<&Branch<'_>>; 2]>::new();
-    for (side, list) in [&mut *left, &mut *right].into_iter().enumerate() {
-        for branch in list.drain(..) {
-            let key = key(branch);
-            budget.spend_reading(key.len())?;
-            groups.entry(key).or_default()[side].push(branch);
-        }
-    }
-
-    let mut pairs = Vec::new();
-    for [in_left, in_right] in groups.into_values() {
-        budget.spend(in_left.len() * in_right.len())?;
-        if in_left.is_empty() || in_right.is_empty() {
-            left.extend(in_left);
-            right.extend(in_right);
-        } else {
-            pairs.extend(in_left.iter().flat_map(|left| in_right.iter().map(|right| (*left, *right))));
-        }
-    }
-    Ok(pairs)
 }
 
 /// What tells the values of a branch from those of others.

@@ -4,8 +4,8 @@
 //! and the pairs tell them from real edits. Both versions are walked together, through `$ref` and into unions, and a subschema
 //! without a union counts as a union of one branch.
 
-use super::branch_pairs::{Branch, pair};
-use super::causes::step_into;
+use super::branch_pairs::{Branch, BranchPairs};
+use super::changes::step_into;
 use super::written::{NAME_MAPS, Node, spell};
 use crate::cause::{Direction, Site, Step};
 use crate::json_text::{JsonKind, Value};
@@ -105,7 +105,7 @@ impl<'a> Counterparts<'a> {
             self.add(&branch.node, &[]);
         }
 
-        let pairs = pair(&read, &written, budget)?;
+        let pairs = BranchPairs::possible(&read, &written, budget)?;
         let kept: HashSet<_> = pairs.iter().map(|(_, branch)| id_of(&branch.item)).collect();
         let mut items = Vec::new();
         for Branch { item, .. } in &written {

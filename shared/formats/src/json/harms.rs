@@ -1,110 +1,244 @@
 //! The [`Harm`]s behind the findings of JSON Schema.
 //!
 //! An element is a place in its own document, because each importer reaches it under another name and has another kind of
-//! difference for it. A branch is named by its tag or title if it has one, so that others may be inserted before it.
+//! difference for it. A branch is named by its `$ref`, tag, title or type. If another branch has the same, the finding has no id.
 
-use super::branch_pairs::OneSidedUnion;
-use super::causes::COMBINATIONS;
+use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
+use super::changes::{Place, dotted};
+use super::enum_names::{self, renumbered_names};
 use super::losses::is_overlap;
+use super::lost_items::LostItem;
 use super::model::Graph;
 use super::schema::JsonSchema;
-use super::written::{NAME_MAPS, Node, spell};
+use super::written::{COMBINATIONS, NAME_MAPS, Node, spell};
 use crate::Budget;
-use crate::cause::{Cause, Direction, Step};
-use crate::harm::{Harm, HarmKind};
+use crate::cause::{Cause, Direction, Site, Step};
+use crate::harm::{Harm, HarmKind, NamedHarms};
 use registrar_text::{escape_pointer_step, unescape_pointer_step};
-use std::collections::HashSet;
+use std::collections::HashMap;
 
 pub(crate) struct JsonHarms<'a> {
     new: &'a Graph,
     old: &'a Graph,
+    /// The branches of the new version's combinations, by the site of the list.
+    branches: HashMap<Site, Vec<Subschemas<'a>>>,
+    /// What each subschema of the new version is compared with. It is found at the first need.
+    uses: Option<HashMap<Site, Vec<Place<'a>>>>,
 }
 
 /// A subschema in both versions.
+#[derive(Clone)]
 struct Subschemas<'a> {
     element: String,
+    /// Whether no other subschema could have this name, now or after a branch is inserted.
+    is_certain: bool,
     new: Node<'a>,
     old: Node<'a>,
 }
 
 impl<'a> JsonHarms<'a> {
     pub(crate) fn new(new: &'a JsonSchema, old: &'a JsonSchema) -> Option<Self> {
-        Some(Self { new: new.graph().ok()?, old: old.graph().ok()? })
+        Some(Self { new: new.graph().ok()?, old: old.graph().ok()?, branches: HashMap::new(), uses: None })
     }
 
-    pub(crate) fn of_cause(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
-        let steps = steps_of(&cause.site.owner)?;
-        let (mut place, rest) = self.documents(cause.site.reference.as_deref()).follow(&steps);
-        // A `$ref` has got another target, so the change is where that is used.
-        if place.old.value.zip(place.new.value).is_none_or(|(old, new)| old.same(new)) {
-            place.element = format!("{} {}", cause.name, place.element);
+    pub(crate) fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Option<NamedHarms> {
+        let (place, rest) = self.follow(&cause.site)?;
+        let mut in_place = self.in_place(cause, &cause.site, direction)?;
+        if cause.difference.is_some() && matches!(&rest[..], [union] if place.is_one_sided(union)) {
+            in_place.released_ids = self.as_type_change(cause, &place.new, direction).unwrap_or_default().ids;
         }
 
+        let uses = self.uses_of(&place.new);
+        if uses.iter().all(|used| used.edited_ref.is_none()) {
+            return Some(in_place);
+        }
+        let mut harms = self.of_uses(cause, &place, &rest, &uses, direction)?;
+        let is_one_edit = uses.iter().all(|used| {
+            used.old.site() == uses[0].old.site()
+                && used.edited_ref.iter().all(|site| site.reference == cause.site.reference)
+        });
+        if is_one_edit {
+            harms.released_ids = in_place.ids;
+        }
+        Some(harms)
+    }
+
+    /// Compares a site with the same one in the old version.
+    fn in_place(&mut self, cause: &Cause, site: &Site, direction: Direction) -> Option<NamedHarms> {
+        let (mut place, rest) = self.follow(site)?;
+        if !place.is_edited() {
+            // Whatever was edited only leads here, so no entry may name an import that is as it was.
+            let reference = site.reference.as_deref();
+            place.is_certain &= reference.is_none() || self.documents(reference).is_edited();
+            place.element = format!("{} {}", cause.name, place.element);
+        }
+        Some(named(place.harms(cause, &rest, direction)?, place.is_certain, direction))
+    }
+
+    /// Beside an unknown annotation, 0.8.0 took a union that comes or goes for a change of `type`. The id of an edited
+    /// definition or of another document would be that of another edit.
+    fn as_type_change(&mut self, cause: &Cause, subschema: &Node<'_>, direction: Direction) -> Option<NamedHarms> {
+        let site = subschema.resolved().child("type").site();
+        let is_of_other_edit = subschema.target().is_some() && self.follow(&site)?.0.is_edited();
+        if is_of_other_edit || site.reference != cause.site.reference {
+            return None;
+        }
+        self.in_place(cause, &site, direction)
+    }
+
+    /// Where a `$ref` has got another target, each of its uses is a change of its own, in the document that has the `$ref`.
+    fn of_uses(
+        &mut self,
+        cause: &Cause,
+        target: &Subschemas<'a>,
+        rest: &[String],
+        uses: &[Place<'a>],
+        direction: Direction,
+    ) -> Option<NamedHarms> {
+        let mut changed = Vec::new();
+        let mut is_certain = target.is_certain;
+        for used in uses {
+            let mut place = Subschemas { old: used.old.clone(), ..target.clone() };
+            if let Some(site) = &used.edited_ref {
+                let (holder, _) = self.follow(site)?;
+                place.element = format!("{} {}", holder.element, target.element);
+                place.is_certain = holder.is_certain;
+            }
+            let harms = place.harms(cause, rest, direction)?;
+            if harms.iter().any(Harm::is_change) {
+                is_certain &= place.is_certain;
+                changed.push((used.edited_ref.as_ref().unwrap_or(&cause.site), dotted(&used.route), harms));
+            }
+        }
+
+        let edited = changed.first()?.0;
+        is_certain &= changed.iter().all(|(site, ..)| site.reference == edited.reference);
+        let has_several = changed.len() > 1;
+        let mut all = Vec::new();
+        for (site, name, harms) in changed {
+            let used_at = format!("{name} (at {})", site.owner);
+            all.extend(harms.into_iter().map(|harm| match harm.item.clone() {
+                _ if !has_several => harm,
+                Some(item) => harm.for_item(format!("{item} of {used_at}")),
+                None => harm.for_item(&used_at),
+            }));
+        }
+        let edited_site = (edited.reference != cause.site.reference).then(|| edited.clone());
+        Some(NamedHarms { edited_site, ..named(all, is_certain, direction) })
+    }
+
+    /// A schema that is too large for the walk has no known uses. Its unedited imports still get no id.
+    fn uses_of(&mut self, subschema: &Node<'_>) -> Vec<Place<'a>> {
+        let uses = self.uses.get_or_insert_with(|| {
+            let mut uses = HashMap::<_, Vec<_>>::new();
+            let places = Place::top(self.new, self.old, Direction::Backward).all_below(&mut Budget::default());
+            for place in places.into_iter().flatten() {
+                uses.entry(place.new.site()).or_default().push(place);
+            }
+            uses
+        });
+        uses.get(&subschema.site()).cloned().unwrap_or_default()
+    }
+
+    pub(crate) fn type_change_at(&mut self, pointer: &str) -> Option<Vec<Harm>> {
+        let (place, _) = self.follow(&Site { owner: format!("{pointer}/type"), ..Site::default() })?;
+        if place.is_certain { place.of_keyword("type", Direction::Backward) } else { None }
+    }
+
+    fn documents(&self, reference: Option<&str>) -> Subschemas<'a> {
+        let [new, old] = [self.new, self.old].map(|graph| Node::of_document(graph, reference));
+        Subschemas { element: "#".to_owned(), is_certain: true, new, old }
+    }
+
+    /// Goes to the innermost subschema around a site, and returns the steps within that.
+    fn follow(&mut self, site: &Site) -> Option<(Subschemas<'a>, Vec<String>)> {
+        let steps: Vec<_> = site.owner.strip_prefix('#')?.split('/').skip(1).map(unescape_pointer_step).collect();
+        let mut steps = &steps[..];
+        let mut place = self.documents(site.reference.as_deref());
+        while let [keyword, rest @ ..] = steps {
+            // The old version may have kept in a definition what the new one has in place.
+            if place.old.get(keyword).is_none() && place.new.get("$ref").is_none() {
+                place.old = place.old.resolved();
+            }
+            if place.old.get(keyword).is_none() && !rest.is_empty() {
+                place.enter_former_branch(keyword)?;
+            }
+            let is_combination = COMBINATIONS.contains(&keyword.as_str());
+            let has_members = is_combination || NAME_MAPS.contains(&keyword.as_str());
+            (place, steps) = match rest {
+                [] => break,
+                [_] if has_members => break,
+                [index, rest @ ..] if is_combination => {
+                    let known = self.branches.entry(place.new.child(keyword).site());
+                    let branches = known.or_insert_with(|| place.branches(keyword).unwrap_or_default());
+                    (branches.get(index.parse::<usize>().ok()?)?.clone(), rest)
+                }
+                [name, rest @ ..] if has_members => (place.child(keyword).child(name), rest),
+                _ => (place.child(keyword), rest),
+            };
+        }
+        Some((place, steps.to_vec()))
+    }
+}
+
+fn named(harms: Vec<Harm>, is_certain: bool, direction: Direction) -> NamedHarms {
+    let named = NamedHarms::of(harms, direction);
+    if is_certain { named } else { NamedHarms { ids: Vec::new(), ..named } }
+}
+
+/// Returns the label of each branch that shares it with no other, by the branch's pointer.
+fn unique_labels<'b>(branches: &'b [Branch<'_>]) -> HashMap<&'b str, String> {
+    let mut pointers = HashMap::<_, Vec<_>>::new();
+    for branch in branches {
+        pointers.entry(branch.item.label()).or_default().push(branch.item.pointer.as_str());
+    }
+    pointers.into_iter().filter(|(_, all)| all.len() == 1).map(|(label, all)| (all[0], label)).collect()
+}
+
+impl Subschemas<'_> {
+    fn is_edited(&self) -> bool {
+        self.old.value.zip(self.new.value).is_some_and(|(old, new)| !old.same(new))
+    }
+
+    fn is_one_sided(&self, union: &str) -> bool {
+        matches!(union, "anyOf" | "oneOf") && self.new.get(union).is_some() != self.old.get(union).is_some()
+    }
+
+    /// `rest` leads from this subschema to the site of the cause.
+    fn harms(&self, cause: &Cause, rest: &[String], direction: Direction) -> Option<Vec<Harm>> {
         Some(match (rest, cause.probe.route.last()) {
-            ([keyword, name], _) if keyword == "properties" => vec![place.of_property(name, direction)],
+            ([keyword, name], _) if keyword == "properties" => vec![self.of_property(name, direction)],
             ([keyword], Some(Step::Member(name)))
                 if cause.difference.is_none()
                     && name != "*"
                     && matches!(&**keyword, "required" | "additionalProperties") =>
             {
-                vec![place.of_property(name, direction)]
+                vec![self.of_property(name, direction)]
             }
-            ([keyword], _) if is_overlap(cause) => vec![place.child(keyword).change()],
-            ([keyword, ..], _) => place.of_keyword(keyword, direction),
-            ([], _) => vec![place.change()],
+            ([keyword], _) if is_overlap(cause) => vec![self.child(keyword).change()],
+            ([keyword], _) if keyword == enum_names::KEYWORD => self.of_renumbered_names(),
+            ([keyword, ..], _) => self.of_keyword(keyword, direction)?,
+            ([], _) => vec![self.change()],
         })
     }
 
-    pub(crate) fn type_change_at(&self, pointer: &str) -> Option<Vec<Harm>> {
-        let steps = steps_of(&format!("{pointer}/type"))?;
-        Some(self.documents(None).follow(&steps).0.of_keyword("type", Direction::Backward))
-    }
-
-    fn documents(&self, reference: Option<&str>) -> Subschemas<'a> {
-        let [new, old] = [self.new, self.old].map(|graph| Node::of_document(graph, reference));
-        Subschemas { element: "#".to_owned(), new, old }
-    }
-}
-
-fn steps_of(pointer: &str) -> Option<Vec<String>> {
-    Some(pointer.strip_prefix('#')?.split('/').skip(1).map(unescape_pointer_step).collect())
-}
-
-impl<'a> Subschemas<'a> {
-    /// Goes to the innermost subschema around the end of a pointer, and returns the steps within that.
-    fn follow(mut self, mut steps: &[String]) -> (Self, &[String]) {
-        while let [keyword, rest @ ..] = steps {
-            // The old version may have kept in a definition what the new one has in place.
-            if self.old.get(keyword).is_none() && self.new.get("$ref").is_none() {
-                self.old = self.old.resolved();
-            }
-            if self.old.get(keyword).is_none() && !rest.is_empty() {
-                self.old = self.former_branch(keyword).unwrap_or(self.old);
-            }
-            let is_combination = COMBINATIONS.contains(&keyword.as_str());
-            let has_members = is_combination || NAME_MAPS.contains(&keyword.as_str());
-            (self, steps) = match rest {
-                [] => break,
-                [_] if has_members => break,
-                [index, rest @ ..] if is_combination => (self.child(keyword).branch(index), rest),
-                [name, rest @ ..] if has_members => (self.child(keyword).child(name), rest),
-                _ => (self.child(keyword), rest),
-            };
+    /// Goes to the old branch that has lost the combination around it, as when an object is no longer nullable.
+    fn enter_former_branch(&mut self, keyword: &str) -> Option<()> {
+        let branches = COMBINATIONS.iter().flat_map(|combination| Branch::all_in(&self.old.child(combination)));
+        let branches: Vec<_> = branches.filter(|branch| branch.node.get(keyword).is_some()).collect();
+        let single = [Branch::at(self.new.clone())];
+        match BranchPairs::possible(&branches, &single, &mut Budget::default()).ok()?[..] {
+            [] => {}
+            [(former, _)] => self.old = former.node.clone(),
+            _ => self.is_certain = false,
         }
-        (self, steps)
-    }
-
-    /// Returns the old branch that has lost the combination around it, as when an object is no longer nullable.
-    fn former_branch(&self, keyword: &str) -> Option<Node<'a>> {
-        let lists = COMBINATIONS.map(|combination| self.old.child(combination));
-        let branches = lists.iter().flat_map(Node::items).map(|branch| branch.resolved());
-        let label = self.new.label();
-        branches.filter(|branch| branch.get(keyword).is_some()).min_by_key(|branch| branch.label() != label)
+        Some(())
     }
 
     fn child(&self, key: &str) -> Self {
         Self {
             element: format!("{}/{}", self.element, escape_pointer_step(key)),
+            is_certain: self.is_certain,
             new: self.new.child(key),
             old: self.old.child(key),
         }
@@ -114,15 +248,47 @@ impl<'a> Subschemas<'a> {
         HarmKind::Keyword.change(&self.element, spell(self.old.value), spell(self.new.value))
     }
 
-    fn branch(&self, index: &str) -> Self {
-        let by_index = self.child(index);
-        let label = by_index.new.label();
-        let [in_new, in_old] = [&self.new, &self.old]
-            .map(|list| list.items().filter(|branch| branch.label() == label).collect::<Vec<_>>());
-        match (&in_new[..], &in_old[..]) {
-            ([_], [old]) => Self { element: format!("{}/({label})", self.element), old: old.clone(), ..by_index },
-            _ => by_index,
+    /// Names the new branches of a combination. One that replaces a branch with another label has both labels.
+    fn branches(&self, keyword: &str) -> Option<Vec<Self>> {
+        let list = self.child(keyword);
+        let new = Branch::all_in(&list.new);
+        let old = match [keyword, "anyOf", "oneOf"].into_iter().find(|keyword| self.old.get(keyword).is_some()) {
+            Some(keyword) => Branch::all_in(&self.old.child(keyword)),
+            None => vec![Branch::at(self.old.clone())],
+        };
+        let budget = &mut Budget::default();
+        let pairs = BranchPairs::kept(&new, &old, budget).ok()?.with_replacements(keyword, budget).ok()?.pairs;
+        let former: HashMap<_, _> = pairs.into_iter().map(|(new, old)| (&new.item.pointer, &old.item)).collect();
+
+        let [new_labels, old_labels] = [unique_labels(&new), unique_labels(&old)];
+        let mut branches = Vec::new();
+        for Branch { item, .. } in &new {
+            let old = former.get(&item.pointer).copied();
+            let label = new_labels.get(item.pointer.as_str());
+            let name = match label.zip(old.map_or(label, |old| old_labels.get(old.pointer.as_str()))) {
+                Some((label, former)) if label != former => Some(format!("{former} to {label}")),
+                labels => labels.map(|(label, _)| label.clone()),
+            };
+            branches.push(Self {
+                is_certain: self.is_certain && name.is_some(),
+                element: format!("{}/({})", list.element, name.unwrap_or_default()),
+                new: item.clone(),
+                old: old.cloned().unwrap_or_else(|| list.old.child("")),
+            });
         }
+        Some(branches)
+    }
+
+    fn of_renumbered_names(&self) -> Vec<Harm> {
+        let names = self.child(enum_names::KEYWORD);
+        let moves = renumbered_names(&self.new, &self.old).into_iter();
+        moves
+            .map(|moved| {
+                HarmKind::Number
+                    .change(&names.child(moved.name).element, moved.old, moved.new)
+                    .for_item(moved.to_string())
+            })
+            .collect()
     }
 
     fn of_property(&self, name: &str, direction: Direction) -> Harm {
@@ -130,7 +296,7 @@ impl<'a> Subschemas<'a> {
             node.get("required").is_some_and(|names| names.items().any(|item| item.as_str() == Some(name)))
         };
         let (reader, writer) = direction.arrange(&self.new, &self.old);
-        let Self { element, new, old } = self.child("properties").child(name);
+        let Self { element, new, old, .. } = self.child("properties").child(name);
 
         if requires(reader) && !requires(writer) {
             HarmKind::Required.at(&element)
@@ -144,43 +310,17 @@ impl<'a> Subschemas<'a> {
     }
 
     /// Each value or branch that a list has lost is a harm, so that it may gain and lose others.
-    fn of_keyword(&self, keyword: &str, direction: Direction) -> Vec<Harm> {
-        let Self { element, new, old } = self.child(keyword);
-        let (reader, writer) = direction.arrange(&new, &old);
-        let missing = match (keyword, reader.value) {
-            ("enum" | "anyOf" | "oneOf", Some(_)) => missing_items(reader, writer),
-            ("anyOf" | "oneOf", None) => other_branches(self),
-            _ => Vec::new(),
+    fn of_keyword(&self, keyword: &str, direction: Direction) -> Option<Vec<Harm>> {
+        let list = self.child(keyword);
+        let (reader, writer) = direction.arrange(&list.new, &list.old);
+        let budget = &mut Budget::default();
+        let lost = if matches!(keyword, "anyOf" | "oneOf") && reader.value.is_none() {
+            OneSidedUnion::find(&self.new, &self.old, budget).as_ref().map(LostItem::of_one_sided).unwrap_or_default()
+        } else {
+            LostItem::of_keyword(keyword, reader, writer, budget).ok()?
         };
-        if missing.is_empty() {
-            return vec![HarmKind::Keyword.change(&element, spell(old.value), spell(new.value))];
-        }
-        missing.into_iter().map(|name| HarmKind::MissingValue.change(&element, name, "")).collect()
+
+        let harm = |item: LostItem| HarmKind::MissingValue.change(&list.element, item.key, "").for_item(item.name);
+        Some(if lost.is_empty() { vec![list.change()] } else { lost.into_iter().map(harm).collect() })
     }
-}
-
-/// Names the writer's items that the reader's list lacks. A branch whose text has only moved is not among them.
-fn missing_items(reader: &Node<'_>, writer: &Node<'_>) -> Vec<String> {
-    let shared = shared_tags(writer.items());
-    let names = |item: Node<'_>| [name_of_item(&item, &shared), spell(item.resolved().value)];
-    let known: HashSet<_> = reader.items().flat_map(names).collect();
-    let missing = writer.items().map(names).filter(|names| !names.iter().any(|name| known.contains(name)));
-    missing.map(|[name, _]| name).collect()
-}
-
-/// Names the branches of a union that only one version has, except for the one that stays.
-fn other_branches(place: &Subschemas<'_>) -> Vec<String> {
-    let Some(union) = OneSidedUnion::find(&place.new, &place.old, &mut Budget::default()) else { return Vec::new() };
-    let shared = shared_tags(union.others.iter().cloned().chain([union.kept]));
-    union.others.iter().map(|item| name_of_item(item, &shared)).collect()
-}
-
-/// A constant that several branches have, such as a version, names none of them.
-fn shared_tags<'a>(items: impl Iterator<Item = Node<'a>>) -> HashSet<String> {
-    let mut seen = HashSet::new();
-    items.filter_map(|item| item.tag()).filter(|tag| !seen.insert(tag.clone())).collect()
-}
-
-fn name_of_item(item: &Node<'_>, shared_tags: &HashSet<String>) -> String {
-    item.tag().filter(|tag| !shared_tags.contains(tag)).unwrap_or_else(|| spell(item.value))
 }

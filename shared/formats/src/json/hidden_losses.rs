@@ -1,12 +1,13 @@
 //! The losses that a report leaves out because it has a break, or another loss of the same property.
 
-use super::causes::dotted;
+use super::changes::dotted;
 use super::counterparts::{Counterparts, LostBranches, Pair};
 use super::losses::{self, Listing, LossSearch, is_overlap, subject_named};
+use super::lost_items::{LostItem, describe_loss, shared_tags};
 use super::model::Graph;
 use super::undeclared;
 use super::written::Node;
-use crate::cause::{Cause, Direction, Probe, Site, Step, brief};
+use crate::cause::{Cause, Direction, Probe, Site, Step};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use registrar_model::Policy;
@@ -85,14 +86,10 @@ fn loss_of_branches(lost: &LostBranches<'_>, direction: Direction) -> Option<Cau
         return None;
     }
 
-    let (reader, writer) = direction.arrange("new", "old");
-    let branches: Vec<_> = lost.items.iter().filter_map(Node::text).collect();
+    let shared = shared_tags(lost.items.iter().cloned());
+    let branches: Vec<_> = lost.items.iter().map(|item| LostItem::branch(item, &shared)).collect();
     let name = dotted(&lost.route);
-    let sentence = format!(
-        "{} has branches in the {writer} version that the {reader} one lacks: {}.",
-        subject_named(&name),
-        brief(&branches.join(", "))
-    );
+    let sentence = format!("{} {}.", subject_named(&name), describe_loss(&branches, direction));
     let probe = Probe { route: lost.route.clone(), ..Probe::default() };
     Some(Cause { kind: LossKind::ValueDoesNotFit.name(), sentence, name, site, probe, ..Cause::default() })
 }

@@ -7,7 +7,7 @@ use registrar_model::Policy;
 use super::checker::DifferenceFilter;
 use super::model::{Graph, SchemaKind};
 use super::tolerance::Tolerance;
-use super::{advice, causes, compat, field_graph, hidden_losses, losses, normalize, parse, tags, text};
+use super::{advice, causes, compat, enum_names, field_graph, hidden_losses, losses, normalize, parse, tags, text};
 use crate::budget::{Budget, Exceeded};
 use crate::cause::{Cause, Direction};
 use crate::difference::Difference;
@@ -214,8 +214,26 @@ impl JsonSchema {
         reported: &[&Cause],
         budget: &mut Budget,
     ) -> Result<Vec<Cause>, Exceeded> {
-        let (Ok(new), Ok(old)) = (self.graph(), old.graph()) else { return Ok(Vec::new()) };
-        hidden_losses::find(new, old, direction, policy, reported, budget)
+        let (Ok(after), Ok(before)) = (self.graph(), old.graph()) else { return Ok(Vec::new()) };
+        let mut found = hidden_losses::find(after, before, direction, policy, reported, budget)?;
+        found.extend(self.find_renumbered_enums(old, direction, budget)?);
+        Ok(found)
+    }
+
+    /// Returns the losses that no validator notices.
+    pub(crate) fn find_renumbered_enums(
+        &self,
+        old: &Self,
+        direction: Direction,
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        let mut texts = self.inner.references.iter().map(|reference| reference.text.as_str()).chain([self.text()]);
+        match (self.graph(), old.graph()) {
+            (Ok(new), Ok(old)) if texts.any(|text| text.contains(enum_names::KEYWORD)) => {
+                enum_names::find_losses(new, old, direction, budget)
+            }
+            _ => Ok(Vec::new()),
+        }
     }
 
     /// Adds the changes since `old` after which a validator refuses records. If there is a `former_reader`, only the

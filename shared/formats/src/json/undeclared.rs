@@ -9,7 +9,7 @@ use std::collections::HashSet;
 
 /// Returns the properties that the reader restricts, and under whose names the writer allows any value.
 pub(super) fn find<'a>(pair: &Pair<'a>, budget: &mut Budget) -> Result<Vec<&'a str>, Exceeded> {
-    let mut names: Vec<_> = names_in(&pair.reader, "properties").collect();
+    let mut names: Vec<_> = pair.reader.names_in("properties").collect();
     remove_declared(&mut names, &pair.writer, budget)?;
     if names.is_empty() {
         return Ok(names);
@@ -29,16 +29,12 @@ pub(super) fn find<'a>(pair: &Pair<'a>, budget: &mut Budget) -> Result<Vec<&'a s
     Ok(names)
 }
 
-fn names_in<'a>(node: &Node<'a>, keyword: &str) -> impl Iterator<Item = &'a str> + use<'a> {
-    node.get(keyword).into_iter().flat_map(Value::members).map(|(name, _)| name)
-}
-
 /// A pattern that cannot be compiled declares nothing, so that no property is missed.
 fn remove_declared(names: &mut Vec<&str>, object: &Node<'_>, budget: &mut Budget) -> Result<(), Exceeded> {
-    let mut declared: HashSet<_> = names_in(object, "properties").collect();
+    let mut declared: HashSet<_> = object.names_in("properties").collect();
     budget.spend(names.len() + declared.len())?;
 
-    for text in names_in(object, "patternProperties") {
+    for text in object.names_in("patternProperties") {
         budget.spend(text.len())?;
         let Ok(pattern) = Pattern::compile(text) else { continue };
         for name in names.iter() {

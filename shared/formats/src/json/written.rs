@@ -8,7 +8,17 @@ use std::collections::BTreeSet;
 
 const MAX_HOPS: usize = 16;
 const MAX_PARTS: usize = 32;
-/// The keywords that allow or forbid no value.
+pub(super) const COMBINATIONS: [&str; 3] = ["allOf", "anyOf", "oneOf"];
+/// The keywords that allow or forbid values. Any other name is an annotation.
+#[rustfmt::skip]
+pub(super) const ASSERTIONS: [&str; 43] = [
+    "$ref", "$dynamicRef", "$recursiveRef", "allOf", "anyOf", "oneOf", "not", "if", "then", "else", "type", "enum", "const",
+    "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf", "minLength", "maxLength", "pattern", "format",
+    "items", "prefixItems", "additionalItems", "unevaluatedItems", "contains", "minContains", "maxContains", "minItems", "maxItems",
+    "uniqueItems", "properties", "patternProperties", "additionalProperties", "unevaluatedProperties", "propertyNames", "required",
+    "minProperties", "maxProperties", "dependencies", "dependentRequired", "dependentSchemas",
+];
+/// The annotations that [`spell`] leaves out. Stored ids depend on this list.
 pub(super) const NOTES: [&str; 10] = [
     "title",
     "description",
@@ -116,7 +126,7 @@ impl<'a> Node<'a> {
 
     /// Returns the keywords that allow or forbid values.
     pub(super) fn keywords(&self) -> impl Iterator<Item = &'a str> + use<'a> {
-        self.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| !NOTES.contains(key))
+        self.value.into_iter().flat_map(Value::members).map(|(key, _)| key).filter(|key| ASSERTIONS.contains(key))
     }
 
     /// Returns `anyOf` or `oneOf`, if this subschema has no other keyword.
@@ -125,10 +135,20 @@ impl<'a> Node<'a> {
         keywords.next().filter(|first| matches!(*first, "anyOf" | "oneOf") && keywords.next().is_none())
     }
 
+    /// Returns the `$ref`, the tag or the title of a branch.
+    pub(super) fn name(&self) -> Option<String> {
+        let spelled = |key| self.get(key).map(|value| spell(Some(value)));
+        spelled("$ref").or_else(|| self.tag()).or_else(|| spelled("title"))
+    }
+
     /// Names a branch of a union apart from its position.
     pub(super) fn label(&self) -> String {
-        let reference = self.get("$ref").map(|target| spell(Some(target)));
-        reference.or_else(|| self.tag()).unwrap_or_else(|| spell(self.get("title").or(self.get("type"))))
+        self.name().unwrap_or_else(|| spell(self.get("type")))
+    }
+
+    /// Returns the names of the members of a keyword such as `properties`.
+    pub(super) fn names_in(&self, keyword: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.get(keyword).into_iter().flat_map(Value::members).map(|(name, _)| name)
     }
 
     pub(super) fn items(&self) -> impl Iterator<Item = Self> {

@@ -2,10 +2,13 @@
 
 use super::difference_kind::ProtobufDifferenceKind as Difference;
 use super::link::Linker;
+use super::renamed_types::find_renames;
+use super::reservations::DroppedReservations;
 use super::schema::ProtobufSchema;
 use super::scope::Scope;
 use super::symbols::join;
 use super::type_name::simple_name;
+use crate::Budget;
 use crate::cause::{Cause, Direction};
 use crate::declared_type::TypeCategory;
 use crate::difference::AnyDifferenceKind;
@@ -57,11 +60,13 @@ pub(crate) struct ProtobufHarms<'a> {
     new: TypeIndex<'a>,
     old: TypeIndex<'a>,
     linker: Linker<'a>,
+    /// The new and the old name of each renamed type, found at the first need.
+    renames: Option<Vec<[String; 2]>>,
 }
 
 impl<'a> ProtobufHarms<'a> {
     pub(crate) fn new(new: &'a ProtobufSchema, old: &'a ProtobufSchema) -> Self {
-        Self { new: TypeIndex::new(new), old: TypeIndex::new(old), linker: new.linker() }
+        Self { new: TypeIndex::new(new), old: TypeIndex::new(old), linker: new.linker(), renames: None }
     }
 
     fn pair(&mut self, new_name: &str, old_name: &str) -> Option<TypePair<'_, 'a>> {
@@ -75,6 +80,19 @@ impl<'a> ProtobufHarms<'a> {
 
     fn own_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, name))
+    }
+
+    /// The same for the lint rules, which follow a type to its new name.
+    fn own_or_renamed_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
+        if self.own_pair(name).is_some() {
+            return self.own_pair(name);
+        }
+        if self.renames.is_none() {
+            self.renames =
+                find_renames(&self.new.schema.outline(), &self.old.schema.outline(), &mut Budget::default()).ok();
+        }
+        let [_, old_name] = self.renames.as_ref()?.iter().find(|[new_name, _]| new_name == name)?.clone();
+        self.pair(&join(&self.new.package, name), &join(&self.old.package, &old_name))
     }
 
     pub(crate) fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
@@ -117,8 +135,8 @@ impl<'a> ProtobufHarms<'a> {
 
         let harm = |old: &Declaration| match pair.new.fields.iter().find(|new| new.name == old.name) {
             Some(new) if new.number == old.number => None,
-            Some(new) => pair.of_member(HarmKind::Number, &new.name),
-            None => pair.of_member(HarmKind::NumberReused, &with_number(pair.new, old.number)?.name),
+            Some(new) => pair.of_item(HarmKind::Number, &new.name),
+            None => pair.of_item(HarmKind::NumberReused, &with_number(pair.new, old.number)?.name),
         };
         Some(pair.old.fields.iter().filter_map(harm).collect())
     }
@@ -144,7 +162,7 @@ impl<'a> ProtobufHarms<'a> {
         }
         let is_of_enum = kind == HarmKind::Default && self.own_pair(path).is_some();
         let (owner, member) = if is_of_enum { (path, "") } else { path.rsplit_once('.')? };
-        Some(vec![self.own_pair(owner)?.of_member(kind, member)?])
+        Some(vec![self.own_or_renamed_pair(owner)?.of_member(kind, member)?])
     }
 }
 
@@ -200,6 +218,11 @@ impl TypePair<'_, '_> {
         })
     }
 
+    /// Returns the harm of one of the members that a finding stands for.
+    fn of_item(&self, kind: HarmKind, member: &str) -> Option<Harm> {
+        Some(self.of_member(kind, member)?.for_item(join(&self.new.head.name, member)))
+    }
+
     /// Each field that only the reader has in this oneof is a harm.
     fn of_oneof(&self, name: &str, direction: Direction) -> Vec<Harm> {
         let has_moved = |new: &&Declaration| {
@@ -210,7 +233,7 @@ impl TypePair<'_, '_> {
             .fields
             .iter()
             .filter(has_moved)
-            .filter_map(|field| self.of_member(HarmKind::Oneof, &field.name))
+            .filter_map(|field| self.of_item(HarmKind::Oneof, &field.name))
             .collect()
     }
 
@@ -221,13 +244,15 @@ impl TypePair<'_, '_> {
             new.number.is_some() && has_it(new) && with_number(self.old, new.number).is_some_and(|old| !has_it(old))
         };
         let fields = self.new.fields.iter().filter(has_got_it);
-        fields.filter_map(|field| self.of_member(HarmKind::Type, &field.name)).collect()
+        fields.filter_map(|field| self.of_item(HarmKind::Type, &field.name)).collect()
     }
 
     fn dropped_reservations(&self) -> Vec<Harm> {
-        let numbers = self.old.reserved_numbers.iter().filter(|range| !self.new.reserved_numbers.contains(range));
-        let names = self.old.reserved_names.iter().filter(|name| !self.new.reserved_names.contains(name));
-        let dropped = numbers.map(|range| format!("{} to {}", range.start(), range.end())).chain(names.cloned());
+        let DroppedReservations { numbers, names } = DroppedReservations::of(self.old, self.new);
+        let dropped = numbers
+            .iter()
+            .map(|range| format!("{} to {}", range.start(), range.end()))
+            .chain(names.into_iter().cloned());
         dropped.map(|what| HarmKind::ReservationDropped.change(&self.name, what, "")).collect()
     }
 

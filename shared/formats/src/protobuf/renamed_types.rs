@@ -65,15 +65,22 @@ pub(super) fn find_successors(
     old: &Outline,
     budget: &mut Budget,
 ) -> Result<BTreeSet<[String; 2]>, Exceeded> {
-    let mut successors = BTreeSet::new();
+    let renames = find_renames(new, old, budget)?.into_iter();
+    let mut successors: BTreeSet<_> =
+        renames.map(|[after, before]| [new.in_package(&after), old.in_package(&before)]).collect();
     if new.namespace != old.namespace {
         successors.extend(old.types.iter().map(|named| [new, old].map(|file| file.in_package(&named.head.name))));
     }
+    Ok(successors)
+}
 
+/// Returns the new and the old name, without the package, of each type whose own name has changed.
+pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) -> Result<Vec<[String; 2]>, Exceeded> {
+    let mut renames = Vec::new();
     let [new_places, old_places] =
         [new, old].map(|file| file.types.iter().map(|named| &named.head.name).zip(0..).collect::<HashMap<_, usize>>());
     let added = types_only_in(new, old);
-    for (old_name, before) in types_only_in(old, new) {
+    for (_, before) in types_only_in(old, new) {
         budget.spend(added.iter().map(|(_, after)| 1 + after.fields.len()).sum())?;
         let fields: HashMap<_, _> = before.fields.iter().map(|field| (&field.name, field)).collect();
         let likeness = |after: &TypeOutline| {
@@ -86,14 +93,14 @@ pub(super) fn find_successors(
             (shared.len(), shared.iter().filter(|(new, old)| new.number == old.number && new.kind == old.kind).count())
         };
 
-        let best = added.iter().map(|(name, after)| (likeness(after), name)).max();
-        if let Some(((shared, _), name)) = best
-            && 2 * shared > fields.len()
-        {
-            successors.insert([name.clone(), old_name]);
+        let best = added.iter().map(|(_, after)| (likeness(after), &after.head.name)).max();
+        let Some(((shared, _), name)) = best else { continue };
+        let takes_place = shared > 0 && new_places[name] == old_places[&before.head.name];
+        if 2 * shared + usize::from(takes_place) > fields.len() {
+            renames.push([name.clone(), before.head.name.clone()]);
         }
     }
-    Ok(successors)
+    Ok(renames)
 }
 
 fn wrap_different_types(new: &Declaration, old: &Declaration) -> bool {

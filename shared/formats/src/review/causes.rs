@@ -61,7 +61,7 @@ impl PairAnalysis<'_> {
             }
             _ => Vec::new(),
         };
-        // Every loss of JSON Schema is an incompatibility, and would be dropped below.
+        // Beside a break, the losses of JSON Schema are left to `hidden_losses`.
         let is_refused_json = !differences.is_empty() && new.0.schema_type() == SchemaType::Json;
         if !is_refused_json && let Err(exceeded) = self.find_harms(&self.guess_renames(), budget, &mut all) {
             all.push(Cause::undecided(&format!("it {exceeded}")));
@@ -142,6 +142,7 @@ impl PairAnalysis<'_> {
                 Ok(())
             }
             (Schema::Json(new), Schema::Json(old)) => {
+                harms.extend(new.find_renumbered_enums(old, self.direction, budget)?);
                 new.find_losses(old, None, self.direction, self.policy, budget, harms)
             }
             (Schema::Protobuf(new), Schema::Protobuf(old)) => new.find_losses(old, self.direction, budget, harms),

@@ -8,6 +8,7 @@
 //! known about the change. If the budget ends at an older version, the findings so far stand, and the rest is named.
 
 use super::causes::Version;
+use super::change_scope::ChangeScope;
 use super::lint::missing_defaults;
 use super::lint_rule::{Lint, LintRule};
 use super::lint_search::LintSearch;
@@ -46,7 +47,7 @@ pub struct ChangeFinding {
     pub is_new: bool,
     /// Whether a field without a default is in a new record, or has only been renamed.
     pub needs_no_default: bool,
-    /// Whether a field takes a reserved number, which records may still have although no version says what it meant.
+    /// Whether a field takes a number that records may still have, although no loss says so: it was reserved, or its type is renamed.
     pub takes_retired_number: bool,
 }
 
@@ -98,6 +99,13 @@ impl<'a> ChangeReview<'a> {
         let result = ChangeFindings { unchecked: lints.as_ref().err().cloned(), ..ChangeFindings::default() };
         let lints = lints.unwrap_or_default();
         Self { new, level, policy, checks, budget, lints, losses: None, parsed: None, result }
+    }
+
+    /// Makes it compare every older version, which shows that the scope leaves out no finding. Call it after the latest is added.
+    pub fn ignore_scope(&mut self) {
+        if let Some(search) = &mut self.losses {
+            *search.scope(&mut self.budget) = ChangeScope::ALL;
+        }
     }
 
     /// Whether a further version could add a finding.
@@ -243,7 +251,7 @@ fn join(lints: &LintSearch, losses: &mut Vec<Loss>) -> Vec<ChangeFinding> {
         let mut finding = ChangeFinding { lint: Some(lint.clone()), is_new: true, ..ChangeFinding::default() };
         if !harmed.contains(&lint.path) {
             finding.takes_retired_number =
-                lint.rule == LintRule::NumberReused && lints.on_reserved_number.contains(&lint.path);
+                lint.rule == LintRule::NumberReused && lints.is_on_retired_number(&lint.path);
         } else if lint.rule != LintRule::NumberNotReserved {
             finding.loss = losses.extract_if(.., |loss| loss.path() == lint.path).next();
         }

@@ -34,6 +34,8 @@ enum AffectedTexts {
 }
 
 impl ChangeScope {
+    pub(super) const ALL: Self = Self(AffectedTexts::All);
+
     /// Returns the scope of the step from `latest` to `new`. The imports of a Protobuf file are not regarded.
     pub fn of(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         let snippets = match (new, latest) {

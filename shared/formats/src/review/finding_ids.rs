@@ -4,7 +4,7 @@ use super::lint_rule::{Lint, LintRule};
 use crate::Schema;
 use crate::avro::harms::AvroHarms;
 use crate::cause::{Cause, Direction};
-use crate::harm::{FindingId, Harm, HarmKind};
+use crate::harm::{Harm, HarmKind, NamedHarms};
 use crate::json::harms::JsonHarms;
 use crate::loss_kind::LossKind;
 use crate::protobuf::harms::ProtobufHarms;
@@ -42,22 +42,21 @@ impl<'a> FindingIds<'a> {
         Self(Language::Incomparable)
     }
 
-    /// Returns the ids of a break or a loss.
-    pub fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Vec<FindingId> {
-        if cause.loss_kind() == Some(LossKind::Undecided) {
-            return Vec::new();
-        }
+    /// Names a break or a loss.
+    pub fn of_cause(&mut self, cause: &Cause, direction: Direction) -> NamedHarms {
         let harms = match &mut self.0 {
+            _ if cause.loss_kind() == Some(LossKind::Undecided) => None,
             Language::Avro(versions) => versions.of_cause(cause, direction),
-            Language::Json(versions) => versions.of_cause(cause, direction),
+            Language::Json(versions) => return versions.of_cause(cause, direction).unwrap_or_default(),
             Language::Protobuf(versions) => versions.of_cause(cause, direction),
             Language::Incomparable => None,
         };
-        ids_of(harms, direction)
+        let rename = Harm::of_guessed_rename(cause).map(|rename| rename.id(Direction::Backward));
+        NamedHarms { implied_ids: Vec::from_iter(rename), ..NamedHarms::of(harms.unwrap_or_default(), direction) }
     }
 
-    /// Returns the ids of a broken lint rule.
-    pub fn of_lint(&mut self, Lint { rule, path, .. }: &Lint) -> Vec<FindingId> {
+    /// Names a broken lint rule.
+    pub fn of_lint(&mut self, Lint { rule, path, .. }: &Lint) -> NamedHarms {
         let harms = match (rule, &mut self.0) {
             (LintRule::NoDefault, _) => Some(vec![HarmKind::Required.at(path)]),
             (LintRule::IneffectiveAttribute, _) => Some(vec![HarmKind::IneffectiveAttribute.at(path)]),
@@ -67,7 +66,7 @@ impl<'a> FindingIds<'a> {
             (_, Language::Protobuf(versions)) => versions.at_path(kind_in_protobuf(*rule), path),
             (_, Language::Incomparable) => None,
         };
-        ids_of(harms, Direction::Backward)
+        NamedHarms::of(harms.unwrap_or_default(), Direction::Backward)
     }
 }
 
@@ -82,8 +81,4 @@ fn kind_in_protobuf(rule: LintRule) -> HarmKind {
         LintRule::PackageChanged => HarmKind::Package,
         _ => HarmKind::Type,
     }
-}
-
-fn ids_of(harms: Option<Vec<Harm>>, direction: Direction) -> Vec<FindingId> {
-    harms.into_iter().flatten().map(|harm| harm.id(direction)).collect()
 }

@@ -7,9 +7,10 @@ use super::review_error::ReviewError;
 use super::{outline, pairing};
 use crate::cause::{Cause, Step};
 use crate::outline::{Declaration, Outline};
+use crate::protobuf::renamed_types::find_renames;
 use crate::{Budget, Schema, SchemaError};
 use registrar_text::unescape_pointer_step;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 /// The steps for a type or field in the lint of one pair of versions.
 const LINT_STEPS: usize = 10;
@@ -21,6 +22,8 @@ pub(super) struct LintSearch {
     pub(super) new: Outline,
     outline_of: OutlineOf,
     latest: Option<Outline>,
+    /// The new name of each Protobuf type that the change renames.
+    new_type_names: HashMap<String, String>,
     added: Paths,
     renamed: Paths,
     renumbered: Paths,
@@ -31,7 +34,7 @@ pub(super) struct LintSearch {
     /// The fields that had no default under the same name either.
     pub(super) still_required: Paths,
     /// The fields that take a reserved number.
-    pub(super) on_reserved_number: Paths,
+    on_reserved_number: Paths,
     pub(super) found: Vec<Lint>,
     seen: HashSet<(String, String)>,
 }
@@ -44,6 +47,7 @@ impl LintSearch {
             new,
             outline_of,
             latest: None,
+            new_type_names: HashMap::new(),
             added: Paths::new(),
             renamed: Paths::new(),
             renumbered: Paths::new(),
@@ -68,10 +72,18 @@ impl LintSearch {
         add_moved_types(&mut old, latest, &self.new, self.outline_of)?;
         budget.spend(weight(&old) + weight(&self.new))?;
 
+        // The other rules would report each field whose type is renamed too. `hidden_losses` has the real harm of those.
+        let of_step = step_lints(&old, &self.new);
+        if matches!(new, Schema::Protobuf(_)) {
+            let renames = find_renames(&self.new, &old, budget)?.into_iter();
+            self.new_type_names = renames.map(|[new, old]| (old, new)).collect();
+            self.rename_types(&mut old);
+        }
+
         self.note_changed_fields(&old);
         self.note_reserved_numbers(&old);
         self.add(id, reuses(&old, &self.new, &Paths::new()));
-        self.add(id, step_lints(&old, &self.new));
+        self.add(id, of_step);
         self.latest = Some(old);
         Ok(())
     }
@@ -92,6 +104,7 @@ impl LintSearch {
         add_moved_types(&mut old, older, &self.new, outline)?;
         budget.spend(weight(&old) + weight(&self.new))?;
 
+        self.rename_types(&mut old);
         let harmed = self.follow_added_fields(&old, harms);
         self.note_reserved_numbers(&old);
         let mut lints = reuses(&old, &self.new, &harmed);
@@ -106,6 +119,20 @@ impl LintSearch {
         }
         self.add(id, lints);
         Ok(())
+    }
+
+    fn rename_types(&self, old: &mut Outline) {
+        for owner in &mut old.types {
+            if let Some(name) = self.new_type_names.get(&owner.head.name) {
+                owner.head.name.clone_from(name);
+            }
+        }
+    }
+
+    /// Whether a field has a number that was reserved, or that belonged to a type which is gone under its name.
+    pub(super) fn is_on_retired_number(&self, path: &str) -> bool {
+        let owner = path.rsplit_once('.').map_or(path, |(owner, _)| owner);
+        self.on_reserved_number.contains(path) || self.new_type_names.values().any(|name| name == owner)
     }
 
     fn has_new_number(&self, path: &str) -> bool {

@@ -54,7 +54,7 @@ pub use mismatch::{Mismatch, mismatch, reference_changes};
 pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, rounded_defaults};
 #[doc(hidden)]
 pub use {
-    crate::harm::FindingId,
+    crate::harm::{FindingId, NamedHarms},
     change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION},
     change_scope::ChangeScope,
     file_paths::resolve_uri,

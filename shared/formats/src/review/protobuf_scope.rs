@@ -113,6 +113,14 @@ impl ProtobufScope {
             }
         }
 
+        // A new type may be a removed one of the file under another name.
+        let own = pairing::types(&latest[0], &new[0]);
+        if !own.added.is_empty() {
+            for removed in own.removed {
+                scope.watch(&latest[0].in_package(&removed.head.name)).is_whole = true;
+            }
+        }
+
         scope.watch_users(changed, &new_types);
         Some(scope)
     }

@@ -1,6 +1,6 @@
 //! Changes of a Protobuf file after which old records or calls are read differently, although Confluent's rules may accept them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use super::lint_rule::{Lint, LintRule};
@@ -8,6 +8,7 @@ use super::pairing;
 use crate::declared_type::{Cardinality, TypeCategory};
 use crate::outline::{Declaration, Outline, TypeOutline};
 use crate::protobuf::default_value::DefaultValue;
+use crate::protobuf::reservations::DroppedReservations;
 
 /// The scalars that share an encoding.
 const INTERCHANGEABLE: [&[&str]; 4] = [
@@ -138,28 +139,8 @@ fn calls(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
     found
 }
 
-/// Returns ascending ranges that neither touch nor overlap.
-fn joined(mut ranges: Vec<RangeInclusive<i32>>) -> Vec<RangeInclusive<i32>> {
-    ranges.sort_by_key(|range| *range.start());
-    let mut all = Vec::<RangeInclusive<i32>>::new();
-    for range in ranges {
-        match all.last_mut() {
-            Some(last) if *range.start() <= last.end().saturating_add(1) => {
-                *last = *last.start()..=*last.end().max(range.end());
-            }
-            _ => all.push(range),
-        }
-    }
-    all
-}
-
-/// What is in use again has a finding of its own.
 fn dropped_reservations(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
-    let used = new.fields.iter().filter_map(|field| field.number).map(|number| number..=number);
-    let taken = joined(used.chain(new.reserved_numbers.iter().cloned()).collect());
-    let is_free = |range: &&RangeInclusive<i32>| {
-        taken.get(taken.partition_point(|one| one.end() < range.end())).is_none_or(|one| one.start() > range.start())
-    };
+    let DroppedReservations { numbers, names } = DroppedReservations::of(old, new);
     let shown = |range: &RangeInclusive<i32>| {
         if range.start() == range.end() {
             range.start().to_string()
@@ -167,9 +148,7 @@ fn dropped_reservations(old: &TypeOutline, new: &TypeOutline) -> Vec<Lint> {
             format!("{} to {}", range.start(), range.end())
         }
     };
-    let names: BTreeSet<_> = new.fields.iter().map(|field| &field.name).chain(&new.reserved_names).collect();
-    let free_names = old.reserved_names.iter().filter(|name| !names.contains(name)).map(|name| format!("\"{name}\""));
-    let dropped = old.reserved_numbers.iter().filter(is_free).map(shown).chain(free_names);
+    let dropped = numbers.into_iter().map(shown).chain(names.iter().map(|name| format!("\"{name}\"")));
     dropped
         .map(|what| LintRule::ReservationDropped.at(new.head.name.clone(), format!("keep `reserved {what};`")))
         .collect()

@@ -65,7 +65,10 @@ fn review(versions: &[(Schema, Vec<NamedText>)], uses_scope: bool) -> (BTreeSet<
         ChangeReview::new((&new.0, &new.1), Level::Backward, Policy::Strict, Checks::All, Budget::default());
     let mut left_out = 0;
     for (id, (old, imports)) in earlier.iter().enumerate().rev() {
-        if !uses_scope || review.may_affect(id, old.text()) || review.may_affect(id, &imports[0].text) {
+        if !uses_scope {
+            review.add(id, old);
+            review.ignore_scope();
+        } else if review.may_affect(id, old.text()) || review.may_affect(id, &imports[0].text) {
             review.add(id, old);
         } else {
             left_out += 1;

@@ -224,6 +224,7 @@ async fn advice(
         policy: question.rules.config.policy,
         protobuf: page.ui_request.settings().protobuf_rules,
         renames: &[],
+        approved: &registrar_explain::ApprovedCauses::default(),
         situation: &situation,
     };
     let mut advice = asked.advice();

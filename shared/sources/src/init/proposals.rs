@@ -153,8 +153,7 @@ impl PastBreaks {
             broken.retain(|unit| breaks(unit, Policy::Lenient));
         }
         let entry = |unit: &&SchemaNode| {
-            let entry =
-                unit.settings.accept_entry_with_reason(None, &unit.schema, "It existed before registrar init")?;
+            let entry = unit.settings.accept_entry(None, &unit.schema)?.with_reason("It existed before registrar init");
             Some((unit.schema.own.label.clone(), entry))
         };
         Self { needs_lenient: broken.len() < count, accepted: broken.iter().filter_map(entry).collect() }

@@ -5,11 +5,19 @@ use super::globs::GlobIndex;
 use super::rule::{RuleTarget, SubjectRule};
 use std::collections::BTreeSet;
 use std::path::Path;
+use std::sync::PoisonError;
 
 impl Project {
     pub(super) fn rules_for_path(&self, file: &Path, root: &Path) -> BTreeSet<usize> {
+        if self.section.subjects.is_empty() {
+            return BTreeSet::new();
+        }
         let globs = self.section.subjects.iter().map(|rule| &rule.files().glob);
-        self.rule_index.get_or_init(|| GlobIndex::new(globs)).find_matches(|| self.relative_paths(file, root))
+        let index = self.rule_index.get_or_init(|| GlobIndex::new(globs));
+
+        let mut known = self.matched_rules.lock().unwrap_or_else(PoisonError::into_inner);
+        let find = || index.find_matches(|| self.relative_paths(file, root));
+        known.entry([file.into(), root.into()]).or_insert_with(find).clone()
     }
 
     /// Returns the positions of the rules that match. The first one applies.

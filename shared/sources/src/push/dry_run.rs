@@ -1,19 +1,17 @@
 //! The verdicts before the first write. A registrar gives them with the code that registers; for other registries they are made here.
 
 use super::defaults::changed_defaults;
-use super::forcing::Trial;
-use super::{Action, FoundVersion, Push, Step};
+use super::forcing::{RegistryVerdict, Trial};
+use super::step::ForcedPast;
+use super::{FoundVersion, Push, Step};
 use crate::registered;
 use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck, breaks_rules};
 use crate::settings::Settings;
 use http::StatusCode;
-use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
 use registrar_client::calls::{self, Setting, rules};
 use registrar_client::{Call, Error, Transport, is_unknown_route};
-use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS};
 use registrar_model::{Level, Mode};
-use registrar_text::Command;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::cell::Cell;
@@ -73,15 +71,20 @@ impl Push<'_> {
     }
 
     async fn try_out(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
-        self.check_step(step, requests).await?;
+        let verdict = self.check_step(step, requests).await?;
+        if step.adds_version() && verdict != RegistryVerdict::Refuses {
+            Box::pin(self.add_losses_and_hazards(step, verdict)).await?;
+        }
+        Box::pin(self.decide(step, verdict)).await?;
+        if step.adds_version() && step.is_forced() {
+            Box::pin(self.try_forced(step, requests)).await?;
+        }
+
         if let Some(found) = step.equivalent
             && step.config().is_empty()
             && let Some(cause) = step.take_refusal()
         {
             self.keep_equivalent(step, found, &cause);
-        }
-        if step.adds_version() || (step.action == Action::Refused && step.is_compared) {
-            Box::pin(self.add_warnings(step)).await?;
         }
         if step.adds_version() {
             Box::pin(self.warn_of_plain_import(step)).await?;
@@ -93,45 +96,44 @@ impl Push<'_> {
     }
 
     /// The registry lacks the files before this one, so it judges everything except compatibility.
-    async fn check_version_file(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+    async fn check_version_file(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
         let verdict = self.ask(step, requests).await?;
-        self.check_mode(step, requests).await?;
-        if step.action == Action::Refused {
-            return Ok(());
+        if let Some(finding) = self.find_mode_refusal(step, requests).await? {
+            return Ok(RegistryVerdict::of_finding(step, finding));
         }
 
-        let mut report = self.check_in_series(step, &self.review).await?;
+        step.report = self.check_in_series(step, &self.review).await?;
+        let is_accepted = step.report.verdict == SchemaResult::Accepted;
         if verdict.as_ref().is_some_and(|verdict| !verdict.is_valid) {
-            let is_compatible = report.verdict != SchemaResult::Accepted;
             let of_registry = self.check_compatibility(step, verdict.as_ref()).await?;
-            report.add_refusal(of_registry, &self.graph.units[step.unit].schema);
+            step.report.add_refusal(of_registry, &self.graph.units[step.unit].schema);
             if self.can_force(step, verdict.as_ref()).await? {
-                self.approve(step, &mut report, is_compatible).await?;
+                return Ok(RegistryVerdict::NeedsForce(if is_accepted {
+                    ForcedPast::Level
+                } else {
+                    ForcedPast::ContentRule
+                }));
             }
         }
 
-        step.refuse(report);
-        if step.action == Action::Refused {
-            return Ok(());
-        }
-        if step.is_forced() && verdict.is_some() {
-            // This fails without the permission to force.
-            self.ask(step, requests).await?;
-        } else if step.is_forced() {
+        if verdict.is_none() && (is_accepted || step.is_forced()) {
             let why = "this registry cannot force a break; give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule";
-            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, Finding::new("CANNOT_FORCE", why)));
+            return Ok(RegistryVerdict::of_finding(step, Finding::new("CANNOT_FORCE", why)));
         }
-        Ok(())
+        Ok(match RegistryVerdict::of_report(&step.report) {
+            RegistryVerdict::Passes if is_accepted => RegistryVerdict::NeedsForce(ForcedPast::Level),
+            verdict => verdict,
+        })
     }
 
-    async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+    /// Puts what the registry has against a step into its report.
+    async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
         if !step.adds_version() {
-            return self.check_mode(step, requests).await;
+            return self.check_refusal(step, None, requests).await;
         }
         let unit = &self.graph.units[step.unit];
         if let Some(finding) = unit.missing_imports() {
-            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, finding));
-            return Ok(());
+            return Ok(RegistryVerdict::of_finding(step, finding));
         }
         for warning in changed_defaults(unit) {
             self.options.reporter.warn(&format!("{}: {warning}", step.file));
@@ -139,58 +141,60 @@ impl Push<'_> {
         if unit.settings.version.is_some() {
             return Box::pin(self.check_version_file(step, requests)).await;
         }
+
         let mut verdict = self.ask(step, requests).await?;
         if let Some(Validation { is_new: Some(false), version: Some(version), id: Some(id), .. }) = verdict {
             let found = FoundVersion::new(version, id);
             let status = self.lookup(step).status_of_found(found, step.latest.unwrap_or(version)).await?;
             self.apply_status(step, status).await?;
-            if step.version.is_some() {
-                return self.check_mode(step, requests).await;
-            }
-            verdict = self.ask(step, requests).await?;
+            verdict = if step.version.is_none() { self.ask(step, requests).await? } else { None };
         }
 
         if let Some(Validation { is_valid: true, used_pending: Some(_), version, warnings, .. }) = verdict {
             step.expected_warnings = warnings;
             self.check_version_property(step, version);
-            return Ok(());
+            return Ok(RegistryVerdict::of_report(&step.report));
         }
-        self.check_mode(step, requests).await?;
-        if step.action == Action::Refused {
-            return Ok(());
-        }
-        Box::pin(self.judge(step, verdict.as_ref(), requests)).await
+        self.check_refusal(step, verdict.as_ref(), requests).await
     }
 
-    /// Reports on a version that the registry refuses, or has not tried. It is forced if all its findings are approved.
-    async fn judge(&self, step: &mut Step, verdict: Option<&Validation>, requests: &Requests) -> Result<(), Error> {
-        let mut report = self.check_compatibility(step, verdict).await?;
-        let can_force = self.can_force(step, verdict).await?;
-        if !can_force && report.verdict != SchemaResult::Incompatible {
-            step.refuse(report);
-            return Ok(());
+    /// Reports on a step that the registry refuses, or has not tried.
+    async fn check_refusal(
+        &self,
+        step: &mut Step,
+        verdict: Option<&Validation>,
+        requests: &Requests,
+    ) -> Result<RegistryVerdict, Error> {
+        if let Some(finding) = self.find_mode_refusal(step, requests).await? {
+            return Ok(RegistryVerdict::of_finding(step, finding));
+        }
+        if !step.adds_version() {
+            return Ok(RegistryVerdict::of_report(&step.report));
         }
 
-        step.is_compared = true;
-        self.approve(step, &mut report, verdict.is_some_and(|verdict| verdict.is_compatible == Some(true))).await?;
-        if step.is_forced() && !can_force {
-            let breaks = report.accepted.extract_if(.., |finding| !finding.is_warning);
-            report.findings.extend(breaks.map(|finding| Finding { reason: None, ..finding }));
-            report.advice.ways_out = self.forcing_commands(step, report.level.unwrap_or("LEVEL"));
-            step.is_compared = false;
+        step.report = Box::pin(self.check_compatibility(step, verdict)).await?;
+        if self.can_force(step, verdict).await? {
+            let is_compatible = verdict.is_some_and(|verdict| verdict.is_compatible == Some(true));
+            return Ok(RegistryVerdict::NeedsForce(if is_compatible {
+                ForcedPast::ContentRule
+            } else {
+                ForcedPast::Level
+            }));
         }
-        step.refuse(report);
+        let is_incompatible = step.report.verdict == SchemaResult::Incompatible;
+        Ok(if is_incompatible { RegistryVerdict::CannotForce } else { RegistryVerdict::of_report(&step.report) })
+    }
 
-        if step.is_forced()
-            && let Some(forced) = self.ask(step, requests).await?
-        {
-            if forced.is_valid {
+    /// Tries the forced registration, which fails without the permission to force.
+    async fn try_forced(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+        let is_in_series = self.graph.units[step.unit].settings.version.is_some();
+        match self.ask(step, requests).await? {
+            Some(forced) if !forced.is_valid => step.refuse(self.check_compatibility(step, Some(&forced)).await?),
+            Some(forced) if !is_in_series => {
                 self.check_version_property(step, forced.version);
                 step.expected_warnings = forced.warnings;
-            } else {
-                step.is_compared = false;
-                step.refuse(self.check_compatibility(step, Some(&forced)).await?);
             }
+            _ => {}
         }
         Ok(())
     }
@@ -228,18 +232,17 @@ impl Push<'_> {
         Ok(verdict)
     }
 
-    async fn check_mode(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
+    async fn find_mode_refusal(&self, step: &Step, requests: &Requests) -> Result<Option<Finding>, Error> {
         if !step.is_change() {
-            return Ok(());
+            return Ok(None);
         }
         let call = calls::setting(Setting::Mode, &step.subject).flag("defaultToGlobal", true);
         let mode =
             requests.modes.send(self, "modes", call).await?.and_then(|found| Mode::parse(found["mode"].as_str()?));
-        if let Some(mode) = mode.filter(|mode| mode.is_read_only() || (step.version.is_none() && mode.takes_ids())) {
-            let why = format!("the subject is in {} mode, and push needs READWRITE", mode.name());
-            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, Finding::new("SUBJECT_MODE", why)));
-        }
-        Ok(())
+        let refusing = mode.filter(|mode| mode.is_read_only() || (step.version.is_none() && mode.takes_ids()));
+        Ok(refusing.map(|mode| {
+            Finding::new("SUBJECT_MODE", format!("the subject is in {} mode, and push needs READWRITE", mode.name()))
+        }))
     }
 
     async fn check_compatibility(&self, step: &Step, verdict: Option<&Validation>) -> Result<SchemaReport, Error> {
@@ -273,24 +276,5 @@ impl Push<'_> {
             return Ok(SchemaReport::default());
         }
         check.check_compatibility(&unit.schema, self.are_registered(&unit.imports).then(|| self.body(step))).await
-    }
-
-    fn forcing_commands(&self, Step { unit, subject, file, .. }: &Step, level: &str) -> Vec<Advice> {
-        let given = |names: &[&str]| self.options.reporter.given_flags(names);
-        let config = |level| Command::new("config", &[subject]).flag("--level", level).flags(given(&REGISTRY_FLAGS));
-        let register = Command::new("register", &[subject, file])
-            .flags(self.graph.units[*unit].is_normalized().then_some("--normalize"))
-            .flags(given(&SOURCE_FLAGS))
-            .flags(given(&REGISTRY_FLAGS));
-        vec![
-            Advice::run(
-                "This registry cannot force the accepted change, so turn its check off",
-                config("NONE"),
-                UpdateConfig,
-                subject,
-            ),
-            Advice::run("Then register the file", register, RegisterSchema, subject),
-            Advice::run("Then turn the check on again", config(level), UpdateConfig, subject),
-        ]
     }
 }

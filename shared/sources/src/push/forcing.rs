@@ -1,12 +1,15 @@
-//! Whether an `accept` entry covers a version that the registry refuses, so that `push` forces it.
+//! Whether a step is refused, or is forced because `accept` entries cover what the registry has against it.
 
 use super::step::ForcedPast;
 use super::{Push, Step};
 use crate::registered;
-use crate::review::{Approval, SchemaReport, SchemaResult, breaks_rules};
+use crate::review::{Approval, Finding, SchemaReport, SchemaResult, breaks_rules, with_exposed_fields};
 use crate::text::LinkedSchema;
+use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
 use registrar_client::{Error, ErrorKind, Transport};
+use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS};
+use registrar_text::Command;
 use std::rc::Rc;
 
 /// Which registration a dry run tries.
@@ -17,6 +20,29 @@ pub(super) enum Trial {
     Forced,
     /// A forced one, with the caller's own permissions.
     ForcedByCaller,
+}
+
+/// What the registry would do with a step, whatever the project approves.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum RegistryVerdict {
+    Passes,
+    NeedsForce(ForcedPast),
+    /// It is incompatible, and the registry is another product.
+    CannotForce,
+    /// No entry helps.
+    Refuses,
+}
+
+impl RegistryVerdict {
+    pub(super) fn of_report(report: &SchemaReport) -> Self {
+        if report.findings.is_empty() { Self::Passes } else { Self::Refuses }
+    }
+
+    /// Adds a finding that no entry approves to the report of a step.
+    pub(super) fn of_finding(step: &mut Step, finding: Finding) -> Self {
+        step.report.findings.push(finding);
+        Self::Refuses
+    }
 }
 
 impl Push<'_> {
@@ -30,29 +56,65 @@ impl Push<'_> {
         }
     }
 
-    /// Applies the project's entries to a refusal, and marks the step as forced if they approve all of it.
-    pub(super) async fn approve(
-        &self,
-        step: &mut Step,
-        report: &mut SchemaReport,
-        is_compatible: bool,
-    ) -> Result<(), Error> {
+    /// Decides from its complete report whether a step is refused, forced, or registered as usual.
+    pub(super) async fn decide(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
+        if verdict != RegistryVerdict::Refuses && step.report.all_findings().next().is_some() {
+            self.apply_entries(step, verdict).await?;
+        }
+
+        match verdict {
+            _ if !step.report.findings.is_empty() => step.mark_refused(),
+            RegistryVerdict::Passes => {}
+            RegistryVerdict::Refuses => step.mark_refused(),
+            RegistryVerdict::NeedsForce(refuser) => {
+                step.accepted = step.report.reason().map(str::to_owned);
+                step.forced_past = refuser;
+            }
+            RegistryVerdict::CannotForce => {
+                let breaks = step.report.accepted.extract_if(.., |finding| !finding.is_warning);
+                step.report.findings.extend(breaks.map(|finding| Finding { reason: None, ..finding }));
+                step.report.advice.ways_out = self.forcing_commands(step, step.report.level.unwrap_or("LEVEL"));
+                step.mark_refused();
+            }
+        }
+        Ok(())
+    }
+
+    async fn apply_entries(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
         let node = &self.graph.units[step.unit];
-        let old = self.predecessor(&step.subject, &node.settings, &node.schema).await?;
+        let settings = with_exposed_fields(&node.settings, &step.report);
+        let old = self.predecessor(&step.subject, &settings, &node.schema).await?;
         if let Some(old) = &old
-            && is_compatible
+            && verdict == RegistryVerdict::NeedsForce(ForcedPast::ContentRule)
         {
-            for finding in &mut report.findings {
+            for finding in step.report.findings.iter_mut().filter(|finding| finding.hazard.is_none()) {
                 let import = finding.site().and_then(|site| site.reference.as_ref());
                 finding.reason =
                     import.and_then(|name| self.acceptance_of_import(name, &node.schema, old)).map(str::to_owned);
             }
         }
 
-        Approval::new(&node.settings, old.as_ref(), &node.schema).apply(report, SchemaResult::Accepted);
-        step.accepted = report.reason().map(str::to_owned);
-        step.forced_past = if is_compatible { ForcedPast::ContentRule } else { ForcedPast::Level };
+        Approval::new(&node.settings, old.as_ref(), &node.schema).apply(&mut step.report, SchemaResult::Accepted);
         Ok(())
+    }
+
+    fn forcing_commands(&self, Step { unit, subject, file, .. }: &Step, level: &str) -> Vec<Advice> {
+        let given = |names: &[&str]| self.options.reporter.given_flags(names);
+        let config = |level| Command::new("config", &[subject]).flag("--level", level).flags(given(&REGISTRY_FLAGS));
+        let register = Command::new("register", &[subject, file])
+            .flags(self.graph.units[*unit].is_normalized().then_some("--normalize"))
+            .flags(given(&SOURCE_FLAGS))
+            .flags(given(&REGISTRY_FLAGS));
+        vec![
+            Advice::run(
+                "This registry cannot force the accepted change, so turn its check off",
+                config("NONE"),
+                UpdateConfig,
+                subject,
+            ),
+            Advice::run("Then register the file", register, RegisterSchema, subject),
+            Advice::run("Then turn the check on again", config(level), UpdateConfig, subject),
+        ]
     }
 
     /// Returns the version on top of which a step may be forced, or 0 for none. It is an earlier file's if this push has
@@ -62,8 +124,12 @@ impl Push<'_> {
             return Ok(None);
         }
         let earlier_files = self.graph.earlier_versions(&self.graph.units[step.unit]);
-        let compared =
-            earlier_files.filter_map(|place| self.registered_version(place, &step.subject)).max().max(step.latest);
+        let of_copy = self.registrations.borrow().get(&step.target()).map(|(_, found)| found.version);
+        let compared = earlier_files
+            .filter_map(|place| self.registered_version(place, &step.subject))
+            .chain(of_copy)
+            .max()
+            .max(step.latest);
 
         if registered::latest(self.client, &step.subject).await?.map(|latest| latest.version) != compared {
             return Err(ErrorKind::Conflict

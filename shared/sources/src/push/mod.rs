@@ -26,7 +26,7 @@ pub use status::{FileStatus, FoundVersion, compare_spelling, has_java_strings};
 pub use step::{Action, Step};
 
 use crate::registered::{self, cause_first};
-use crate::review::{Finding, Review, SchemaReport, SchemaResult};
+use crate::review::{Finding, Review};
 use crate::search::{FileSearch, Listing};
 use crate::tree::{FileTree, real_path};
 use graph::{ImportGraph, SchemaNode};
@@ -49,6 +49,8 @@ pub struct Push<'a> {
     graph: ImportGraph,
     /// The version of each registered schema, by the place of its unit and its subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
+    /// The last request that this push has sent to each subject, with its result. Two modules may have copies of one file.
+    registrations: RefCell<HashMap<Subject, (Registration, FoundVersion)>>,
     /// The versions of each subject that has a series of files.
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
     /// The fields whose encryption the plan begins.
@@ -57,6 +59,13 @@ pub struct Push<'a> {
     is_push_command: bool,
     options: PushOptions,
     review: Review,
+}
+
+/// What makes two steps of one subject the same registration.
+#[derive(PartialEq)]
+struct Registration {
+    body: Value,
+    is_normalized: bool,
 }
 
 /// How a tree is pushed.
@@ -121,11 +130,7 @@ fn refuse_shared_aliases(steps: &mut [Step], units: &[SchemaNode]) {
                 "{} is an alias of {target}, which is also the subject of {first}; exclude one of the files",
                 step.subject
             );
-            step.refuse(SchemaReport::failed(
-                &step.file,
-                SchemaResult::Refused,
-                Finding::new(graph::SUBJECT_TAKEN, why),
-            ));
+            step.refuse_for(Finding::new(graph::SUBJECT_TAKEN, why));
         }
     }
 }
@@ -149,6 +154,7 @@ impl<'a> Push<'a> {
             client,
             graph,
             versions: RefCell::default(),
+            registrations: RefCell::default(),
             alignments: RefCell::default(),
             newly_encrypted: RefCell::default(),
             is_push_command: true,
@@ -209,7 +215,7 @@ impl<'a> Push<'a> {
         self.by_depth("registering", changes, async |step| self.carry_out(step).await).await
     }
 
-    /// Ends the steps of each depth before those of the next.
+    /// Ends the steps of each depth before those of the next. The steps of one subject take turns.
     async fn by_depth(
         &self,
         label: &'static str,
@@ -217,8 +223,12 @@ impl<'a> Push<'a> {
         work: impl AsyncFn(&mut Step) -> Result<(), Error>,
     ) -> Result<(), Error> {
         let mut waves = BTreeMap::<_, Vec<_>>::new();
+        let mut turns = HashMap::<_, usize>::new();
         for step in steps {
-            waves.entry(self.graph.units[step.unit].depth).or_default().push(step);
+            let depth = self.graph.units[step.unit].depth;
+            let turn = turns.entry((depth, step.target())).or_default();
+            *turn += 1;
+            waves.entry((depth, *turn)).or_default().push(step);
         }
         let located = async |step: &mut Step| {
             work(&mut *step).await.map_err(|why| why.kind.because(format!("{} as {}: {why}", step.file, step.subject)))
@@ -328,10 +338,23 @@ impl<'a> Push<'a> {
             self.keep_version(step, found);
             return Ok(());
         }
-        let call = calls::register(&step.subject, self.body(step))
+
+        let registration = Registration { body: self.body(step), is_normalized: unit.is_normalized() };
+        if let Some((sent, found)) = self.registrations.borrow().get(&step.target())
+            && *sent == registration
+        {
+            step.is_written = true;
+            self.record_version(step, *found);
+            return Ok(());
+        }
+        self.register(step, registration).await
+    }
+
+    async fn register(&self, step: &mut Step, registration: Registration) -> Result<(), Error> {
+        let call = calls::register(&step.subject, registration.body.clone())
             .flag("force", step.is_forced())
             .with_each("ifLatest", self.compared_version(step).await?)
-            .flag("normalize", unit.is_normalized());
+            .flag("normalize", registration.is_normalized);
         let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {
             (Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }), Some(found)) => {
                 self.keep_equivalent(step, found, &message);
@@ -362,6 +385,7 @@ impl<'a> Push<'a> {
             None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
             None => self.lookup(step).find().await?.ok_or("it is not found after its registration")?,
         };
+        self.registrations.borrow_mut().insert(step.target(), (registration, found));
         self.record_version(step, found);
         Ok(())
     }

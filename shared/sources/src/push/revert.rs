@@ -3,7 +3,7 @@
 use super::status::{FoundVersion, VERSION_PROPERTY};
 use super::{Action, Push, Step};
 use crate::registered;
-use crate::review::{Finding, SchemaReport, SchemaResult, SubjectCheck};
+use crate::review::{Finding, SubjectCheck};
 use registrar_client::{Error, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
 use registrar_text::{Command, date_time};
@@ -74,7 +74,7 @@ impl Push<'_> {
             let why = format!(
                 "{VERSION_PROPERTY} is {given} in registrar.toml, but this would be version {version}; correct or remove it"
             );
-            step.refuse(SchemaReport::failed(&step.file, SchemaResult::Refused, Finding::new("VERSION_PROPERTY", why)));
+            step.refuse_for(Finding::new("VERSION_PROPERTY", why));
         }
     }
 

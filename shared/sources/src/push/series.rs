@@ -42,7 +42,7 @@ impl Push<'_> {
             return self.check_in_series(&mut step, review).await;
         }
         let verdict = if step.action == Action::Refused { SchemaResult::Refused } else { SchemaResult::Compatible };
-        Ok(SchemaReport { source: step.file, verdict, findings: step.findings, ..SchemaReport::default() })
+        Ok(SchemaReport { source: step.file, verdict, findings: step.report.findings, ..SchemaReport::default() })
     }
 
     /// Returns the places of the earlier files in the subject of a step, the oldest first.
@@ -143,7 +143,7 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Also marks the step if it must be forced.
+    /// Also marks the step if its major version needs it to be forced.
     pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
         let subject = ConfiguredSubject::read(self.client, &step.subject, &unit.settings).await?;
@@ -171,9 +171,8 @@ impl Push<'_> {
         let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
         let report = review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier) })?;
         let mut compared = stored.iter().map(|(_, version)| &version.schema).chain(pending);
-        if report.verdict == SchemaResult::Accepted {
-            step.accepted = report.reason().map(str::to_owned);
-        } else if report.findings.is_empty() && !compared.all(|old| is_compatible(&unit.schema, old, level, policy)) {
+        let passes = report.findings.is_empty() && report.verdict != SchemaResult::Accepted;
+        if passes && !compared.all(|old| is_compatible(&unit.schema, old, level, policy)) {
             step.permitted_break = is_first_of_major;
             step.skips_earlier_majors = !is_first_of_major;
         }

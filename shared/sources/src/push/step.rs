@@ -1,9 +1,8 @@
 //! One line of the plan of a push.
 
 use super::status::FoundVersion;
-use crate::review::{Finding, SchemaReport, Style, explained_lines, is_repeated, merge_causes};
+use crate::review::{Finding, SchemaReport, SchemaResult, Style, explained_lines};
 use registrar_client::Reporter;
-use registrar_explain::Suggestions;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -73,9 +72,6 @@ pub struct Step {
     /// Whether the latest version has rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
-    /// Whether its findings and warnings come from a comparison with the subject.
-    #[serde(skip)]
-    pub(super) is_compared: bool,
     /// The warnings of the registry's dry run.
     #[serde(skip)]
     pub(super) expected_warnings: Vec<String>,
@@ -87,20 +83,12 @@ pub struct Step {
     pub(super) is_written: bool,
     #[serde(rename = "levelWritten")]
     pub(super) is_level_written: bool,
-    pub(super) findings: Vec<Finding>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub(super) warnings: Vec<Finding>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    accepted_findings: Vec<Finding>,
-    /// The registry's messages that the findings stand for.
-    #[serde(skip)]
-    violations: Vec<String>,
-    #[serde(flatten)]
-    advice: Suggestions,
+    #[serde(flatten, serialize_with = "SchemaReport::serialize_findings")]
+    pub(super) report: SchemaReport,
 }
 
 /// What would refuse a version that is accepted.
-#[derive(Clone, Copy, strum::Display)]
+#[derive(Clone, Copy, PartialEq, Eq, strum::Display)]
 pub(super) enum ForcedPast {
     #[strum(serialize = "incompatible")]
     Level,
@@ -128,31 +116,32 @@ impl Step {
             is_unnormalized: false,
             had_references: false,
             had_rules: false,
-            is_compared: false,
             expected_warnings: Vec::new(),
             latest: None,
             version: None,
             id: None,
             is_written: false,
             is_level_written: false,
-            findings: Vec::new(),
-            warnings: Vec::new(),
-            accepted_findings: Vec::new(),
-            violations: Vec::new(),
-            advice: Suggestions::default(),
+            report: SchemaReport::default(),
         }
     }
 
     /// Makes the steps print each cause once.
     pub fn merge_causes(steps: &mut [Self]) {
-        merge_causes(steps.iter_mut().flat_map(|Self { file, findings, warnings, accepted_findings, .. }| {
-            std::iter::repeat(file.as_str()).zip(findings.iter_mut().chain(warnings).chain(accepted_findings))
-        }));
+        for step in &mut *steps {
+            step.report.source.clone_from(&step.file);
+        }
+        SchemaReport::merge_causes(steps.iter_mut().map(|step| &mut step.report));
+    }
+
+    /// Returns the subject that the registry writes to.
+    pub(super) fn target(&self) -> Subject {
+        self.alias_of.clone().unwrap_or_else(|| Subject::parse(&self.subject))
     }
 
     /// Returns whether a plan shows it even if that has only findings and warnings.
     pub fn needs_attention(&self) -> bool {
-        matches!(self.action, Action::Refused | Action::Older) || self.all_findings().next().is_some()
+        matches!(self.action, Action::Refused | Action::Older) || self.report.all_findings().next().is_some()
     }
 
     /// Returns whether it neither forces a version nor brings back an older text.
@@ -183,45 +172,31 @@ impl Step {
         }
     }
 
-    /// Refuses the step if the report has findings.
     pub(super) fn refuse(&mut self, report: SchemaReport) {
-        (self.warnings, self.advice) = (report.warnings, report.advice);
-        self.accepted_findings.extend(report.accepted);
-        self.violations.extend(report.violations);
-        if !report.findings.is_empty() {
-            self.accepted = None;
-            (self.action, self.findings) = (Action::Refused, report.findings);
-            self.restores = None;
-        }
+        self.report = report;
+        self.mark_refused();
     }
 
-    fn all_findings(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.iter().chain(&self.warnings).chain(&self.accepted_findings)
+    pub(super) fn refuse_for(&mut self, finding: Finding) {
+        self.refuse(SchemaReport::failed(&self.file, SchemaResult::Refused, finding));
     }
 
-    /// Takes back all that it has been told, as one report.
-    pub(super) fn take_report(&mut self) -> SchemaReport {
-        SchemaReport {
-            source: self.file.clone(),
-            findings: std::mem::take(&mut self.findings),
-            warnings: std::mem::take(&mut self.warnings),
-            accepted: std::mem::take(&mut self.accepted_findings),
-            violations: std::mem::take(&mut self.violations),
-            advice: std::mem::take(&mut self.advice),
-            ..SchemaReport::default()
-        }
+    pub(super) fn mark_refused(&mut self) {
+        self.action = Action::Refused;
+        self.accepted = None;
+        self.restores = None;
     }
 
-    /// Returns the first cause of a refusal, and forgets the refusal's report.
+    /// Returns the first cause for which a registry refuses it, and forgets the report.
     pub(super) fn take_refusal(&mut self) -> Option<String> {
-        let cause = self.findings.first()?.message.clone();
-        self.take_report();
+        let cause = self.report.findings.iter().find(|finding| finding.hazard.is_none())?.message.clone();
+        self.report = SchemaReport::default();
         Some(cause)
     }
 
     /// Prints those warnings of a registry that its own lines do not have.
     pub(super) fn pass_on<'w>(&self, warnings: impl Iterator<Item = &'w str>, reporter: &dyn Reporter) {
-        for warning in warnings.filter(|warning| !is_repeated(warning, &self.violations, self.all_findings())) {
+        for warning in warnings.filter(|warning| !self.report.is_repeated_by(warning)) {
             reporter.warn(&format!("{}: {warning}", self.file));
         }
     }
@@ -268,7 +243,7 @@ impl Step {
             .chain(restores)
             .chain(accepted)
             .map(|line| printable_line(&format!("{start}{subject}: {line}")).into_owned());
-        heads.chain(explained_lines(file, self.all_findings(), &self.advice, style)).collect()
+        heads.chain(explained_lines(file, self.report.all_findings(), &self.report.advice, style)).collect()
     }
 
     /// Returns a line about what was written.

@@ -1,12 +1,13 @@
 //! What an accepted version would harm: old values, the encryption of a field, or consumers that cannot follow references.
 
+use super::forcing::RegistryVerdict;
 use super::graph::SchemaNode;
 use super::status::FileLookup;
 use super::{Action, Push, Step};
 use crate::exclusions::name_some;
 use crate::input::type_list;
 use crate::registered::{self, is_denied_or_missing};
-use crate::review::{Approval, ConfiguredSubject, Finding, SchemaResult, find_losses, review_contract};
+use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, calls};
@@ -37,17 +38,17 @@ impl Push<'_> {
         find_losses(&history, Checks::Losses, &self.review)
     }
 
-    /// Adds the losses and hazards of a new version, and refuses one that ends the encryption of a field.
-    pub(super) async fn add_warnings(&self, step: &mut Step) -> Result<(), Error> {
+    /// Adds the losses and hazards of a new version to its report. The end of a field's encryption is a finding.
+    pub(super) async fn add_losses_and_hazards(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let unchecked = |what: &str, why: &Error| {
             self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
-        // A version of a series has been compared with the files before it.
-        if step.latest.is_some() && unit.settings.version.is_none() && !step.is_compared {
+        // A refused version has been compared already, and so has one of a series.
+        if step.latest.is_some() && unit.settings.version.is_none() && verdict == RegistryVerdict::Passes {
             match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
                 Err(why) if is_denied_or_missing(&why) => unchecked("lost values", &why),
-                losses => step.warnings = losses?,
+                losses => step.report.warnings = losses?,
             }
         }
         let names_version = step.restores.is_some() || step.explicit_version.is_some();
@@ -62,18 +63,8 @@ impl Push<'_> {
         self.newly_encrypted.borrow_mut().extend(contract.newly_encrypted);
         let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
         let (ended, others): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
-        step.warnings.extend(others);
-        if ended.is_empty() && (step.is_compared || step.warnings.is_empty()) {
-            return Ok(());
-        }
-
-        let exposed_fields = ended.iter().filter_map(|hazard| hazard.path.clone()).collect();
-        let settings = Settings { exposed_fields, ..unit.settings.clone() };
-        let old = self.predecessor(&step.subject, &settings, &unit.schema).await?;
-        let mut report = step.take_report();
-        report.findings.extend(ended.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
-        Approval::new(&unit.settings, old.as_ref(), &unit.schema).apply(&mut report, SchemaResult::Accepted);
-        step.refuse(report);
+        step.report.warnings.extend(others);
+        step.report.findings.extend(ended.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
         Ok(())
     }
 

@@ -7,10 +7,7 @@ use super::finding::{Finding, offered_entries};
 use super::report::{SchemaReport, SchemaResult};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
-use registrar_explain::{Declarations, Suggestions};
 use registrar_formats::review::FindingId;
-use registrar_model::SchemaType;
-use std::path::Path;
 
 /// The step from one version to the next, in a project.
 #[derive(Clone, Copy)]
@@ -33,13 +30,15 @@ impl<'a> Approval<'a> {
             return;
         }
         let was_refused = !report.findings.is_empty();
-        let with_exposed = self.with_exposed_fields(report);
+        let with_exposed = with_exposed_fields(self.settings, report);
         self.move_approved(report, &with_exposed);
 
         if was_refused && report.findings.is_empty() {
             let hidden = report.warnings.extract_if(.., |warning| warning.needs_approval);
             report.findings.extend(hidden.map(|loss| Finding { is_warning: false, ..loss }));
-            report.advice = Suggestions { is_verbose: report.advice.is_verbose, ..Suggestions::default() };
+            report.advice.ways_out.clear();
+            report.advice.way_past_rules = None;
+            report.advice.is_fixed_by_lenient = false;
         }
 
         if report.findings.iter().any(|finding| !finding.needs_edit) {
@@ -48,15 +47,6 @@ impl<'a> Approval<'a> {
             report.verdict = passed;
         }
         report.merge_own_causes();
-    }
-
-    /// The texts do not identify an ended encryption, since an edit of the rules alone can make it.
-    fn with_exposed_fields(self, report: &SchemaReport) -> Settings {
-        let refusals = report.findings.iter().filter(|finding| finding.hazard.is_some());
-        Settings {
-            exposed_fields: refusals.filter_map(|refusal| refusal.path.clone()).collect(),
-            ..self.settings.clone()
-        }
     }
 
     /// `with_exposed` are the settings under which the digest of an ended encryption is made.
@@ -68,9 +58,10 @@ impl<'a> Approval<'a> {
 
         let files = self.related_files();
         for finding in approvable(report).filter(|finding| finding.reason.is_none()) {
-            let reasons: Option<Vec<_>> = finding.ids.iter().map(|id| self.reason_for(finding, *id, &files)).collect();
+            let by_ids = self.reason_by_ids(finding, &files);
             let by_texts = if finding.hazard.is_some() { of_hazards } else { of_step };
-            finding.reason = reasons.and_then(|mut reasons| reasons.pop()).or(by_texts).map(str::to_owned);
+            finding.is_approved_by_texts = by_ids.is_none() && by_texts.is_some();
+            finding.reason = by_ids.or(by_texts).map(str::to_owned);
         }
 
         for list in [&mut report.findings, &mut report.warnings] {
@@ -81,7 +72,7 @@ impl<'a> Approval<'a> {
 
     fn offer(self, report: &mut SchemaReport, with_exposed: &Settings) {
         let own = self.settings.name.as_deref().unwrap_or_default();
-        let is_bound_to_texts = approvable(report).any(|finding| finding.ids.is_empty());
+        let is_bound_to_texts = approvable(report).any(|finding| finding.harms.ids.is_empty());
         let digests = is_bound_to_texts
             .then(|| [self.settings, with_exposed].map(|settings| settings.digest(self.old, self.new)));
 
@@ -92,15 +83,32 @@ impl<'a> Approval<'a> {
                 continue;
             }
             let file = self.file_of(finding);
-            for id in [&finding.ids[..], &finding.implied_ids].concat() {
+            for id in [&finding.harms.ids[..], &finding.harms.implied_ids].concat() {
                 if self.reason_for(finding, id, &files).is_none() {
                     finding.offered.add(&file, id.to_string());
                 }
             }
         }
 
-        report.advice.accept_entry = Some(offered_entries(report.findings.iter().chain(&report.warnings)).join(", "));
+        report.advice.accept_entries = offered_entries(report.findings.iter().chain(&report.warnings));
+        report.advice.accept_form = self.settings.accepted.form;
         report.advice.way_past_rules = None;
+    }
+
+    /// Returns the breaks and losses of a report that [`Self::apply`] will accept.
+    pub(super) fn approved_in(self, report: &SchemaReport) -> Vec<&Finding> {
+        let mut approved: Vec<_> = report.all_findings().collect();
+        if !approved.is_empty() && self.settings.acceptance(self.old, self.new).is_none() {
+            let files = self.related_files();
+            approved.retain(|finding| self.reason_by_ids(finding, &files).is_some());
+        }
+        approved
+    }
+
+    fn reason_by_ids(self, finding: &Finding, related_files: &[String]) -> Option<&'a str> {
+        [&finding.harms.ids, &finding.harms.released_ids].into_iter().find_map(|ids| {
+            ids.iter().map(|id| self.reason_for(finding, *id, related_files)).collect::<Option<Vec<_>>>()?.pop()
+        })
     }
 
     fn reason_for(self, finding: &Finding, id: FindingId, related_files: &[String]) -> Option<&'a str> {
@@ -110,7 +118,7 @@ impl<'a> Approval<'a> {
             return related_files.iter().find_map(|file| list.reason_across_moves(file, &word));
         }
 
-        let is_of_series = finding.hazard.is_none() && finding.import().is_none();
+        let is_of_series = finding.hazard.is_none() && finding.import.is_none();
         let series = if is_of_series { self.series } else { &[] };
         let earlier_files = series.iter().map(|schema| list.name_of(schema.own.path()));
         earlier_files.chain([self.file_of(finding)]).find_map(|file| list.reason(&file, &word))
@@ -133,24 +141,23 @@ impl<'a> Approval<'a> {
 
     /// Returns the file that an entry for a finding names.
     fn file_of(self, finding: &Finding) -> String {
-        match finding.import().or_else(|| self.included_file_of(finding)) {
+        match &finding.import {
             Some(path) if finding.hazard.is_none() => self.settings.accepted.name_of(path),
             _ => self.settings.name.clone().unwrap_or_default(),
         }
     }
+}
 
-    /// The text that is made of IDL has its imports inside.
-    fn included_file_of(self, finding: &Finding) -> Option<&'a Path> {
-        let of_lint = || Some(finding.path.as_ref()?.rsplit_once('.')?.0);
-        let owner = finding.site().map(|site| site.owner.as_str()).or_else(of_lint)?;
-        let declares = |text: &str| Declarations::new(SchemaType::Avro, text).find(owner, None, "name").is_some();
-        self.new.own.included.iter().find(|(_, text)| declares(text)).map(|(path, _)| path.as_path())
-    }
+/// The texts do not identify an ended encryption, since an edit of the rules alone can make it.
+pub(crate) fn with_exposed_fields(settings: &Settings, report: &SchemaReport) -> Settings {
+    let refusals = report.findings.iter().filter(|finding| finding.hazard.is_some());
+    Settings { exposed_fields: refusals.filter_map(|refusal| refusal.path.clone()).collect(), ..settings.clone() }
 }
 
 /// An ended encryption is approved only where it is refused, so that nobody does so in passing.
 fn approvable(report: &mut SchemaReport) -> impl Iterator<Item = &mut Finding> {
-    let is_harm =
-        |warning: &&mut Finding| warning.hazard.is_none() && (warning.explanation.is_some() || !warning.ids.is_empty());
+    let is_harm = |warning: &&mut Finding| {
+        warning.hazard.is_none() && (warning.explanation.is_some() || !warning.harms.ids.is_empty())
+    };
     report.findings.iter_mut().chain(report.warnings.iter_mut().filter(is_harm))
 }

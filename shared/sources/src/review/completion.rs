@@ -21,7 +21,8 @@ impl SchemaReport {
         }
         let linter = Linter::of_change(review);
         if history.settings.name.is_some() {
-            let lints = linter.compare(history, &history.versions())?.into_iter().filter(|lint| !lint.ids.is_empty());
+            let lints =
+                linter.compare(history, &history.versions())?.into_iter().filter(|lint| !lint.harms.ids.is_empty());
             self.add_unreported(lints.map(|lint| Finding { is_warning: true, ..lint }), &history.new);
         }
         self.add_hidden_losses(history, &linter, &[])

@@ -1,15 +1,14 @@
-//! One finding or warning, and how those with one cause are merged.
+//! One finding or warning.
 
 use crate::accept::OfferedEntries;
 use crate::text::SourceFile;
-use registrar_explain::Explanation;
 use registrar_explain::hazards::{Hazard, HazardKind};
-use registrar_explain::violations::has_check_for;
-use registrar_formats::review::{Cause, FindingId, FindingIds, Site};
+use registrar_explain::{AcceptEntry, Explanation};
+use registrar_formats::review::{Cause, FindingIds, NamedHarms, Site};
 use registrar_text::shorten;
-use serde::Serialize;
-use std::collections::{BTreeSet, HashMap};
-use std::path::{Path, PathBuf};
+use serde::{Serialize, Serializer};
+use std::collections::BTreeSet;
+use std::path::PathBuf;
 
 /// The characters of a source line that are shown. A generated schema is often one line.
 const MAX_EXCERPT: usize = 160;
@@ -67,12 +66,15 @@ pub struct Finding {
     /// The reason of the entry that approves it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
-    /// What entries must approve. Without ids, only the texts of the change can be approved.
+    /// Whether only an entry that is bound to the texts approves it.
     #[serde(skip)]
-    pub(crate) ids: Vec<FindingId>,
-    /// The ids of what its sentence says besides, such as the rename behind a missing default.
+    pub(crate) is_approved_by_texts: bool,
+    /// What entries must approve.
+    #[serde(rename = "items", serialize_with = "serialize_items", skip_serializing_if = "has_no_items")]
+    pub(crate) harms: NamedHarms,
+    /// The imported or included file that has the changed element.
     #[serde(skip)]
-    pub(crate) implied_ids: Vec<FindingId>,
+    pub(crate) import: Option<PathBuf>,
     /// Whether this warning must be approved together with the findings, which hide it from the other commands.
     #[serde(skip)]
     pub(crate) needs_approval: bool,
@@ -120,8 +122,7 @@ impl Finding {
             field: cause.field.clone(),
             message: difference.map_or_else(|| cause.sentence.clone(), |one| one.description(reader, writer)),
             direction: Some(direction.name()),
-            ids: ids.of_cause(cause, *direction),
-            implied_ids: Vec::from_iter(FindingId::of_guessed_rename(cause)),
+            harms: ids.of_cause(cause, *direction),
             is_warning: difference.is_none(),
             explanation: Some(explanation),
             ..Self::default()
@@ -135,9 +136,11 @@ impl Finding {
             path: (!hazard.name.is_empty()).then(|| hazard.name.clone()),
             message: hazard.message.clone(),
             is_warning: true,
-            ids: Vec::from_iter(
-                (hazard.kind == HazardKind::EncryptionEnds).then(|| FindingId::of_ended_encryption(&hazard.name)),
-            ),
+            harms: if hazard.kind == HazardKind::EncryptionEnds {
+                NamedHarms::of_ended_encryption(&hazard.name)
+            } else {
+                NamedHarms::default()
+            },
             hazard: Some(hazard),
             ..Self::default()
         }
@@ -151,10 +154,16 @@ impl Finding {
     /// Returns what is wrong in one line, with the name of the field.
     pub fn summary(&self) -> String {
         match (&self.explanation, &self.path) {
-            (Some(explanation), _) => explanation.sentence(),
+            (Some(explanation), _) => self.with_items(explanation.sentence()),
             (None, Some(path)) if self.hazard.is_none() => format!("{path}: {}", self.message),
             (None, _) => self.message.clone(),
         }
+    }
+
+    /// Each item has an id, so all are named, however a sentence was worded or cut.
+    fn with_items(&self, sentence: String) -> String {
+        let items = self.harms.items.join(", ");
+        if sentence.contains(&items) { sentence } else { format!("{sentence} This concerns {items}.") }
     }
 
     /// Takes in another report of the same harm.
@@ -172,15 +181,10 @@ impl Finding {
             self.path = other.path;
             self.message = other.message;
         }
-        if !self.ids.is_empty() {
-            self.ids.extend(other.ids);
-            self.ids.dedup();
+        if !self.harms.ids.is_empty() {
+            self.harms.ids.extend(other.harms.ids);
+            self.harms.ids.dedup();
         }
-    }
-
-    /// Returns the file that it is in, if that is an import.
-    pub(super) fn import(&self) -> Option<&Path> {
-        self.place.as_ref().filter(|place| place.is_in_import).map(|place| place.path.as_path())
     }
 
     pub(super) fn cause(&self) -> Option<&Cause> {
@@ -190,26 +194,10 @@ impl Finding {
     /// Returns `None` if only the path tells where it is.
     pub(crate) fn site(&self) -> Option<&Site> {
         let site = self.cause().map(|cause| &cause.site).or(self.hazard.as_ref().map(|hazard| &hazard.site));
-        site.filter(|site| **site != Site::default())
+        self.harms.edited_site.as_ref().or(site).filter(|site| **site != Site::default())
     }
 
-    /// What the findings of one cause share. A definition of JSON Schema has another sentence at each use.
-    fn identity(&self, source: &str) -> Option<(PathBuf, String, bool)> {
-        let what = match self.cause() {
-            // These keywords are about several properties.
-            Some(cause) if ["/required", "/additionalProperties"].iter().any(|end| cause.site.owner.ends_with(end)) => {
-                format!("{} {:?}", cause.site.owner, self.ids)
-            }
-            Some(cause) if cause.site.owner.starts_with('#') => cause.site.owner.clone(),
-            Some(cause) => cause.sentence.clone(),
-            None if self.hazard.is_some() || !self.ids.is_empty() || self.kind == INVALID_SCHEMA => self.summary(),
-            None => return None,
-        };
-        let file = self.place.as_ref().map_or_else(|| source.into(), |place| place.path.clone());
-        Some((file, what, self.reason.is_some()))
-    }
-
-    fn comparison(&self) -> String {
+    pub(super) fn comparison(&self) -> String {
         let parts = [
             self.against.as_ref().map(|old| format!(", against {old}")),
             self.direction.map(|direction| format!(", {direction}")),
@@ -229,51 +217,19 @@ impl Finding {
     }
 }
 
-/// Returns whether a registry's warning, of the form `RULE: PATH: MESSAGE`, is one of some violations or losses.
-pub(crate) fn is_repeated<'a>(
-    warning: &str,
-    violations: &[String],
-    findings: impl Iterator<Item = &'a Finding>,
-) -> bool {
-    let is_about = |cause: &Cause| warning.contains(&format!(": {}: ", cause.path())) && has_check_for(warning, cause);
-    violations.iter().any(|message| warning.ends_with(message)) || findings.filter_map(Finding::cause).any(is_about)
+fn serialize_items<S: Serializer>(harms: &NamedHarms, serializer: S) -> Result<S::Ok, S::Error> {
+    harms.items.serialize(serializer)
+}
+
+fn has_no_items(harms: &NamedHarms) -> bool {
+    harms.items.is_empty()
 }
 
 /// Returns the entries that would approve some findings, one for each file.
-pub(super) fn offered_entries<'a>(findings: impl Iterator<Item = &'a Finding>) -> Vec<String> {
+pub(super) fn offered_entries<'a>(findings: impl Iterator<Item = &'a Finding>) -> Vec<AcceptEntry> {
     let mut entries = OfferedEntries::default();
     for finding in findings {
         entries.append(finding.offered.clone());
     }
-    entries.texts()
-}
-
-/// Leaves one finding of each cause to be printed, if possible that of the changed file. Each comes with the label of its schema.
-pub(crate) fn merge_causes<'a>(findings: impl Iterator<Item = (&'a str, &'a mut Finding)>) {
-    let mut causes = HashMap::<_, Vec<_>>::new();
-    for (source, finding) in findings {
-        if let Some(identity) = finding.identity(source) {
-            causes.entry(identity).or_default().push((source, finding));
-        }
-    }
-    for mut group in causes.into_values() {
-        group.sort_by_key(|(_, one)| {
-            (
-                one.is_repeat,
-                one.is_warning,
-                one.explanation.as_ref().map(|own| (own.cause.site.reference.is_some(), own.example.is_none())),
-                one.place.as_ref().is_some_and(|place| place.is_in_import),
-            )
-        });
-        let Some(((own, first), others)) = group.split_first_mut() else { continue };
-        for (source, other) in others {
-            other.is_repeat = true;
-            first.offered.append(std::mem::take(&mut other.offered));
-            if source != own {
-                first.reaches.insert((*source).to_owned());
-            } else if other.comparison() != first.comparison() {
-                first.also.insert(other.comparison());
-            }
-        }
-    }
+    entries.into_entries()
 }

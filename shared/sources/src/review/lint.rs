@@ -15,7 +15,7 @@ use super::verdict::Review;
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, RegistryClient};
-use registrar_formats::review::{Checks, DATA_LOSS_RULE, LintRule, LossKind};
+use registrar_formats::review::{Checks, DATA_LOSS_RULE, LintRule, LossKind, NamedHarms};
 use registrar_formats::succession::Reach;
 use registrar_text::shell_word;
 use std::collections::{HashMap, HashSet};
@@ -225,9 +225,13 @@ fn join_lint_and_loss(rule: LintRule, mut lint: Finding, loss: Option<Finding>, 
     };
     let Some(loss) = loss else { return lint };
 
-    let mut ids = if lint.ids.is_empty() || loss.ids.is_empty() { Vec::new() } else { [lint.ids, loss.ids].concat() };
+    let mut ids = if lint.harms.ids.is_empty() || loss.harms.ids.is_empty() {
+        Vec::new()
+    } else {
+        [lint.harms.ids, loss.harms.ids].concat()
+    };
     ids.dedup();
-    Finding { ids, explanation: loss.explanation, ..lint }
+    Finding { harms: NamedHarms { ids, implied_ids: Vec::new(), ..loss.harms }, explanation: loss.explanation, ..lint }
 }
 
 /// Returns `None` in a project with a `registrar.toml`, which is offered an `accept` entry instead.

@@ -10,6 +10,7 @@ use registrar_explain::Declarations;
 use registrar_formats::review::{Cause, ChangedPart, Site};
 use registrar_model::SchemaType;
 use std::collections::HashMap;
+use std::path::Path;
 
 /// Gives each finding its line, in the file of a schema or in one that it imports.
 pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema: &LinkedSchema) {
@@ -18,6 +19,7 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
         let import = import_with(finding, schema);
         let text = import.unwrap_or(&schema.own);
         let is_in_import = import.is_some();
+        finding.import = included_file_with(finding, text).or(import.map(SchemaText::path)).map(Path::to_owned);
         let kind = finding.cause().map_or(finding.kind, |cause| cause.kind);
         let key = finding.site().map(|site| (site.clone(), kind));
         if let Some((key, file)) = key.as_ref().zip(text.file.as_ref())
@@ -52,6 +54,14 @@ fn import_with<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<&'a Sc
         .map(|one| &*one.schema)
         .filter(|one| one.file.is_some())
         .find(|file| file.links.defined.iter().any(|name| name == path || name == owner))
+}
+
+/// The text that is made of IDL has its imports inside.
+fn included_file_with<'a>(finding: &Finding, schema: &'a SchemaText) -> Option<&'a Path> {
+    let of_lint = || Some(finding.path.as_ref()?.rsplit_once('.')?.0);
+    let owner = finding.site().map(|site| site.owner.as_str()).or_else(of_lint)?;
+    let declares = |text: &str| Declarations::new(SchemaType::Avro, text).find(owner, None, "name").is_some();
+    schema.included.iter().find(|(_, text)| declares(text)).map(|(path, _)| path.as_path())
 }
 
 /// Returns where a file is invalid.

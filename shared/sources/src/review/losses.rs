@@ -112,7 +112,7 @@ impl<'a> Describer<'a> {
         Finding {
             path: Some(lint.path.clone()),
             against: lint.earlier.map(|index| self.earlier[index].own.label.clone()),
-            ids: self.ids(lint.earlier.unwrap_or(NO_VERSION)).of_lint(lint),
+            harms: self.ids(lint.earlier.unwrap_or(NO_VERSION)).of_lint(lint),
             needs_edit: lint.earlier.is_none() || lint.rule == LintRule::NumberNotReserved,
             ..Finding::new(lint.rule.into(), &lint.message)
         }

@@ -1,6 +1,7 @@
 //! What `check`, `lint` and `push` share: earlier versions, verdicts, and findings with their places.
 
 mod approval;
+mod comparer;
 mod completion;
 mod finding;
 mod fix;
@@ -15,7 +16,9 @@ mod pairing;
 mod printing;
 mod refusals;
 mod repair;
+mod repeats;
 mod report;
+mod report_json;
 mod revision;
 mod subject;
 mod subject_history;
@@ -25,9 +28,8 @@ mod undelete;
 mod verdict;
 mod violations;
 
-pub(crate) use approval::Approval;
+pub(crate) use approval::{Approval, with_exposed_fields};
 pub use finding::{Finding, Place};
-pub(crate) use finding::{is_repeated, merge_causes};
 pub use fix::FixError;
 pub use hazards::find_subject_hazards;
 pub(crate) use hazards::review_contract;

@@ -103,6 +103,7 @@ impl Histories {
             );
             let mut arrival = Finding { path: Some(cause.site.owner.clone()), ..Finding::default() };
             locate(std::iter::once(&mut arrival), destination);
+            finding.import = None;
             finding.place = arrival.place.map(|found| Place { is_in_import: place.is_in_import, ..found });
         }
     }

@@ -72,7 +72,7 @@ impl<'a> Paragraph<'a> {
         let mut sentence = finding.message.clone();
         let mut details = Vec::new();
         if let Some(explanation) = &finding.explanation {
-            sentence = explanation.sentence();
+            sentence = finding.summary();
             // The line of an imported file shows that already.
             if finding.place.as_ref().is_none_or(|place| !place.is_in_import) {
                 details.extend(explanation.reference_line());
@@ -85,7 +85,7 @@ impl<'a> Paragraph<'a> {
             details.extend(finding.refused_by.iter().map(|refuser| format!("It is refused by {refuser}.")));
         }
         if advice.edits.is_empty() && (has_example || advice.is_verbose || !is_break(finding)) {
-            details.extend(finding.remedy.clone());
+            details.extend(finding.remedy.iter().flat_map(|remedy| remedy.lines()).map(str::to_owned));
         }
         Self { finding, sentence, details }
     }
@@ -154,6 +154,20 @@ fn is_break(finding: &Finding) -> bool {
     finding.cause().is_some_and(|cause| cause.difference.is_some() && cause.kind == finding.kind)
 }
 
+/// Whether it is a break that was approved for an earlier change.
+pub(super) fn is_past(finding: &Finding) -> bool {
+    finding.reason.is_some() && finding.is_against_older && is_break(finding)
+}
+
+fn is_overridable(advice: &Suggestions) -> bool {
+    !advice.accept_entries.is_empty() || advice.way_past_rules.is_some()
+}
+
+/// Returns what a sentence says of its element. Confluent gives one code to different edits.
+fn predicate(cause: &Cause) -> &str {
+    cause.sentence.split_once(&format!(" {} ", cause.name)).map_or(&cause.sentence, |(_, rest)| rest)
+}
+
 fn list(names: &[&str], limit: usize) -> String {
     if names.len() <= limit {
         return names.join(", ");
@@ -167,11 +181,13 @@ enum CommonCause<'a> {
     /// This Protobuf type is numbered anew.
     Renumbering(&'a str),
     /// The policy STRICT refuses this kind of change.
-    StrictPolicy(&'a str),
+    StrictPolicy(&'a str, Option<&'a str>),
     /// One kind of edit is made in many places of a file.
     RepeatedEdit {
-        /// The keyword of JSON Schema, or else the kind of the finding.
+        /// The keyword of JSON Schema, what happens to a property, or else the kind of the finding.
         what: &'a str,
+        /// The old and the new value, if an entry would approve them.
+        values: &'a str,
         file: &'a str,
         against: Option<&'a str>,
         direction: Option<&'a str>,
@@ -184,29 +200,37 @@ impl<'a> CommonCause<'a> {
             return Some(Self::Renumbering(name));
         }
         (advice.is_fixed_by_lenient && !finding.is_warning && finding.kind != REFUSED)
-            .then_some(Self::StrictPolicy(finding.kind))
+            .then_some(Self::StrictPolicy(finding.kind, finding.cause().map(predicate)))
     }
 
-    fn of_edit(finding: &'a Finding) -> Option<Self> {
+    fn of_edit(finding: &'a Finding, advice: &Suggestions) -> Option<Self> {
         let cause = finding.cause()?;
         // Each guessed rename needs its own sentence, and so does each renamed or moved type.
         let is_field = cause.site.member.is_some() || cause.site.owner.starts_with('#');
         if !is_break(finding) || !is_field || cause.name.is_empty() || matches!(cause.edit, Some(Edit::Alias(_))) {
             return None;
         }
-        let what = match cause.site.owner.rsplit_once('/') {
-            Some((parent, keyword)) if !parent.ends_with("/properties") => keyword,
-            _ => finding.kind,
+        let values = if is_overridable(advice) || !finding.harms.items.is_empty() { &*finding.harms.edit } else { "" };
+        let (what, values) = match cause.site.owner.rsplit_once('/') {
+            Some((parent, _)) if parent.ends_with("/properties") => (predicate(cause), ""),
+            Some((_, keyword)) => (keyword, values),
+            None => (finding.kind, values),
         };
         let file = &finding.place.as_ref()?.file;
-        Some(Self::RepeatedEdit { what, file, against: finding.against.as_deref(), direction: finding.direction })
+        Some(Self::RepeatedEdit {
+            what,
+            values,
+            file,
+            against: finding.against.as_deref(),
+            direction: finding.direction,
+        })
     }
 }
 
 /// Puts the findings with a common cause together, and each other one into a group of its own.
 fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Style) -> Vec<Vec<&'a Finding>> {
     let mut counts = HashMap::<_, usize>::new();
-    for edit in findings.iter().copied().filter_map(CommonCause::of_edit) {
+    for edit in findings.iter().filter_map(|finding| CommonCause::of_edit(finding, advice)) {
         *counts.entry(edit).or_default() += 1;
     }
     // In a pull request, each edited line gets its own annotation.
@@ -214,7 +238,7 @@ fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Sty
     let mut groups = Vec::<Vec<&Finding>>::new();
     let mut positions = HashMap::new();
     for &finding in findings {
-        let repeated_edit = CommonCause::of_edit(finding).filter(|edit| counts.contains_key(edit));
+        let repeated_edit = CommonCause::of_edit(finding, advice).filter(|edit| counts.contains_key(edit));
         let position = match CommonCause::of(finding, advice).or(repeated_edit) {
             Some(common) if !advice.is_verbose => *positions.entry(common).or_insert(groups.len()),
             _ => groups.len(),
@@ -234,7 +258,7 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
     let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
     let mut paragraph = Paragraph::new(shown.unwrap_or(group[0]), has_example, advice);
     // Whoever can override a refusal sees every field that it is about.
-    let is_overridable = advice.accept_entry.is_some() || advice.way_past_rules.is_some();
+    let is_overridable = is_overridable(advice);
     let limit = if is_overridable { usize::MAX } else { MAX_FIELDS };
     if group.len() > 1 && CommonCause::of(group[0], advice).is_none() {
         paragraph.details.push(describe_similar(&group[1..], limit));
@@ -296,7 +320,7 @@ fn advice_lines(findings: &[&Finding], advice: &Suggestions) -> Vec<String> {
     let mut lines = advice.lines();
     let entries = offered_entries(findings.iter().copied());
     if !entries.is_empty() {
-        lines.push(Suggestions::acceptance_line(&entries));
+        lines.extend(advice.offer(&entries).lines().map(str::to_owned));
     }
     lines.extend(advice.way_past_rules.clone());
     lines.extend(advice.further_lines());
@@ -312,11 +336,43 @@ pub(crate) fn explained_lines<'a>(
 ) -> Vec<String> {
     let (accepted, open): (Vec<_>, Vec<_>) =
         findings.filter(|finding| !finding.is_repeat).partition(|finding| finding.reason.is_some());
-    let accepted = accepted.into_iter().map(|finding| {
-        let reason = finding.reason.as_deref().unwrap_or_default();
-        format!("  {}", printable_line(&format!("accepted ({reason}): {}", finding.summary())))
-    });
-    accepted.chain(open_lines(source, &open, advice, style)).collect()
+    [accepted_lines(source, accepted, advice.is_verbose, style), open_lines(source, &open, advice, style)].concat()
+}
+
+/// At a transitive level, an approved break returns in each later change. One line for those lets a new approval stand out.
+fn accepted_lines(source: &str, accepted: Vec<&Finding>, is_verbose: bool, style: Style) -> Vec<String> {
+    let (past, mut shown): (Vec<_>, Vec<_>) = accepted.into_iter().partition(|finding| is_past(finding));
+    if is_verbose {
+        shown.extend(&past);
+    }
+
+    let mut lines = Vec::new();
+    for finding in shown {
+        let text = format!("accepted ({}): {}", finding.reason.as_deref().unwrap_or_default(), finding.summary());
+        let place = finding.place.as_ref();
+        lines.push(if style == Style::Github && !is_past(finding) {
+            annotation(
+                "warning",
+                place.map_or(source, |place| &place.file),
+                place.map(|place| place.line),
+                finding.kind,
+                &text,
+            )
+        } else {
+            format!("  {}", printable_line(&text))
+        });
+    }
+    if !is_verbose && !past.is_empty() {
+        let reasons: BTreeSet<_> = past.iter().filter_map(|finding| finding.reason.as_deref()).collect();
+        let paths: BTreeSet<_> = past.iter().filter_map(|finding| finding.cause()).map(Cause::path).collect();
+        let text = format!(
+            "accepted ({}): against older versions, the changes of {}; --verbose describes them",
+            list(&Vec::from_iter(reasons), MAX_FILES),
+            list(&paths.iter().map(String::as_str).collect::<Vec<_>>(), MAX_FIELDS)
+        );
+        lines.push(format!("  {}", printable_line(&text)));
+    }
+    lines
 }
 
 fn open_lines(source: &str, findings: &[&Finding], advice: &Suggestions, style: Style) -> Vec<String> {

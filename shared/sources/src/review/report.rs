@@ -1,12 +1,14 @@
 //! What `check` and `lint` found in one schema.
 
-use super::finding::{Finding, INVALID_SCHEMA, is_repeated, merge_causes};
+use super::finding::{Finding, INVALID_SCHEMA, offered_entries};
 use super::locate::{locate, place_of_fault};
-use super::printing::{GREEN, RED, Style, explained_lines};
+use super::printing::{GREEN, RED, Style, explained_lines, is_past};
+use super::repeats::mark_repeats;
 use crate::{InvalidText, LinkedSchema, SchemaText};
 use registrar_client::Reporter;
-use registrar_explain::{Suggestions, UpgradeOrder};
-use registrar_formats::review::links;
+use registrar_explain::violations::has_check_for;
+use registrar_explain::{AcceptForm, Suggestions, UpgradeOrder};
+use registrar_formats::review::{Cause, FindingId, links};
 use registrar_model::Level;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -15,7 +17,7 @@ use std::collections::{HashMap, HashSet};
 use std::rc::Rc;
 
 /// The verdict on one schema.
-#[derive(Default, Serialize)]
+#[derive(Default)]
 pub struct SchemaReport {
     /// The label of the schema.
     pub source: String,
@@ -28,25 +30,18 @@ pub struct SchemaReport {
     /// Why it fails.
     pub findings: Vec<Finding>,
     /// The changes that pass although they lose values.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<Finding>,
     /// What `registrar.toml` approves.
-    #[serde(rename = "acceptedFindings", skip_serializing_if = "Vec::is_empty")]
     pub accepted: Vec<Finding>,
     /// The registry's messages that the findings stand for. Its response to a forced version repeats them.
-    #[serde(skip)]
     pub violations: Vec<String>,
     /// A fix, or other steps.
-    #[serde(flatten)]
     pub advice: Suggestions,
     /// Sentences on who depends on the subject.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub affected: Vec<String>,
     /// Whether its own text and file name are those of the version before. An import may have changed.
-    #[serde(skip)]
     pub is_unedited: bool,
     /// The schema that the fix is for.
-    #[serde(skip)]
     pub schema: Option<Rc<SchemaText>>,
 }
 
@@ -151,23 +146,33 @@ impl SchemaReport {
     pub(super) fn add_unreported(&mut self, more: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
         let mut all = std::mem::take(&mut self.findings);
         all.append(&mut self.warnings);
+        // A place in JSON Schema has the same id in each document.
+        let key = |finding: &Finding, id: &FindingId| {
+            let document = finding.site().and_then(|site| site.reference.clone());
+            (*id, if id.is_of_one_file() { document } else { None })
+        };
         let mut positions = HashMap::new();
         for (position, known) in all.iter().enumerate().rev() {
-            positions.extend(known.ids.iter().chain(&known.implied_ids).map(|id| (*id, position)));
+            positions
+                .extend(known.harms.ids.iter().chain(&known.harms.implied_ids).map(|id| (key(known, id), position)));
         }
 
         for finding in more {
-            let known: Option<Vec<_>> = finding.ids.iter().map(|id| positions.get(id).copied()).collect();
-            let same_sentence =
-                || all.iter().position(|known| known.cause().is_some() && known.summary() == finding.summary());
+            let known: Option<Vec<_>> =
+                finding.harms.ids.iter().map(|id| positions.get(&key(&finding, id)).copied()).collect();
+            let same_sentence = || {
+                all.iter().position(|known| {
+                    known.cause().is_some() && known.site() == finding.site() && known.summary() == finding.summary()
+                })
+            };
             let position =
-                if finding.ids.is_empty() { same_sentence() } else { known.and_then(|mut known| known.pop()) };
+                if finding.harms.ids.is_empty() { same_sentence() } else { known.and_then(|mut known| known.pop()) };
             if let Some(position) = position {
                 all[position].absorb(finding);
                 continue;
             }
             if finding.explanation.is_some() {
-                positions.extend(finding.ids.iter().map(|id| (*id, all.len())));
+                positions.extend(finding.harms.ids.iter().map(|id| (key(&finding, id), all.len())));
             }
             all.push(finding);
         }
@@ -190,9 +195,12 @@ impl SchemaReport {
         self.findings.iter().chain(&self.warnings).chain(&self.accepted)
     }
 
-    /// Returns whether a warning in a registry's response only says what this report does.
+    /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only says what this report does.
     pub fn is_repeated_by(&self, warning: &str) -> bool {
-        is_repeated(warning, &self.violations, self.all_findings())
+        let is_about =
+            |cause: &Cause| warning.contains(&format!(": {}: ", cause.path())) && has_check_for(warning, cause);
+        self.violations.iter().any(|message| warning.ends_with(message))
+            || self.all_findings().filter_map(Finding::cause).any(is_about)
     }
 
     /// Returns the reason for which a refusal is accepted.
@@ -207,11 +215,19 @@ impl SchemaReport {
         }
     }
 
-    /// Makes the reports print each cause once.
-    pub fn merge_causes(reports: &mut [Self]) {
-        merge_causes(reports.iter_mut().flat_map(|Self { source, findings, warnings, accepted, .. }| {
+    /// Makes the reports print each cause once, and offer one new `accept` list at most.
+    pub fn merge_causes<'r>(reports: impl IntoIterator<Item = &'r mut Self>) {
+        let mut reports: Vec<_> = reports.into_iter().collect();
+        mark_repeats(reports.iter_mut().flat_map(|Self { source, findings, warnings, accepted, .. }| {
             std::iter::repeat(source.as_str()).zip(findings.iter_mut().chain(warnings).chain(accepted))
         }));
+
+        reports.retain(|report| {
+            report.advice.accept_form == AcceptForm::Absent && !offered_entries(report.all_findings()).is_empty()
+        });
+        for later in reports.into_iter().skip(1) {
+            later.advice.accept_form = AcceptForm::List;
+        }
     }
 
     /// Merges anew, since the finding that stood for others may have changed sides.
@@ -220,7 +236,7 @@ impl SchemaReport {
             finding.is_repeat = false;
             finding.also.clear();
         }
-        Self::merge_causes(std::slice::from_mut(self));
+        Self::merge_causes([self]);
     }
 
     /// Returns whether nobody has edited the schema, and no import has changed anything that matters to it.
@@ -260,7 +276,7 @@ impl SchemaReport {
             && (!self.is_unaffected() || self.advice.is_verbose)
             && let Some(order) = self.upgrade
             && (order != UpgradeOrder::None || self.advice.edits.is_empty() || self.advice.is_verbose)
-            && (self.all_findings().next().is_none() || order != UpgradeOrder::Any)
+            && (self.all_findings().all(is_past) || order != UpgradeOrder::Any)
         {
             all.push(format!("  {}", order.sentence()));
         }

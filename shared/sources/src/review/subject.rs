@@ -13,7 +13,7 @@ use http::StatusCode;
 use registrar_api::{ErrorCode, SchemaString, Validation, Violation};
 use registrar_client::{Call, Error, RegistryClient, Transport, calls, is_unknown_route};
 use registrar_explain::missing::FailedLookup;
-use registrar_explain::violations::{other_errors, refusing, split_way_forward};
+use registrar_explain::violations::{other_errors, refusing, split_way_forward, way_past};
 use registrar_explain::{CheckConfig, REGISTRY_FLAGS, Suggestions, for_caller};
 use registrar_formats::succession::Reach;
 use registrar_model::{Level, Policy, Subject};
@@ -78,14 +78,11 @@ impl<'a> SubjectCheck<'a> {
                 new,
             );
         }
+        report.advice.way_past_rules = way_past(&violations).map(|way| format!("If all of this is intended, {way}."));
         for violation in violations {
-            let (message, way_forward) = split_way_forward(&violation.message);
             report.verdict = SchemaResult::Refused;
             report.level = None;
-            report.violations.push(message.to_owned());
-            if let Some(way) = way_forward {
-                report.advice.way_past_rules = Some(format!("If all of this is intended, {way}."));
-            }
+            report.violations.push(split_way_forward(&violation.message).0.to_owned());
         }
         report
     }

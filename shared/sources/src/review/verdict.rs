@@ -1,6 +1,7 @@
 //! The compatibility of a new schema with its earlier versions, by the code that the registry uses.
 
 use super::approval::Approval;
+use super::comparer::Comparer;
 use super::hazards::find_file_hazards;
 use super::history::History;
 use super::losses::find_losses;
@@ -10,11 +11,11 @@ use std::path::Path;
 
 use registrar_client::{Error, Reporter};
 use registrar_explain::{
-    AdviceRequest, ExampleSearch, Explainer, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace, SettingSources,
+    AdviceRequest, ApprovedCauses, ExampleSearch, REGISTRY_FLAGS, Rename, SOURCE_FLAGS, SettingPlace, SettingSources,
     UpgradeOrder, Version,
 };
-use registrar_formats::review::{Checks, Direction, FindingIds};
-use registrar_formats::{ProtobufRules, compatibility_with};
+use registrar_formats::ProtobufRules;
+use registrar_formats::review::{Cause, Checks};
 use registrar_model::{Level, Policy};
 use registrar_text::Command;
 use std::rc::Rc;
@@ -71,10 +72,7 @@ impl Review {
         });
 
         if report.verdict != SchemaResult::Invalid {
-            let series = if history.settings.version.is_some() { history.versions() } else { Vec::new() };
-            let approval =
-                Approval { series: &series, ..Approval::new(&history.settings, history.earlier.back(), &history.new) };
-            approval.apply(&mut report, SchemaResult::Accepted);
+            approval_of(history, &series_of(history)).apply(&mut report, SchemaResult::Accepted);
             report.note_acceptance(SchemaResult::Incompatible, self.reporter);
         }
         Ok(report)
@@ -99,25 +97,7 @@ impl<'a> CheckRules<'a> {
     /// Returns the findings of the level, without advice.
     pub(super) fn find_breaks(self, history: &History) -> Result<Vec<Finding>, Error> {
         let new = history.new.version(history.new.parsed()?);
-        Ok(self.compare(history, &new, &parse_earlier(history)?).report.findings)
-    }
-
-    /// Compares in both directions at every level, since the order of upgrades depends on both.
-    fn compare<'v>(self, history: &History, new: &'v Version, earlier: &[Version]) -> Comparer<'v>
-    where
-        'a: 'v,
-    {
-        let explainer = Explainer::new(&self.review.examples);
-        let mut comparer = Comparer { rules: self, new, explainer, report: SchemaReport::default() };
-        comparer.explainer.set_policy(self.policy);
-        for direction in [Direction::Backward, Direction::Forward] {
-            for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
-                if !linked.has_texts_of(&history.new) {
-                    comparer.compare(old, &linked.own.label, direction, age == 0);
-                }
-            }
-        }
-        comparer
+        Ok(Comparer::run(self, history, &new, &parse_earlier(history)?).report.findings)
     }
 
     pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
@@ -145,16 +125,17 @@ impl<'a> CheckRules<'a> {
         }
         let new = history.new.version(new);
         let earlier = parse_earlier(history)?;
-        let mut comparer = self.compare(history, &new, &earlier);
-        comparer.add_drift(history)?;
+        let mut comparer = Comparer::run(self, history, &new, &earlier);
+        comparer.add_drift()?;
 
-        let upgrade = comparer.explainer.safety.order();
-        let mut report = SchemaReport { source, level, upgrade, schema: Some(Rc::clone(own)), ..comparer.report }
-            .located_in(&history.new);
+        let found = std::mem::take(&mut comparer.report);
+        let mut report = SchemaReport { source, level, schema: Some(Rc::clone(own)), ..found }.located_in(&history.new);
+        let approved = approved_causes(history, &report);
+        report.upgrade = comparer.upgrade_order(&approved);
         report.verdict = if report.findings.is_empty() { SchemaResult::Compatible } else { SchemaResult::Incompatible };
         let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
         if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
-            report.advice = self.advice(history, &new, &earlier, &report.findings);
+            report.advice = self.advice(history, &new, &earlier, &report.findings, &approved);
             report.advice.check_command = self.check_command(&history.new);
             report.name_remedies();
         }
@@ -169,6 +150,7 @@ impl<'a> CheckRules<'a> {
         new: &Version,
         earlier: &[Version],
         findings: &[Finding],
+        approved: &ApprovedCauses,
     ) -> registrar_explain::Suggestions {
         let own = &history.new.own;
         let question = AdviceRequest {
@@ -180,9 +162,13 @@ impl<'a> CheckRules<'a> {
             policy: self.policy,
             protobuf: ProtobufRules::default(),
             renames: &self.review.renames,
+            approved,
             situation: &self.situation(history),
         };
-        let is_imported = findings.iter().filter_map(Finding::site).any(|site| site.reference.is_some());
+        let is_imported = findings
+            .iter()
+            .filter_map(|finding| aged_cause(finding, history))
+            .any(|(age, cause)| cause.site.reference.is_some() && !approved.contains(age, cause));
         if is_imported { question.advice_without_edits() } else { question.advice() }
     }
 
@@ -221,6 +207,29 @@ impl<'a> CheckRules<'a> {
     }
 }
 
+fn series_of(history: &History) -> Vec<LinkedSchema> {
+    if history.settings.version.is_some() { history.versions() } else { Vec::new() }
+}
+
+fn approval_of<'h>(history: &'h History, series: &'h [LinkedSchema]) -> Approval<'h> {
+    Approval { series, ..Approval::new(&history.settings, history.earlier.back(), &history.new) }
+}
+
+/// Returns a cause with the age of the version that it was found against.
+fn aged_cause<'f>(finding: &'f Finding, history: &History) -> Option<(usize, &'f Cause)> {
+    let label = finding.against.as_ref()?;
+    history.earlier.iter().rev().position(|old| old.own.label == *label).zip(finding.cause())
+}
+
+fn approved_causes(history: &History, report: &SchemaReport) -> ApprovedCauses {
+    let mut causes = ApprovedCauses::default();
+    let approved = approval_of(history, &series_of(history)).approved_in(report);
+    for (age, cause) in approved.into_iter().filter_map(|finding| aged_cause(finding, history)) {
+        causes.insert(age, cause);
+    }
+    causes
+}
+
 /// Returns the newest version first.
 fn parse_earlier(history: &History) -> Result<Vec<Version>, Error> {
     history.earlier.iter().rev().map(|old| Ok(old.version(old.parsed()?))).collect()
@@ -228,74 +237,4 @@ fn parse_earlier(history: &History) -> Result<Vec<Version>, Error> {
 
 fn is_on_disk(schema: &LinkedSchema) -> bool {
     schema.own.file.as_ref().is_some_and(|file| Path::new(&file.label).is_file())
-}
-
-/// Collects the findings and warnings of one schema.
-struct Comparer<'a> {
-    rules: CheckRules<'a>,
-    new: &'a Version,
-    explainer: Explainer,
-    report: SchemaReport,
-}
-
-impl Comparer<'_> {
-    fn compare(&mut self, old: &Version, label: &str, direction: Direction, is_latest: bool) {
-        let counts = direction.is_checked_by(self.rules.level);
-        let against = |finding| Finding {
-            against: Some(label.to_owned()),
-            direction: Some(direction.name()),
-            is_against_older: !is_latest,
-            ..finding
-        };
-        if old.schema.schema_type() != self.new.schema.schema_type() {
-            let finding =
-                Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
-            self.report.findings.extend(counts.then(|| against(finding)));
-            return self.explainer.safety.harm(direction);
-        }
-
-        let (reader, writer) = direction.arrange(&self.new.schema, &old.schema);
-        let differences = compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer);
-        // Old data stay in a topic at any level, so their losses always count.
-        let warns = is_latest && (counts || direction == Direction::Backward);
-        if !warns && (!counts || differences.is_empty()) && self.explainer.safety.is_harmed(direction) {
-            return;
-        }
-        let found = self.explainer.add(self.new, old, direction, &differences, is_latest);
-        if found.is_cut {
-            let name = direction.name();
-            self.rules
-                .review
-                .reporter
-                .warn(&format!("the {name} comparison with {label} stops after {} differences", differences.len()));
-        }
-
-        let lists =
-            [(counts, found.breaks, &mut self.report.findings), (warns, found.losses, &mut self.report.warnings)];
-        for (is_reported, mut explanations, list) in lists {
-            if is_reported && !explanations.is_empty() {
-                self.explainer.examples.illustrate(self.new, old, &mut explanations);
-                let mut ids =
-                    if found.is_cut { FindingIds::none() } else { FindingIds::new(&self.new.schema, &old.schema) };
-                list.extend(explanations.into_iter().map(|one| against(Finding::explained(one, &mut ids))));
-            }
-        }
-    }
-
-    /// Warns of the earlier versions that the latest one reads correctly, and the new one does not.
-    fn add_drift(&mut self, history: &History) -> Result<(), Error> {
-        if history.older.len() + history.earlier.len() < 2 {
-            return Ok(());
-        }
-        for warning in find_losses(history, Checks::Drift, self.rules.review)? {
-            if let Some(explanation) = &warning.explanation {
-                self.explainer.safety.regard_loss(&explanation.cause, explanation.direction);
-            }
-            let mut reported = self.report.findings.iter().chain(&self.report.warnings);
-            if warning.site().is_none() || reported.all(|finding| finding.site() != warning.site()) {
-                self.report.warnings.push(warning);
-            }
-        }
-        Ok(())
-    }
 }

@@ -53,7 +53,7 @@ fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, 
 }
 
 /// A rule lists only its first violations. Which checks it has is not known here, so the others of those that it has named count
-/// if they are as many as it says. Otherwise, all count.
+/// if they are as many as it says. Otherwise, all count, but only the named checks are put down to the rule.
 fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) -> Vec<Finding> {
     let checks: HashSet<_> = listed.iter().filter_map(|violation| check_in(&violation.message)).collect();
     let expected = count_of_others(count).unwrap_or_default();
@@ -63,6 +63,9 @@ fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) ->
 
     let unexplained = (left.len() < expected).then(|| as_violation(count, Finding::default()));
     let describe = |own: Finding| {
+        if !checks.contains(own.kind) {
+            return Finding { is_warning: false, needs_edit: false, ..own };
+        }
         let message = format!("{} ({})", own.message.trim_end_matches('.'), own.kind);
         as_violation(&Violation { path: own.path.clone(), message, ..count.clone() }, own)
     };

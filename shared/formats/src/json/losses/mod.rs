@@ -17,11 +17,12 @@ mod unevaluated;
 mod union_index;
 mod unions;
 
-use super::causes::dotted;
+use super::changes::dotted;
 use super::counterparts::Counterparts;
+use super::lost_items::{LostItem, describe_loss};
 use super::model::Graph;
 use super::written::Node;
-use crate::cause::{Cause, Direction, Probe, Site, Step, brief};
+use crate::cause::{Cause, Direction, Probe, Site, Step, brief, brief_pair};
 use crate::json_text::KeyOrder;
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
@@ -160,13 +161,33 @@ fn quote(keyword: Keyword<'_>) -> String {
 }
 
 impl Describer<'_, '_> {
+    /// Returns a clause on how the reader's keyword differs from the writer's, if it does.
+    fn contrast(&self, read: Keyword<'_>, written: Keyword<'_>) -> Option<String> {
+        if read.name == "enum" && written.name == "enum" {
+            let lost = LostItem::of_enum(
+                &Node::at(self.reader, read.document, read.value),
+                &Node::at(self.writer, written.document, written.value),
+            );
+            return (!lost.is_empty()).then(|| describe_loss(&lost, self.direction));
+        }
+
+        let (reader, writer) = self.direction.arrange("new", "old");
+        let [demand, other] = brief_pair(&read.value.to_text(KeyOrder::Kept), &written.value.to_text(KeyOrder::Kept));
+        (read.name != written.name || demand != other).then(|| {
+            format!(
+                "has \"{}\": {other} in the {writer} version and \"{}\": {demand} in the {reader} one",
+                written.name, read.name
+            )
+        })
+    }
+
     fn describe(&self, violation: Violation, is_uncertain: bool) -> Cause {
         let (reader, writer) = self.direction.arrange("new", "old");
         let term = &self.formulas.terms[violation.term];
         let counterpart = violation.counterpart.map(|term| self.formulas.terms[term].keyword);
         let mut site = site_of(self.reader, term.keyword);
         let demand = quote(term.keyword);
-        let change = match (&term.constraint, counterpart.map(quote)) {
+        let change = match (&term.constraint, counterpart.and_then(|other| self.contrast(term.keyword, other))) {
             (Constraint::Required(_), _) => {
                 format!(
                     "may be missing in the {writer} version, and the {reader} one requires it at {}",
@@ -176,9 +197,7 @@ impl Describer<'_, '_> {
             (Constraint::AtMostOne, _) => {
                 format!("has values in the {writer} version that may match several branches of the {reader} \"oneOf\"")
             }
-            (_, Some(other)) if other != demand => {
-                format!("has {other} in the {writer} version and {demand} in the {reader} one")
-            }
+            (_, Some(contrast)) => contrast,
             _ => format!("allows values in the {writer} version that must satisfy {demand} in the {reader} one"),
         };
         if let (Direction::Forward, Some(keyword)) = (self.direction, counterpart) {

@@ -1,0 +1,395 @@
+//! Walks the documents of two versions together, and finds the keywords and properties that differ.
+
+use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
+use super::break_likelihood::BreakLikelihood;
+use super::lost_items::{LostItem, describe_loss};
+use super::model::Graph;
+use super::written::{ASSERTIONS, COMBINATIONS, NOTES, Node, spell};
+use crate::cause::{Direction, Edit, Site, Step, brief, brief_pair};
+use crate::json_text::{JsonKind, Value};
+use crate::{Budget, Exceeded};
+use std::collections::{HashSet, VecDeque};
+
+pub(super) const MAX_HOPS: usize = 16;
+const MAX_CHANGES: usize = 200;
+pub(super) const STEPS_PER_MEMBER: usize = 64;
+
+/// The same place in both versions.
+#[derive(Clone)]
+pub(super) struct Place<'a> {
+    pub(super) new: Node<'a>,
+    pub(super) old: Node<'a>,
+    pub(super) route: Vec<Step>,
+    /// The `$ref` on the way here that is new or has another target, so that the two subschemas stand at different sites.
+    pub(super) edited_ref: Option<Site>,
+    direction: Direction,
+}
+
+/// A keyword or property that differs.
+pub(super) struct Change<'a> {
+    pub(super) place: Place<'a>,
+    keyword: &'a str,
+    /// What happens to the property, as in "is new".
+    pub(super) clause: String,
+    pub(super) edit: Option<Edit>,
+    /// A property that is removed beside a new one.
+    pub(super) removed: Option<&'a str>,
+    suspicion: BreakLikelihood,
+}
+
+impl Change<'_> {
+    /// Returns the document and the pointer of the subschema that has changed.
+    fn subschema(&self) -> (usize, String) {
+        let Node { document, pointer, .. } = &self.place.new;
+        let around = pointer.rsplit_once('/').filter(|_| !matches!(self.keyword, "properties" | "schema"));
+        (*document, around.map_or(pointer.as_str(), |(subschema, _)| subschema).to_owned())
+    }
+}
+
+impl<'a> Place<'a> {
+    pub(super) fn top(new: &'a Graph, old: &'a Graph, direction: Direction) -> Self {
+        Self { new: Node::root(new), old: Node::root(old), route: Vec::new(), edited_ref: None, direction }
+    }
+
+    fn child(&self, key: &str, step: Option<Step>) -> Self {
+        Self {
+            new: self.new.child(key),
+            old: self.old.child(key),
+            route: self.route.iter().cloned().chain(step).collect(),
+            edited_ref: self.edited_ref.clone(),
+            direction: self.direction,
+        }
+    }
+
+    fn with(&self, new: Node<'a>, old: Node<'a>) -> Self {
+        Self { new, old, route: self.route.clone(), edited_ref: self.edited_ref.clone(), direction: self.direction }
+    }
+
+    fn resolved(&self) -> Self {
+        let mut target = self.with(self.new.resolved(), self.old.resolved());
+        if target.new.site() == target.old.site() {
+            target.edited_ref = None;
+        } else if target.edited_ref.is_none() {
+            let holder = self.common_target().new;
+            target.edited_ref = holder.target().map(|_| holder.child("$ref").site());
+        }
+        target
+    }
+
+    /// Follows each `$ref`, unless the keyword stands beside it.
+    fn resolved_for(&self, keyword: &str) -> Self {
+        let [new, old] =
+            [&self.new, &self.old].map(|node| if node.get(keyword).is_some() { node.clone() } else { node.resolved() });
+        self.with(new, old)
+    }
+
+    /// Returns the pairs of the branches of this list. The list itself is not to blame if the reader only has further events.
+    fn compare_branches(
+        &self,
+        keyword: &'a str,
+        found: &mut Vec<Change<'a>>,
+        budget: &mut Budget,
+    ) -> Result<Vec<Self>, Exceeded> {
+        let [new, old] = [&self.new, &self.old].map(Branch::all_in);
+        let branches = BranchPairs::kept(&new, &old, budget)?.with_replacements(keyword, budget)?;
+        let (read, written) = self.direction.arrange(&branches.unpaired[0], &branches.unpaired[1]);
+        let is_union = keyword != "allOf" && self.both_are(JsonKind::Array);
+
+        if is_union && !written.is_empty() {
+            let (reader, writer) = self.direction.arrange(&self.new, &self.old);
+            let lost = LostItem::of_keyword(keyword, reader, writer, budget)?;
+            found.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
+        } else if is_union && !branches.are_events(keyword) {
+            let gain = self.clone().keyword_change(keyword);
+            found.extend(gain.map(|change| Change { suspicion: BreakLikelihood::Harmless, ..change }));
+        } else if !is_union && read.len() != written.len() {
+            found.extend(self.clone().keyword_change(keyword));
+        }
+        Ok(branches.pairs.into_iter().map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect())
+    }
+
+    fn change(self, keyword: &'a str, clause: String, suspicion: BreakLikelihood) -> Change<'a> {
+        Change { place: self, keyword, clause, edit: None, removed: None, suspicion }
+    }
+
+    /// Follows each `$ref` that has the same target in both versions.
+    fn common_target(&self) -> Self {
+        let step = |place: &Self| {
+            let (new, old) = place.new.target().zip(place.old.target())?;
+            (new.site() == old.site()).then(|| Self { edited_ref: None, ..place.with(new, old) })
+        };
+        std::iter::successors(step(self), step).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
+    }
+
+    /// Adds the change of a union that only one version has, and returns the branch that stays. That branch may be a shared
+    /// definition, which nobody has edited, so the change is where the union stands or stood.
+    fn compare_union(&self, union: OneSidedUnion<'a>, found: &mut Vec<Change<'a>>) -> Self {
+        let as_writer = if union.is_new { Direction::Forward } else { Direction::Backward };
+        let clause = describe_loss(&LostItem::of_one_sided(&union), as_writer);
+        let mut place = self.common_target();
+        let mut kept = place.clone();
+        if union.is_new {
+            kept.edited_ref = self.resolved().edited_ref;
+            (place.new, kept.new) = (place.new.resolved(), union.kept);
+        } else {
+            (place.old, kept.old) = (place.old.resolved(), union.kept);
+        }
+
+        let suspicion = BreakLikelihood::likely_if(as_writer == self.direction);
+        found.push(place.child(union.keyword, None).change(union.keyword, clause, suspicion));
+        kept
+    }
+
+    fn both_are(&self, kind: JsonKind) -> bool {
+        [self.new.value, self.old.value].iter().all(|value| value.is_some_and(|value| value.kind() == kind))
+    }
+
+    fn property(&self, name: &str) -> Self {
+        self.child("properties", None).child(name, Some(Step::Member(name.to_owned())))
+    }
+
+    fn keys(&self) -> Vec<&'a str> {
+        let mut seen = HashSet::new();
+        self.new
+            .value
+            .into_iter()
+            .chain(self.old.value)
+            .flat_map(Value::members)
+            .map(|(key, _)| key)
+            .filter(|key| seen.insert(*key))
+            .collect()
+    }
+
+    /// Follows a path as far as both versions have a subschema, and returns the rest.
+    pub(super) fn follow<'p>(mut self, mut path: &'p [&'p str]) -> (Self, &'p [&'p str]) {
+        loop {
+            let Some(first) = path.first() else { return (self, path) };
+            if !COMBINATIONS.contains(first) {
+                self = self.resolved_for(first);
+            }
+            let (next, rest) = match path {
+                ["properties", name, rest @ ..] => (self.property(name), rest),
+                // The model orders branches in its own way, and has combinations that no text has, as for a list of types.
+                [keyword, _, rest @ ..] if COMBINATIONS.contains(keyword) => {
+                    let here = self.resolved_for(keyword);
+                    if here.new.get(keyword).or(here.old.get(keyword)).is_some() {
+                        return (self, &path[..1]);
+                    }
+                    (self.clone(), rest)
+                }
+                ["items" | "prefixItems", index, rest @ ..] if index.parse::<usize>().is_ok() => {
+                    let keyword = if self.new.get("prefixItems").is_some() { "prefixItems" } else { "items" };
+                    (self.child(keyword, None).child(index, index.parse().ok().map(Step::Item)), rest)
+                }
+                [keyword @ ("patternProperties" | "dependencies" | "dependentSchemas"), name, rest @ ..] => {
+                    (self.child(keyword, None).child(name, None), rest)
+                }
+                ["additionalItems", rest @ ..] => (self.child("additionalItems", None), rest),
+                [keyword @ ("items" | "additionalProperties"), rest @ ..] => {
+                    (self.child(keyword, Some(step_into(keyword))), rest)
+                }
+                _ => return (self, path),
+            };
+            if !next.both_are(JsonKind::Object) {
+                return (self, path);
+            }
+            (self, path) = (next, rest);
+        }
+    }
+
+    fn property_change(&self, name: &str) -> Option<Change<'a>> {
+        let requires = |node: &Node<'_>| {
+            node.value
+                .and_then(|one| one.get("required"))
+                .is_some_and(|list| list.items().any(|one| one.as_str() == Some(name)))
+        };
+        let place = self.property(name);
+        let (clause, edit) =
+            match (place.new.value.is_some(), place.old.value.is_some(), requires(&self.new), requires(&self.old)) {
+                (true, false, true, false) => ("is new and required", Some(Edit::Optional)),
+                (true, false, ..) => ("is new", None),
+                (false, true, ..) => ("is removed", None),
+                (_, _, true, false) => ("becomes required", None),
+                (_, _, false, true) => ("is no longer required", None),
+                _ => return None,
+            };
+        let removed = edit.as_ref().and_then(|_| self.removed_property());
+        let (reader, writer) = self.direction.arrange(&self.new, &self.old);
+        let is_closed = |node: &Node<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
+        let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
+            _ if requires(reader) && !requires(writer) => BreakLikelihood::Likely,
+            (None, Some(_)) => {
+                BreakLikelihood::likely_if(may_refuse_undeclared(reader, &writer.child("properties").child(name)))
+            }
+            (Some(_), None) if !is_closed(writer) => BreakLikelihood::Possible,
+            _ => BreakLikelihood::Harmless,
+        };
+        Some(Change { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
+    }
+
+    fn removed_property(&self) -> Option<&'a str> {
+        let kept: HashSet<_> = self.new.value?.get("properties")?.members().map(|(name, _)| name).collect();
+        self.old.value?.get("properties")?.members().map(|(name, _)| name).find(|name| !kept.contains(name))
+    }
+
+    fn keyword_change(self, keyword: &'a str) -> Option<Change<'a>> {
+        let (reader, writer) = self.direction.arrange(&self.new, &self.old);
+        let lost = if keyword == "enum" { LostItem::of_enum(reader, writer) } else { Vec::new() };
+        let clause = match (self.old.text(), self.new.text()) {
+            (old, new) if old == new => return None,
+            (Some(_), Some(_)) if !lost.is_empty() => describe_loss(&lost, self.direction),
+            (Some(old), Some(new)) => format!("changes its {keyword} from {}", brief_pair(&old, &new).join(" to ")),
+            (Some(old), None) => format!("loses \"{keyword}\": {}", brief(&old)),
+            (None, new) => format!("gains \"{keyword}\": {}", brief(&new?)),
+        };
+        let suspicion = BreakLikelihood::of_keyword(keyword, reader.value, writer.value);
+        Some(self.change(keyword, clause, suspicion))
+    }
+
+    /// Adds the changes of one keyword to `found`, and returns the subschemas that both versions have in it.
+    fn compare(&self, keyword: &'a str, found: &mut Vec<Change<'a>>) -> Vec<Self> {
+        let child = self.child(keyword, None);
+        let [new_items, old_items] =
+            [child.new.value, child.old.value].map(|list| list.into_iter().flat_map(Value::items).collect::<Vec<_>>());
+        match keyword {
+            "properties" => {
+                let names = child.keys();
+                found.extend(names.iter().filter_map(|name| self.property_change(name)));
+                return names
+                    .into_iter()
+                    .map(|name| self.property(name))
+                    .filter(|one| one.new.value.and(one.old.value).is_some())
+                    .collect();
+            }
+            "required" => {
+                found
+                    .extend(new_items.iter().chain(&old_items).filter_map(|name| self.property_change(name.as_str()?)));
+            }
+            "items" | "additionalProperties" if child.both_are(JsonKind::Object) => {
+                return vec![self.child(keyword, Some(step_into(keyword)))];
+            }
+            "items" | "prefixItems" if child.both_are(JsonKind::Array) && new_items.len() == old_items.len() => {
+                return (0..new_items.len()).map(|at| child.child(&at.to_string(), Some(Step::Item(at)))).collect();
+            }
+            "patternProperties" | "dependentSchemas" if child.both_are(JsonKind::Object) => {
+                return child.keys().into_iter().map(|name| child.child(name, None)).collect();
+            }
+            "$ref" | "$dynamicRef" if self.new.target().and(self.old.target()).is_some() => {
+                return vec![self.resolved()];
+            }
+            _ if NOTES.contains(&keyword) => {}
+            _ => found.extend(child.keyword_change(keyword)),
+        }
+        Vec::new()
+    }
+
+    /// Returns the subschemas that are compared here, which may stand behind a `$ref` or in a union.
+    fn enter(mut self, found: &mut Vec<Change<'a>>, budget: &mut Budget) -> Self {
+        if let Some(union) = OneSidedUnion::find(&self.new, &self.old, budget) {
+            self = self.compare_union(union, found);
+        }
+        if self.new.get("$ref").is_some() == self.old.get("$ref").is_some() { self } else { self.resolved() }
+    }
+
+    /// Adds the changes of this subschema to `found`, and returns the subschemas that both versions have in it.
+    fn compare_keywords(&self, found: &mut Vec<Change<'a>>, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
+        // Members are searched one by one, and each gets a copy of the pointer.
+        let members = self.keys().len() + self.child("properties", None).keys().len();
+        budget.spend(members * (STEPS_PER_MEMBER + members + self.new.pointer.len()))?;
+        if !self.both_are(JsonKind::Object) {
+            found.extend(self.clone().keyword_change("schema"));
+            return Ok(Vec::new());
+        }
+
+        let mut inner = Vec::new();
+        for keyword in self.keys() {
+            if COMBINATIONS.contains(&keyword) {
+                inner.extend(self.child(keyword, None).compare_branches(keyword, found, budget)?);
+            } else {
+                inner.extend(self.compare(keyword, found));
+            }
+        }
+        Ok(inner)
+    }
+
+    fn value_ids(&self) -> [(usize, Option<u32>); 2] {
+        [&self.new, &self.old].map(|node| (node.document, node.value.map(Value::id)))
+    }
+
+    /// Returns the first changes at and below this place, the nearest first.
+    fn changes(&self, budget: &mut Budget) -> Vec<Change<'a>> {
+        let mut waiting = VecDeque::from([self.clone()]);
+        let mut seen = HashSet::new();
+        let mut found = Vec::new();
+        while found.len() < MAX_CHANGES
+            && let Some(place) = waiting.pop_front()
+        {
+            let place = place.enter(&mut found, budget);
+            if seen.insert(place.value_ids()) {
+                let Ok(inner) = place.compare_keywords(&mut found, budget) else { break };
+                waiting.extend(inner);
+            }
+        }
+        found
+    }
+
+    /// Returns each pair of subschemas from here on, once for each edited `$ref` that leads to it.
+    pub(super) fn all_below(self, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
+        let mut waiting = VecDeque::from([self]);
+        let mut seen = HashSet::new();
+        let mut places = Vec::new();
+        while let Some(place) = waiting.pop_front() {
+            let place = place.enter(&mut Vec::new(), budget);
+            if seen.insert((place.value_ids(), place.edited_ref.clone())) {
+                budget.spend(STEPS_PER_MEMBER * place.route.len())?;
+                waiting.extend(place.compare_keywords(&mut Vec::new(), budget)?);
+                places.push(place);
+            }
+        }
+        Ok(places)
+    }
+
+    /// Returns the change that the rest of the path of a difference names.
+    pub(super) fn named(&self, kind: &str, rest: &[&str]) -> Option<Change<'a>> {
+        if let ["properties" | "required", name, ..] = rest {
+            return self.property_change(name).or_else(|| self.property(name).keyword_change("schema"));
+        }
+        let wanted = rest.first().copied().or(kind.starts_with("TYPE_").then_some("type"))?;
+        let place = self.resolved_for(wanted);
+        let keyword = place.keys().into_iter().find(|one| *one == wanted && !COMBINATIONS.contains(one))?;
+        place.child(keyword, None).keyword_change(keyword)
+    }
+
+    /// Returns the changes at and below this place that are most likely to blame, one for each property of each branch.
+    pub(super) fn suspects(&self, budget: &mut Budget) -> Vec<Change<'a>> {
+        let mut changes = self.changes(budget);
+        let highest = changes.iter().map(|one| one.suspicion).max();
+        changes.sort_by_key(|one| (one.keyword != "type", !ASSERTIONS.contains(&one.keyword)));
+        let mut seen = HashSet::new();
+        changes
+            .retain(|one| Some(one.suspicion) == highest && seen.insert((dotted(&one.place.route), one.subschema())));
+        if highest == Some(BreakLikelihood::Harmless) {
+            changes.truncate(1);
+        }
+        changes
+    }
+}
+
+/// Whether an object that does not declare a property demands more of it than this declaration does.
+fn may_refuse_undeclared(object: &Node<'_>, declaration: &Node<'_>) -> bool {
+    let Some(others) = object.other_properties() else { return false };
+    let [others, declaration] = [&others, declaration].map(Node::resolved);
+    others.is_false() || others.keywords().any(|keyword| spell(others.get(keyword)) != spell(declaration.get(keyword)))
+}
+
+pub(super) fn step_into(keyword: &str) -> Step {
+    if keyword == "items" { Step::Item(0) } else { Step::Member("*".to_owned()) }
+}
+
+pub(super) fn dotted(route: &[Step]) -> String {
+    route
+        .iter()
+        .filter_map(|step| if let Step::Member(name) = step { Some(name.as_str()) } else { None })
+        .collect::<Vec<_>>()
+        .join(".")
+}

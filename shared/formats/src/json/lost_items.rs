@@ -1,0 +1,79 @@
+//! The values and branches that a reader lacks. Sentences and ids are both made of these lists.
+
+use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
+use super::written::{Node, spell};
+use crate::cause::{Direction, brief, list_items};
+use crate::json_text::Value;
+use crate::{Budget, Exceeded};
+use std::collections::HashSet;
+
+/// A value of an `enum`, or a branch of a union.
+pub(super) struct LostItem {
+    /// Its part of an id.
+    pub(super) key: String,
+    /// How a sentence names it.
+    pub(super) name: String,
+}
+
+impl LostItem {
+    /// Compares the reader's and the writer's value of a keyword.
+    pub(super) fn of_keyword<'a>(
+        keyword: &str,
+        reader: &Node<'a>,
+        writer: &Node<'a>,
+        budget: &mut Budget,
+    ) -> Result<Vec<Self>, Exceeded> {
+        match (keyword, reader.value) {
+            ("enum", Some(_)) => Ok(Self::of_enum(reader, writer)),
+            ("anyOf" | "oneOf", Some(_)) => {
+                let [read, written] = [reader, writer].map(Branch::all_in);
+                let [_, lost] = BranchPairs::kept(&read, &written, budget)?.unpaired;
+                let shared = shared_tags(writer.items());
+                Ok(lost.into_iter().map(|branch| Self::branch(&branch.item, &shared)).collect())
+            }
+            _ => Ok(Vec::new()),
+        }
+    }
+
+    pub(super) fn of_enum(reader: &Node<'_>, writer: &Node<'_>) -> Vec<Self> {
+        let known: HashSet<_> = reader.items().map(|item| spell(item.value)).collect();
+        let values = writer.items().map(|item| Self { key: spell(item.value), name: item.text().unwrap_or_default() });
+        values.filter(|value| !known.contains(&value.key)).collect()
+    }
+
+    /// Returns the branches of a union that only one version has, except for the one that stays.
+    pub(super) fn of_one_sided(union: &OneSidedUnion<'_>) -> Vec<Self> {
+        let shared = shared_tags(union.others.iter().chain([&union.kept]).cloned());
+        union.others.iter().map(|item| Self::branch(item, &shared)).collect()
+    }
+
+    pub(super) fn branch(item: &Node<'_>, shared_tags: &HashSet<String>) -> Self {
+        let tag = item.tag().filter(|tag| !shared_tags.contains(tag));
+        Self { name: name_branch(item, tag.as_deref()), key: tag.unwrap_or_else(|| spell(item.value)) }
+    }
+}
+
+/// Returns a clause on the items that only the writer of this direction has.
+pub(super) fn describe_loss(items: &[LostItem], direction: Direction) -> String {
+    let names: Vec<_> = items.iter().map(|item| &item.name).collect();
+    format!("{} {}", direction.arrange("no longer allows", "now also allows").0, list_items(&names))
+}
+
+fn name_branch(item: &Node<'_>, tag: Option<&str>) -> String {
+    let name = item.get("$ref").or(item.get("title")).and_then(Value::as_str);
+    let text = item.text().unwrap_or_default();
+    let properties: Vec<_> = item.names_in("properties").collect();
+    match (name, tag.map(|tag| tag.replace(" =", " = "))) {
+        (Some(name), Some(tag)) => format!("the branch {name} with {tag}"),
+        (None, Some(tag)) => format!("the branch with {tag}"),
+        (Some(name), None) if item.get("const").is_none() => format!("the branch {name}"),
+        _ if brief(&text) == text || properties.is_empty() => text,
+        _ => format!("the branch with the properties ({})", properties.join(", ")),
+    }
+}
+
+/// A constant that several branches have, such as a version, names none of them.
+pub(super) fn shared_tags<'a>(items: impl Iterator<Item = Node<'a>>) -> HashSet<String> {
+    let mut seen = HashSet::new();
+    items.filter_map(|item| item.tag()).filter(|tag| !seen.insert(tag.clone())).collect()
+}

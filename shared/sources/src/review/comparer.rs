@@ -1,0 +1,142 @@
+//! Compares a schema with each earlier version, for its findings and for the order of upgrades.
+
+use super::history::History;
+use super::losses::find_losses;
+use super::verdict::CheckRules;
+use super::{Finding, SchemaReport};
+use registrar_client::Error;
+use registrar_explain::{ApprovedCauses, Explainer, Explanation, Explanations, UpgradeOrder, Version};
+use registrar_formats::review::{Checks, Direction, FindingIds};
+use registrar_formats::{ProtobufRules, compatibility_with};
+
+/// One earlier version in one direction.
+#[derive(Clone, Copy)]
+struct Comparison<'a> {
+    old: &'a Version,
+    label: &'a str,
+    /// 0 for the latest version.
+    age: usize,
+    direction: Direction,
+}
+
+/// Collects the findings and warnings of one schema.
+pub(super) struct Comparer<'a> {
+    rules: CheckRules<'a>,
+    history: &'a History,
+    new: &'a Version,
+    explainer: Explainer,
+    /// What the order of upgrades depends on. A comparison that gives no finding is made only if the order needs it.
+    comparisons: Vec<(Comparison<'a>, Option<Explanations>)>,
+    pub(super) report: SchemaReport,
+}
+
+impl<'a> Comparer<'a> {
+    /// `earlier` has the newest version first.
+    pub(super) fn run(rules: CheckRules<'a>, history: &'a History, new: &'a Version, earlier: &'a [Version]) -> Self {
+        let mut explainer = Explainer::new(&rules.review.examples);
+        explainer.set_policy(rules.policy);
+        let mut comparer =
+            Self { rules, history, new, explainer, comparisons: Vec::new(), report: SchemaReport::default() };
+
+        for direction in [Direction::Backward, Direction::Forward] {
+            for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
+                if !linked.has_texts_of(&history.new) {
+                    comparer.add(Comparison { old, label: &linked.own.label, age, direction });
+                }
+            }
+        }
+        comparer
+    }
+
+    fn add(&mut self, comparison: Comparison<'a>) {
+        let Comparison { old, label, age, direction } = comparison;
+        let counts = direction.is_checked_by(self.rules.level);
+        let against = |finding| Finding {
+            against: Some(label.to_owned()),
+            direction: Some(direction.name()),
+            is_against_older: age > 0,
+            ..finding
+        };
+        if old.schema.schema_type() != self.new.schema.schema_type() {
+            let finding =
+                Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
+            self.report.findings.extend(counts.then(|| against(finding)));
+            return self.explainer.safety.harm(direction);
+        }
+
+        // Old data stay in a topic at any level, so their losses always count.
+        let is_reported = counts || (age == 0 && direction == Direction::Backward);
+        if !is_reported {
+            return self.comparisons.push((comparison, None));
+        }
+        let Some(found) = self.explain(comparison) else { return };
+        if counts {
+            let breaks = self.describe(old, found.breaks.clone(), found.is_cut);
+            self.report.findings.extend(breaks.into_iter().map(against));
+        }
+        let losses = self.describe(old, found.losses.clone(), found.is_cut);
+        self.report.warnings.extend(losses.into_iter().map(against));
+        self.comparisons.push((comparison, Some(found)));
+    }
+
+    /// Returns `None` for an older version without a break. Its losses are those of earlier changes, or drift.
+    fn explain(&mut self, Comparison { old, label, age, direction }: Comparison<'_>) -> Option<Explanations> {
+        let (reader, writer) = direction.arrange(&self.new.schema, &old.schema);
+        let differences = compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer);
+        if age > 0 && differences.is_empty() {
+            return None;
+        }
+
+        let found = self.explainer.explain_in_history(self.new, old, direction, &differences, age == 0);
+        if found.is_cut {
+            let warning = format!(
+                "the {} comparison with {label} stops after {} differences",
+                direction.name(),
+                differences.len()
+            );
+            self.rules.review.reporter.warn(&warning);
+        }
+        Some(found)
+    }
+
+    fn describe(&self, old: &Version, mut explanations: Vec<Explanation>, is_cut: bool) -> Vec<Finding> {
+        if explanations.is_empty() {
+            return Vec::new();
+        }
+        self.explainer.examples.illustrate(self.new, old, &mut explanations);
+        let mut ids = if is_cut { FindingIds::none() } else { FindingIds::new(&self.new.schema, &old.schema) };
+        explanations.into_iter().map(|one| Finding::explained(one, &mut ids)).collect()
+    }
+
+    /// Warns of the earlier versions that the latest one reads correctly, and the new one does not.
+    pub(super) fn add_drift(&mut self) -> Result<(), Error> {
+        if self.history.older.len() + self.history.earlier.len() < 2 {
+            return Ok(());
+        }
+        for warning in find_losses(self.history, Checks::Drift, self.rules.review)? {
+            if let Some(explanation) = &warning.explanation {
+                self.explainer.safety.regard_loss(&explanation.cause, explanation.direction);
+            }
+            if warning.site().is_none() || self.report.all_findings().all(|finding| finding.site() != warning.site()) {
+                self.report.warnings.push(warning);
+            }
+        }
+        Ok(())
+    }
+
+    /// The order depends on both directions at every level. A change that is approved against an older version was rolled out
+    /// long ago, and counts in neither.
+    pub(super) fn upgrade_order(mut self, approved: &ApprovedCauses) -> Option<UpgradeOrder> {
+        for (comparison, found) in std::mem::take(&mut self.comparisons) {
+            let Comparison { age, direction, .. } = comparison;
+            if found.is_none() && self.explainer.safety.is_harmed(direction) {
+                continue;
+            }
+            if let Some(mut found) = found.or_else(|| self.explain(comparison)) {
+                found.breaks.retain(|one| age == 0 || !approved.has_site(age, &one.cause.site));
+                self.explainer.safety.regard(direction, &found);
+            }
+        }
+        self.explainer.safety.order()
+    }
+}

@@ -1,0 +1,103 @@
+//! Marks the findings that another one stands for: in an importer, against a further version, or in the other direction.
+
+use super::finding::{Finding, INVALID_SCHEMA};
+use registrar_formats::review::FindingId;
+use std::collections::{HashMap, HashSet};
+use std::path::PathBuf;
+
+/// What the findings of one cause share, within the file that has it.
+#[derive(Clone, PartialEq, Eq, Hash)]
+enum Likeness {
+    /// A definition of JSON Schema has another sentence at each use.
+    Pointer(String),
+    Sentence(String),
+    Harm(FindingId),
+}
+
+impl Finding {
+    fn likenesses(&self) -> impl Iterator<Item = Likeness> + use<> {
+        let of_cause = match (self.cause(), self.site()) {
+            (Some(_), Some(site)) if site.owner.starts_with('#') => Some(Likeness::Pointer(site.owner.clone())),
+            (Some(cause), _) => Some(Likeness::Sentence(cause.sentence.clone())),
+            _ if self.hazard.is_some() || !self.harms.ids.is_empty() || self.kind == INVALID_SCHEMA => {
+                Some(Likeness::Sentence(self.summary()))
+            }
+            _ => None,
+        };
+        of_cause.into_iter().chain(self.harms.ids.first().copied().map(Likeness::Harm))
+    }
+
+    /// Whether its text says all that a finding with this likeness would.
+    fn stands_for(&self, other: &Self, likeness: &Likeness, is_of_same_schema: bool) -> bool {
+        let has_its_ids = !other.harms.ids.is_empty() && other.harms.ids.iter().all(|id| self.harms.ids.contains(id));
+        let has_its_sentence = self.cause().zip(other.cause()).is_some_and(|(own, its)| own.sentence == its.sentence);
+        match likeness {
+            Likeness::Sentence(_) => true,
+            // Within one schema, several lint rules may have one id.
+            Likeness::Harm(_) => has_its_ids && !is_of_same_schema,
+            _ if has_its_ids || has_its_sentence => true,
+            // These are about several properties.
+            Likeness::Pointer(pointer)
+                if ["/required", "/additionalProperties", "/$ref"].iter().any(|end| pointer.ends_with(end)) =>
+            {
+                !is_of_same_schema && other.harms.ids.is_empty() && self.harms.edit == other.harms.edit
+            }
+            Likeness::Pointer(_) => {
+                let is_reverse =
+                    self.direction != other.direction && (self.against == other.against || !is_of_same_schema);
+                self.harms.edit == other.harms.edit || (is_reverse && other.harms.items.is_empty())
+            }
+        }
+    }
+
+    fn take_over(&mut self, repeat: &mut Self) {
+        repeat.is_repeat = true;
+        self.offered.append(std::mem::take(&mut repeat.offered));
+        if self.harms.ids != repeat.harms.ids {
+            let known: HashSet<_> = self.harms.items.iter().cloned().collect();
+            self.harms.items.extend(repeat.harms.items.iter().filter(|item| !known.contains(*item)).cloned());
+        }
+    }
+}
+
+/// Leaves one finding of each cause to be printed, if possible that of the changed file. Each comes with the label of its schema.
+pub(super) fn mark_repeats<'a>(findings: impl Iterator<Item = (&'a str, &'a mut Finding)>) {
+    let mut findings: Vec<_> = findings.filter(|(_, finding)| !finding.is_repeat).collect();
+    findings.sort_by_key(|(_, one)| {
+        let lacks_example = one.explanation.as_ref().is_some_and(|own| own.example.is_none());
+        let is_in_reference = one.site().is_some_and(|site| site.reference.is_some());
+        let is_in_import = one.import.is_some() || one.place.as_ref().is_some_and(|place| place.is_in_import);
+        (one.is_warning, one.is_against_older, is_in_reference, is_in_import, lacks_example)
+    });
+
+    let mut printed = Vec::<(&str, &mut Finding)>::new();
+    let mut positions = HashMap::<(PathBuf, bool, Likeness), Vec<usize>>::new();
+    for (source, finding) in findings {
+        let file = finding
+            .import
+            .clone()
+            .or_else(|| Some(finding.place.as_ref()?.path.clone()))
+            .unwrap_or_else(|| source.into());
+        let keys: Vec<_> =
+            finding.likenesses().map(|likeness| (file.clone(), finding.reason.is_some(), likeness)).collect();
+        let position = keys.iter().find_map(|key| {
+            let mut alike = positions.get(key)?.iter().copied();
+            alike.find(|&at| printed[at].1.stands_for(finding, &key.2, printed[at].0 == source))
+        });
+        let Some(position) = position else {
+            for key in keys {
+                positions.entry(key).or_default().push(printed.len());
+            }
+            printed.push((source, finding));
+            continue;
+        };
+
+        let (own, first) = &mut printed[position];
+        first.take_over(finding);
+        if source != *own {
+            first.reaches.insert(source.to_owned());
+        } else if finding.comparison() != first.comparison() {
+            first.also.insert(finding.comparison());
+        }
+    }
+}
