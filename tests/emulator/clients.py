@@ -12,7 +12,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext
 from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto, FileDescriptorProto
 from google.protobuf.message_factory import GetMessages
 
-from serve.http_client import Http
+from serve.http_client import MEDIA_TYPE, Http
 
 AVRO = json.dumps({"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]})
 JSON = json.dumps({"title": "Order", "type": "object", "properties": {"id": {"type": "integer"}}})
@@ -20,6 +20,20 @@ ID = FieldDescriptorProto(name="id", number=1, type="TYPE_INT64", label="LABEL_O
 PROTOBUF = FileDescriptorProto(name="order.proto", syntax="proto3", message_type=[DescriptorProto(name="Order", field=[ID])])
 Order = GetMessages([PROTOBUF])["Order"]
 NAMES = ["a/b", "a/versions/1", "50%25 ?é", ":.team:orders"]
+THREE_TYPES = f"{MEDIA_TYPE}, application/vnd.schemaregistry+json, application/json"
+# `Accept` and `Accept-Encoding`, from tests/spec/wire-traffic.md.
+HEADER_PAIRS = {
+    "confluent-kafka-go": (None, "gzip"),
+    "franz-go": (MEDIA_TYPE, "gzip"),
+    "Python, GET": (THREE_TYPES, "gzip, deflate, zstd"),
+    "Python, POST": ("*/*", "gzip, deflate, zstd"),
+    "Java": ("text/html, image/gif, image/jpeg, */*; q=0.2", None),
+    "@confluentinc/schemaregistry": ("application/json, text/plain, */*", "gzip, compress, deflate, br"),
+    "KafkaJS": (None, None),
+    ".NET": (THREE_TYPES, None),
+    "avro_turf": ("*/*", None),
+    "libserdes": (MEDIA_TYPE, None),
+}
 
 
 def client(url, key=None):
@@ -67,8 +81,13 @@ def check_names(url, key, names=NAMES):
 def check_gzip(url, headers):
     api, schema = Http(url), json.dumps({"type": "fixed", "name": "Large", "size": 1, "doc": "x" * 20_000}, separators=(",", ":"))
     assert api.post("/subjects/large/versions", {"schema": schema}, headers=headers).status == 200
-    answer = api.get("/subjects/large/versions/1", headers=headers | {"Accept-Encoding": "gzip"})
-    assert json.loads(json.loads(gzip.decompress(answer.body))["schema"]) == json.loads(schema)
+    for name, (accept, encodings) in HEADER_PAIRS.items():
+        answer = api.get("/subjects/large/versions/1", headers=headers | {"Accept": accept, "Accept-Encoding": encodings})
+        is_compressed = answer.headers.get("content-encoding") == "gzip"
+        version = json.loads(gzip.decompress(answer.body) if is_compressed else answer.body)
+        assert json.loads(version["schema"]) == json.loads(schema), name
+        # Without `Accept`, it depends on the front.
+        assert not accept or is_compressed == bool(encodings), name
 
 
 def signed_in_page(url, key, scheme):
@@ -76,11 +95,12 @@ def signed_in_page(url, key, scheme):
     pages, cookies = Http(url + "/ui"), {}
 
     def send(method, path, body=None, **headers):
-        headers |= {"Accept": "text/html", "Cookie": "; ".join(cookies.values())}
+        headers |= {"Accept": "text/html,*/*;q=0.8", "Accept-Encoding": "gzip, deflate, br", "Cookie": "; ".join(cookies.values())}
         pages.connection.request(method, pages.prefix + path, body, headers)
         answer = pages.connection.getresponse()
         cookies.update((cookie.split("=")[0], cookie.split(";")[0]) for cookie in answer.headers.get_all("set-cookie", []))
-        return answer.status, answer.headers.get("location"), answer.read().decode()
+        page = gzip.decompress(answer.read()) if answer.headers.get("content-encoding") == "gzip" else answer.read()
+        return answer.status, answer.headers.get("location"), page.decode()
 
     status, _, page = send("GET", "/subjects")
     assert status == 303, page

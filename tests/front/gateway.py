@@ -13,6 +13,8 @@ from front import events
 from joserfc import jwt
 from joserfc.errors import JoseError
 from joserfc.jwk import KeySet
+from werkzeug.datastructures import MIMEAccept
+from werkzeug.http import parse_accept_header
 
 
 class GatewayResponse(Exception):
@@ -25,6 +27,13 @@ def holds(condition, request):
         case {"NotIpAddress": {"aws:SourceIp": ranges}}: return not any(ip_address(request.address) in ip_network(r) for r in ranges)
         case {"StringNotEquals": {"aws:SourceVpce": endpoints}}: return request.vpc_endpoint not in endpoints
     raise AssertionError("not modelled: %r" % condition)
+
+
+def is_decoded(request, response_headers, binary_types):
+    """Whether a body in base64 reaches the client as bytes. As in `sam local`, `Accept` must be present and match the response's type."""
+    content_type = dict(response_headers).get("content-type", "application/json")
+    is_accepted = parse_accept_header(request.header("accept"), MIMEAccept).best_match([content_type]) is not None
+    return is_accepted and not {"*/*", content_type}.isdisjoint(binary_types)
 
 
 class Gateway:
@@ -45,7 +54,9 @@ class Gateway:
             operation = operation_of(self.stack, request.method, path)
             caller = self._authorize(operation["security"], request)
             event = events.rest_api(dataclasses.replace(request, path=base + path), self.stage, called=called, **caller)
-            return self.invoke(operation["x-amazon-apigateway-integration"]["uri"], event)
+            answer = self.invoke(operation["x-amazon-apigateway-integration"]["uri"], event)
+            binary_types = self.stack.body.get("x-amazon-apigateway-binary-media-types", [])
+            return answer if is_decoded(request, answer["headers"], binary_types) else answer | {"isBase64Encoded": False}
         except GatewayResponse as name:
             return self._own_answer(str(name))
 

@@ -4,14 +4,14 @@ import traceback
 from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
-from front import forgeries, keks, messages, modes, pages, routes, services
+from front import forgeries, keks, large_responses, messages, modes, pages, routes, services
 from front.cloud import Cloud
 from serve.checks import Checks
 
 
 def main(wanted=""):
     checks = Checks()
-    modules = (modes, forgeries, keks, messages, pages, routes, services)
+    modules = (modes, forgeries, keks, large_responses, messages, pages, routes, services)
     tests = [(name, test) for module in modules for name, test in vars(module).items() if wanted in name]
     with Cloud() as cloud:
         for name, test in tests:

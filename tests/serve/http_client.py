@@ -1,4 +1,5 @@
 """Plain HTTP with JSON bodies over one kept connection."""
+import base64
 import http.client
 import json
 from urllib.parse import quote, urlsplit
@@ -21,11 +22,14 @@ class Answer:
 
 
 class Http:
-    """A client with one connection, for one thread. `tls` is the `SSLContext` for an https address."""
+    """A client with one connection, for one thread. `tls` is the `SSLContext` for an https address.
+    The address may have `ID:SECRET@` before its host."""
 
     def __init__(self, base, timeout=60, tls=None):
         url = urlsplit(base)
         self.prefix = url.path.rstrip("/")
+        user_info = url.netloc.rpartition("@")[0]
+        self.credentials = {"Authorization": "Basic " + base64.b64encode(user_info.encode()).decode()} if user_info else {}
         if url.scheme == "https":
             self.connection = http.client.HTTPSConnection(url.hostname, url.port, timeout=timeout, context=tls)
         else:
@@ -33,10 +37,12 @@ class Http:
 
     def send(self, method, path, body=None, headers=None):
         data = None if body is None else json.dumps(body).encode()
-        all_headers = {"Accept": MEDIA_TYPE}
+        all_headers = {"Accept": MEDIA_TYPE, **self.credentials}
         if data is not None:
             all_headers["Content-Type"] = MEDIA_TYPE
         all_headers.update(headers or {})
+        # `None` leaves a header out, as some clients do.
+        all_headers = {name: value for name, value in all_headers.items() if value is not None}
         try:
             self.connection.request(method, self.prefix + path, data, all_headers)
             answer = self.connection.getresponse()
