@@ -39,6 +39,9 @@ MONEY = 'syntax = "proto3"; package shop; message Money { string currency = 2; i
 # Go derives the schema from its struct, in this shape.
 DOCUMENT = {"$ref": "#/$defs/Line", "$schema": "https://json-schema.org/draft/2020-12/schema", "$defs": {"Line": {
     "type": "object", "required": ["Sku"], "additionalProperties": False, "properties": {"Sku": {"type": "string"}}}}}
+# The same, as Go exports it. Only this order of the members is found by a lookup.
+EXPORTED = {"$schema": DOCUMENT["$schema"], "$ref": "#/$defs/Line", "$defs": {"Line": {
+    "properties": {"Sku": {"type": "string"}}, "additionalProperties": False, "type": "object", "required": ["Sku"]}}}
 FILES = {"avro": {"line.avsc": json.dumps(record("Line", Sku="string"))}, "json": {"line.json": json.dumps(DOCUMENT)},
          "protobuf": {"shop/line.proto": LINE, "shop/money.proto": MONEY}}
 EDITS = {"avro": ("}]", '}, {"name": "note", "type": "int", "default": 0}]'),
@@ -57,6 +60,8 @@ CLIENTS = {
 def test_a_producer_does_not_block_a_push(tmp_path, name, step):
     language = name.split("-")[1]
     file, text = next(iter(FILES[language].items()))
+    if (name, step) == ("golang-json", "lookup"):
+        text = json.dumps(EXPORTED)
     if name == "java-protobuf":
         # Release 5.5 widens reserved ranges and drops options, which is more than a spelling. It also wants a subject for a well-known file.
         text = re.sub(r".*(reserved|go_package|google).*\n", "", text)

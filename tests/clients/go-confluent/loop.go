@@ -27,9 +27,8 @@ func line(format, sku string) any {
 }
 
 func loop(format, step string) {
-	// Go writes the members of a JSON Schema in an order of its own, which no lookup finds.
 	writer, _, reader := serdes(format, serde.SerializerConfig{AutoRegisterSchemas: step == "register", UseSchemaID: -1,
-		NormalizeSchemas: step == "lookup", UseLatestVersion: step == "lookup" && format == "json"})
+		NormalizeSchemas: step == "lookup" && format == "protobuf"})
 	if step == "register" || step == "lookup" {
 		fmt.Printf("%x\n", must(writer.Serialize("lines", line(format, "kettle"))))
 		return
