@@ -1,0 +1,28 @@
+"""These tests follow registrar's advice, and then take the next ordinary steps. Records stay right, unless the failure is loud or announced."""
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from applications import JavaBuilds, PythonAvro  # noqa: E402
+from rollout import Project  # noqa: E402
+
+from integration.conftest import pytest_collection_modifyitems, pytest_configure, registrar, serve  # noqa: E402, F401
+
+
+@pytest.fixture
+def project(tmp_path, serve, registrar):  # noqa: F811
+    return Project(tmp_path, serve().url, registrar)
+
+
+@pytest.fixture(scope="module")
+def java(tmp_path_factory):
+    """Builds a Java application from the Avro file of a folder."""
+    with JavaBuilds(tmp_path_factory.mktemp("classes")) as builds:
+        yield builds.build
+
+
+@pytest.fixture(params=["python", "java"])
+def build(request, java):
+    return java if request.param == "java" else PythonAvro
