@@ -17,10 +17,16 @@ class Processes:
     """Has the methods of SAM's `LambdaRuntime` that `sam local` calls. The processes end with their process group."""
 
     def __init__(self):
-        self.functions, self.lock = {}, threading.Lock()
+        self.functions, self.built, self.lock = {}, {}, threading.Lock()
 
     def invoke(self, config, event, *_, stdout, **__):
         with self.lock:
+            # SAM replaces a warm container when its code has changed.
+            built = Path(config.code_abs_path).stat().st_mtime_ns
+            if self.built.get(config.name, built) != built:
+                self.functions.pop(config.name).__exit__()
+            self.built[config.name] = built
+
             if config.name not in self.functions:
                 env = config.env_vars.resolve()
                 assert env["REGISTRAR_ENDPOINT"].startswith("http://127."), env["REGISTRAR_ENDPOINT"]

@@ -203,9 +203,12 @@ def go_client() -> None:
 
 
 def go_confluent() -> None:
-    """A module of its own, since it needs a C compiler and takes over a minute to build."""
+    """A module of its own, since it needs a C compiler and takes about a minute to build."""
     require("go")
-    run("go", "-C", "tests/clients/go-confluent", "build", "-mod=readonly", "-buildvcs=false", "-o", TARGET / "clients-go-confluent", ".")
+    # The standard library keeps its flags, so that the other Go programs share its build.
+    unoptimized = ["-gcflags=github.com/...=-N -l -dwarf=false", "-gcflags=google.golang.org/...=-N -l -dwarf=false", "-ldflags=-s -w"]
+    run("go", "-C", "tests/clients/go-confluent", "build", "-mod=readonly", "-buildvcs=false", *unoptimized,
+        "-o", TARGET / "clients-go-confluent", ".")
 
 
 TOOLS: dict[str, Callable[[], object]] = {
@@ -241,7 +244,7 @@ TOOLS: dict[str, Callable[[], object]] = {
     "prometheus": partial(debian, "prometheus"),
     "shellcheck": partial(debian, "shellcheck"),
     "valgrind": partial(debian, "valgrind"),
-    **{f"java-{name}": partial(jars, name) for name in ("client", "broker", "flink", "connect", *BUNDLES)},
+    **{f"java-{name}": partial(jars, name) for name in ("client", "broker", "flink", "connect", "generator", *BUNDLES)},
     "go": partial(require, "go"),
     "go-client": go_client,
     "go-confluent": go_confluent,

@@ -1,4 +1,4 @@
-"""Makes the attempts of `run.py`: `attempts.py confluent-kafka|curl`."""
+"""Makes the attempts of `run.py`: `attempts.py confluent-kafka|community|curl`."""
 import json
 import subprocess
 import sys
@@ -29,6 +29,17 @@ def confluent_kafka(attempt):
         return error.http_status_code
 
 
+def community(attempt):
+    """It takes only Basic credentials."""
+    from schema_registry.client import SchemaRegistryClient as Client, errors
+
+    writer, reader = (Client(attempt["url"], auth=(attempt["user"], attempt["password"])) for _ in range(2))
+    try:
+        return json.dumps(reader.get_by_id(writer.register(attempt["subject"], attempt["schema"])).raw_schema)
+    except errors.ClientError as error:
+        return error.http_code
+
+
 def curl_credentials(attempt):
     match attempt:
         case {"user": user, "password": password}: return 'user = "%s:%s"' % (user, password)
@@ -44,10 +55,10 @@ def curl(attempt):
         return printed[-3:], printed[:-3]
 
     status, body = call("/subjects/%s/versions" % attempt["subject"],
-                        "--header", "Content-Type: application/json", "--data", json.dumps({"schema": attempt["schema"]}))
+                        "--header", "Content-Type: application/json", "--data", json.dumps({"schema": attempt["schema"]}, ensure_ascii=False))
     return call("/schemas/ids/%d/schema" % json.loads(body)["id"])[1] if status == "200" else status
 
 
 if __name__ == "__main__":
     for one in json.load(sys.stdin):
-        print({"confluent-kafka": confluent_kafka, "curl": curl}[sys.argv[1]](one))
+        print({"confluent-kafka": confluent_kafka, "community": community, "curl": curl}[sys.argv[1]](one))

@@ -13,22 +13,12 @@ from pathlib import Path
 
 sys.path[0] = str(Path(__file__).resolve().parents[2])
 from clients.closed.issuer import Issuer, signing_key
+from clients.closed.programs import PROGRAMS
 from front.deployment import deployed
 from serve.access.workplace import ANY, TLS, Certificate, bearer, checks, registrar, run_all
 from serve.http_client import Http
-from serve.paths import ROOT
 from serve.process import Serve
 
-TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).resolve()
-PYTHON, NODE = [sys.executable, ROOT / "tests/clients/closed/attempts.py"], ["node", ROOT / "tests/clients/node/attempts.js"]
-PROGRAMS = {
-    "confluent-kafka": [*PYTHON, "confluent-kafka"],
-    "curl": [*PYTHON, "curl"],
-    "confluentinc": [*NODE, "confluentinc"],
-    "kafkajs": [*NODE, "kafkajs"],
-    "rust": [TARGET / "clients-rust/debug/registrar-client-tests", "--attempts"],
-    "go": [TARGET / "clients-go"],
-}
 WITH_OAUTH = {"confluent-kafka", "confluentinc"}
 GRANTS = json.dumps({grantee: ["developer=orders-*"] for grantee in ("key:orders", "cert:orders", "group:jwt:corp:orders")})
 SCHEMA = '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}'

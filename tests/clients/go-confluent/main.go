@@ -34,7 +34,13 @@ func must[T any](value T, err error) T {
 }
 
 // A new client each time, so that nothing comes from a cache.
-func client() sr.Client { return must(sr.NewClient(sr.NewConfig(url))) }
+func client() sr.Client {
+	config := sr.NewConfig(url)
+	if strings.Contains(url, "@") {
+		config.BasicAuthCredentialsSource = "URL"
+	}
+	return must(sr.NewClient(config))
+}
 
 func check(name string, step func() bool) {
 	defer func() {
@@ -101,6 +107,10 @@ func fetch(withoutRetries bool) {
 }
 
 func main() {
+	if os.Args[1] == "attempts" {
+		attempts()
+		return
+	}
 	if os.Args[1] == "fetch" {
 		fetch(os.Args[len(os.Args)-1] == "MaxRetries=0")
 		return

@@ -34,7 +34,7 @@ async function kafkajs(attempt) {
     host: url, retry: { retries: 0 }, agent: agentOf(attempt), auth: user && { username: user, password }, middlewares: token && [bearer],
   })
   const { id } = await client().register({ type: 'AVRO', schema }, { subject, ...options })
-  const { type, name, fields } = (await client().getSchema(id)).schema()
+  const { type, name, fields } = (await client().getSchema(id)).schema({ exportAttrs: true })
   return JSON.stringify({ type, name, fields })
 }
 

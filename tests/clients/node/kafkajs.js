@@ -5,11 +5,12 @@ const { SchemaRegistry, SchemaType, COMPATIBILITY } = require('@kafkajs/confluen
 const { version } = require('@kafkajs/confluent-schema-registry/package.json')
 const { Checks, address } = require('./checks')
 
-const host = address()
+const { origin: host, username, password } = new URL(address())
+const auth = username ? { username, password } : undefined
 const checks = new Checks()
 const status = error => error.status
 // Without retries, or a refused request would be sent once more.
-const registry = options => new SchemaRegistry({ host, retry: { retries: 0 } }, options)
+const registry = options => new SchemaRegistry({ host, auth, retry: { retries: 0 } }, options)
 
 const record = (name, ...fields) => ({ type: 'record', name, namespace: 'shop', fields })
 const ID = { name: 'id', type: 'long' }
@@ -49,7 +50,7 @@ async function levels() {
   const options = { subject: 'levels', compatibility: COMPATIBILITY.FULL }
   await registry().register(record('Levels', ID), options)
   await registry().register(record('Levels', ID), options)
-  const answer = await fetch(`${host}/config/levels`)
+  const answer = await fetch(`${host}/config/levels`, { headers: auth && { Authorization: `Basic ${btoa(`${username}:${password}`)}` } })
   checks.equal(await answer.json(), { compatibilityLevel: 'FULL' }, 'levels: registering sets a level of the subject')
   await checks.refused('levels: another level is wanted', 'ConfluentSchemaRegistryCompatibilityError', e => e.name,
     () => registry().register(record('Levels', ID), { subject: 'levels', compatibility: COMPATIBILITY.NONE }))

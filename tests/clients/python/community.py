@@ -1,12 +1,11 @@
 """The community's Python client (python-schema-registry-client) against `serve`; its requests differ in many small ways."""
 import sys
-import tempfile
 from importlib.metadata import version
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
-from serve.process import Serve
 from schema_registry.client import SchemaRegistryClient, schema
 from schema_registry.serializers import AvroMessageSerializer
 
@@ -22,7 +21,7 @@ def order(*more):
 
 def main():
     print("python-schema-registry-client %s" % version("python-schema-registry-client"))
-    with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--data", work) as server:
+    with empty_registry(checks) as server:
         client = SchemaRegistryClient(url=server.url)
 
         def everything():

@@ -2,7 +2,6 @@
 import json
 import struct
 import sys
-import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -11,8 +10,8 @@ from confluent_kafka.schema_registry import Metadata, MetadataProperties, Schema
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.schema_registry.error import SchemaRegistryError
 from confluent_kafka.serialization import MessageField, SerializationContext
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
-from serve.process import Serve
 
 checks = Checks()
 
@@ -209,13 +208,12 @@ def deletes(client):
 
 def main():
     print("confluent-kafka %s" % client_version)
-    with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--data", work) as server:
+    with empty_registry(checks) as server:
         client = SchemaRegistryClient({"url": server.url})
         client.url = server.url
         steps = [register_and_read, normalized, incompatible, refusals, config_and_mode, round_trip, references, metadata,
                  odd_subjects, contexts, deletes]
         checks.run(*(named(step, client) for step in steps))
-        checks.equal(server.stop(), 0, "the server stops cleanly")
     checks.finish("confluent-kafka")
 
 

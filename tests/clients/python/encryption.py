@@ -6,6 +6,7 @@ import base64
 import functools
 import json
 import logging
+import re
 import subprocess
 import sys
 import tempfile
@@ -25,6 +26,7 @@ from confluent_kafka.serialization import MessageField, SerializationContext, Se
 from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto, FileDescriptorProto
 from google.protobuf.descriptor_pool import Default
 from google.protobuf.message_factory import GetMessageClass
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
 from serve.http_client import Http
 from serve.process import Serve, binary
@@ -35,10 +37,10 @@ KEKS = "/dek-registry/v1/keks"
 SECRET, EMAIL = "only for this test", "ada@example.com"
 VALUE = {"id": "order-1", "email": EMAIL}
 LATEST = {"auto.register.schemas": False, "use.latest.version": True}
-# A proxy's header names the principal.
+# A proxy's header names the principal, unless the argument is a URL with a key.
 SETTINGS = {"REGISTRAR_PROXIES": "127.0.0.1", "REGISTRAR_LOCAL_KMS_SECRET": SECRET, "RUST_LOG": "trace", "REGISTRAR_REQUEST_LOG": "true",
             "REGISTRAR_GRANTS": '{"proxy:admin": ["administrator"]}'}
-ADMINISTRATOR = {"X-Forwarded-User": "admin"}
+ADMINISTRATOR = {} if sys.argv[1:] else {"X-Forwarded-User": "admin"}
 
 
 def protobuf_file():
@@ -108,7 +110,7 @@ def with_encryption(secret, days=0):
 
 class Registry:
     def __init__(self, server):
-        self.url, self.http = server.url, Http(server.url)
+        self.url, self.http = re.sub("//.*@", "//", server.url), Http(server.url)
         self.keys = {role: self.post("/x/keys", {"principal": role, "roles": [role]}).json["key"] for role in ("viewer", "developer", "operator")}
         self.in_clear = []
 
@@ -183,11 +185,14 @@ def after_a_move(registry):
         registry.url = old
 
 
-def main():
-    print("confluent-kafka[encryption] %s" % client_version)
-    # The client logs each key that it cannot unwrap.
-    logging.disable(logging.WARNING)
-    LocalKmsDriver.register()
+def without_shared_keys():
+    """The checks for the registry of the argument. A function has no local KMS, so tests/front/keks.py has its shared KEKs."""
+    with empty_registry(checks) as server:
+        registry = Registry(server)
+        checks.run(lambda: own_key(registry), lambda: rotation_and_deletes(registry))
+
+
+def with_serve():
     with tempfile.TemporaryDirectory() as work, tempfile.TemporaryFile() as log:
         with Serve("--listen", "127.0.0.1:0", "--data", work, env=SETTINGS, log=log) as server:
             registry = Registry(server)
@@ -200,6 +205,14 @@ def main():
     secrets = [SECRET.encode()] + [form for key in registry.in_clear for form in (key.encode(), base64.b64decode(key)[2:])]
     checks.true(b"a DEK is unwrapped" in kept and b"dekRewrapped" in kept and len(secrets) == 7, "log, events and data are read")
     checks.equal([secret for secret in secrets if secret in kept], [], "none of them has the secret or a DEK in clear")
+
+
+def main():
+    print("confluent-kafka[encryption] %s" % client_version)
+    # The client logs each key that it cannot unwrap.
+    logging.disable(logging.WARNING)
+    LocalKmsDriver.register()
+    checks.run(without_shared_keys if sys.argv[1:] else with_serve)
     checks.finish("confluent-kafka[encryption]")
 
 

@@ -2,7 +2,6 @@
 version."""
 import json
 import sys
-import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -11,8 +10,8 @@ from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegis
 from confluent_kafka.schema_registry.error import SchemaRegistryError
 from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext, SerializationError
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
-from serve.process import Serve
 from serve.http_client import Http, segment
 
 checks = Checks()
@@ -193,7 +192,7 @@ def refused(what, status, code, call):
 
 def main():
     print("confluent-kafka[json] %s" % client_version)
-    with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--data", work) as server:
+    with empty_registry(checks) as server:
         def named(step):
             def run():
                 step(server)
@@ -203,7 +202,6 @@ def main():
         steps = [round_trip, spellings, evolution, compatibility, lookup, latest_version, references, references_evolve,
                  drafts, refusals]
         checks.run(*map(named, steps))
-        checks.equal(server.stop(), 0, "the server stops cleanly")
     checks.finish("confluent-kafka[json]")
 
 

@@ -7,6 +7,7 @@ import sys
 from base64 import b64decode, b64encode
 from decimal import Decimal
 from pathlib import Path
+from urllib.parse import urlsplit
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from confluent_kafka import __version__ as client_version
@@ -21,9 +22,10 @@ from google.protobuf.descriptor_pb2 import DescriptorProto
 from google.protobuf.descriptor_pool import DescriptorPool
 from google.protobuf.message_factory import GetMessageClass
 from protobuf import counts_entry, field, file
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
 from serve.http_client import Http
-from serve.process import Serve, binary, clean_env
+from serve.process import binary, clean_env
 
 checks = Checks()
 FRAMINGS = {"prefix": prefix_schema_id_serializer, "header": header_schema_id_serializer}
@@ -88,12 +90,15 @@ def protobuf(client, conf):
 
 class Commands:
     def __init__(self, url):
-        self.url = url
+        # The commands take no key in a URL.
+        parts = urlsplit(url)
+        self.url = parts._replace(netloc=parts.netloc.rpartition("@")[2]).geturl()
+        self.key = {"REGISTRAR_API_KEY": "rk_%s_%s" % (parts.username, parts.password)} if parts.username else {}
 
     def run(self, command, stdin, **flags):
         flags = ["--%s=%s" % (name.replace("_", "-"), value) for name, value in flags.items() if value]
         line = [binary(), command, "--url", self.url, "--output", "json", *flags]
-        return json.loads(subprocess.run(line, input=stdin, stdout=subprocess.PIPE, env=clean_env(), timeout=60, check=True).stdout)
+        return json.loads(subprocess.run(line, input=stdin, stdout=subprocess.PIPE, env=clean_env(self.key), timeout=60, check=True).stdout)
 
     def decode(self, subject, message, header):
         return self.run("decode", message, subject=subject, format=header and "raw", header=header and header.hex())
@@ -134,7 +139,7 @@ def compare(url, context, language, framing):
 
 
 def main():
-    with Serve("--listen", "127.0.0.1:0", "--in-memory", env={"REGISTRAR_CODECS": "true"}) as server:
+    with empty_registry(checks, REGISTRAR_CODECS="true") as server:
         # The default context comes last, so that a reference cannot resolve there by mistake.
         for case in itertools.product((".shop", "."), (avro, json_schema, protobuf), FRAMINGS):
             checks.run(lambda: compare(server.url, *case))

@@ -4,7 +4,6 @@ The client sends every file as the base64 of its descriptor. The descriptors are
 """
 import base64
 import sys
-import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -18,8 +17,8 @@ from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto
 from google.protobuf.descriptor_pool import DescriptorPool
 from google.protobuf.message_factory import GetMessageClass
 from google.type import money_pb2
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
-from serve.process import Serve
 from serve.http_client import Http, segment
 
 checks = Checks()
@@ -281,7 +280,7 @@ def refused(what, status, code, call):
 
 def main():
     print("confluent-kafka[protobuf] %s" % client_version)
-    with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--data", work) as server:
+    with empty_registry(checks) as server:
         def named(step):
             def run():
                 step(server)
@@ -291,7 +290,6 @@ def main():
         steps = [round_trip, the_same_as_text, the_same_as_text_with_a_map, as_descriptor, lookup, evolution,
                  compatibility, latest_version, known_types_as_references, nested_message, deleted_import]
         checks.run(*map(named, steps))
-        checks.equal(server.stop(), 0, "the server stops cleanly")
     checks.finish("confluent-kafka[protobuf]")
 
 

@@ -5,7 +5,6 @@ their metadata.
 """
 import json
 import sys
-import tempfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -20,8 +19,8 @@ from confluent_kafka.schema_registry.rules.cel.cel_field_executor import CelFiel
 from confluent_kafka.schema_registry.rules.jsonata.jsonata_executor import JsonataExecutor
 from confluent_kafka.schema_registry.serde import RuleConditionError
 from confluent_kafka.serialization import MessageField, SerializationContext, SerializationError
+from clients.empty_registry import empty_registry
 from serve.checks import Checks
-from serve.process import Serve
 from serve.http_client import Http
 
 checks = Checks()
@@ -261,7 +260,7 @@ def main():
     print("confluent-kafka[rules] %s" % client_version)
     for executor in (CelExecutor, CelFieldExecutor, JsonataExecutor):
         executor.register()
-    with tempfile.TemporaryDirectory() as work, Serve("--listen", "127.0.0.1:0", "--data", work) as server:
+    with empty_registry(checks) as server:
         registry = Registry(server)
 
         def named(step):
@@ -272,7 +271,6 @@ def main():
 
         steps = [cel, tags, reading, json_schema, migration, rules_are_content, configured, contexts]
         checks.run(*map(named, steps))
-        checks.equal(server.stop(), 0, "the server stops cleanly")
     checks.finish("confluent-kafka[rules]")
 
 
