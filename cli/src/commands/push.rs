@@ -60,6 +60,10 @@ impl Push {
         let mut push = push::Push::new(&client, &search, &paths, options)?;
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;
+        // An environment has topics of its own.
+        if search.project.environment().is_none() {
+            push.note_namesakes(&plan).await;
+        }
         Step::merge_causes(&mut plan);
         let is_whole = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
         if is_whole {

@@ -88,6 +88,12 @@ impl Undelete {
             return failed
                 .map_err(|why| why.exit.because(format!("{why}; still deleted: version {}", plain(&json!(left)))));
         }
+        // Meanwhile, a producer may have registered its schema without the rules.
+        if let Some(newest) = versions.iter().max() {
+            let earlier = EarlierLatest::read_version(client, subject.as_str(), &newest.to_string()).await;
+            producers::report(&earlier.compare(client).await);
+        }
+
         let text = format!("undeleted: {subject}, version {}", plain(&json!(versions)));
         self.server.output.show(&json!({"subject": subject, "versions": versions}), &text)
     }

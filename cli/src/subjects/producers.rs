@@ -37,8 +37,13 @@ pub(crate) struct EarlierLatest {
 
 impl EarlierLatest {
     pub(crate) async fn read(client: &RegistryClient, subject: &str) -> Self {
+        Self::read_version(client, subject, "latest").await
+    }
+
+    /// Takes the version that was the latest when its subject was deleted, once it is back.
+    pub(crate) async fn read_version(client: &RegistryClient, subject: &str, version: &str) -> Self {
         let subject = Subject::parse(subject);
-        Self { version: RuledVersion::latest(&client.typed(), &subject).await, subject }
+        Self { version: RuledVersion::read(&client.typed(), &subject, version).await, subject }
     }
 
     /// Compares it with the version that is the latest now.

@@ -3,10 +3,11 @@
 use crate::edits;
 use crate::explanation::Version;
 use crate::fix::{Fix, FixCaveat, diffs, join_clauses};
+use crate::opened::with_open_objects;
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
-use registrar_formats::review::{Cause, ChangedPart, Direction, Site, causes, links, losses, outline};
+use registrar_formats::review::{Cause, Direction, Site, causes, links, losses, outline};
 use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
@@ -93,16 +94,17 @@ impl<'a> FixSearch<'a> {
         if new.schema.schema_type() != SchemaType::Json || !self.passes(level, Policy::Lenient) {
             return false;
         }
-        // No record satisfies an `allOf` of closed objects, so nothing counts as lost there. Producers write them all the same.
-        let changes_type = |(_, cause): &(usize, Cause)| cause.changed_part() == Some(ChangedPart::Type);
-        if self.causes_of(&new.schema).is_some_and(|causes| causes.iter().any(changes_type)) {
-            return false;
-        }
+        let opened = with_open_objects(new);
         earlier.iter().all(|old| {
-            let old = [(&old.schema, old.references.as_slice())];
-            let lost = losses((&new.schema, &new.references), &old, level, Policy::Lenient, &mut self.budget);
-            lost.found.is_empty() && lost.exceeded.is_none()
+            let pair = opened.as_ref().and_then(|new| Some((new, with_open_objects(old)?)));
+            self.loses_nothing_if_lenient(new, old)
+                && pair.is_none_or(|(new, old)| self.loses_nothing_if_lenient(new, &old))
         })
+    }
+
+    fn loses_nothing_if_lenient(&mut self, new: &Version, old: &Version) -> bool {
+        let lost = losses(new.parts(), &[old.parts()], self.question.level, Policy::Lenient, &mut self.budget);
+        lost.found.is_empty() && lost.exceeded.is_none()
     }
 
     /// Returns `None` if the two cannot be compared.

@@ -17,6 +17,7 @@ mod fix;
 mod fix_search;
 pub mod hazards;
 pub mod missing;
+mod opened;
 mod order;
 mod planned_edit;
 mod refusal_text;

@@ -36,11 +36,7 @@ impl RuledVersion {
     }
 
     /// Returns `None` for a disabled version too.
-    pub(super) async fn read<R: Registry>(
-        registry: &R,
-        subject: &Subject,
-        version: &str,
-    ) -> Result<Option<Self>, R::Error> {
+    pub async fn read<R: Registry>(registry: &R, subject: &Subject, version: &str) -> Result<Option<Self>, R::Error> {
         visible(registry, calls::version(subject, version).read_as()).await
     }
 
@@ -113,11 +109,11 @@ impl LatestChange {
         let warning = exposed.first().map(|first| {
             let number = new.number;
             if first.kind == HazardKind::EncryptionUnchecked {
-                return format!("Version {number} becomes the latest, and may encrypt less. {}", first.message);
+                return format!("Version {number} is then the latest, and may encrypt less. {}", first.message);
             }
             let fields = list_names(exposed.iter().map(|hazard| hazard.name.as_str()));
             format!(
-                "Version {number} becomes the latest and does not encrypt {fields}, so producers will write plain text; to keep \
+                "Version {number} is then the latest and does not encrypt {fields}, so producers will write plain text; to keep \
                  the encryption, register a version with the tags and the rule."
             )
         });

@@ -1,0 +1,36 @@
+//! A JSON Schema as its producers mean it, if it joins closed objects with `allOf`.
+//!
+//! Generators write that for a derived class. No record satisfies it, so no change of it counts as a loss.
+
+use crate::explanation::Version;
+use registrar_formats::{NamedText, SchemaType, Strictness, parse};
+use serde_json::Value;
+
+/// Returns the version with all objects open, or `None` if it has no `allOf` or cannot be read so.
+pub(crate) fn with_open_objects(version: &Version) -> Option<Version> {
+    let mut texts = version.references.iter().map(|one| one.text.as_str()).chain([version.schema.text()]);
+    if !texts.any(|text| text.contains("\"allOf\"")) {
+        return None;
+    }
+
+    let open_reference = |one: &NamedText| Some(NamedText { name: one.name.clone(), text: opened(&one.text)? });
+    let references = version.references.iter().map(open_reference).collect::<Option<Vec<_>>>()?;
+    let schema = parse(SchemaType::Json, &opened(version.schema.text())?, &references, Strictness::Existing).ok()?;
+    Some(Version::new(schema, references))
+}
+
+fn opened(text: &str) -> Option<String> {
+    let mut root: Value = serde_json::from_str(text).ok()?;
+    let mut waiting = vec![&mut root];
+    while let Some(value) = waiting.pop() {
+        match value {
+            Value::Array(items) => waiting.extend(items),
+            Value::Object(members) => {
+                members.retain(|keyword, value| keyword != "additionalProperties" || value.as_bool() != Some(false));
+                waiting.extend(members.values_mut());
+            }
+            _ => {}
+        }
+    }
+    Some(root.to_string())
+}

@@ -1,0 +1,38 @@
+//! A project that moves into a context leaves its ids behind, although the records of its topics still carry them.
+
+use super::{Action, Push, Step};
+use crate::exclusions::name_some;
+use registrar_client::calls;
+use registrar_model::Subject;
+use std::collections::HashSet;
+
+impl Push<'_> {
+    /// Speaks if the plan creates a subject whose name the default context has.
+    pub async fn note_namesakes(&self, plan: &[Step]) {
+        let context = &self.graph.context;
+        let created =
+            plan.iter().filter(|step| step.action == Action::Create).map(|step| Subject::parse(&step.subject));
+        let names: HashSet<_> =
+            created.filter(|subject| subject.context() == context).map(|subject| subject.name().to_owned()).collect();
+        if context.is_default() || names.is_empty() {
+            return;
+        }
+
+        let reporter = self.options.reporter;
+        let mut namesakes = match self.client.list(calls::subjects().with("subjectPrefix", ":.:")).await {
+            Ok(subjects) => subjects,
+            Err(why) => {
+                return reporter.note(&format!("the default context is not searched for these subjects: {why}"));
+            }
+        };
+        namesakes.retain(|name| names.contains(name));
+        if !namesakes.is_empty() {
+            reporter.note(&format!(
+                "the default context has {} too, with its own ids, so clients of {} would misread its records; to move a topic that has \
+                 records, fill an empty context with `registrar import --map-context` before you push, as in docs/guides/teams.md",
+                name_some(&namesakes),
+                context.as_str()
+            ));
+        }
+    }
+}
