@@ -104,7 +104,7 @@ impl ImportAdvice {
     pub(crate) fn note_verdict(&self, cutover: &Cutover, is_done: bool) {
         if self.is_part {
             return note(
-                "--only omits the settings and highest ids of contexts, so import without it before clients switch",
+                "--only omits the settings and highest ids of contexts, so if clients are to switch from the source, first import without it",
             );
         }
         let when = if is_done { "unless the source has changed since," } else { "after this import," };

@@ -10,7 +10,8 @@ use registrar_http::{AccessMode, HttpService, Peer, ServerSettings, service};
 use registrar_registry::Registry;
 use registrar_server::DataLocation;
 use registrar_settings::declared;
-use registrar_store::Store;
+use registrar_store::{Author, Store};
+use std::time::UNIX_EPOCH;
 
 /// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a lock-out.
 const SETTINGS: [&str; 4] = [
@@ -19,6 +20,30 @@ const SETTINGS: [&str; 4] = [
     declared::REGISTRAR_GRANTS_FILE.name(),
     declared::REGISTRAR_POLICY_FILE.name(),
 ];
+
+fn owner() -> Result<Principal, &'static str> {
+    let user = std::env::var("USER").ok().filter(|user| !user.is_empty());
+    Principal::new(AuthMethod::Owner, user.as_deref().unwrap_or("unknown"))
+        .ok_or("USER is too long or has a control character")
+}
+
+fn settings() -> Result<ServerSettings, String> {
+    let environment = |name: &str| std::env::var(name).ok().filter(|_| SETTINGS.contains(&name));
+    ServerSettings::from_environment(environment).map_err(|error| error.to_string())
+}
+
+/// Returns the author of a change that no route makes.
+pub(crate) fn direct_author(operation: &'static str) -> Result<Author, String> {
+    let now = UNIX_EPOCH.elapsed().map_err(|error| format!("the clock is wrong: {error}"))?;
+    Ok(Author {
+        principal: owner()?.name().to_owned().into(),
+        method: AuthMethod::Owner.name().into(),
+        key_id: None,
+        operation: operation.into(),
+        request_id: String::new(),
+        expires: settings()?.http.audit.expiry(now.as_secs()),
+    })
+}
 
 pub(crate) struct DirectTransport {
     service: HttpService,
@@ -31,12 +56,9 @@ impl DirectTransport {
     }
 
     pub(super) fn over(store: Store) -> Result<Self, String> {
-        let user = std::env::var("USER").ok().filter(|user| !user.is_empty());
-        let principal = Principal::new(AuthMethod::Owner, user.as_deref().unwrap_or("unknown"));
-        let mut principal = principal.ok_or("USER is too long or has a control character")?;
+        let mut principal = owner()?;
         principal.grants.push(Grant::everywhere(Role::Administrator));
-        let environment = |name: &str| std::env::var(name).ok().filter(|_| SETTINGS.contains(&name));
-        let mut settings = ServerSettings::from_environment(environment).map_err(|error| error.to_string())?;
+        let mut settings = settings()?;
         settings.http.auth.mode = Some(AccessMode::Keys);
         let registry = Registry::new(store, settings.registry);
         Ok(Self { service: service(registry, settings.http), principal })

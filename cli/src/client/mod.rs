@@ -10,6 +10,7 @@ mod retained_table;
 mod unnamed;
 
 pub(crate) use aws::aws_reader;
+pub(crate) use direct::direct_author;
 pub(crate) use flags::{ClientFlags, ServerFlags};
 pub(crate) use iam::iam;
 pub(crate) use profile::{Profile, variable};

@@ -1,5 +1,6 @@
 //! `registrar restore`.
 
+use crate::client::direct_author;
 use crate::failure::{Exit, Failure};
 use crate::help::offline;
 use crate::output::{Output, date_time, note};
@@ -77,7 +78,7 @@ impl Restore {
 
         let name = place.to_string();
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
-        let restore = registrar_server::Restore { backup, place, next_ids, keys };
+        let restore = registrar_server::Restore { backup, place, next_ids, keys, author: direct_author("restore")? };
         let RestoreReport { first_id, subjects, last_change, repair, paused, needs_key, warnings } =
             Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
                 Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),

@@ -44,7 +44,7 @@ pub fn without_quoted_schema(message: &str) -> String {
         Some(format!("{head}Invalid schema, details: {}", details?.1))
     };
     let incompatible = || {
-        let (head, quoted) = message.split_once(", {oldSchema: '")?;
+        let (head, quoted) = message.split_once(", {oldSchema: ")?;
         let end = ["'}, {validateFields", "'}, {compatibility", "'}"].iter().find_map(|end| quoted.rfind(end))?;
         Some(format!("{head}{}", &quoted[end + "'}".len()..]))
     };

@@ -36,6 +36,11 @@ impl AuditOptions {
         }
     }
 
+    /// When an event of this time expires, both in seconds since the epoch; 0 if no events are kept.
+    pub fn expiry(&self, now: u64) -> u64 {
+        if self.days == 0 { 0 } else { now + self.days * 86_400 }
+    }
+
     /// The registry for a request whose changes leave events in the audit or the feed.
     pub(crate) fn authored(
         &self,
@@ -52,7 +57,7 @@ impl AuditOptions {
             key_id: caller.and_then(|caller| caller.items.key.as_ref()).map(|key| key.id.to_string()),
             operation: operation.into(),
             request_id: request_id::text(headers),
-            expires: if self.days == 0 { 0 } else { now + self.days * 86_400 },
+            expires: self.expiry(now),
         };
         registry.with_store(|store| store.authored(author))
     }

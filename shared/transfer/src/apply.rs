@@ -8,7 +8,7 @@ use crate::origins::folder::{self, FolderIds, ReadSchema};
 use crate::version::{StoredVersion, VersionKey};
 use crate::{config, soundness};
 use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, RegistryClient, plain};
+use registrar_client::{Error, RegistryClient, plain, without_quoted_schema};
 use registrar_formats::NamedText;
 use registrar_model::Level;
 use registrar_model::Subject;
@@ -240,7 +240,9 @@ impl<'a> FolderApply<'a> {
         };
         match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
             Some(verdict) if !verdict.is_compatible => {
-                step(INCOMPATIBLE, &format!(": {}", plain(&json!(verdict.messages))))
+                let causes = verdict.messages.iter().flatten().filter(|message| !message.starts_with("{oldSchema:"));
+                let causes: Vec<_> = causes.map(|message| without_quoted_schema(message)).collect();
+                step(INCOMPATIBLE, &format!(": {}", plain(&json!(causes))))
             }
             _ => step(REGISTER, ""),
         }

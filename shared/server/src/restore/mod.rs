@@ -18,7 +18,7 @@ use registrar_embedded::{Marker, RestoreCopy, is_data_folder};
 use registrar_formats::search::hint_of;
 use registrar_model::{ChangeKind, IdRange, SchemaId};
 use registrar_registry::{ExporterChange, Registry, Settings};
-use registrar_store::{EventRange, Keyring, Lineage, RepairReport, Store, StoreError};
+use registrar_store::{Author, EventRange, Keyring, Lineage, RepairReport, Store, StoreError};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -47,6 +47,8 @@ pub struct Restore {
     pub next_ids: NextIds,
     /// The keys of sensitive metadata.
     pub keys: Keyring,
+    /// Who restores, for the audit.
+    pub author: Author,
 }
 
 /// What a restore has done.
@@ -145,7 +147,7 @@ impl Restore {
             require_authentication(&store).await?;
         }
         let paused = pause_exporters(&store).await?;
-        record(&store, first_id).await?;
+        record(&store, self.author.clone(), first_id).await?;
         store.for_step().forget_history().await?;
         store.for_step().end_fetches().await?;
         store.for_step().end_restore().await?;
@@ -179,10 +181,11 @@ async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), Sto
 }
 
 /// The trail would otherwise not show why changes are undone, such as the revocation of a key.
-async fn record(store: &Store, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
+async fn record(store: &Store, author: Author, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
     let ids = first_id.map_or_else(|| "where the old data stopped".to_owned(), |id| format!("from {id}"));
     let detail = format!("restored from a backup, which undoes all later changes; ids go on {ids}");
-    Registry::new(store.for_step(), Settings::default()).record_restore(&detail).await.map_err(RestoreError::Audit)
+    let registry = Registry::new(store.for_step().authored(author), Settings::default());
+    registry.record_restore(&detail).await.map_err(RestoreError::Audit)
 }
 
 /// A backup from before the first key must not open the registry to everybody.
