@@ -14,6 +14,7 @@ mod proposals;
 mod roots;
 mod steps;
 mod subjects;
+mod text;
 mod topics;
 
 pub use output::ProjectFile;
@@ -38,44 +39,11 @@ use named_files::NamedFiles;
 use proposals::{PastBreaks, VersionRules, is_open_json};
 use registrar_client::{Error, ErrorKind, Reporter, Silent};
 use registrar_text::{Command, Comments};
-use roots::{likely_roots, roots_of};
-use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use steps::{CODE_RECIPE, NextSteps};
-use subjects::{
-    Subjects, changed_subjects, comment_on_changes, note_unimported, rules_for_shared_subjects, subjects_of,
-};
-
-const WITH_ROOTS: &str =
-    "# `registrar push` and `registrar check` read these folders. Paths of subjects begin at them.\n";
-
-const WITHOUT_ROOTS: &str =
-    "# Without `roots`, they begin at this folder, so set it if you have pushed from another.\n";
-
-const HINTS: &str = r#"# context = "shop"
-# level = "BACKWARD"
-"#;
-
-const INLINE: &str = "
-# ClickHouse, Telegraf and some other consumers cannot follow references. This stores each Avro schema with its types inside:
-# inline = true
-";
-
-const UNWRAP: &str = "
-# An Avro file that lists one record and the types that it uses stands for that record, and not for a union.
-unwrap_type_lists = true
-";
-const RULE_HINTS: &str = r#"
-# [environments.production]
-# level = "FULL_TRANSITIVE"
-
-# The first rule that matches a file gives its subjects. Without one, a file has its import path, its full record name or its path.
-# List all topics of a schema in the `topics` of one rule, also those for retries and dead letters.
-# The rule for a key needs `key = true`. Even a key's "string" needs a file.
-# For TopicRecordNameStrategy, add `strategy = "topic-record"`. RecordNameStrategy takes "record", and no topics.
-# If clients use other names too, list all subjects of the file in `subjects`, in place of `topics`.
-"#;
+use subjects::{Subjects, changed_subjects, comment_on_changes, note_unimported, subjects_of};
+use text::line;
 
 /// How many of the files that are left out get a line of their own.
 const MAX_LEFT_OUT_LINES: usize = 3;
@@ -388,91 +356,6 @@ impl<'a> ProposedConfig<'a> {
         )
     }
 
-    fn unwrapping(&self) -> &'static str {
-        if self.has_type_lists { UNWRAP } else { "" }
-    }
-
-    fn rules(&self, is_lenient: bool) -> String {
-        self.declared_rules(is_lenient) + &self.named_files.rules(&self.patterns, &self.left_out)
-    }
-
-    /// Returns the rules that `pull`, the build or the user have asked for.
-    fn declared_rules(&self, is_lenient: bool) -> String {
-        self.pulled.subject_tables() + &self.build_subjects.rules(&self.patterns) + &self.versions.to_text(is_lenient)
-    }
-
-    fn exclusions(&self) -> String {
-        let glob = |path: &PathBuf| self.patterns.of(path);
-        let of_build = self.build.excluded.iter().map(glob);
-        if self.left_out.is_empty() && self.excluded_patterns.is_empty() {
-            return line("exclude", of_build.collect(), "drafts");
-        }
-        let explained = self
-            .left_out
-            .iter()
-            .map(|(path, why)| format!("  {}, # {}", json!(glob(path)), registrar_text::printable_line(why)));
-        let patterns = self.excluded_patterns.iter().map(|(pattern, why)| format!("  {}, # {why}", json!(pattern)));
-        let lines: Vec<_> = of_build.map(|one| format!("  {},", json!(one))).chain(patterns).chain(explained).collect();
-        format!("exclude = [\n{}\n]\n", lines.join("\n"))
-    }
-
-    fn text(&self, inside: &[&SchemaNode], outside: &[&SchemaNode], breaks: &PastBreaks) -> String {
-        let proposes_lenient = !breaks.needs_lenient && inside.iter().any(|unit| is_open_json(unit));
-        let has_avro_references =
-            inside.iter().any(|unit| !unit.imports.is_empty() && unit.schema.own.record_name().is_some());
-        self.head(inside, outside)
-            + &self.exclusions()
-            + &breaks.to_text()
-            + HINTS
-            + if proposes_lenient { proposals::LENIENT } else { "" }
-            + if has_avro_references { INLINE } else { "" }
-            + self.unwrapping()
-            + RULE_HINTS
-            + &self.rules(breaks.needs_lenient)
-            + &rules_for_shared_subjects(inside, &self.top, &self.patterns)
-    }
-
-    /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project is pushed.
-    fn head(&self, inside: &[&SchemaNode], outside: &[&SchemaNode]) -> String {
-        let top = &self.top;
-        let own: Vec<_> = inside.iter().copied().filter(|unit| !self.vendored.contains(&unit.root)).collect();
-        let (mut roots, above): (BTreeSet<_>, BTreeSet<_>) =
-            roots_of(&own, top).into_iter().partition(|root| root.starts_with(top));
-        roots.extend(self.replaces.iter().filter_map(|file| file.parent()).map(Path::to_owned));
-        // Another module of the repository must be a root, or it would count as a copy and lose the project's settings.
-        let has_modules = !self.build.roots.is_empty() || !roots.is_disjoint(&self.include);
-        let has_roots = has_modules || !self.has_nested_subject(inside);
-        // Where import paths begin above the project, a root would shorten them.
-        if !above.is_empty() {
-            roots.clear();
-        }
-        let names = |roots: &BTreeSet<PathBuf>| roots.iter().map(|root| relative(root, top)).collect();
-        let roots_line = if has_roots {
-            line("roots", names(&roots), ".")
-        } else {
-            format!("{WITHOUT_ROOTS}# {}", line("roots", names(&likely_roots(&own, top)), "."))
-        };
-        let include = outside
-            .iter()
-            .map(|unit| &unit.root)
-            .chain(&above)
-            .chain(self.include.difference(&roots))
-            .cloned()
-            .collect();
-        format!("{WITH_ROOTS}{roots_line}\n{}", line("include", names(&include), "third_party"))
-    }
-
-    /// Such a file has another subject if a folder between was pushed, and a root would take that from it.
-    fn has_nested_subject(&self, units: &[&SchemaNode]) -> bool {
-        let is_nested = |unit: &&SchemaNode| {
-            let own = &unit.schema.own;
-            !unit.has_listed_subjects
-                && own.path().parent() != Some(&self.top)
-                && unit.subjects[0] == path_below(own.path(), &self.top)
-        };
-        units.iter().any(is_nested)
-    }
-
     fn note_layout(&self, units: &[&SchemaNode]) {
         if let Some(unit) =
             units.iter().find(|unit| unit.settings.version.is_none() && number_of(unit.schema.own.path()).is_some())
@@ -504,14 +387,5 @@ impl<'a> ProposedConfig<'a> {
             return Ok(changed_subjects(&subjects_of(units), after));
         }
         Ok(compare(&self.search_by(&(self.exclusions() + &self.declared_rules(false)))?))
-    }
-}
-
-/// Returns a key with its list, or a comment with an example if that is empty.
-fn line(key: &str, values: BTreeSet<String>, example: &str) -> String {
-    if values.is_empty() {
-        format!("# {key} = [\"{example}\"]\n")
-    } else {
-        format!("{key} = {}\n", json!(Vec::from_iter(values)))
     }
 }
