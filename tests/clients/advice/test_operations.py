@@ -78,7 +78,7 @@ def test_undelete_restores_encryption_unless_a_producer_has_registered_meanwhile
 
     project.run("delete", SUBJECT)
     application.write(project.url, {})
-    project.run("undelete", SUBJECT)
+    assert "plain text" in project.run("undelete", SUBJECT)
     assert restart(project, application, LATEST, is_secret=True) == "plain text"
 
     project.run("delete", SUBJECT, "--version", "2")
@@ -131,10 +131,11 @@ def test_a_topic_can_move_into_a_context_only_with_its_ids(project, is_copied, f
     project.push(avro(CHANGES["reorder"]))
     if is_copied:
         project.run("import", "--from", project.url, "--only", "payments-*", "--map-context", ".=.billing")
-    project.push(at_top('context = "billing"'))
+    note = project.push(at_top('context = "billing"'))
     project.url += "/contexts/.billing"
 
     assert project.fate(first, application) == fate
+    assert ("misread" in note) != is_copied
 
 
 def test_a_standby_decrypts_old_records_if_keys_are_copied_only_later(tmp_path, serve, registrar):
