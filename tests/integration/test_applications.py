@@ -32,7 +32,7 @@ def gradle(registered, more=""):
 ])
 def test_the_subjects_of_the_build_are_taken(online, tmp_path, name, build):
     write(tmp_path, {name: build, ORDER: record("shop.Order", id="long")})
-    assert not re.search("add one rule|warning", said(online("init")))
+    assert not re.search("uncomment|warning", said(online("init")))
     said(online("push"))
     assert online("subjects").stdout == "orders-value\n"
 
@@ -106,7 +106,7 @@ def test_each_module_without_subjects_is_named(registrar, tmp_path):
     modules = [f"module{number}" for number in range(8)]
     write(tmp_path, {f"{name}/{ORDER}": record(f"{name}.Order") for name in modules})
     write(tmp_path, {f"{name}/pom.xml": pom(IN_POM if name == "module0" else "") for name in modules})
-    assert re.findall(r"module\d", said(registrar("init")).partition("next steps")[2]) == modules[1:]
+    assert re.findall(r'# files = "/(module\d)', registrar("init", "--dry-run").stdout) == modules[1:]
 
 
 @pytest.mark.parametrize("context", ["", ":.shop:"])
@@ -114,9 +114,9 @@ def test_why_leads_a_client_that_only_reads_to_its_subject(online, tmp_path, con
     project = 'context = "shop"\n' if context else ""
     write(tmp_path, {ORDER: record("Order"), "parcel.avsc": record("Parcel"), "registrar.toml": project})
     advice = said(online("why", "orders-value"))
-    assert f"{context}orders-value does not exist" in advice
+    assert f"{context}orders-value does not exist" in advice and ".avsc" not in advice
 
-    write(tmp_path, {"registrar.toml": project + "\n".join(re.findall(r"registrar:   (.*)", advice))})
+    write(tmp_path, {"registrar.toml": project + "\n".join(re.findall(r"(?m)^  .*", advice)).replace("FILE", ORDER)})
     said(online(*re.search(f"{ORDER} has that subject .* run: registrar (.*)", said(online("why", "orders-value")))[1].split()))
     assert "Order" in said(online("get", f"{context}orders-value"))
 
@@ -140,7 +140,8 @@ def test_why_names_the_subject_that_has_a_refused_schema(online, tmp_path):
     ({"user.avsc": record("User"), "user-key.avsc": record("Id")}, "user.avsc"),
     ({"KeySchema.avsc": record("Name"), "ValueSchema.avsc": record("Name")}, "KeySchema.avsc"),
 ])
-def test_the_steps_name_each_file_that_a_producer_may_send(registrar, tmp_path, files, first):
+def test_the_rules_name_each_file_that_a_producer_may_send(registrar, tmp_path, files, first):
     write(tmp_path, files)
-    named = re.findall(r"/(\S+\.avsc)", said(registrar("init")).partition("next steps")[2])
+    project = registrar("init", "--dry-run").stdout
+    named = [file for start in ("# ", "") for file in re.findall(rf'(?m)^{start}files = "/(\S+\.avsc)', project)]
     assert named[0] == first and set(named) == {file for file in files if file.endswith(".avsc") and "testing" not in file}

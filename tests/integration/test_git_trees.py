@@ -148,7 +148,7 @@ def test_init_keeps_the_subjects_of_an_earlier_push(online, tmp_path, files, pat
 ])
 def test_init_says_what_it_changes(registrar, tmp_path, files, text):
     write(tmp_path, files)
-    assert text in said(registrar("init", "s"))
+    assert text in said(registrar("init", "s")) + (tmp_path / "s" / TOML).read_text()
 
 
 def test_a_file_of_enums_is_pulled_once(online, tmp_path):

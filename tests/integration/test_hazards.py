@@ -218,14 +218,14 @@ def test_a_namesake_that_takes_an_encrypted_value_gets_a_warning(online, tmp_pat
         assert SECRET.encode() not in produce(online.url, "cards", body, value)
     write_project(tmp_path, "cards", new)
     done = online("push", "--dry-run")
-    assert (done.returncode, "plain text" in said(done)) == (0, is_plain), done
+    assert (done.returncode, "as plain text" in said(done)) == (0, is_plain), done
     assert (SECRET.encode() in produce(online.url, "cards", new, value)) == is_plain
 
 
 @pytest.mark.parametrize("command", ["apply all --dry-run", "apply all", "tag cards --remove Card.pin=PII"])
 def test_apply_and_tag_warn_when_encryption_ends(online, tmp_path, command):
     Registry(online.url).do("POST", "/subjects/cards/versions", contract(CARD))
-    assert online("tag", "cards", "--add", "Card.pin=SHORT").stderr == ""
+    assert "encrypt" not in said(online("tag", "cards", "--add", "Card.pin=SHORT"))
     (tmp_path / "all/cards").mkdir(parents=True)
     (tmp_path / "all/cards/v1.avsc").write_text(json.dumps(record("Card", pin="string")))
     done = online(*command.split())

@@ -12,6 +12,7 @@ from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
 from confluent_kafka.serialization import SerializationContext
 
 from schema_trees import closed, protoc, record, said, write
+from serve.paths import ROOT
 
 FILES = {
     "meters/pom.xml": "<project/>",
@@ -28,19 +29,19 @@ METER = record("grid.Meter", load=record("grid.Load", watts="int"))
 TOPICS = {"meter_key": ["meters"], "meter": ["meters", "meters-retry"], "harvest": ["harvests", "harvests-dead"], "visit": ["visits"]}
 
 
-def add_rules(steps, project):
-    with project.open("a") as file:
-        for line in re.findall(r"^registrar: {6}(.*)", steps, re.M):
-            if named := re.match(r'files = ".*/(\w+)\.', line):
-                topics = json.dumps(TOPICS[named[1]])
-            print(line.replace('["TOPIC"]', topics) if "TOPIC" in line else line, file=file)
+def add_rules(project):
+    def uncommented(rule):
+        topics = TOPICS[re.search(r'files = ".*/(\w+)\.', rule[0])[1]]
+        return re.sub("(?m)^# ", "", rule[0]).replace('["TOPIC"]', json.dumps(topics))
+
+    project.write_text(re.sub(r"# \[\[subjects]]\n(# .*\n)+", uncommented, project.read_text()))
 
 
 @pytest.mark.parametrize("normalizer", ["producer", "registry"])
 def test_every_producer_finds_its_schema(online, tmp_path, monkeypatch, normalizer):
     write(tmp_path, FILES)
     steps = said(online("init"))
-    add_rules(steps, tmp_path / "registrar.toml")
+    add_rules(tmp_path / "registrar.toml")
 
     def settings_after(words):
         name, value = re.search(rf"{words}, set ([\w.]+)=(\w+)", steps).groups()
@@ -82,7 +83,7 @@ def test_a_json_producer_with_a_reference_is_told_what_it_needs(online, tmp_path
     (tmp_path / "carts-value.json").write_text(cart)
     (tmp_path / "item.json").write_text('{"type": "object", "properties": {"count": {"type": "integer"}}}')
     done = online("init")
-    assert "$ref to another file, set use.latest.version=true" in done.stdout + done.stderr
+    assert re.search("another file, give .* references.\n.*use.latest.version=true instead, .* mislabel", done.stderr)
     assert online("push").returncode == 0
 
     def produce(settings):
@@ -93,3 +94,19 @@ def test_a_json_producer_with_a_reference_is_told_what_it_needs(online, tmp_path
     with pytest.raises(Exception, match="42201"):
         produce({})
     assert '"name":"item.json"' in online("why", "carts-value").stdout
+
+
+def test_the_steps_stay_short_and_safe_in_a_large_application(registrar, tmp_path):
+    string = {"type": "string", "avro.java.string": "String"}
+    write(tmp_path, FILES | {"pom.xml": "<stringType>String</stringType>"})
+    write(tmp_path, {f"module{number}/src/main/avro/event.avsc": record(f"Event{number}", note=string) for number in range(30)})
+    steps = said(registrar("init"))
+    assert len(steps.splitlines()) <= 12 and max(map(len, steps.splitlines())) <= 110, steps
+    assert "Kafka Streams" in steps and not re.search(r"use\.latest|use\.schema|avro\.remove", steps)
+    assert (tmp_path / "registrar.toml").read_text().count("# [[subjects]]") == 30 + len(TOPICS)
+
+
+def test_without_schema_files_it_points_to_the_recipe(registrar, tmp_path):
+    write(tmp_path, {"models.py": "class Order: pass"})
+    page, anchor = re.search(r"(docs/\S+)#(\S+)", said(registrar("init"), 1)).groups()
+    assert f"## {anchor.replace('-', ' ')}\n" in (ROOT / page).read_text().lower()

@@ -60,9 +60,9 @@ def team(serve, registrar, tmp_path_factory):
 
 def test_from_a_repository_to_its_first_record(team, tmp_path):
     commit(tmp_path, {FILE: FIRST, "pom.xml": "<project/>", "src/main/resources/application.yaml": "topic: orders"})
-    rule = re.findall(r"  (\[\[subjects]]|files = .*|topics = .*)", team.run("init"))
+    team.run("init")
     project = (tmp_path / "registrar.toml").read_text().replace("# context", "context")
-    write(tmp_path, {"registrar.toml": project + "\n".join(rule).replace("TOPIC", "orders")})
+    write(tmp_path, {"registrar.toml": re.sub(r"# (\[\[subjects]]|files =|topics =)", r"\1", project).replace("TOPIC", "orders")})
 
     order = {"id": 1, "buyer": "Ann"}
     with pytest.raises(ValueSerializationError):

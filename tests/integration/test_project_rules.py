@@ -43,13 +43,17 @@ def test_exactly_the_rules_without_an_effect_are_reported(online, tmp_path):
     (['files = "old/*.avdl#Parcel", topic = "a"'], "a-value"),
     (['files = "events.avdl#Parcle", topic = "a"'], "a-value depot.Size"),
 ])
-def test_the_corrected_rule_gives_all_subjects(online, tmp_path, rules, wanted):
-    rules = [f"{{{rule}}}" for rule in rules]
-    write(tmp_path, FILES | project(rules))
-    advice, corrected = re.search(r"warning: (.*?): (\{files.*)", planned(online)[1]).groups()
+@pytest.mark.parametrize("heading", [None, "[[subjects]]", '[[environments."a b".subjects]]'])
+def test_the_corrected_rule_can_be_pasted_and_gives_all_subjects(online, tmp_path, rules, wanted, heading):
+    def plan(text):
+        write(tmp_path, FILES | {"registrar.toml": text if heading else f"subjects = [\n{text}\n]"})
+        return planned(online, *(["--env", "a b"] if heading and "a b" in heading else []))
 
-    write(tmp_path, project([corrected, rules[0]] if "add above" in advice else [corrected]))
-    subjects, warnings = planned(online)
+    rules = [heading + "\n" + re.sub(r", (?=[a-z])", "\n", rule) if heading else f"{{{rule}}}" for rule in rules]
+    warnings = plan(("\n" if heading else ",\n").join(rules))[1]
+    advice, corrected = re.search(r"warning: (.*?):( \{files.*|(?:\n  .*)+)", warnings).groups()
+
+    subjects, warnings = plan(f"{corrected}\n{rules[0]}" if "add above" in advice else corrected)
     assert subjects >= set(wanted.split()) and "warning" not in warnings
 
 

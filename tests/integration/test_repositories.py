@@ -26,7 +26,10 @@ def test_init_leaves_out_what_would_stop_a_push(online, tmp_path):
     write(tmp_path, stops | {"address/1.json": named, "parcel.json": closed(to={"$ref": named["$id"]}), "buf.yaml": "[",
                              "inner/registrar.toml": "", "inner/c.avsc": record("C")})
     (tmp_path / "address/latest.json").symlink_to("1.json")
-    assert set(re.findall(r"(\S+) is left out: ", said(online("init")))) == {*stops, "inner", "address/latest.json"} - {"samples/one.json"}
+    printed = said(online("init"))
+    assert printed.count(" is left out: ") == 3 and "10 paths are left out in all" in printed
+    explained = re.findall(r'(?m)^  "/?(\S+)", # \S', (tmp_path / "registrar.toml").read_text())
+    assert set(explained) == {*stops, "inner", "address/latest.json"}
     said(online("push"))
     assert Registry(online.url).get("/subjects") == ["address/1.json", "parcel.json"]
     assert "changes: 0," in said(online("push", "address/1.json"))

@@ -22,7 +22,7 @@ def produce(url, schema, settings):
 
 
 @pytest.mark.parametrize(("subject", "registered", "sent", "cure", "settings"), [
-    ("orders-value", ORDER | {"doc": "An order"}, ORDER, "use.latest.version=true", {"use.latest.version": True}),
+    ("orders-value", ORDER | {"doc": "An order"}, ORDER, "from the pushed file", {}),
     ("orders-value", ORDER | {"fields": [ID, NOTE, {"name": "gift", "type": "boolean", "default": False}]}, ORDER, "lacks shop.Order.gift", {}),
     ("shop.Order", ORDER, ORDER, "to RecordNameStrategy", {"subject.name.strategy": record_subject_name_strategy}),
     ("orders-value", ORDER | {"fields": [NOTE, ID]}, ORDER, "in another order", {}),
@@ -42,6 +42,8 @@ def test_why_names_the_cure_of_a_real_producer(online, subject, registered, sent
     assert cure in Registry(online.url).page("refusals?subject=orders-value")
     if cure == "soft-deleted":
         said(online(*shlex.split(refusal["causes"][0].split(": registrar ")[1])))
+    elif cure == "from the pushed file":
+        sent = registered
     elif not settings:
         said(online("register", "orders-value", "-", "--type=avro", input=text))
     assert produce(online.url, sent, settings)[0] == 0

@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 from registries import STATE, Command, Front, record, referrer, run
+
 from serve.http_client import segment
 from serve.process import binary, clean_env
 
