@@ -1,5 +1,6 @@
 // Runs the flows in one way: with a mouse, with the keyboard only, or on a phone without scripts.
 const assert = require('node:assert/strict')
+const catalogue = require('./catalogue')
 const changing = require('./changing')
 const { Person, WAYS, eventually } = require('./person')
 const reading = require('./reading')
@@ -23,7 +24,7 @@ async function run(flows, browser, { site, way }, people) {
 
 async function flows(browser, job) {
   // The reading flows come first: they count on the sample as it is.
-  await run([...reading, ...scripted[job.way], ...changing], browser, job, await fill(new Registry(job.site)))
+  await run([...reading, ...scripted[job.way], ...catalogue, ...changing], browser, job, await fill(new Registry(job.site)))
 }
 
 // For a front that differs from the others only in its events.

@@ -79,9 +79,9 @@ fn facts(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
     html! {
         dl.facts {
             div { dt { "Type" } dd { (links::language(stored.content.schema_type)) } }
+            @if let Some(owner) = owner(stored) { div { dt { "Owner" } dd { bdi { (owner) } } } }
             div { dt { "Schema" } dd { (links::id(page, stored.subject.context(), stored.id)) } }
             @if let Some(level) = &summary.compatibility_level { div { dt { "Level" } dd { (level) } } }
-            @if let Some(owner) = owner(stored) { div { dt { "Owner" } dd { bdi { (owner) } } } }
             div { dt { "State" } dd { (badge(summary.state_of(stored.version))) } }
             @if let Some(mode) = summary.unusual_mode() { div { dt { "Mode" } dd { (badge(mode)) } } }
             div { dt { "By" } dd { (links::author(stored.created_by.as_deref())) } }
