@@ -39,8 +39,9 @@ fn is_on(row: &Row, method: &str, pattern: &str) -> bool {
         && wanted.iter().zip(given).all(|(wanted, given)| wanted.starts_with('{') || *wanted == given)
 }
 
-/// The first waits for a thread, and makes no call of the table. No request reaches the second; its sweeps have their rows.
-const NO_OPERATIONS: [&str; 3] = ["admit", "admit_browsing", "finish_sweeps"];
+/// The first two wait for a thread, and make no call of the table. No request reaches the others: sweeps have their rows, and only the
+/// command `restore` records a restore.
+const NO_OPERATIONS: [&str; 4] = ["admit", "admit_browsing", "finish_sweeps", "record_restore"];
 
 /// The public async functions of `Registry`, found in its source. The routes come from their table, but Rust has no
 /// list of the methods of a type, and some operations (sweeps, hints) have no route of their own. The lint
