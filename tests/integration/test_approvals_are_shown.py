@@ -21,6 +21,10 @@ def untagged(name):
     return closed(note=TEXT, at=TEXT, sender=TEXT, **{name: TEXT}) | {"required": [name]}
 
 
+def nameless(name):
+    return closed(at=TEXT, card=TEXT, iban=TEXT, gift=TEXT, cash=TEXT) | {"required": [name], "maxProperties": 2}
+
+
 def number(name):
     return int(name.split("_")[1]) + 1
 
@@ -96,7 +100,7 @@ def test_different_edits_with_one_code_are_not_called_the_same(online, tmp_path)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
-@pytest.mark.parametrize("branch", [event, untagged])
+@pytest.mark.parametrize("branch", [event, untagged, nameless])
 def test_an_entry_approves_no_edit_of_another_branch_wherever_that_stands(online, tmp_path, branch, seed):
     rng = random.Random(seed)
     edit = rng.choice([lambda one: one["required"].append("at"), lambda one: one["properties"].update(at=TEXT | {"maxLength": 3})])
@@ -105,7 +109,7 @@ def test_an_entry_approves_no_edit_of_another_branch_wherever_that_stands(online
         branches = {name: branch(name) for name in names}
         for name in edited:
             edit(branches[name])
-        return {"a.json": {"oneOf": list(branches.values())}}
+        return {"a.json": {"anyOf": list(branches.values())}}
 
     names = ["card", "iban", "gift"]
     first, second = rng.sample(names, 2)
@@ -208,7 +212,7 @@ def test_an_entry_can_be_pasted_where_the_advice_says(online, tmp_path, start):
     project = Project(online, tmp_path, {"a.avsc": record("Trip", id="int")})
     text = start + '[environments.production]\ncontext = "production"\n'
     project.write({"a.avsc": record("Trip", id="string"), "registrar.toml": text})
-    place, pasted = re.search(r'(?s)at the (top|end) of registrar.toml[^:]*:(.*reason = ""[}\]]*)', project.refusal(*CHECK).stdout).groups()
+    place, pasted = re.search(r'(?s)at its (top|end):(.*reason = ""[ }\]]*)', project.refusal(*CHECK).stdout).groups()
     pasted = pasted.replace('""', '"Intended"') + "\n"
 
     for spelling in ("a.avsc", "./a.avsc", ".\\\\a.avsc", "a.avsc#Trip"):

@@ -79,7 +79,8 @@ def test_a_gateway_that_caches_versions_and_drops_cookies(doctor):
         return cache.setdefault(request.path, response) if request.method == "GET" and request.path.endswith("/versions/1") else response
 
     checks = doctor(gateway)
-    assert (list(checks["failed"]), list(checks["warning"])) == (["deletion", "web UI forms"], ["revocation"]), checks
+    assert (list(checks["failed"]), list(checks["warning"])) == (["gzip", "deletion", "web UI forms"], ["revocation"]), checks
+    assert "ignores Accept-Encoding" in checks["failed"]["gzip"]["likelyCause"]
 
 
 @pytest.mark.long

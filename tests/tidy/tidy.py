@@ -98,7 +98,7 @@ MAY_USE_OTHERS = {
 }
 # Crates that must not be part of the functions, tests left aside.
 NOT_IN_FUNCTIONS = {"apache-avro", "prost-reflect", "registrar-sources", "saphyr-parser",
-                    "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "aws-sdk-sso", "clap", "toml", "aws-lc-sys"}
+                    "registrar-embedded", "registrar-harness", "dynoxide-rs", "rusqlite", "libsqlite3-sys", "clap", "toml", "aws-lc-sys"}
 CODECS = {"registrar-codecs", "jsonschema"}
 CODECS_OF_FUNCTIONS = {"registrar-read": set(), "registrar-write": set(), "registrar-codec": CODECS, "registrar-ui": CODECS}
 CODECS_OF_FUNCTIONS["registrar-changes"] = set()

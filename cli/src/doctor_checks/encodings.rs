@@ -15,6 +15,7 @@ use std::io::Read;
 
 const SUBJECT: &str = "gzip";
 const MAX_BYTES: u64 = 1_000_000;
+const IGNORES_VARY: &str = "the gateway: its cache ignores Accept-Encoding; add that header to the cache key";
 const VENDOR: &str = "application/vnd.schemaregistry.v1+json";
 const THREE_TYPES: &str =
     "application/vnd.schemaregistry.v1+json, application/vnd.schemaregistry+json, application/json";
@@ -117,8 +118,11 @@ async fn read(scratch: &ScratchContext<'_>, headers: &ClientHeaders, doc: &str) 
 
     let sent = &response.body()[..];
     let named = response.headers().get(CONTENT_ENCODING).and_then(|coding| coding.to_str().ok());
-    let (coding, body): (_, Box<dyn Read>) = match named.filter(|coding| headers.asks_for(coding)) {
-        None => (Coding::Plain, Box::new(sent)),
+    let (coding, body): (_, Box<dyn Read>) = match named {
+        None | Some("identity") => (Coding::Plain, Box::new(sent)),
+        Some(coding) if !headers.asks_for(coding) => {
+            return Err(Problem::wrong(format!("the response is encoded as {coding}"), IGNORES_VARY));
+        }
         Some("gzip") => (Coding::Gzip, Box::new(GzDecoder::new(sent))),
         Some(_) => return Ok(Coding::Other),
     };

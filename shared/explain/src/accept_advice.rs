@@ -40,20 +40,23 @@ pub enum AcceptForm {
 }
 
 impl AcceptForm {
-    /// Returns the clause that says where entries go. Scripts look for the braces, so each form has them.
+    /// Returns the clause that offers entries, and for a file without a list, further lines that can be pasted into it.
+    ///
+    /// Scripts take the end of the first line, or all that begins with `{file`. So those lines spell the braces with blanks.
     pub fn instruction(self, entries: &[AcceptEntry]) -> String {
-        let items = AcceptEntry::join(entries);
-        match self {
-            Self::Absent => format!("add at the top of registrar.toml, with your reason: accept = [{items}]"),
-            Self::List => format!("add to `accept` in registrar.toml, with your reason: {items}"),
-            Self::Tables => {
-                let tables: Vec<_> =
-                    entries.iter().map(|entry| format!("[[accept]]\n{}", entry.keys("").join("\n"))).collect();
-                format!(
-                    "add {items} at the end of registrar.toml in this form, with your reason:\n{}",
-                    tables.join("\n")
-                )
+        let each =
+            |spell: fn([String; 3]) -> String| entries.iter().map(|entry| spell(entry.keys(""))).collect::<Vec<_>>();
+        let to_paste = match self {
+            Self::List => String::new(),
+            Self::Absent => {
+                let items = each(|keys| format!("{{ {} }}", keys.join(", ")));
+                format!("\nThe file has no such list yet, so put this at its top: accept = [{}]", items.join(", "))
             }
-        }
+            Self::Tables => {
+                let tables = each(|keys| format!("[[accept]]\n{}", keys.join("\n")));
+                format!("\nThe file writes entries as tables, so put this at its end:\n{}", tables.join("\n"))
+            }
+        };
+        format!("add to `accept` in registrar.toml, with your reason: {}{to_paste}", AcceptEntry::join(entries))
     }
 }

@@ -308,7 +308,7 @@ impl Serialize for Suggestions {
         let mut steps: Vec<_> = self.safe_ways_out().collect();
         if !self.accept_entries.is_empty() {
             members.serialize_entry("accept", &AcceptEntry::join(&self.accept_entries))?;
-            steps.push(self.offer(&self.accept_entries));
+            steps.extend(self.offer(&self.accept_entries).splitn(2, '\n').map(str::to_owned));
         }
         steps.extend(self.way_past_rules.clone());
         steps.extend(self.fallbacks());

@@ -6,6 +6,7 @@
 
 use crate::cause::{Cause, Direction, Edit, Site};
 use sha2::{Digest, Sha256};
+use std::collections::HashSet;
 use std::fmt;
 
 const ID_BYTES: usize = 5;
@@ -70,6 +71,9 @@ impl NamedHarms {
             named.edit.extend([harm.kind.into(), "\0", harm.old.as_str(), "\0", harm.new.as_str(), "\0"]);
             named.items.extend(harm.item);
         }
+
+        let mut seen = HashSet::new();
+        named.items.retain(|item| seen.insert(item.clone()));
         named
     }
 

@@ -222,9 +222,6 @@ def main():
     names = {name for name, _ in kinds(None, None, None, None)}
     if only - names:
         sys.exit(f"there is no kind {sorted(only - names)}; there are {sorted(names)}")
-    if not TIMED:
-        # The allocator returns freed memory after a delay, so the peak would depend on how quickly the requests follow each other.
-        os.environ["MIMALLOC_PURGE_DELAY"] = "0"
     groups = [({}, (only or names) - FILLING), *((SMALL_CACHES, {name}) for name in sorted((only or names) & FILLING))]
     tried, faults, peaks, worst = zip(*(on_a_server(settings, wanted, long) for settings, wanted in groups if wanted), strict=True)
     tried, peak = sum(tried), max(peaks)

@@ -24,7 +24,7 @@ impl<'a> Branch<'a> {
         list.items().map(Self::at).collect()
     }
 
-    fn property_names(&self) -> Option<String> {
+    pub(super) fn property_names(&self) -> Option<String> {
         let mut names: Vec<_> = self.node.names_in("properties").collect();
         names.sort_unstable();
         (!names.is_empty()).then(|| names.join("\0"))

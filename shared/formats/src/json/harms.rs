@@ -1,7 +1,8 @@
 //! The [`Harm`]s behind the findings of JSON Schema.
 //!
 //! An element is a place in its own document, because each importer reaches it under another name and has another kind of
-//! difference for it. A branch is named by its `$ref`, tag, title or type. If another branch has the same, the finding has no id.
+//! difference for it. A branch is named by its `$ref`, tag, title, type or properties. If another branch has the
+//! same, the finding has no id.
 
 use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
 use super::changes::{Place, dotted};
@@ -66,13 +67,14 @@ impl<'a> JsonHarms<'a> {
     /// Compares a site with the same one in the old version.
     fn in_place(&mut self, cause: &Cause, site: &Site, direction: Direction) -> Option<NamedHarms> {
         let (mut place, rest) = self.follow(site)?;
+        let mut edited_site = None;
+        // What was edited only leads here. If this import is as it was, or is new, the entry names the importer.
         if !place.is_edited() {
-            // Whatever was edited only leads here, so no entry may name an import that is as it was.
-            let reference = site.reference.as_deref();
-            place.is_certain &= reference.is_none() || self.documents(reference).is_edited();
-            place.element = format!("{} {}", cause.name, place.element);
+            let import = site.reference.as_deref().filter(|name| !self.documents(Some(name)).is_edited());
+            place.element = format!("{} {}{}", cause.name, import.unwrap_or_default(), place.element);
+            edited_site = import.map(|_| Node::root(self.new).child("$ref").site());
         }
-        Some(named(place.harms(cause, &rest, direction)?, place.is_certain, direction))
+        Some(NamedHarms { edited_site, ..named(place.harms(cause, &rest, direction)?, place.is_certain, direction) })
     }
 
     /// Beside an unknown annotation, 0.8.0 took a union that comes or goes for a change of `type`. The id of an edited
@@ -127,7 +129,7 @@ impl<'a> JsonHarms<'a> {
         Some(NamedHarms { edited_site, ..named(all, is_certain, direction) })
     }
 
-    /// A schema that is too large for the walk has no known uses. Its unedited imports still get no id.
+    /// A schema that is too large for the walk has no known uses.
     fn uses_of(&mut self, subschema: &Node<'_>) -> Vec<Place<'a>> {
         let uses = self.uses.get_or_insert_with(|| {
             let mut uses = HashMap::<_, Vec<_>>::new();
@@ -186,13 +188,19 @@ fn named(harms: Vec<Harm>, is_certain: bool, direction: Direction) -> NamedHarms
     if is_certain { named } else { NamedHarms { ids: Vec::new(), ..named } }
 }
 
-/// Returns the label of each branch that shares it with no other, by the branch's pointer.
-fn unique_labels<'b>(branches: &'b [Branch<'_>]) -> HashMap<&'b str, String> {
-    let mut pointers = HashMap::<_, Vec<_>>::new();
-    for branch in branches {
-        pointers.entry(branch.item.label()).or_default().push(branch.item.pointer.as_str());
-    }
-    pointers.into_iter().filter(|(_, all)| all.len() == 1).map(|(label, all)| (all[0], label)).collect()
+/// Returns the name of each branch that has one of its own, by its pointer: its label, or else that with its properties.
+fn unique_names<'b>(branches: &'b [Branch<'_>]) -> HashMap<&'b str, String> {
+    let unique = |name_of: fn(&Branch<'_>) -> String| {
+        let mut pointers = HashMap::<_, Vec<_>>::new();
+        for branch in branches {
+            pointers.entry(name_of(branch)).or_default().push(branch.item.pointer.as_str());
+        }
+        pointers.into_iter().filter(|(_, all)| all.len() == 1).map(|(name, all)| (all[0], name))
+    };
+
+    let with_properties =
+        |branch: &Branch<'_>| format!("{} with {}", branch.item.label(), branch.property_names().unwrap_or_default());
+    unique(with_properties).chain(unique(|branch| branch.item.label())).collect()
 }
 
 impl Subschemas<'_> {
@@ -248,7 +256,7 @@ impl Subschemas<'_> {
         HarmKind::Keyword.change(&self.element, spell(self.old.value), spell(self.new.value))
     }
 
-    /// Names the new branches of a combination. One that replaces a branch with another label has both labels.
+    /// Names each new branch of a combination after the old one that it continues, which no further edit can change.
     fn branches(&self, keyword: &str) -> Option<Vec<Self>> {
         let list = self.child(keyword);
         let new = Branch::all_in(&list.new);
@@ -260,14 +268,14 @@ impl Subschemas<'_> {
         let pairs = BranchPairs::kept(&new, &old, budget).ok()?.with_replacements(keyword, budget).ok()?.pairs;
         let former: HashMap<_, _> = pairs.into_iter().map(|(new, old)| (&new.item.pointer, &old.item)).collect();
 
-        let [new_labels, old_labels] = [unique_labels(&new), unique_labels(&old)];
+        let [new_names, old_names] = [unique_names(&new), unique_names(&old)];
         let mut branches = Vec::new();
         for Branch { item, .. } in &new {
             let old = former.get(&item.pointer).copied();
-            let label = new_labels.get(item.pointer.as_str());
-            let name = match label.zip(old.map_or(label, |old| old_labels.get(old.pointer.as_str()))) {
-                Some((label, former)) if label != former => Some(format!("{former} to {label}")),
-                labels => labels.map(|(label, _)| label.clone()),
+            let name = match old {
+                Some(old) if old.label() == item.label() => old_names.get(&*old.pointer).cloned(),
+                Some(old) => old_names.get(&*old.pointer).map(|name| format!("{name} to {}", item.label())),
+                None => new_names.get(&*item.pointer).cloned(),
             };
             branches.push(Self {
                 is_certain: self.is_certain && name.is_some(),
