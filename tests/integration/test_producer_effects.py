@@ -1,11 +1,13 @@
 """What commands say about running producers: encryption that begins or ends, and versions that lookups no longer find."""
 import json
 import random
+import re
 
 import pytest
 
 from exporting import Registry
 from schema_trees import record, said, write
+from serve.http_client import Http
 
 RULES = {"domainRules": [{"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT", "tags": ["PII"],
                           "params": {"encrypt.kek.name": "main"}}]}
@@ -34,6 +36,20 @@ def test_only_the_command_that_first_encrypts_a_field_says_what_producers_need(o
     write(tmp_path, {"person.avsc": person("email", more=1)})
     assert BEGINS not in said(online("push"))
     assert "write plain text" in said(online("why", "s"))
+
+
+def test_the_advice_for_a_second_topic_keeps_the_encryption(online, tmp_path):
+    rules = ENCRYPTING.replace('"s"', '"s-value"')
+    write(tmp_path, {"person.avsc": person("email"), "registrar.toml": rules})
+    said(online("push"))
+    assert Http(online.url).post("/subjects/retries-value", {"schema": json.dumps(person("email"))}).status == 404
+
+    advice = said(online("why", "retries-value"))
+    assert "That subject encrypts Person.email" in advice and "registrar register" not in advice
+
+    write(tmp_path, {"registrar.toml": rules.replace('subject = "s-value"', re.search("`(subjects = .*?)`", advice)[1])})
+    said(online("push"))
+    assert "Version 1 encrypts Person.email" in said(online("why", "retries-value"))
 
 
 def test_a_configuration_that_encrypts_says_so_once(online):

@@ -64,7 +64,10 @@ pub(crate) async fn steps(
             lines.push("otherwise add this to the rules, with the path in place of FILE:".to_owned());
             return CreationSteps { lines, rule };
         }
-        None => lines.push(format!("to create it, run: {}", no_effect::command("register", &[subject, "FILE"]))),
+        None => {
+            lines.push(format!("to create it, run: {}", no_effect::command("register", &[subject, "FILE"])));
+            lines.push("it gets no rules of another subject, so repeat those that encrypt its fields".to_owned());
+        }
     }
     CreationSteps { lines, rule: Vec::new() }
 }

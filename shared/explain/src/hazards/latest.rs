@@ -134,6 +134,12 @@ pub async fn encryption_reminder<R: Registry>(registry: &R, subject: &Subject) -
     }))
 }
 
+/// Names the fields that the latest version of a subject encrypts, if there are any.
+pub(crate) async fn encrypted_in<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<String>, R::Error> {
+    let Some(latest) = RuledVersion::latest(registry, subject).await? else { return Ok(None) };
+    encrypted_by(registry, subject, &latest).await
+}
+
 /// Names the fields that a version encrypts, if there are any.
 async fn encrypted_by<R: Registry>(
     registry: &R,

@@ -17,6 +17,7 @@ mod tags;
 
 pub use contract::{Contract, Rules};
 pub use hazard::{Hazard, HazardKind};
+pub(crate) use latest::encrypted_in;
 pub use latest::{LatestChange, RuledVersion, encryption_reminder};
 pub use lookups::{InheritedRules, find_unfindable};
 pub use references::find_version_conflicts;

@@ -1,7 +1,8 @@
 //! The other subject that has a schema.
 
-use super::{FailedLookup, MAX_PLACES, references};
+use super::{FailedLookup, MAX_PLACES, MissCause, references};
 use crate::advice::Advice;
+use crate::hazards::encrypted_in;
 use crate::registry::{Registry, is_hidden, users_of, visible};
 use registrar_client::{calls, next_query};
 use registrar_formats::review::{SubschemaRole, TypeCategory, outline};
@@ -53,12 +54,25 @@ impl FailedLookup {
     }
 
     /// Says which subject has the schema, and how the producer gets there.
-    pub(super) async fn elsewhere<R: Registry>(&self, registry: &R, sent: &Schema) -> Result<Option<String>, R::Error> {
+    pub(super) async fn elsewhere<R: Registry>(
+        &self,
+        registry: &R,
+        sent: &Schema,
+    ) -> Result<Option<MissCause>, R::Error> {
         let Some((other, version)) = self.holder(registry, sent).await? else { return Ok(None) };
         let is_new = visible(registry, calls::versions(&self.subject)).await?.is_none();
         let rule = rule_for_topic(&self.subject, &other, is_new).unwrap_or_default();
         let way = way_to(&self.subject, &other, &record_name(sent));
-        Ok(Some(format!("This schema is version {version} of {other}; {rule}{way}, or register it here too.")))
+
+        let encrypted = encrypted_in(registry, &other).await?;
+        let ending = match &encrypted {
+            Some(fields) => format!(
+                ". That subject encrypts {fields}, so register the schema here only with the same tags and rules, or producers write plain text."
+            ),
+            None => ", or register it here too.".to_owned(),
+        };
+        let note = Advice::Note(format!("This schema is version {version} of {other}; {rule}{way}{ending}"));
+        Ok(Some(MissCause { advice: vec![note], is_new_schema: encrypted.is_none() }))
     }
 
     /// Returns another subject that has the schema, with its version.
@@ -190,7 +204,9 @@ fn rule_for_topic(asked: &Subject, other: &Subject, is_new: bool) -> Option<Stri
         }
         _ if !is_new => return None,
         (true, true) if is_key == other.name().ends_with("-key") => {
-            format!("add {topic} to the list `topics` of its file's rule")
+            format!(
+                "add {topic} to the list `topics` of its file's rule (if that has a subject, replace it with {both})"
+            )
         }
         _ => format!("give its file's rule {both} in place of its topic or subject"),
     };

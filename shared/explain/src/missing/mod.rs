@@ -41,7 +41,7 @@ pub struct FailedLookup {
 pub struct MissCause {
     /// The cause and its fix. It is empty if neither the subject nor the schema is known.
     pub advice: Vec<Advice>,
-    /// Whether the subject lacks this schema in any spelling, so that registering it is a way on.
+    /// Whether the subject lacks this schema in any spelling, and registering it as it was sent is a way on.
     pub is_new_schema: bool,
 }
 
@@ -133,8 +133,8 @@ impl FailedLookup {
             cause.advice.push(Advice::Note(format!("This seems to be an internal topic; {AutoRegister}.")));
         } else if let Some(elsewhere) = self.elsewhere(registry, &sent).await? {
             // If both subjects have versions, the producer has probably mixed them up.
-            cause.is_new_schema = cause.advice.is_empty();
-            cause.advice.push(Advice::Note(elsewhere));
+            cause.is_new_schema = cause.advice.is_empty() && elsewhere.is_new_schema;
+            cause.advice.extend(elsewhere.advice);
         }
         Ok(cause)
     }

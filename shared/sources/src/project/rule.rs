@@ -223,7 +223,9 @@ impl SubjectRule {
         }
         let ending = match (&self.subject, self.strategy, topics.is_empty()) {
             (subject, None, true) => return Ok(subject.iter().map(|one| Template(one.0.clone())).collect()),
-            (Some(_), ..) => return Err("has a subject, and also a strategy or a topic"),
+            (Some(_), ..) => {
+                return Err("has a subject, and also a strategy or a topic; for several, give a list `subjects` alone");
+            }
             (None, Some(Strategy::Record), true) => return Ok(vec![Template("{record}".to_owned())]),
             (None, Some(Strategy::Record), false) => return Err("has a topic, which the strategy record does not use"),
             (None, Some(_), true) => return Err("needs a topic for its strategy"),
