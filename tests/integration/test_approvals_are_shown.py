@@ -174,6 +174,38 @@ def test_old_approvals_take_one_line_and_spoil_neither_the_order_nor_a_fix(onlin
     assert not annotations(done) and done.stdout.count("accepted (Intended)") == 1 and "in any order" in done.stdout, done.stdout
 
 
+def test_a_new_break_of_an_older_version_alone_is_shown_once(online, tmp_path):
+    def trip(*fields):
+        return {"a.avsc": record("Trip") | {"fields": [{"name": "id", "type": "int"}, *fields]}}
+
+    tip = {"name": "tip", "type": "int"}
+    project = Project(online, tmp_path, trip(), 'level = "BACKWARD_TRANSITIVE"')
+    project.write(trip(tip | {"default": 0}))
+    project.merge()
+
+    project.write(trip(tip))
+    project.accept(entries(project.refusal(*DRY_RUN)))
+    for step in (CHECK, DRY_RUN):
+        done = project.must(*step, "--format", "github")
+        assert len(annotations(done)) == 1 and "in any order" not in done.stdout, done.stdout
+    project.merge()
+
+    project.write(trip({"name": "toll", "type": "int", "default": 0}, tip))
+    assert not annotations(project.must(*DRY_RUN, "--format", "github"))
+
+
+def test_an_approved_revert_is_shown_with_its_reason(online, tmp_path):
+    first = {"a.avsc": record("Trip", id="int")}
+    project = Project(online, tmp_path, first)
+    project.write({"a.avsc": record("Trip", id="int") | {"doc": "A trip."}})
+    project.merge()
+
+    project.write(first)
+    project.accept(entries(project.refusal(*DRY_RUN)))
+    [mark] = annotations(project.must(*DRY_RUN, "--format", "github"))
+    assert "file=a.avsc" in mark and "(Intended): The file returns to version 1" in mark
+
+
 def test_a_fix_keeps_approved_numbers(online, tmp_path):
     project = Project(online, tmp_path, {"a.proto": proto("message A { int32 a = 1; int32 b = 2; int32 c = 3; }")})
     project.write({"a.proto": proto("message A { int32 a = 2; int32 b = 1; int32 c = 3; }")})

@@ -19,7 +19,7 @@ impl FileSearch {
             };
             match git::empty_submodules(root) {
                 Ok(empty) => {
-                    warnings.extend(empty.iter().filter(is_read).map(|folder| of_submodule(relative(folder, &here))))
+                    warnings.extend(empty.iter().filter(is_read).map(|folder| of_submodule(relative(folder, &here))));
                 }
                 Err(why) => warnings.push(of_failure(relative(root, &here), &why.message)),
             }

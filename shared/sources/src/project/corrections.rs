@@ -30,7 +30,7 @@ pub(super) struct WrittenRule {
 #[serde(default)]
 struct WrittenSection {
     subjects: Vec<Spanned<toml::Table>>,
-    environments: BTreeMap<String, WrittenSection>,
+    environments: BTreeMap<String, Self>,
 }
 
 impl Project {

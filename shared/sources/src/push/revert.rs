@@ -26,7 +26,8 @@ impl Push<'_> {
         let latest = step.latest.unwrap_or(version);
         let unit = &self.graph.units[step.unit];
         let before = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
-        if unit.settings.acceptance(before.as_ref(), &unit.schema).is_some() {
+        if let Some(reason) = unit.settings.acceptance(before.as_ref(), &unit.schema) {
+            step.revert_reason = Some(reason.to_owned());
             step.action = Action::Update;
             step.restores = Some(version);
             return Ok(());

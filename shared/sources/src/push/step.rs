@@ -51,6 +51,9 @@ pub struct Step {
     /// The older version whose text becomes the latest again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) restores: Option<u32>,
+    /// The reason of the entry that approves this.
+    #[serde(skip)]
+    pub(super) revert_reason: Option<String>,
     /// Whether it is forced as the first file of a major version.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub(super) permitted_break: bool,
@@ -109,6 +112,7 @@ impl Step {
             accepted: None,
             forced_past: ForcedPast::Level,
             restores: None,
+            revert_reason: None,
             permitted_break: false,
             skips_earlier_majors: false,
             equivalent: None,
@@ -243,7 +247,13 @@ impl Step {
             .chain(restores)
             .chain(accepted)
             .map(|line| printable_line(&format!("{start}{subject}: {line}")).into_owned());
-        heads.chain(explained_lines(file, self.report.all_findings(), &self.report.advice, style)).collect()
+        let revert = self.restores.zip(self.revert_reason.clone()).map(|(version, reason)| Finding {
+            reason: Some(reason),
+            ..Finding::new("OLDER_VERSION", format!("The file returns to version {version}."))
+        });
+        heads
+            .chain(explained_lines(file, self.report.all_findings().chain(&revert), &self.report.advice, style))
+            .collect()
     }
 
     /// Returns a line about what was written.

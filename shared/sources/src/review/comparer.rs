@@ -7,7 +7,8 @@ use super::{Finding, SchemaReport};
 use registrar_client::Error;
 use registrar_explain::{ApprovedCauses, Explainer, Explanation, Explanations, UpgradeOrder, Version};
 use registrar_formats::review::{Checks, Direction, FindingIds};
-use registrar_formats::{ProtobufRules, compatibility_with};
+use registrar_formats::{Difference, ProtobufRules, compatibility_with};
+use std::collections::HashSet;
 
 /// One earlier version in one direction.
 #[derive(Clone, Copy)]
@@ -24,6 +25,7 @@ pub(super) struct Comparer<'a> {
     rules: CheckRules<'a>,
     history: &'a History,
     new: &'a Version,
+    latest: Option<&'a Version>,
     explainer: Explainer,
     /// What the order of upgrades depends on. A comparison that gives no finding is made only if the order needs it.
     comparisons: Vec<(Comparison<'a>, Option<Explanations>)>,
@@ -33,10 +35,16 @@ pub(super) struct Comparer<'a> {
 impl<'a> Comparer<'a> {
     /// `earlier` has the newest version first.
     pub(super) fn run(rules: CheckRules<'a>, history: &'a History, new: &'a Version, earlier: &'a [Version]) -> Self {
-        let mut explainer = Explainer::new(&rules.review.examples);
-        explainer.set_policy(rules.policy);
-        let mut comparer =
-            Self { rules, history, new, explainer, comparisons: Vec::new(), report: SchemaReport::default() };
+        let explainer = explainer_for(rules);
+        let mut comparer = Self {
+            rules,
+            history,
+            new,
+            latest: earlier.first(),
+            explainer,
+            comparisons: Vec::new(),
+            report: SchemaReport::default(),
+        };
 
         for direction in [Direction::Backward, Direction::Forward] {
             for (age, (old, linked)) in earlier.iter().zip(history.earlier.iter().rev()).enumerate() {
@@ -71,7 +79,10 @@ impl<'a> Comparer<'a> {
         }
         let Some(found) = self.explain(comparison) else { return };
         if counts {
-            let breaks = self.describe(old, found.breaks.clone(), found.is_cut);
+            let mut breaks = self.describe(old, found.breaks.clone(), found.is_cut);
+            if age > 0 {
+                self.mark_inherited(comparison, &mut breaks);
+            }
             self.report.findings.extend(breaks.into_iter().map(against));
         }
         let losses = self.describe(old, found.losses.clone(), found.is_cut);
@@ -79,10 +90,31 @@ impl<'a> Comparer<'a> {
         self.comparisons.push((comparison, Some(found)));
     }
 
+    /// A change can break an older version alone, as by removing a default, so the age does not tell whether a break is new.
+    fn mark_inherited(&self, Comparison { old, direction, .. }: Comparison<'_>, breaks: &mut [Finding]) {
+        let Some(latest) = self.latest.filter(|latest| latest.schema.schema_type() == old.schema.schema_type()) else {
+            return;
+        };
+        let differences = self.differences(latest, old, direction);
+        if differences.is_empty() {
+            return;
+        }
+
+        let known = explainer_for(self.rules).explain(latest, old, direction, &differences).breaks;
+        let known: HashSet<_> = known.iter().map(|one| &one.cause.sentence).collect();
+        for finding in breaks {
+            finding.is_inherited = finding.cause().is_some_and(|cause| known.contains(&cause.sentence));
+        }
+    }
+
+    fn differences(&self, new: &Version, old: &Version, direction: Direction) -> Vec<Difference> {
+        let (reader, writer) = direction.arrange(&new.schema, &old.schema);
+        compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer)
+    }
+
     /// Returns `None` for an older version without a break. Its losses are those of earlier changes, or drift.
     fn explain(&mut self, Comparison { old, label, age, direction }: Comparison<'_>) -> Option<Explanations> {
-        let (reader, writer) = direction.arrange(&self.new.schema, &old.schema);
-        let differences = compatibility_with(self.rules.policy, ProtobufRules::default(), reader, writer);
+        let differences = self.differences(self.new, old, direction);
         if age > 0 && differences.is_empty() {
             return None;
         }
@@ -124,19 +156,25 @@ impl<'a> Comparer<'a> {
         Ok(())
     }
 
-    /// The order depends on both directions at every level. A change that is approved against an older version was rolled out
-    /// long ago, and counts in neither.
-    pub(super) fn upgrade_order(mut self, approved: &ApprovedCauses) -> Option<UpgradeOrder> {
+    /// The order depends on both directions at every level. An approved break that is inherited was rolled out long ago,
+    /// and counts in neither.
+    pub(super) fn upgrade_order(mut self, rolled_out: &ApprovedCauses) -> Option<UpgradeOrder> {
         for (comparison, found) in std::mem::take(&mut self.comparisons) {
             let Comparison { age, direction, .. } = comparison;
             if found.is_none() && self.explainer.safety.is_harmed(direction) {
                 continue;
             }
             if let Some(mut found) = found.or_else(|| self.explain(comparison)) {
-                found.breaks.retain(|one| age == 0 || !approved.has_site(age, &one.cause.site));
+                found.breaks.retain(|one| !rolled_out.has_site(age, &one.cause.site));
                 self.explainer.safety.regard(direction, &found);
             }
         }
         self.explainer.safety.order()
     }
+}
+
+fn explainer_for(rules: CheckRules<'_>) -> Explainer {
+    let mut explainer = Explainer::new(&rules.review.examples);
+    explainer.set_policy(rules.policy);
+    explainer
 }

@@ -54,6 +54,9 @@ pub struct Finding {
     /// Whether it concerns a version before the latest.
     #[serde(skip)]
     pub is_against_older: bool,
+    /// Whether the latest version breaks that older one in the same way, so that an earlier change has caused it.
+    #[serde(skip)]
+    pub(crate) is_inherited: bool,
     /// The Protobuf type whose renumbering has caused it.
     #[serde(skip)]
     pub renumbered_type: Option<String>,

@@ -156,7 +156,7 @@ fn is_break(finding: &Finding) -> bool {
 
 /// Whether it is a break that was approved for an earlier change.
 pub(super) fn is_past(finding: &Finding) -> bool {
-    finding.reason.is_some() && finding.is_against_older && is_break(finding)
+    finding.reason.is_some() && finding.is_inherited
 }
 
 fn is_overridable(advice: &Suggestions) -> bool {

@@ -67,7 +67,7 @@ pub(super) fn mark_repeats<'a>(findings: impl Iterator<Item = (&'a str, &'a mut 
         let lacks_example = one.explanation.as_ref().is_some_and(|own| own.example.is_none());
         let is_in_reference = one.site().is_some_and(|site| site.reference.is_some());
         let is_in_import = one.import.is_some() || one.place.as_ref().is_some_and(|place| place.is_in_import);
-        (one.is_warning, one.is_against_older, is_in_reference, is_in_import, lacks_example)
+        (one.is_warning, one.is_against_older, one.is_inherited, is_in_reference, is_in_import, lacks_example)
     });
 
     let mut printed = Vec::<(&str, &mut Finding)>::new();

@@ -130,8 +130,10 @@ impl<'a> CheckRules<'a> {
 
         let found = std::mem::take(&mut comparer.report);
         let mut report = SchemaReport { source, level, schema: Some(Rc::clone(own)), ..found }.located_in(&history.new);
-        let approved = approved_causes(history, &report);
-        report.upgrade = comparer.upgrade_order(&approved);
+        let approved = approval_of(history, &series_of(history)).approved_in(&report);
+        let rolled_out = causes_of(approved.iter().copied().filter(|finding| finding.is_inherited), history);
+        let approved = causes_of(approved.into_iter(), history);
+        report.upgrade = comparer.upgrade_order(&rolled_out);
         report.verdict = if report.findings.is_empty() { SchemaResult::Compatible } else { SchemaResult::Incompatible };
         let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
         if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
@@ -221,10 +223,9 @@ fn aged_cause<'f>(finding: &'f Finding, history: &History) -> Option<(usize, &'f
     history.earlier.iter().rev().position(|old| old.own.label == *label).zip(finding.cause())
 }
 
-fn approved_causes(history: &History, report: &SchemaReport) -> ApprovedCauses {
+fn causes_of<'f>(approved: impl Iterator<Item = &'f Finding>, history: &History) -> ApprovedCauses {
     let mut causes = ApprovedCauses::default();
-    let approved = approval_of(history, &series_of(history)).approved_in(report);
-    for (age, cause) in approved.into_iter().filter_map(|finding| aged_cause(finding, history)) {
+    for (age, cause) in approved.filter_map(|finding| aged_cause(finding, history)) {
         causes.insert(age, cause);
     }
     causes
