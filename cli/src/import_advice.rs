@@ -107,6 +107,13 @@ impl ImportAdvice {
                 "--only omits the settings and highest ids of contexts, so if clients are to switch from the source, first import without it",
             );
         }
+        if !cutover.locked_keks.is_empty() {
+            return note(&format!(
+                "clients that encrypt cannot switch until the target unwraps the DEKs of {}",
+                name_some(&cutover.locked_keks)
+            ));
+        }
+
         let when = if is_done { "unless the source has changed since," } else { "after this import," };
         let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
         let limit =

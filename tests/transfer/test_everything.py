@@ -130,6 +130,12 @@ class TestCompleteBackup:
         events = [{(one["principal"], one["outcome"]) for one in side.must("GET", "/x/audit?limit=1000")} for side in (rich, target)]
         assert ("proxy:ann", "keysExported") in events[0] and {("proxy:bob", "keyRestored"), ("proxy:bob", "imported")} <= events[1]
 
+    def test_after_a_plain_import_it_says_how_to_go_on(self, rich, start):
+        target = known_as("bob", start(**CLOSED))
+        run("import", target, "--from", rich.url)
+        assert "leave out --complete" in run("import", target, "--from", rich.url, "--complete", status=3).notes
+        assert "clients can switch" in run("import", target, "--from", rich.url).notes
+
     @pytest.mark.parametrize("user, settings", [("olga", CLOSED), ("ann", CLOSED | {"REGISTRAR_ACCESS": "report-only"}), ("ann", {})])
     def test_it_needs_an_administrator_of_a_closed_registry(self, source, start, user, settings):
         source.register("s", A)

@@ -45,7 +45,9 @@ def test_a_refused_dek_of_the_subject_with_the_highest_id_lets_the_import_end(sh
 
 
 def test_a_shared_kek_that_the_target_cannot_use_is_reported(sharing, start):
-    assert "the KEK k is shared" in run("import", start(), "--from", sharing.url).notes
+    locked = run("import", start(), "--from", sharing.url)
+    assert "the KEK k is shared" in locked.notes
+    assert locked.answer["lockedKeks"] == ["k"] and "clients can switch" not in locked.notes
     assert "is shared" not in run("import", start(REGISTRAR_LOCAL_KMS_SECRET="only for this test"), "--from", sharing.url).notes
 
 

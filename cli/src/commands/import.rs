@@ -286,6 +286,11 @@ fn print_comparison(
     output.print(&response, &listed(differences, &summary))?;
 
     advice.note_gaps(&comparison.cutover, true);
+    if comparison.has_other_history() {
+        note(
+            "what the target had keeps its times and authors, so leave out --complete from now on, or start again with an empty target",
+        );
+    }
     if !differences.is_empty() {
         return Err(Exit::Finding.because("the target differs from the source, so clients cannot switch yet"));
     }

@@ -18,6 +18,9 @@ pub struct Cutover {
     pub closed_scopes: BTreeMap<String, String>,
     /// The subjects that only the target has, in the contexts of the source.
     pub only_on_target: Vec<String>,
+    /// The shared KEKs whose DEKs the target does not unwrap. A dry run cannot know them.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub locked_keks: Vec<String>,
 }
 
 impl Cutover {
@@ -43,6 +46,7 @@ impl Cutover {
             left_out_contexts: wanted.left_out_contexts.clone(),
             closed_scopes,
             only_on_target: others.into_iter().map(shown).collect(),
+            locked_keks: Vec::new(),
         }
     }
 }

@@ -184,10 +184,10 @@ fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
     }
 }
 
-/// Returns a warning for each shared KEK whose DEKs the target does not unwrap. Clients without access to the KMS rely on that.
+/// Returns the shared KEKs whose DEKs the target does not unwrap. Clients without access to the KMS rely on that.
 pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<String>, Error> {
     let mut asked = BTreeSet::new();
-    let mut warnings = Vec::new();
+    let mut locked = Vec::new();
     for (key, dek) in source.entries_of(EntryKind::Dek).filter(|(_, dek)| dek["deleted"] != true) {
         let name = text(&dek["kekName"]);
         let is_shared = source.entries.get(&EntryKey::kek_of(dek)).is_some_and(|kek| kek["shared"] == true);
@@ -197,12 +197,10 @@ pub(super) async fn locked_keks(api: &Api, source: &Inventory) -> Result<Vec<Str
         let call =
             key_registry::dek(name, shown(&key.scope), &dek["version"]).with("algorithm", text(&dek["algorithm"]));
         if api.find(call.read_as::<Value>()).await?.is_some_and(|response| response["keyMaterial"].is_null()) {
-            warnings.push(format!(
-                "warning: the KEK {name} is shared, but the target does not unwrap its DEKs for this caller; check its KMS settings before clients switch"
-            ));
+            locked.push(name.to_owned());
         }
     }
-    Ok(warnings)
+    Ok(locked)
 }
 
 /// Returns the KEKs that rules and metadata name, each with the scope that names it.

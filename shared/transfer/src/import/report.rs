@@ -12,6 +12,8 @@ use registrar_client::Error;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
+const OTHER_HISTORY: &str = "it has another time or author";
+
 /// How many things of one kind were compared.
 #[derive(Debug, Default, Serialize)]
 pub struct Count {
@@ -71,6 +73,11 @@ impl Comparison {
         Ok(comparison)
     }
 
+    /// Returns whether times or authors differ. No further import mends that.
+    pub fn has_other_history(&self) -> bool {
+        self.differences.iter().any(|one| one.kind == HISTORY || one.message.ends_with(OTHER_HISTORY))
+    }
+
     fn compare_entries(&mut self, source: &Inventory, target: &Inventory) {
         // What the target had before keeps its own history.
         for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History || !source.is_part)
@@ -81,9 +88,7 @@ impl Comparison {
                     Some("it is soft-deleted only on the source; delete it on the target too")
                 }
                 Some(found) if !entry_plan::agrees(wanted, found) => Some("it differs on the target"),
-                Some(found) if !source.is_part && wanted[HISTORY] != found[HISTORY] => {
-                    Some("it has another time or author")
-                }
+                Some(found) if !source.is_part && wanted[HISTORY] != found[HISTORY] => Some(OTHER_HISTORY),
                 Some(_) => None,
             };
             self.count(key.kind.plural(), why.is_none());

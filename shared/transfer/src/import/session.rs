@@ -355,13 +355,17 @@ impl<'a> Session<'a> {
                 }
             }
         }
-        match entry_plan::locked_keks(&self.api, source).await {
-            Ok(warnings) => self.say_once(warnings),
-            Err(failure) => self.say_once([format!("warning: the DEKs of shared KEKs were not checked: {failure}")]),
-        }
+        let locked_keks = entry_plan::locked_keks(&self.api, source).await.unwrap_or_else(|failure| {
+            self.say_once([format!("warning: the DEKs of shared KEKs were not checked: {failure}")]);
+            Vec::new()
+        });
+        self.say_once(locked_keks.iter().map(|name| format!(
+            "warning: the KEK {name} is shared, but the target does not unwrap its DEKs for this caller; check its KMS settings before clients switch"
+        )));
+
         let mut comparison = Comparison::of(&self.api, source, &target).await?;
         comparison.written = self.written;
-        comparison.cutover = Cutover::of(&wanted, &target, &[], self.options);
+        comparison.cutover = Cutover { locked_keks, ..Cutover::of(&wanted, &target, &[], self.options) };
         comparison
             .differences
             .extend(plan.conflicts.into_iter().chain(plan.missing).chain(refused).chain(self.refused.drain(..)));
