@@ -2,7 +2,7 @@
 
     run.py             all kinds; the other client's latencies are printed and judged: `docs/internals/verification.md#hostile-input`
     run.py --latency   the same with more time for each kind, and with longer chains
-    run.py --untimed   all kinds with few repetitions; latencies are not judged, and freed memory does not count
+    run.py --untimed   all kinds with few repetitions; latencies are not judged
     run.py KIND...     only these kinds
 """
 import json
