@@ -53,7 +53,10 @@ impl<'a> JsonHarms<'a> {
         if uses.iter().all(|used| used.edited_ref.is_none()) {
             return Some(in_place);
         }
-        let mut harms = self.of_uses(cause, &place, &rest, &uses, direction)?;
+        let Some(mut harms) = self.of_uses(cause, &place, &rest, &uses, direction) else {
+            // A hidden loss may come from an old branch that no use replaces. An edited place has the id of its own edit.
+            return (cause.difference.is_none() && !place.is_edited()).then_some(in_place);
+        };
         let is_one_edit = uses.iter().all(|used| {
             used.old.site() == uses[0].old.site()
                 && used.edited_ref.iter().all(|site| site.reference == cause.site.reference)
