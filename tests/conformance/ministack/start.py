@@ -75,7 +75,7 @@ def missing_credentials():
         command = [binary(), "serve", *engine.arguments("none")]
         fails("serve without credentials", engine, command, {"AWS_EC2_METADATA_DISABLED": "true", "RUST_LOG": "error"}, "no AWS credentials", 0)
         env = {**function_env(engine), "AWS_ACCESS_KEY_ID": ""}
-        fails("a function without credentials", engine, [FUNCTION], env, "AWS_ACCESS_KEY_ID is not set", 0)
+        fails("a function without credentials", engine, [FUNCTION], env, "no AWS credentials in AWS_ACCESS_KEY_ID", 0)
 
 
 def bad_certificates():
