@@ -148,6 +148,24 @@ def test_the_entries_of_a_release_keep_working_and_say_what_they_let_through(onl
     assert "accepted (Intended): " in project.merge().stdout
 
 
+@pytest.mark.parametrize(("name", "release"), [(name, release) for name, change in RECORDED.items() for release in change.get("lapsed", {})])
+def test_a_refusal_prints_the_replacement_of_an_entry_that_has_lapsed(online, tmp_path, name, release):
+    change, promote = RECORDED[name], ("push", "--env", "production")
+    project = Project(online, tmp_path, change["old"], change["settings"])
+    project.must(*promote)
+    project.write(change["new"])
+    project.accept(change["lapsed"][release])
+
+    replacement = entries(project.refusal(*promote, "--dry-run"))
+    assert entries(project.refusal("push", "--dry-run")) == replacement
+    project.accept(replacement)
+
+    for step in STEPS:
+        project.must(*step)
+    assert "accepted (Intended): " in project.merge().stdout
+    assert "accepted (Intended): " in project.must(*promote).stdout
+
+
 @pytest.mark.parametrize("other", ["born", "name"])
 def test_an_approved_json_break_hides_no_loss(online, tmp_path, other):
     def person(*changes):
