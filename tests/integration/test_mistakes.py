@@ -53,6 +53,21 @@ def test_a_setting_without_a_name_lists_the_contexts_that_it_leaves_out(orders):
     assert "the context :.prod:?" in said(orders("mode prod --set READONLY"))
 
 
+@pytest.mark.parametrize(("given", "guarded"), [
+    (":.prod:", ":.prod:a"), (":.prod", ":.prod:a"), (".prod", ":.prod:a"), ("prod", ":.prod:a"), (":.:", "a"), (":.empty:", ":.empty:a"),
+    (":.__GLOBAL:", ":.prod:a"), (":*:", ":.prod:a"), ("orders-", "orders-key"), (":.prod:orders-", ":.prod:orders-key"),
+])
+def test_a_rule_for_a_context_or_prefix_without_a_star_gets_a_pattern_that_guards_it(orders, given, guarded):
+    said(orders("register :.prod:orders-value 1.avsc"))
+    added = said(orders(f"rules add --preset documented --subject {given}"))
+    pattern = re.search("matches no subject; '(.*?)' would match", added)[1]
+    assert f"'{pattern}' would match" in said(orders(f"subjects --subject {given}"))
+
+    said(orders(f"register {guarded} 1.avsc"))
+    said(orders(f"rules set documented --subject {pattern}"))
+    assert "content rule documented" in said(orders(f"register {guarded} 2.avsc"), 1)
+
+
 def test_advice_keeps_the_environment(orders, tmp_path):
     write(tmp_path, {"registrar.toml": 'roots = ["avro"]\nenvironments.live = {context = "prod", level = "BACKWARD"}'})
     for kind in ("int", "long", "int"):

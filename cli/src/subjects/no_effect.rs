@@ -9,7 +9,7 @@ use crate::output::note;
 use crate::terminal::Terminal;
 use registrar_client::{RegistryClient, Reporter, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
-use registrar_model::{Subject, SubjectGlob};
+use registrar_model::{ContextName, Subject, SubjectGlob};
 use registrar_sources::name_some;
 use registrar_text::{Command, shell_word};
 
@@ -144,11 +144,26 @@ pub(crate) async fn note_if_unmatched(client: &RegistryClient, pattern: &str) {
     if !matching(client, pattern).await.is_empty() {
         return;
     }
-    for other in [format!("{pattern}-value"), format!(":*:{pattern}")] {
+
+    // Rules are often added before the first schema, so this must not depend on an example.
+    let scope = Subject::parse(pattern);
+    if scope.is_context() && !pattern.is_empty() {
+        let all = pattern_of_context(scope.context());
+        return note(&format!("{pattern} matches no subject; {} would match all in that scope", shell_word(&all)));
+    }
+
+    let mut others = vec![format!("{pattern}-value"), format!(":*:{pattern}")];
+    others.extend(ContextName::parse_lenient(pattern).as_ref().map(pattern_of_context));
+    others.push(format!("{pattern}*"));
+    for other in others {
         if let Some(example) = matching(client, &other).await.first() {
             return note(&format!("{pattern} matches no subject; {} would match {example}", shell_word(&other)));
         }
     }
+}
+
+fn pattern_of_context(context: &ContextName) -> String {
+    if context.is_global() { ":*:*".to_owned() } else { format!(":{}:*", context.as_str()) }
 }
 
 /// Says that a registration has only found an older version.
