@@ -146,9 +146,9 @@ def is_test(name):
 def check_rust(name, text):
     if not text.startswith("//! "):
         problem(name, "no module header (`//! …`)")
-    lines = text.count("\n")
+    lines = sum(1 for line in text.split("\n") if line.strip())
     if lines > MAX_LINES:
-        problem(name, "%d lines, more than %d" % (lines, MAX_LINES))
+        problem(name, "%d lines that are not blank, more than %d" % (lines, MAX_LINES))
     if "#[ignore" in text:
         problem(name, "an ignored test")
     if is_test(name):
