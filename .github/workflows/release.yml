@@ -1,4 +1,4 @@
-# Builds the files of a release. For a tag it also attests them and drafts the release: docs/start/install.md.
+# Builds the files of a release. For a tag it also attests them and drafts the release: CONTRIBUTING.md.
 name: release
 
 on:
