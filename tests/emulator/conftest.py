@@ -1,12 +1,9 @@
 """Fixtures for tests that deploy with the real tools: cloud.py. Tests marked `long` run only with REGISTRAR_LONG=1."""
-import sys
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from emulator.cloud import Cloud  # noqa: E402
-from integration.conftest import pytest_collection_modifyitems, pytest_configure, shared  # noqa: E402, F401
+from emulator.cloud import Cloud
+from integration.conftest import pytest_collection_modifyitems, shared  # noqa: F401
 
 
 @pytest.fixture(scope="session")

@@ -10,6 +10,7 @@ sys.path[0] = str(Path(__file__).resolve().parents[1])
 sys.path.insert(1, str(Path(__file__).resolve().parents[1] / "lambda"))
 from samcli.cli.main import cli  # noqa: E402
 from samcli.commands.local.cli_common.invoke_context import InvokeContext  # noqa: E402
+
 from stand_in import Function  # noqa: E402
 
 

@@ -5,21 +5,15 @@ import socket
 import subprocess
 import sys
 import threading
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from conformance.ministack.certificates import certificate  # noqa: E402
-from serve.paths import ROOT, SHARED  # noqa: E402
-from serve.process import Serve, binary, clean_env  # noqa: E402
-from serve.stub import Stub  # noqa: E402
+from conformance.ministack.certificates import certificate
+from serve.paths import ROOT, SHARED
+from serve.process import Serve, binary, clean_env
+from serve.stub import Stub
 
 MADE_UP_AWS = {"AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test", "AWS_REGION": "us-east-1", "AWS_EC2_METADATA_DISABLED": "true"}
-
-
-def pytest_configure(config):
-    config.addinivalue_line("markers", "long: repeats or enlarges a check; runs in `tests/run --long`")
 
 
 def pytest_collection_modifyitems(config, items):

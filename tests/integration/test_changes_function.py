@@ -1,14 +1,11 @@
 """The function that delivers changes, as a process beside the program under test."""
 import json
-import sys
 from pathlib import Path
 from types import SimpleNamespace
 
 from serve.http_client import Http
 from serve.process import binary
 from serve.stub import Response
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lambda"))
 from stand_in import OPEN, Function
 
 

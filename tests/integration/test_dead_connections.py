@@ -3,7 +3,6 @@ import base64
 import itertools
 import json
 import signal
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -18,10 +17,8 @@ from serve.process import binary
 from serve.purging_proxy import PurgingProxy
 from serve.receiver import Receiver, eventually
 from serve.stub import Response, forward
-from tables import Tables
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lambda"))
 from stand_in import OPEN, Function
+from tables import Tables
 
 DEATHS = ["reset", "close", "silence"]
 

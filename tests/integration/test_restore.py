@@ -2,7 +2,6 @@
 import base64
 import json
 import shlex
-import sys
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -13,10 +12,8 @@ from copying import schema
 from exporting import Registry, until
 from serve.process import binary
 from serve.stub import Response, forward
-from tables import Tables
-
-sys.path.append(str(Path(__file__).resolve().parents[1] / "lambda"))
 from stand_in import OPEN, Function
+from tables import Tables
 
 
 def end(server):

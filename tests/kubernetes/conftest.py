@@ -3,13 +3,10 @@ import contextlib
 import json
 import secrets
 import subprocess
-import sys
 import time
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from serve.access.workplace import Certificate
 from serve.paths import ROOT, TARGET
 from serve.ports import reserved_address, reserved_port

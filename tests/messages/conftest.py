@@ -3,15 +3,12 @@ import itertools
 import json
 import re
 import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from serve.http_client import Http  # noqa: E402
-from serve.paths import SHARED  # noqa: E402
-from serve.process import Serve, binary, clean_env  # noqa: E402
+from serve.http_client import Http
+from serve.paths import SHARED
+from serve.process import Serve, binary, clean_env
 
 
 class Registry:

@@ -1,14 +1,11 @@
 """Single sign-on, with the settings that the manual gives for each provider."""
 import json
 import re
-import sys
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
-from integration.conftest import registrar, serve  # noqa: E402, F401
-from serve.paths import ROOT  # noqa: E402
+from integration.conftest import registrar, serve  # noqa: F401
+from serve.paths import ROOT
 
 
 @pytest.fixture

@@ -1,14 +1,10 @@
 """These tests follow registrar's advice, and then take the next ordinary steps. Records stay right, unless the failure is loud or announced."""
-import sys
-from pathlib import Path
 
 import pytest
+from applications import JavaBuilds, PythonAvro
+from rollout import Project
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-from applications import JavaBuilds, PythonAvro  # noqa: E402
-from rollout import Project  # noqa: E402
-
-from integration.conftest import pytest_collection_modifyitems, pytest_configure, registrar, serve  # noqa: E402, F401
+from integration.conftest import pytest_collection_modifyitems, registrar, serve  # noqa: F401
 
 
 @pytest.fixture

@@ -4,17 +4,15 @@ import importlib
 import subprocess
 import sys
 from dataclasses import dataclass
-from pathlib import Path
 
 import boto3
 import pytest
 from samcli.yamlhelper import yaml_dump, yaml_parse
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-from emulator.cloud import REGION, Clone, binary_of, program, running  # noqa: E402
-from integration.conftest import MADE_UP_AWS, pytest_collection_modifyitems, pytest_configure, shared  # noqa: E402, F401
-from serve.paths import ROOT  # noqa: E402
-from serve.ports import reserved_port  # noqa: E402
+from emulator.cloud import REGION, Clone, binary_of, program, running
+from integration.conftest import MADE_UP_AWS, pytest_collection_modifyitems, shared  # noqa: F401
+from serve.paths import ROOT
+from serve.ports import reserved_port
 
 # Only now, because this folder has another module `emulator`.
 sys.path.append(str(ROOT / "infra/local"))

@@ -1,10 +1,7 @@
 """The serializers of confluent-kafka-go in all three formats, and `registrar decode` of their messages."""
 import json
 import subprocess
-import sys
-from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from serve.paths import TARGET
 from serve.process import Serve, binary
 

@@ -2,10 +2,8 @@
 import contextlib
 import os
 import subprocess
-import sys
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from serve.http_client import Http
 from serve.paths import TARGET
 from serve.process import Serve

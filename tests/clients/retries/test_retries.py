@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from clients.java.jvm import ANY_PORT, SECONDS, java
 from serve.http_client import Http
 from serve.paths import ROOT, TARGET

@@ -3,13 +3,10 @@
 Both registrars use one table of moto, so replication is not tested. The message comes from no broker.
 """
 import subprocess
-import sys
 import uuid
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from clients.java.jvm import SECONDS
 from clients.retries.test_retries import PROGRAMS, is_fetch
 from integration.conftest import dynamodb, serve, stub  # noqa: F401

@@ -11,10 +11,8 @@ from confluent_kafka import schema_registry
 from confluent_kafka.schema_registry import avro, json_schema, protobuf
 from confluent_kafka.serialization import MessageField, SerializationContext
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
-
-from clients.java.jvm import java, output  # noqa: E402
-from serve.process import Serve  # noqa: E402
+from clients.java.jvm import java, output
+from serve.process import Serve
 
 ROOT = Path(__file__).resolve().parents[3]
 AVRO = json.dumps({"type": "record", "name": "Order", "fields": [{"name": "note", "type": "string"}, {"name": "id", "type": "int"}]})

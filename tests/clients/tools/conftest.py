@@ -2,13 +2,10 @@
 import base64
 import contextlib
 import subprocess
-import sys
 from dataclasses import dataclass, replace
-from pathlib import Path
 
 import pytest
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 from serve.http_client import Http
 from serve.process import Serve, binary, clean_env
 from serve.stub import Response, Stub, forward

@@ -1,5 +1,0 @@
-"""Lets these tests import the helpers of `tests/`."""
-import sys
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))

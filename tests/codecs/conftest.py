@@ -1,5 +1,0 @@
-"""The codecs against outside yardsticks."""
-import sys
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
