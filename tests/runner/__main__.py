@@ -23,6 +23,7 @@ import environment
 from aliases import ALIASES
 from checkout import has_git
 from execute import Executor, Outcome, Verdict
+from listing import explain
 from places import LOGS, PYTHON_LINK, ROOT, interpreters
 from record import Record, narrowing
 from report import Report
@@ -44,7 +45,7 @@ def part(text: str) -> tuple[int, int]:
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser("tests/run", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("stages", nargs="*", metavar="STAGE", help="run only these; what they need is built first")
-    parser.add_argument("--list", action="store_true", help="print the names of the stages, and run none")
+    parser.add_argument("--list", action="store_true", help="show the runs, tools and commands of each stage, or in a pipe only its name")
     parser.add_argument("--part", type=part, metavar="N/M", help="with --long: run only the Nth of M parts")
     sizes = parser.add_mutually_exclusive_group()
     for flag, size, text in (
@@ -120,7 +121,8 @@ def main() -> int:
     names = pending(record, *(given.part or ())) if is_whole_long_run else given.stages
     stages = [] if is_whole_long_run and not names else plan(table(is_long), given.size, names)
     if given.list:
-        print(*(stage.name for stage in (STAGES if given.size is Size.DEFAULT and not given.stages else stages)), sep="\n")
+        listed = [stage.name for stage in (STAGES if given.size is Size.DEFAULT and not given.stages else stages)]
+        print(explain(STAGES, listed) if sys.stdout.isatty() else "\n".join(listed))
         return 0
     limit = float(os.environ.get("REGISTRAR_STAGE_SECONDS") or (0 if given.stages else 7200 if is_long else 1800)) or None
     executor = Executor(LOGS, limit, is_ci=os.environ.get("CI") == "true")

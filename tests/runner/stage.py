@@ -45,6 +45,8 @@ class Stage:
     quick: bool = False
     # It is a part of the default run, so it needs only Rust, a C compiler and Python.
     core: bool = False
+    # What its name and commands do not make plain. `--list` shows it.
+    note: str = ""
 
     def sized(self, size: Size) -> "Stage":
         """Returns the stage with only the steps of such a run."""

@@ -96,18 +96,22 @@ def compilations() -> list[Stage]:
     ]
 
 
+def integration_half(name: str, letters: str, other_letters: str) -> Stage:
+    """In one stage, these tests would reach its time limit on a slow machine."""
+    command = f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[{other_letters}]*.py'"
+    return Stage(name, sample=[f"{command} -m 'not long'"], long=[command], tools=["curl"], needs=PROGRAM,
+                 note=f"It covers only the files test_[{letters}]*.py. For the whole folder, run `integration integration-2 helm`.")
+
+
 def with_program() -> list[Stage]:
     """These drive the program from outside."""
-    # In one stage, these would reach its time limit on a slow machine.
-    halves = {name: f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[{others}]*.py'"
-              for name, others in (("integration", "p-z"), ("integration-2", "a-o"))}
     messages = f"{PYTEST} tests/messages --ignore tests/messages/test_kcat.py"
     transfer = f"{PYTEST} -s tests/transfer"
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
         Stage("server-process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
-        *(Stage(name, sample=[f"{half} -m 'not long'"], long=[half], tools=["curl"], needs=PROGRAM)
-          for name, half in halves.items()),
+        integration_half("integration", letters="a-o", other_letters="p-z"),
+        integration_half("integration-2", letters="p-z", other_letters="a-o"),
         Stage("encode-decode", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
         Stage("protobuf-suite", long=[f"{PYTEST} -s tests/codecs/test_protobuf_suite.py"], tools=["node-codecs", "glibc"], needs=PROGRAM),
         Stage("avro-java", long=[f"{PYTEST} -s tests/codecs/test_avro_resolution.py"], tools=["java-avro-7.9.5"], needs=PROGRAM),
@@ -123,7 +127,7 @@ def with_program() -> list[Stage]:
         Stage("aws-restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
         Stage("aws-gateways", ["python tests/front/run.py"], needs=PROGRAM),
         Stage("bug-reports", [f"[ -d {quote(f'{SHARED}/cases')} ] || {{ {no_cases}; }}; python tests/conformance/shared_cases.py"],
-              needs=PROGRAM),
+              needs=PROGRAM, note="It needs unpublished data in the folder REGISTRAR_SHARED, and is left out without it."),
         Stage("metrics", [*scripts("metrics", "scrape traces census"), *scripts("metrics", "functions", venv("ministack"))],
               tools=["python-ministack"], needs=PROGRAM),
         Stage("prometheus", long=[f"{PYTEST} tests/metrics/test_prometheus.py"], tools=["prometheus"], needs=PROGRAM),
