@@ -1,4 +1,4 @@
-//! Sending a plan: one transaction, repeated unchanged until its outcome is known.
+//! Sending a plan: one transaction, whose writes are repeated unchanged until its outcome is known.
 
 use super::guards::{PlanName, ProtocolGuard, ProtocolStep};
 use super::key::{Key, Scope};
@@ -25,6 +25,21 @@ struct CommitAttempts {
     conflicts: u32,
     /// Whether a send may have taken effect.
     is_undecided: bool,
+}
+
+impl CommitAttempts {
+    /// Chooses the token for the retry of a failed send.
+    ///
+    /// AWS does not say that a cancelled token is evaluated again, so a transaction that certainly had no effect gets a
+    /// new one. Once any send may have taken effect, only its token prevents a second effect, so that token stays.
+    fn prepare_retry(&mut self, failure: &AttemptError) {
+        self.is_undecided |= matches!(failure, AttemptError::Lost(_));
+        if !self.is_undecided {
+            // The successor of 128 random bits is as unique as they are.
+            let transaction = Arc::make_mut(&mut self.transaction);
+            transaction.token = transaction.token.wrapping_add(1);
+        }
+    }
 }
 
 impl Store {
@@ -152,7 +167,10 @@ impl Store {
             Arc::make_mut(&mut sending.transaction).token = self.runtime().token();
         }
         let answer = self.shared.table.commit(&sending.transaction).await;
-        sending.is_undecided |= matches!(answer, Err(AttemptError::Lost(_)));
+        if let Err(failure) = &answer {
+            sending.prepare_retry(failure);
+        }
+
         let Err(AttemptError::Conflict(busy)) = &answer else { return answer };
         // A cancelled transaction costs as much as one that commits, and a read much less.
         if !sending.is_undecided && busy.iter().any(|&at| sending.decisive.get(at) == Some(&true)) {

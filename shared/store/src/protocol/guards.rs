@@ -118,7 +118,7 @@ impl PlanName {
 pub enum ProtocolStep {
     /// Every read is strongly consistent.
     StrongRead,
-    /// A transaction is repeated under the token that it was first sent with.
+    /// A transaction whose response was lost keeps its token in all later sends.
     SameToken,
     /// Counters and records of contexts only rise.
     OnlyUp,

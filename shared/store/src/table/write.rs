@@ -8,7 +8,7 @@ use crate::StoreError;
 pub struct Transaction {
     /// At most one write an item.
     pub writes: Vec<Write>,
-    /// The same in every attempt. A table that can lose a response knows a repeated transaction by it.
+    /// It stays once a send may have taken effect. A table that can lose a response knows a repeated transaction by it.
     pub token: u128,
 }
 
