@@ -3,7 +3,6 @@
 "use strict";
 
 const TYPING_PAUSE_MS = 150;
-const LANGUAGES = { ".avsc": "AVRO", ".proto": "PROTOBUF", ".schema.json": "JSON" };
 
 function reveal(root) {
   for (const element of root.querySelectorAll("[data-scripted]")) element.hidden = false;
@@ -50,12 +49,11 @@ function searchWhileTyping(form) {
 
 // The text of the file goes into the text area, where it can be changed.
 function takeFiles(form) {
-  const { file: chooser, schema, language } = form.elements;
+  const { file: chooser, schema, loaded } = form.elements;
   async function take(file) {
     schema.value = await file.text();
     schema.dispatchEvent(new Event("input"));
-    const known = Object.keys(LANGUAGES).find((end) => file.name.endsWith(end));
-    if (known) language.value = LANGUAGES[known];
+    loaded.value = file.name;
     chooser.value = "";
   }
   chooser.addEventListener("change", () => chooser.files[0] && take(chooser.files[0]));

@@ -32,7 +32,7 @@ mod versions;
 pub use annotation::Annotation;
 pub use exclusions::name_some;
 pub use init::{InitOptions, ProjectFile, SubjectSource, first_project_file};
-pub use input::{EXTENSIONS, MAX_FILE_BYTES, is_message};
+pub use input::{EXTENSIONS, MAX_FILE_BYTES, has_schema_extension, is_message};
 pub use invalid::InvalidText;
 pub use project::{Glob, PROJECT_FILE, Project};
 pub use search::{FileSearch, SchemaKey, SchemaSet, read_alone};

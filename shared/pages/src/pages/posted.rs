@@ -11,6 +11,7 @@ use crate::html::links;
 use crate::page::Page;
 use maud::{Markup, html};
 use registrar_client::{Transport, calls};
+use registrar_explain::recognize_language;
 use registrar_formats::json_text::indented;
 use registrar_formats::{NamedText, SchemaError, Strictness, parse};
 use registrar_model::{Reference, SchemaType};
@@ -19,20 +20,49 @@ use serde_json::{Value, json};
 /// The members of a registration that are entered as JSON, each with its label.
 const JSON_MEMBERS: [(&str, &str); 3] =
     [("references", "References"), ("metadata", "Metadata"), ("ruleSet", "Rule set")];
-const EXTENSIONS: [(&str, SchemaType); 3] =
-    [(".avsc", SchemaType::Avro), (".proto", SchemaType::Protobuf), (".schema.json", SchemaType::Json)];
 
 /// The texts of the form.
 pub(crate) struct SchemaForm {
     pub(crate) schema_type: SchemaType,
+    /// Whether the menu names the language. Otherwise it is recognized anew whenever the form is sent.
+    is_type_chosen: bool,
     pub(crate) schema: String,
     /// Those of [`JSON_MEMBERS`].
     members: [String; 3],
     normalizes: bool,
 }
 
+/// The script moves a file's text into the text area, and its name into the field `loaded`.
+fn file_name<'a>(page: &'a Page<'_>) -> &'a str {
+    page.fields.given("filename").unwrap_or(page.fields.text("loaded"))
+}
+
+/// A text that fits several languages has the language of its subject, or else of its file.
+async fn recognized_type(page: &Page<'_>, schema: &str) -> Result<SchemaType, PageError> {
+    page.ui_request.admit(schema.len()).await;
+    if let Some(language) = recognize_language(schema) {
+        return Ok(language);
+    }
+    if let Some(language) = type_of_subject(page).await? {
+        return Ok(language);
+    }
+
+    let (_, extension) = file_name(page).rsplit_once('.').unwrap_or_default();
+    Ok(match extension {
+        "json" => SchemaType::Json,
+        "proto" => SchemaType::Protobuf,
+        _ => SchemaType::Avro,
+    })
+}
+
+async fn type_of_subject(page: &Page<'_>) -> Result<Option<SchemaType>, PageError> {
+    let Ok(subject) = page.fields.subject() else { return Ok(None) };
+    let summary = imports::unless_refused(page.api.through_alias().summary(&subject).await)?;
+    Ok(summary.and_then(|summary| SchemaType::parse(summary.schema_type.as_deref()?)))
+}
+
 impl SchemaForm {
-    /// A file replaces the text area, and its name may tell the language. With the field `from`, the form begins as that version.
+    /// A file replaces the text area. With the field `from`, the form begins as that version.
     pub(crate) async fn read(page: &Page<'_>) -> Result<Self, PageError> {
         let fields = &page.fields;
         if let Some(version) = fields.number("from")? {
@@ -40,15 +70,27 @@ impl SchemaForm {
             let references = content.references_json().map(|list| indented(&list.to_string()));
             // A new version takes over metadata and rules by itself.
             let members = [references.unwrap_or_default(), String::new(), String::new()];
-            return Ok(Self { schema_type: content.schema_type, schema: pretty(&content), members, normalizes: false });
+            let is_type_chosen = recognize_language(&content.schema) != Some(content.schema_type);
+            return Ok(Self {
+                schema_type: content.schema_type,
+                is_type_chosen,
+                schema: pretty(&content),
+                members,
+                normalizes: false,
+            });
         }
-        let by_name = EXTENSIONS.into_iter().find(|(end, _)| fields.text("filename").ends_with(end));
+
+        let schema = fields.given("file").unwrap_or(fields.text("schema"));
+        let chosen_type = fields.given("language").and_then(SchemaType::parse);
+        let schema_type = match chosen_type {
+            Some(language) => language,
+            None => recognized_type(page, schema).await?,
+        };
+
         let mut form = Self {
-            schema_type: by_name
-                .map(|(_, one)| one)
-                .or(SchemaType::parse(fields.text("language")))
-                .unwrap_or(SchemaType::Avro),
-            schema: fields.given("file").unwrap_or(fields.text("schema")).to_owned(),
+            schema_type,
+            is_type_chosen: chosen_type.is_some(),
+            schema: schema.to_owned(),
             members: JSON_MEMBERS.map(|(name, _)| fields.text(name).to_owned()),
             normalizes: fields.flag("normalize"),
         };
@@ -86,6 +128,7 @@ impl SchemaForm {
             .map(|value| value.as_ref().map(|value| indented(&value.to_string())).unwrap_or_default());
         Self {
             schema_type: content.schema_type,
+            is_type_chosen: true,
             schema: schema.to_owned(),
             members,
             normalizes: page.fields.flag("normalize"),
@@ -184,23 +227,24 @@ impl SchemaForm {
         JSON_MEMBERS.iter().zip(&self.members).fold(address, |address, ((name, _), text)| address.with(name, text))
     }
 
+    fn type_menu(&self) -> Markup {
+        let languages = SchemaType::ALL.iter().map(|one| (one.name(), links::language(*one)));
+        let chosen = if self.is_type_chosen { self.schema_type.name() } else { "" };
+        select("Type", "language", chosen, std::iter::once(("", "Automatic")).chain(languages))
+    }
+
     /// `buttons` follow that of the check, which is the first, so that Enter changes nothing.
     pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, buttons: &Markup) -> Markup {
-        let languages = SchemaType::ALL.iter().map(|one| (one.name(), links::language(*one)));
         html! {
             form method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
                 (hidden("token", &page.token))
                 (hidden_context(page))
                 div.filters {
                     div.grow { (text_field("Subject", "subject", page.fields.text("subject"))) }
-                    ({
-                        select(
-                            "Type",
-                            "language",
-                            self.schema_type.name(),
-                            languages,
-                        )
-                    })
+                    (self.type_menu())
+                }
+                @if !self.is_type_chosen && !self.schema.trim().is_empty() {
+                    p.muted { "The text was read as " (links::language(self.schema_type)) "." }
                 }
                 (imports)
                 @if self.has_comments() {
@@ -210,6 +254,7 @@ impl SchemaForm {
                 div.field {
                     label for="file" { "Or choose or drop a file" }
                     input #file type="file" name="file";
+                    (hidden("loaded", &file_name(page)))
                 }
                 details open[
                         self.normalizes

@@ -14,7 +14,7 @@ over_every_table!(
 const MARKUP: &str = "\"'></textarea></title><x-evil onload=a>";
 const PAGES: &str = "subjects subject version versions difference check register draft state delete restore settings mode \
                      drafts contexts exporters lookup decode webhooks statistics audit api sign-in authorize callback";
-const FIELDS: &str = "subject context scope version old new before from view q by state older cursor offset language schema \
+const FIELDS: &str = "subject context scope version old new before from view q by state older cursor offset language loaded schema \
                       references metadata ruleSet draft message header id format since until principal outcome operation type \
                       error next issuer done name description confirmation restored mode normalize alias defaultMetadata";
 

@@ -1,12 +1,12 @@
 //! JSON as text, with the order of its members and the digits of its numbers.
 
 use crate::invalid::InvalidText;
-use registrar_formats::json_text::{Json, JsonSyntax, write_string};
+use registrar_explain::shape::LENIENT_JSON;
+use registrar_formats::json_text::{Json, write_string};
 
 /// Reads JSON as leniently as Avro does.
 pub(crate) fn read(text: &str) -> Result<Json, InvalidText> {
-    Json::parse(text, JsonSyntax { comments: true, non_finite: true })
-        .map_err(|error| InvalidText::at_line(error.line(), error.what()))
+    Json::parse(text, LENIENT_JSON).map_err(|error| InvalidText::at_line(error.line(), error.what()))
 }
 
 pub(crate) fn quoted(text: &str) -> String {

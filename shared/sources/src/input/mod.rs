@@ -4,18 +4,17 @@ pub(crate) mod container;
 mod idl;
 pub(crate) mod json;
 mod protocol;
-mod shape;
 pub(crate) mod type_list;
 pub(crate) mod yaml;
 pub(crate) mod yaml_lines;
 
-pub use shape::is_message;
+pub use registrar_explain::shape::is_message;
 
 use crate::invalid::InvalidText;
+use registrar_explain::shape::{self, Shape};
 use registrar_formats::json_text::{KeyOrder, Value};
 use registrar_model::SchemaType;
 use registrar_text::Comments;
-use shape::Shape;
 use std::path::{Path, PathBuf};
 
 /// The size of the largest schema file that is read. Registries take less by default.
@@ -102,13 +101,23 @@ pub(crate) fn lower_name(path: &Path) -> String {
 
 /// Returns whether a file without a known extension has the name of a schema, such as `order.avsc.j2` or `order.xsd`.
 pub(crate) fn is_named_like_a_schema(path: &Path) -> bool {
-    const OTHERS: [&str; 10] =
-        ["avsc", "avdl", "avpr", "proto", "proto2", "proto3", "protodevel", "jsonschema", "xsd", "thrift"];
+    const OTHERS: [&str; 8] = ["avsc", "avdl", "avpr", "proto", "proto2", "proto3", "protodevel", "jsonschema"];
     let name = lower_name(path);
     let parts: Vec<_> = name.split('.').skip(1).collect();
     let ends_like_one =
         matches!(parts[..], [.., "schema" | "jschema" | "protobuf"] | [.., "schema", "json5" | "jsonc"]);
-    !is_leftover(&name) && (ends_like_one || parts.iter().any(|part| OTHERS.contains(part)))
+    !is_leftover(&name)
+        && (ends_like_one || is_of_other_language(path) || parts.iter().any(|part| OTHERS.contains(part)))
+}
+
+/// Returns whether a file is named like a schema of a language that no registry takes.
+pub(crate) fn is_of_other_language(path: &Path) -> bool {
+    lower_name(path).split('.').skip(1).any(|part| matches!(part, "xsd" | "thrift"))
+}
+
+/// Returns whether a path ends with one of the [`EXTENSIONS`].
+pub fn has_schema_extension(path: &Path) -> bool {
+    Syntax::of(path).is_some()
 }
 
 fn is_leftover(name: &str) -> bool {

@@ -1,7 +1,10 @@
 //! What a JSON document is, by its members. Nearly every document is a valid JSON Schema that accepts everything, so a folder's
 //! documents count only if they look like schemas.
 
-use registrar_formats::json_text::{JsonKind, Value};
+use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
+
+/// JSON as leniently as Avro reads it.
+pub const LENIENT_JSON: JsonSyntax = JsonSyntax { comments: true, non_finite: true };
 
 const JSON_TYPES: [&str; 7] = ["null", "boolean", "integer", "number", "string", "array", "object"];
 
@@ -24,7 +27,7 @@ const ENVELOPE: [&str; 14] = [
 ];
 
 /// The keywords of which one makes a schema of a document that has nothing but keywords.
-const ASSERTIONS: [&str; 26] = [
+pub(crate) const ASSERTIONS: [&str; 26] = [
     "type",
     "enum",
     "const",
@@ -54,10 +57,14 @@ const ASSERTIONS: [&str; 26] = [
 ];
 const ANNOTATIONS: [&str; 6] = ["id", "title", "description", "default", "examples", "$comment"];
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Shape {
+/// A kind of JSON document.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shape {
+    /// An Avro schema.
     Avro,
+    /// An Avro protocol.
     Protocol,
+    /// It names a draft of JSON Schema, or has subschemas or a `$ref`.
     JsonSchema,
     /// It has only keywords, or a `type`, as data may have too.
     LikelyJsonSchema,
@@ -65,10 +72,12 @@ pub(super) enum Shape {
     Envelope,
     /// A list of responses.
     Envelopes,
+    /// Anything else.
     Other,
 }
 
-pub(super) fn of(root: Value<'_>) -> Shape {
+/// Returns what a document is.
+pub fn of(root: Value<'_>) -> Shape {
     let text = |key| root.get(key).and_then(Value::as_str);
     let has = |key, kind| root.get(key).is_some_and(|value| value.kind() == kind);
     if text("$schema").is_some_and(|url| url.contains("json-schema.org")) {
@@ -92,7 +101,7 @@ pub(super) fn of(root: Value<'_>) -> Shape {
 
 /// Returns whether a document that is read as a JSON Schema is plainly data.
 pub fn is_message(text: &str) -> bool {
-    let Ok(json) = super::json::read(text) else { return false };
+    let Ok(json) = Json::parse(text, LENIENT_JSON) else { return false };
     let is_keyword = |key: &str| key.starts_with('$') || matches!(key, "definitions" | "allOf" | "anyOf" | "oneOf");
     let is_data =
         |(key, value): (&str, Value<'_>)| !ANNOTATIONS.contains(&key) || (key == "id" && value.as_str().is_none());
