@@ -2,6 +2,7 @@
 const assert = require('node:assert/strict')
 const catalogue = require('./catalogue')
 const changing = require('./changing')
+const newcomer = require('./newcomer')
 const { Person, WAYS, eventually } = require('./person')
 const reading = require('./reading')
 const { Registry } = require('./registry')
@@ -24,7 +25,7 @@ async function run(flows, browser, { site, way }, people) {
 
 async function flows(browser, job) {
   // The reading flows come first: they count on the sample as it is.
-  await run([...reading, ...scripted[job.way], ...catalogue, ...changing], browser, job, await fill(new Registry(job.site)))
+  await run([...reading, ...scripted[job.way], ...catalogue, ...changing, ...newcomer], browser, job, await fill(new Registry(job.site)))
 }
 
 // For a front that differs from the others only in its events.

@@ -12,7 +12,16 @@ const MAX_PATH_BYTES: usize = 4 << 20;
 /// Showing an outline is long work, however short the text is.
 pub(crate) async fn of(page: &Page<'_>, schema: &Schema) -> Result<Outline, PageError> {
     page.ui_request.admit(usize::MAX).await;
-    let outline = outline(schema).map_err(PageError::unfit)?;
+    within_limit(outline(schema).map_err(PageError::unfit)?)
+}
+
+/// The outline for a tree of fields, with each type as a reader would say it.
+pub(crate) async fn readable(page: &Page<'_>, schema: &Schema) -> Result<Outline, PageError> {
+    page.ui_request.admit(usize::MAX).await;
+    within_limit(Outline::readable(schema).map_err(PageError::unfit)?)
+}
+
+fn within_limit(outline: Outline) -> Result<Outline, PageError> {
     let namespace = outline.namespace.as_ref().map_or(0, String::len);
     let paths = outline.types.iter().flat_map(|one| {
         let own = namespace + one.head.name.len();

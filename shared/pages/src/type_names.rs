@@ -87,10 +87,11 @@ impl<'a> TypeNames<'a> {
         row.declaration.type_names().filter_map(|name| self.named(name, row)).collect()
     }
 
-    /// A name of Avro or Protobuf is sought from the innermost scope outwards.
+    /// A name of Protobuf is sought from the innermost scope outwards. The outline of Avro has full names.
     pub(crate) fn named(&self, name: &str, row: &TreeRow<'_>) -> Option<Definition<'a>> {
         let path = row.path.as_deref()?;
-        let scoped = path.rmatch_indices('.').take(MAX_SCOPES).map(|(end, _)| format!("{}{name}", &path[..=end]));
+        let scopes = if self.outline.schema_type == SchemaType::Protobuf { MAX_SCOPES } else { 0 };
+        let scoped = path.rmatch_indices('.').take(scopes).map(|(end, _)| format!("{}{name}", &path[..=end]));
         let mut keys = scoped.chain([name.trim_start_matches('.').to_owned()]);
         let key = keys.find(|key| self.own.contains(key) || self.imported.contains_key(key))?;
         Some(Definition { page: self.imported.get(&key), key })

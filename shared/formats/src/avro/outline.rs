@@ -4,6 +4,7 @@ use std::collections::HashSet;
 
 use registrar_model::SchemaType;
 
+use super::logical::{self, LogicalType};
 use super::model::{Field, Graph, NodeId, Props, SchemaKind};
 use super::primitive::{Order, Primitive};
 use super::walk::{Visitor, walk};
@@ -12,18 +13,59 @@ use crate::json_tags::{TAGS, texts};
 use crate::json_text::{Json, KeyOrder, Value};
 use crate::outline::{Declaration, Facts, Outline, TypeOutline};
 
-pub(super) fn of(graph: &Graph, root: NodeId) -> Result<Outline, SchemaError> {
+/// How much the text of a type says.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum TypeDetail {
+    /// All its properties.
+    Full,
+    /// Only the properties that give its values a meaning.
+    Short,
+    /// A logical type by its name, as in `decimal(8, 4)`, and no custom property.
+    Readable,
+}
+
+impl TypeDetail {
+    fn shows_property(self, name: &str) -> bool {
+        match self {
+            Self::Full => true,
+            Self::Short => matches!(name, "logicalType" | "precision" | "scale" | "connect.name"),
+            Self::Readable => name == "logicalType",
+        }
+    }
+
+    /// Returns the text that replaces the type. A logical type that is unknown or invalid has none, because readers
+    /// ignore it. Neither has one that would be mistaken for a named type of the schema.
+    fn logical_text(self, graph: &Graph, id: NodeId) -> Option<String> {
+        if self != Self::Readable {
+            return None;
+        }
+        let LogicalType { name, decimal } = logical::valid(graph, id)?;
+        if graph.names.contains_key(name) {
+            return None;
+        }
+
+        Some(match decimal {
+            Some((precision, scale)) => format!("{name}({precision}, {scale})"),
+            None => name.to_owned(),
+        })
+    }
+}
+
+pub(super) fn of(graph: &Graph, root: NodeId, detail: TypeDetail) -> Result<Outline, SchemaError> {
     let name = graph.named(root).map(|named| &named.name);
     let mut types = Vec::new();
     if name.is_none() {
-        let head = Declaration { facts: facts(graph, root), ..Declaration::new("(schema)", &kind_text(graph, root)?) };
+        let head = Declaration {
+            facts: facts(graph, root),
+            ..Declaration::new("(schema)", &print_kind(graph, root, detail)?)
+        };
         types.push(TypeOutline::new(head, Vec::new()));
     }
     let mut waiting = vec![root];
     let mut seen = HashSet::new();
     while let Some(id) = waiting.pop() {
         if seen.insert(id) {
-            types.extend(named_type(graph, id)?);
+            types.extend(named_type(graph, id, detail)?);
             let children: Vec<_> = (0..usize::MAX).map_while(|index| graph.child(id, index)).collect();
             waiting.extend(children.into_iter().rev());
         }
@@ -36,17 +78,21 @@ pub(super) fn of(graph: &Graph, root: NodeId) -> Result<Outline, SchemaError> {
     })
 }
 
-fn named_type(graph: &Graph, id: NodeId) -> Result<Option<TypeOutline>, SchemaError> {
+fn named_type(graph: &Graph, id: NodeId, detail: TypeDetail) -> Result<Option<TypeOutline>, SchemaError> {
     let node = graph.node(id);
     let Some(named) = node.kind.named() else { return Ok(None) };
     let mut head = Declaration::new(named.name.full(), node.kind.type_name()).with("doc", named.doc.as_ref());
+    if let Some(text) = detail.logical_text(graph, id) {
+        head.kind = text;
+    }
     head.aliases = named.aliases.iter().map(|alias| alias.full().to_owned()).collect();
     head.attributes.extend(attributes(&node.props));
     (head.facts.doc, head.facts.tags) = (named.doc.clone(), tags(&node.props));
     Ok(match &node.kind {
-        SchemaKind::Record(record) => {
-            Some(TypeOutline::new(head, record.fields.iter().map(|one| field(graph, one)).collect::<Result<_, _>>()?))
-        }
+        SchemaKind::Record(record) => Some(TypeOutline::new(
+            head,
+            record.fields.iter().map(|one| field(graph, one, detail)).collect::<Result<_, _>>()?,
+        )),
         SchemaKind::Enum(one) => {
             let symbols = one.symbols.iter().map(|symbol| Declaration::new(symbol, "symbol"));
             Some(TypeOutline::new(head.with("default", one.default.as_ref()), symbols.collect()))
@@ -56,8 +102,8 @@ fn named_type(graph: &Graph, id: NodeId) -> Result<Option<TypeOutline>, SchemaEr
     })
 }
 
-fn field(graph: &Graph, field: &Field) -> Result<Declaration, SchemaError> {
-    let mut declared = Declaration::new(&field.name, &kind_text(graph, field.schema)?)
+fn field(graph: &Graph, field: &Field, detail: TypeDetail) -> Result<Declaration, SchemaError> {
+    let mut declared = Declaration::new(&field.name, &print_kind(graph, field.schema, detail)?)
         .with("doc", field.doc.as_ref())
         .with("default", field.default.as_ref().map(json_text))
         .with("order", (field.order != Order::Ascending).then(|| field.order.name()));
@@ -97,24 +143,20 @@ fn json_text(value: &Json) -> String {
     value.root().to_text(KeyOrder::Kept)
 }
 
-pub(super) fn kind_text(graph: &Graph, id: NodeId) -> Result<String, SchemaError> {
-    print_kind(graph, id, |_| true)
-}
-
 /// Prints a type for a sentence, without the properties that only other tools read.
 pub(super) fn short_kind_text(graph: &Graph, id: NodeId) -> Result<String, SchemaError> {
-    print_kind(graph, id, |name| matches!(name, "logicalType" | "precision" | "scale" | "connect.name"))
+    print_kind(graph, id, TypeDetail::Short)
 }
 
-fn print_kind(graph: &Graph, id: NodeId, shows_property: fn(&str) -> bool) -> Result<String, SchemaError> {
-    let mut printer = KindPrinter { shows_property, graph, text: String::new() };
+fn print_kind(graph: &Graph, id: NodeId, detail: TypeDetail) -> Result<String, SchemaError> {
+    let mut printer = KindPrinter { detail, graph, text: String::new() };
     walk(graph, id, &mut printer)?;
     Ok(printer.text)
 }
 
 /// Prints a type as `array<union<null, shop.Item>>`.
 struct KindPrinter<'g> {
-    shows_property: fn(&str) -> bool,
+    detail: TypeDetail,
     graph: &'g Graph,
     text: String,
 }
@@ -126,8 +168,13 @@ impl Visitor for KindPrinter<'_> {
             self.text.push_str(named.name.full());
             return Ok(false);
         }
+        if let Some(text) = self.detail.logical_text(self.graph, id) {
+            self.text.push_str(&text);
+            return Ok(false);
+        }
+
         self.text.push_str(node.kind.type_name());
-        let shown = attributes(&node.props).filter(|(name, _)| (self.shows_property)(name));
+        let shown = attributes(&node.props).filter(|(name, _)| self.detail.shows_property(name));
         let mut props: Vec<_> = shown.map(|(name, value)| format!("{name}={value}")).collect();
         if !props.is_empty() {
             props.sort();

@@ -4,6 +4,7 @@ use crate::cause::{Cause, Direction};
 use std::sync::Arc;
 
 use super::model::{Graph, NodeId, SchemaKind};
+use super::outline::TypeDetail;
 use super::{compat, equality, normalize, parse, tags, text};
 use crate::budget::{Budget, Exceeded};
 use crate::difference::Difference;
@@ -65,7 +66,11 @@ impl AvroSchema {
     }
 
     pub(crate) fn outline(&self) -> Result<Outline, SchemaError> {
-        super::outline::of(&self.inner.graph, self.inner.root)
+        super::outline::of(&self.inner.graph, self.inner.root, TypeDetail::Full)
+    }
+
+    pub(crate) fn readable_outline(&self) -> Result<Outline, SchemaError> {
+        super::outline::of(&self.inner.graph, self.inner.root, TypeDetail::Readable)
     }
 
     /// Whether Avro knows a logical type, and ignores it on this schema.

@@ -28,6 +28,18 @@ pub fn outline(schema: &Schema) -> Result<Outline, SchemaError> {
     }
 }
 
+impl Outline {
+    /// Like [`outline`], with each type as a reader would say it, such as `date`. It lacks the custom properties of
+    /// Avro's types, so it is not fit for comparisons.
+    #[doc(hidden)]
+    pub fn readable(schema: &Schema) -> Result<Self, SchemaError> {
+        match schema {
+            Schema::Avro(schema) => schema.readable_outline(),
+            Schema::Json(_) | Schema::Protobuf(_) => outline(schema),
+        }
+    }
+}
+
 impl FieldGraph {
     /// Builds the graph. A JSON Schema fails if it has too many paths.
     pub fn build(schema: &Schema) -> Result<Self, SchemaError> {

@@ -68,7 +68,7 @@ async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, Pag
     schema.validate(false).map_err(PageError::unfit)?;
     Ok(html! {
         p.notice.good role="status" { "The schema parses. Name a subject to check its rules and compatibility." }
-        (tree::of(page, &outline::of(page, &schema).await?, None, &Imported::new(), tree::Uses::new())?)
+        (tree::of(page, &outline::readable(page, &schema).await?, None, &Imported::new(), tree::Uses::new())?)
     })
 }
 

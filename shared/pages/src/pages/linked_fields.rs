@@ -22,15 +22,12 @@ const CALL_BYTES: usize = 20_000;
 
 pub(super) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
     let schema = page.api.parsed(stored.subject.context(), &stored.content, Strictness::Existing).await?;
-    let own = outline::of(page, &schema).await?;
+    let own = outline::readable(page, &schema).await?;
     let imported = imported(page, stored).await?;
     let mut search = UseSearch { page, stored, own: &own, uses: Uses::new(), bytes: 0 };
     let is_whole = search.read_referrers().await?;
     Ok(html! {
         (tree::of(page, &own, stored.content.metadata.as_ref(), &imported, search.uses)?)
-        @if stored.version > 1 {
-            p.muted { "Schemas that refer to an earlier version are shown on that version's page." }
-        }
         @if !is_whole {
             p.muted {
                 "More schemas may use these types. See all "
@@ -105,7 +102,7 @@ impl UseSearch<'_> {
         };
         self.bytes += texts.iter().map(|other| CALL_BYTES + other.text.len()).sum::<usize>();
         let schema = parse(content.schema_type, &content.schema, &texts, Strictness::Existing);
-        let outline = outline::of(page, &schema.map_err(PageError::unfit)?).await?;
+        let outline = outline::readable(page, &schema.map_err(PageError::unfit)?).await?;
         let names = if content.schema_type == SchemaType::Json {
             let here = content.references.iter().filter(|one| relations::leads_to(one, user.subject.context(), stored));
             here.map(|reference| reference.name.clone()).collect()

@@ -11,6 +11,7 @@ pub(crate) mod delete;
 pub(crate) mod difference;
 pub(crate) mod download;
 pub(crate) mod drafts;
+mod earlier_users;
 mod exact_search;
 mod explained;
 pub(crate) mod exporters;

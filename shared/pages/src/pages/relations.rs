@@ -1,6 +1,7 @@
 //! The references and referrers of a version, which are a view of its page.
 
-use crate::api::answers::{NamedVersion, StoredVersion};
+use super::earlier_users;
+use crate::api::answers::{NamedVersion, StoredVersion, Summary};
 use crate::api::references::Target;
 use crate::api::{ListPage, found, name_of, permitted, side_by_side};
 use crate::error::PageError;
@@ -14,7 +15,7 @@ use registrar_model::{ContextName, Reference, Subject};
 use serde_json::json;
 
 /// Referring schemas on one page.
-const REFERRERS: usize = 10;
+pub(super) const REFERRERS: usize = 10;
 /// Subjects that are listed for one of them. Its id leads to all.
 const USERS: usize = 5;
 /// Boxes on each side of the picture.
@@ -30,17 +31,20 @@ struct Referrer {
     users: ListPage<NamedVersion>,
 }
 
-pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
+pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Result<Markup, PageError> {
     let subject = &stored.subject;
     let number = stored.version;
     let targets = page.api.closure(subject.context(), &stored.content).await?.targets;
     let ListPage { items: referrers, next } = page_of_referrers(page, stored, page.fields.given("cursor")).await?;
-    if targets.is_empty() && referrers.is_empty() && next.is_none() {
+    let earlier_users = earlier_users::section(page, summary, number).await?;
+    let is_related = !targets.is_empty() || !referrers.is_empty() || next.is_some();
+    if !is_related && earlier_users.is_none() {
         return Ok(unrelated(page, stored));
     }
+
     let users: Vec<_> = referrers.iter().flat_map(|referrer| &referrer.users.items).collect();
     Ok(html! {
-        (picture(page, stored, &users, &targets))
+        @if is_related { (picture(page, stored, &users, &targets)) }
         @if users.len().max(targets.len()) > PICTURED {
             p.muted { "The picture has only the first entries of these lists." }
         }
@@ -75,6 +79,7 @@ pub(crate) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup
                 next,
             )
         })
+        (earlier_users.unwrap_or_default())
     })
 }
 
@@ -205,14 +210,16 @@ fn referrer_row(page: &Page<'_>, referrer: &Referrer) -> [Markup; 2] {
         return [links::id(page, &ContextName::default_context(), referrer.id), why];
     };
     let users = html! {
-        @for user in &referrer.users.items {
-            p { (links::subject(page, &user.subject)) ", " (links::version(page, &user.subject, user.version)) }
-        }
+        @for user in &referrer.users.items { (user_line(page, user)) }
         @if referrer.users.next.is_some() {
             p { "and more with " (links::id(page, context, referrer.id)) }
         }
     };
     [links::id(page, context, referrer.id), users]
+}
+
+pub(super) fn user_line(page: &Page<'_>, user: &NamedVersion) -> Markup {
+    html! { p { (links::subject(page, &user.subject)) ", " (links::version(page, &user.subject, user.version)) } }
 }
 
 fn unrelated(page: &Page<'_>, stored: &StoredVersion) -> Markup {

@@ -1,6 +1,6 @@
 //! A subject with one of its versions, in one of several views.
 
-use super::{drafts, history, in_force, toolbar, usage, version};
+use super::{drafts, history, in_force, relations, toolbar, usage, version};
 use crate::address::PageName;
 use crate::api::answers::{StoredVersion, Summary};
 use crate::api::found;
@@ -67,6 +67,7 @@ fn chosen_view(page: &Page<'_>) -> &'static str {
 async fn view(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, chosen: &str) -> Result<Markup, PageError> {
     match chosen {
         "history" => history::of(page, summary).await,
+        "references" => relations::of(page, summary, stored).await,
         "settings" => Ok(html! {
             (in_force::of(page, &summary.subject).await?)
             p { a href=(page.to(PageName::Settings).with("scope", &summary.subject)) { "Settings of this subject" } }

@@ -1,6 +1,6 @@
 //! The views of a version, and the change of its state.
 
-use super::{linked_fields, relations};
+use super::linked_fields;
 use crate::address::PageName;
 use crate::api::answers::StoredVersion;
 use crate::api::name_of;
@@ -40,7 +40,6 @@ pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) 
                 (code::long(page, "Stored text", &content.schema))
             }
         }
-        "references" => relations::of(page, stored).await?,
         "example" => example(page, stored).await?,
         _ => linked_fields::of(page, stored).await?,
     })
