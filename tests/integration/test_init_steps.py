@@ -27,10 +27,13 @@ FILES = {
 METER = record("grid.Meter", load=record("grid.Load", watts="int"))
 # All that a user must know: the topics of each file.
 TOPICS = {"meter_key": ["meters"], "meter": ["meters", "meters-retry"], "harvest": ["harvests", "harvests-dead"], "visit": ["visits"]}
+NEVER_SENT_ALONE = ["grid.Load", "plot.proto"]
 
 
 def add_rules(project):
     def uncommented(rule):
+        if any(name in rule[0] for name in NEVER_SENT_ALONE):
+            return rule[0]
         topics = TOPICS[re.search(r'files = ".*/(\w+)\.', rule[0])[1]]
         return re.sub("(?m)^# ", "", rule[0]).replace('["TOPIC"]', json.dumps(topics))
 
@@ -103,7 +106,7 @@ def test_the_steps_stay_short_and_safe_in_a_large_application(registrar, tmp_pat
     steps = said(registrar("init"))
     assert len(steps.splitlines()) <= 12 and max(map(len, steps.splitlines())) <= 110, steps
     assert "Kafka Streams" in steps and not re.search(r"use\.latest|use\.schema|avro\.remove", steps)
-    assert (tmp_path / "registrar.toml").read_text().count("# [[subjects]]") == 30 + len(TOPICS)
+    assert (tmp_path / "registrar.toml").read_text().count("# [[subjects]]") == 30 + len(TOPICS) + len(NEVER_SENT_ALONE)
 
 
 def test_without_schema_files_it_points_to_the_recipe(registrar, tmp_path):

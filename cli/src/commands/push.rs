@@ -58,6 +58,7 @@ impl Push {
         };
         self.report.annotate(&search.report_project(&paths, options.reporter)?, output)?;
         let mut push = push::Push::new(&client, &search, &paths, options)?;
+        push.warn_of_files_named_like_subjects(&search.project);
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;
         // An environment has topics of its own.

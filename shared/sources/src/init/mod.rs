@@ -7,7 +7,7 @@ mod left_out;
 mod listed;
 mod maven;
 mod missing;
-mod named_files;
+pub(crate) mod named_files;
 mod originals;
 mod output;
 mod proposals;
@@ -22,13 +22,13 @@ pub use topics::SubjectSource;
 
 use crate::build_files::BuildFolders;
 use crate::exclusions::name_some;
-use crate::input::type_list;
+use crate::input::{has_schema_extension, is_of_other_language, type_list};
 use crate::layout::number_of;
 use crate::project::{ExactPatterns, PROJECT_FILE, Project};
 use crate::pull::rules::PulledRules;
 use crate::push::graph::SchemaNode;
 use crate::push::read_tree;
-use crate::search::FileSearch;
+use crate::search::{FileSearch, SchemaSet};
 use crate::subjects::path_below;
 use crate::tree::{FileTree, real_path, relative};
 use crate::versions::is_version_alias;
@@ -104,6 +104,7 @@ pub fn first_project_file(
                 nodes: &graph.units,
                 build: &draft.build_subjects,
                 patterns: &draft.patterns,
+                vendored: &draft.vendored,
                 folder,
                 top: &draft.top,
             }
@@ -189,8 +190,8 @@ impl<'a> ProposedConfig<'a> {
     /// Finds the files that are not what they seem to be: lists of types, configuration and sample data.
     fn sort_out_files(&mut self) -> Result<(), Error> {
         let search = self.search()?;
-        let listing = search.list(&FileTree::Disk, "", self.folder)?;
-        listing.rest.warn_of_unread(self.reporter);
+        let mut listing = search.list(&FileTree::Disk, "", self.folder)?;
+        self.report_unread(&mut listing.rest);
 
         // A pulled union must stay what the registry has.
         self.has_type_lists =
@@ -210,6 +211,21 @@ impl<'a> ProposedConfig<'a> {
             )),
         }
         Ok(())
+    }
+
+    /// Counts the files of other languages in one line, and warns of each other file that was not read.
+    fn report_unread(&self, files: &mut SchemaSet) {
+        let is_foreign = |file: &Path| is_of_other_language(file) && !has_schema_extension(file);
+        let foreign: Vec<_> = files.unread.extract_if(.., |file, _| is_foreign(file)).collect();
+        if let Some((_, first)) = foreign.first() {
+            self.reporter.note(&format!(
+                "skipped files of other schema languages: {}, such as {}",
+                foreign.len(),
+                first.label
+            ));
+        }
+
+        files.warn_of_unread(self.reporter);
     }
 
     fn prefer_originals(&mut self) -> Result<(), Error> {

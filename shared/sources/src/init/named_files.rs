@@ -20,12 +20,17 @@ pub(super) struct NamedFiles {
 }
 
 /// Returns the subject that a file is named after, and what follows the topic in its name.
-fn split_name(file: &Path) -> Option<(&str, &str)> {
+pub(crate) fn split_name(file: &Path) -> Option<(&str, &str)> {
     let subject = file.file_stem()?.to_str()?.trim_end_matches(".schema");
     let topic = subject.strip_suffix("-value").or(subject.strip_suffix("-key"))?;
     let is_topic =
         !topic.is_empty() && topic.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter));
     is_topic.then_some((subject, &file.file_name()?.to_str()?[topic.len()..]))
+}
+
+/// Beside `user.avsc`, `user-key.avsc` is named after that file, and not after a topic.
+pub(crate) fn is_companion_key(subject: &str, stems: &HashSet<&str>) -> bool {
+    subject.strip_suffix("-key").is_some_and(|name| stems.contains(name) && !stems.contains(&*format!("{name}-value")))
 }
 
 impl NamedFiles {
@@ -40,25 +45,20 @@ impl NamedFiles {
         let has_rule =
             |schema: &Rc<SchemaText>| listing.reader.project.rule(schema.path(), &listing.reader.roots[0]).is_some();
         let ending_of = |schema: &Rc<SchemaText>| split_name(schema.path()).unwrap_or_default().1.to_owned();
-        // Beside `user.avsc`, `user-key.avsc` is named after that file, and not after a topic.
         let stems: HashSet<_> =
             listing.schemas.iter().filter_map(|schema| schema.path().file_stem()?.to_str()).collect();
-        let is_companion = |subject: &str| {
-            subject
-                .strip_suffix("-key")
-                .is_some_and(|name| stems.contains(name) && !stems.contains(&*format!("{name}-value")))
-        };
 
         let mut found = Self::default();
         for (subject, schemas) in by_subject {
             // Only the user knows which of several different files the producer has.
-            let chosen = if build.has_subject(subject) || is_companion(subject) || schemas.iter().any(has_rule) {
-                None
-            } else if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
-                schemas.first()
-            } else {
-                outermost(&schemas).ok().map(|position| &schemas[position])
-            };
+            let chosen =
+                if build.has_subject(subject) || is_companion_key(subject, &stems) || schemas.iter().any(has_rule) {
+                    None
+                } else if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
+                    schemas.first()
+                } else {
+                    outermost(&schemas).ok().map(|position| &schemas[position])
+                };
             let is_stem = schemas[0].path().file_stem().is_some_and(|stem| stem == subject);
             if chosen.is_none() || schemas.len() > 1 || !is_stem {
                 found.irregular.extend(schemas.iter().map(ending_of));

@@ -9,7 +9,8 @@ use registrar_formats::review::ProducerAdvice;
 use registrar_model::SchemaType;
 use registrar_text::Command;
 use serde_json::json;
-use std::path::Path;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 pub(super) const CODE_RECIPE: &str = "docs/guides/ci.md#schemas-that-exist-only-as-code";
 const TOPICS: &str = r#"topics = ["TOPIC"]"#;
@@ -20,6 +21,8 @@ pub(super) struct NextSteps<'a> {
     pub(super) nodes: &'a [SchemaNode],
     pub(super) build: &'a BuildSubjects,
     pub(super) patterns: &'a ExactPatterns,
+    /// The folders with the files of others.
+    pub(super) vendored: &'a BTreeSet<PathBuf>,
     /// The project's folder as the user has written it.
     pub(super) folder: &'a Path,
     pub(super) top: &'a Path,
@@ -30,9 +33,8 @@ impl NextSteps<'_> {
     pub(super) fn rules_and_lines(&self) -> (String, Vec<String>) {
         let mut candidates = find_candidates(self.nodes, self.top, self.patterns);
         candidates.retain(|candidate| !self.build.has_file(candidate.node.schema.own.path()));
-        // A second rule for a file would have no effect.
-        let (free, ruled): (Vec<_>, Vec<_>) =
-            candidates.iter().partition(|candidate| self.project.rule(&*candidate.node.schema.own, self.top).is_none());
+        let (contained, outermost): (Vec<_>, Vec<_>) = candidates.iter().partition(|candidate| candidate.is_contained);
+        let (ruled, free): (Vec<_>, Vec<_>) = outermost.into_iter().partition(|candidate| self.has_rule(candidate));
 
         let mut push = Command::new("push", &[]);
         if self.folder != Path::new(".") {
@@ -51,7 +53,27 @@ impl NextSteps<'_> {
             lines.push(format!("{number}. {}", step[0]));
             lines.extend(step[1..].iter().map(|line| format!("   {line}")));
         }
-        (free.into_iter().map(commented_rule).collect(), lines)
+
+        let rules: String = free.into_iter().map(commented_rule).collect();
+        (rules + &self.rules_of_contained(contained), lines)
+    }
+
+    /// A second rule for a file would have no effect.
+    fn has_rule(&self, candidate: &Candidate<'_>) -> bool {
+        self.project.rule(&*candidate.node.schema.own, self.top).is_some()
+    }
+
+    fn rules_of_contained(&self, mut contained: Vec<&Candidate<'_>>) -> String {
+        let is_vendored = |file: &Path| self.vendored.iter().any(|folder| file.starts_with(folder));
+        contained.retain(|candidate| !self.has_rule(candidate) && !is_vendored(candidate.node.schema.own.path()));
+        if contained.is_empty() {
+            return String::new();
+        }
+
+        let rules: String = contained.into_iter().map(commented_rule).collect();
+        format!(
+            "\n# Other schemas contain the following ones. Each needs its rule only if it is also sent alone.\n{rules}"
+        )
     }
 
     fn topics(&self, has_commented_rules: bool, ruled: &[&Candidate<'_>]) -> Vec<String> {

@@ -1,5 +1,6 @@
 //! The schemas that a producer may send, and that have no topic yet.
 
+use crate::input::json;
 use crate::project::ExactPatterns;
 use crate::push::graph::SchemaNode;
 use crate::push::read_tree;
@@ -18,9 +19,11 @@ pub(super) struct Candidate<'a> {
     pub(super) pattern: String,
     /// Whether its name suggests a key.
     pub(super) is_key: bool,
+    /// Whether it is no key, and another schema contains it. It may still be an event with a topic of its own.
+    pub(super) is_contained: bool,
 }
 
-/// Returns the schemas without a topic that are no mere part of another one, the most complex first.
+/// Returns the schemas without a topic that a producer may send, the most complex first.
 pub(super) fn find_candidates<'a>(nodes: &'a [SchemaNode], top: &Path, patterns: &ExactPatterns) -> Vec<Candidate<'a>> {
     let imported: HashSet<_> = nodes.iter().flat_map(|node| &node.imports).map(|(_, position)| *position).collect();
     let types: Vec<_> = nodes.iter().map(|node| sendable_types(&node.schema.own)).collect();
@@ -39,17 +42,28 @@ pub(super) fn find_candidates<'a>(nodes: &'a [SchemaNode], top: &Path, patterns:
                 .any(|name| is_named_as_key(name));
             let is_part =
                 imported.contains(&position) || schema.member.as_ref().is_some_and(|name| nested.contains(name));
-            if is_key || !is_part {
+            let is_contained = is_part && !is_key;
+            if !is_contained || has_fields(node, schema) {
                 candidates.push(Candidate {
                     node,
                     pattern: patterns.of_type(schema.path(), schema.member.as_deref()),
                     is_key,
+                    is_contained,
                 });
             }
         }
     }
     candidates.sort_by_key(|candidate| (candidate.is_key, std::cmp::Reverse(candidate.node.depth)));
     candidates
+}
+
+/// Tells an event from an enum, a scalar or a file of definitions.
+fn has_fields(node: &SchemaNode, schema: &SchemaText) -> bool {
+    const KEYS: [&str; 5] = ["fields", "properties", "allOf", "anyOf", "oneOf"];
+    if schema.schema_type == SchemaType::Protobuf {
+        return record_of(&node.schema).is_some();
+    }
+    json::read(&schema.text).is_ok_and(|json| KEYS.iter().any(|key| json.root().get(key).is_some()))
 }
 
 /// A producer sends one record of a list of Avro types.

@@ -9,6 +9,7 @@ mod dry_run;
 mod forcing;
 mod given;
 pub(crate) mod graph;
+mod named_files;
 mod namesakes;
 mod pending;
 mod revert;

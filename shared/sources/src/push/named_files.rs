@@ -1,0 +1,47 @@
+//! Without a rule, `orders-value.avsc` is pushed under its record's name, where no producer of `orders` looks for it.
+
+use super::Push;
+use crate::exclusions::name_some;
+use crate::init::named_files::{is_companion_key, split_name};
+use crate::project::{PROJECT_FILE, Project};
+use registrar_model::Subject;
+use std::collections::{BTreeMap, HashSet};
+
+impl Push<'_> {
+    /// Warns once if files without a rule are named like a topic's subject, and the push does not have that subject.
+    pub fn warn_of_files_named_like_subjects(&self, project: &Project) {
+        let files = self.files_named_like_other_subjects(project);
+        if files.is_empty() {
+            return;
+        }
+
+        let remedy = if project.exists() {
+            format!("add rules to {PROJECT_FILE}, as `registrar init --dry-run` shows them")
+        } else {
+            "run `registrar init` in the schemas' folder, and push again".to_owned()
+        };
+        self.options.reporter.warn(&format!(
+            "without a rule, a file's name is not its subject, so the topic's producers will not find {}; {remedy}",
+            name_some(&files)
+        ));
+    }
+
+    /// Returns each file's label, with the subject that it gets.
+    fn files_named_like_other_subjects(&self, project: &Project) -> Vec<String> {
+        let units = &self.graph.units;
+        let stems = units.iter().filter_map(|unit| unit.schema.own.path().file_stem()?.to_str()).collect();
+        let subjects = units.iter().flat_map(|unit| &unit.subjects);
+        let pushed: HashSet<_> = subjects.map(|subject| Subject::parse(subject).name().to_owned()).collect();
+
+        let mut files = BTreeMap::new();
+        for unit in units.iter().filter(|unit| !unit.is_copy) {
+            let own = &*unit.schema.own;
+            let Some((name, _)) = split_name(own.path()) else { continue };
+            let has_rule = project.rule(own, &unit.root).is_some();
+            if !has_rule && !pushed.contains(name) && !is_companion_key(name, &stems) {
+                files.insert(own.path(), format!("{} (subject {})", own.label, unit.subjects[0]));
+            }
+        }
+        files.into_values().collect()
+    }
+}
