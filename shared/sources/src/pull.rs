@@ -417,6 +417,19 @@ impl<'a> Pull<'a> {
         Ok(())
     }
 
+    /// Names a changed file whose subject the user has not selected, since it may have had edits that were not pushed.
+    fn write_file(&self, target: &Path, pulled: &PulledFile, selection: &HashSet<String>) -> std::io::Result<()> {
+        let is_selected = pulled.subjects.iter().any(|subject| selection.contains(subject));
+        let changes_import = !is_selected && target.exists() && fs::read(target)? != pulled.text.as_bytes();
+
+        fs::write(target, &pulled.text)?;
+        if changes_import {
+            let name = target.strip_prefix(".").unwrap_or(target).display();
+            self.reporter.warn(&format!("overwrote {name} ({}), which a pulled schema imports", pulled.source));
+        }
+        Ok(())
+    }
+
     /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
     pub async fn write(
         mut self,
@@ -425,6 +438,7 @@ impl<'a> Pull<'a> {
         replaces: bool,
     ) -> Result<Vec<PulledFile>, Error> {
         let mut destination = Destination::find(folder, environment)?;
+        let selection: HashSet<_> = self.asked.iter().map(|schema| schema.own.subject.clone()).collect();
         self.place_files(&mut destination, replaces).await?;
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
@@ -454,7 +468,7 @@ impl<'a> Pull<'a> {
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             let target = folder.join(path);
             fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| at(&target, &error))?;
-            fs::write(&target, &pulled.text).map_err(|error| at(&target, &error))?;
+            self.write_file(&target, pulled, &selection).map_err(|error| at(&target, &error))?;
         }
         names::warn_of_case_collisions(&files, self.reporter);
         destination.warn_of_lost_subjects(&files, self.reporter);
