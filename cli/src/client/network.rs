@@ -28,7 +28,22 @@ pub(super) async fn remote(profile: &Profile) -> Result<Remote, String> {
     }
     let retries = profile.number(Setting::Retries)?.unwrap_or(DEFAULT_RETRIES);
     let headers = cloud_headers(profile)?;
-    Remote::new(https_client(profile, &urls)?, &urls, retries, credentials, headers)
+    let advice = credentials_advice(profile, credentials.as_ref());
+
+    let remote = Remote::new(https_client(profile, &urls)?, &urls, retries, credentials, headers)?;
+    Ok(remote.with_credentials_advice(advice))
+}
+
+/// Returns what to say after a 401, where the general advice would not lead to the cause.
+fn credentials_advice(profile: &Profile, credentials: Option<&Credentials>) -> Option<String> {
+    let mut advice = Vec::from_iter(profile.origin_of_source_credentials());
+    if let Some(Credentials::Basic(user_info)) = credentials
+        && user_info.ends_with(char::is_whitespace)
+    {
+        advice.push("the password ends with a space, which was sent as part of it".to_owned());
+    }
+
+    if advice.is_empty() { None } else { Some(advice.join("; ")) }
 }
 
 /// Returns the first kind that the profile has.

@@ -81,7 +81,7 @@ pub(crate) struct Profile {
 #[derive(Clone)]
 enum ProfileOrigin {
     Environment { prefix: &'static str },
-    File { name: String },
+    File { name: String, is_of_source: bool },
 }
 
 /// Returns a variable of the environment, unless it is empty.
@@ -104,7 +104,8 @@ impl Profile {
             name.map(str::to_owned).or_else(|| prefixed(declared::REGISTRAR_PROFILE.name()).filter(|_| url.is_none()));
         if let Some(name) = name {
             let missing = || Exit::Usage.because(format!("there is no profile {name} in {}", file().display()));
-            return Ok(Self::read(&name)?.ok_or_else(missing)?.with(Setting::Url, url));
+            let profile = Self::read(&name)?.ok_or_else(missing)?.with(Setting::Url, url);
+            return Ok(Self { origin: ProfileOrigin::File { name, is_of_source: !prefix.is_empty() }, ..profile });
         }
         let values = Setting::VARIANTS.iter().filter_map(|&setting| Some((setting, prefixed(setting.variable())?)));
         let profile =
@@ -149,7 +150,7 @@ impl Profile {
             };
             values.insert(setting, value);
         }
-        Ok(Some(Self { values, origin: ProfileOrigin::File { name: name.to_owned() } }))
+        Ok(Some(Self { values, origin: ProfileOrigin::File { name: name.to_owned(), is_of_source: false } }))
     }
 
     pub(super) fn with(mut self, setting: Setting, flag: Option<&str>) -> Self {
@@ -164,7 +165,7 @@ impl Profile {
 
     pub(super) fn get(&self, setting: Setting) -> Option<&str> {
         // A value may come from a secret that was made with `echo`.
-        self.values.get(&setting).map(|value| registrar_text::secret(value))
+        self.values.get(&setting).map(|value| without_final_blank_lines(value))
     }
 
     pub(super) fn required(&self, setting: Setting) -> Result<&str, String> {
@@ -188,20 +189,46 @@ impl Profile {
         if !path.exists() {
             return Err(format!("{} names no file", self.name_of(file)));
         }
-        let secret = registrar_text::secret(&read_secret_text(path)?).to_owned();
+        let secret = without_final_blank_lines(&read_secret_text(path)?).to_owned();
         if secret.is_empty() {
             crate::output::note(&format!("{} names an empty file", self.name_of(file)));
         }
         Ok(Some(secret))
     }
 
+    /// Says where the credentials are set, if these are the settings of an import's source.
+    pub(super) fn origin_of_source_credentials(&self) -> Option<String> {
+        match &self.origin {
+            ProfileOrigin::Environment { prefix: "" } | ProfileOrigin::File { is_of_source: false, .. } => None,
+            ProfileOrigin::Environment { prefix } => Some(format!(
+                "the source's credentials come from variables that begin with {prefix}, such as {} or {}",
+                self.name_of(Setting::BasicAuth),
+                self.name_of(Setting::ApiKeyFile)
+            )),
+            ProfileOrigin::File { name, .. } => {
+                Some(format!("the source's credentials come from the profile {name} in {}", file().display()))
+            }
+        }
+    }
+
     /// Returns the name under which the user sets a value.
     pub(super) fn name_of(&self, setting: Setting) -> String {
         match &self.origin {
             ProfileOrigin::Environment { prefix } => format!("{prefix}{}", setting.variable()),
-            ProfileOrigin::File { name } => format!("{} of the profile {name}", setting.key()),
+            ProfileOrigin::File { name, .. } => format!("{} of the profile {name}", setting.key()),
         }
     }
+}
+
+/// Spaces on the secret's own line stay, because a password may end with one.
+fn without_final_blank_lines(text: &str) -> &str {
+    let mut secret = registrar_text::secret(text);
+    while let Some((before, last_line)) = secret.rsplit_once(['\n', '\r'])
+        && last_line.trim().is_empty()
+    {
+        secret = before;
+    }
+    secret
 }
 
 fn file() -> PathBuf {

@@ -20,6 +20,8 @@ pub struct Remote {
     retries: Retries,
     pub(crate) reporter: &'static dyn Reporter,
     credentials: Option<Credentials>,
+    /// What the message of a 401 advises in place of the general advice.
+    pub(crate) credentials_advice: Option<String>,
     pub(crate) headers: HeaderMap,
     pub(crate) references: Option<ReferenceCache>,
     pub(crate) keeps_to_default_context: AtomicBool,
@@ -45,6 +47,7 @@ impl Remote {
             retries: Retries::new(retries),
             reporter: &Silent,
             credentials,
+            credentials_advice: None,
             headers,
             references: None,
             keeps_to_default_context: AtomicBool::new(false),
@@ -56,6 +59,13 @@ impl Remote {
     #[must_use]
     pub fn reporting(self, reporter: &'static dyn Reporter) -> Self {
         Self { reporter, ..self }
+    }
+
+    /// The same registry, whose message of a 401 has this advice.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_credentials_advice(self, credentials_advice: Option<String>) -> Self {
+        Self { credentials_advice, ..self }
     }
 
     pub(crate) async fn send(&self, request: &Request<Bytes>) -> Result<Response<Bytes>, Error> {

@@ -18,6 +18,15 @@ const MEDIA_TYPE: &str = "application/vnd.schemaregistry.v1+json";
 pub struct TypedClient<'a>(pub(crate) &'a RegistryClient);
 
 impl<'a> TypedClient<'a> {
+    fn credentials_advice(self) -> &'a str {
+        if let RegistryClient::Remote(remote) = self.0
+            && let Some(advice) = &remote.credentials_advice
+        {
+            return advice;
+        }
+        "--help says where credentials come from, and `registrar doctor` tests them"
+    }
+
     /// Sends a request with headers of the caller's choice. Its URI is a path.
     pub fn exchange(self, request: Request<Bytes>) -> BoxFuture<'a, Result<Response<Bytes>, Error>> {
         Box::pin(async move {
@@ -81,9 +90,7 @@ impl Transport for TypedClient<'_> {
             _ => String::new(),
         };
         let hint = match kind {
-            _ if status == StatusCode::UNAUTHORIZED => {
-                " (--help says where credentials come from, and `registrar doctor` tests them)"
-            }
+            _ if status == StatusCode::UNAUTHORIZED => &format!(" ({})", self.credentials_advice()),
             ErrorKind::UnknownRoute(_) if path.split('?').next().is_some_and(|route| route.contains("%2F")) => {
                 " (the name has a slash, and a proxy may have decoded its %2F; `registrar doctor` checks that)"
             }
