@@ -4,7 +4,7 @@
 use registrar_model::{Level, Mode};
 
 /// The words of a line that cannot work, with the command that does what they suggest.
-const HINTS: [(&[&str], &str); 10] = [
+const HINTS: [(&[&str], &str); 11] = [
     (&["rollback"], ROLL_BACK),
     (&["revert"], ROLL_BACK),
     (&["promote"], "to promote schemas, run: registrar push --env production, or push with that registry's --url"),
@@ -14,6 +14,7 @@ const HINTS: [(&[&str], &str); 10] = [
     (&["keys", "--subject"], "a role names its subjects, as in: --role 'developer=orders-*'"),
     (&["subjects", "--unused"], "to list what nobody uses, run: registrar unused --days 30"),
     (&["register", "--allow-loss"], "to let one intended loss pass, give --force"),
+    (&["push", "--subject"], "to give one file a subject, run: registrar register SUBJECT FILE"),
     (&["push", "--force"], "push forces a change if registrar.toml has the `accept` entry that its refusal prints"),
 ];
 const CONTEXT: &str = "a context is part of the name, as in :.staging:orders-value, or comes from --env NAME";
@@ -25,7 +26,7 @@ type Line = Vec<String>;
 pub(super) fn hint(line: &[String], cause: &str) -> Option<&'static str> {
     let fits = |words: &[&str]| {
         line.first().is_some_and(|command| command == words[0])
-            && words.iter().all(|word| position(line, word).is_some())
+            && words.iter().all(|word| line.iter().any(|given| split_flag(given)[0] == *word))
     };
     let hint = HINTS.iter().find(|(words, _)| fits(words)).map(|(_, hint)| *hint);
     hint.or_else(|| cause.contains("unexpected argument '--context'").then_some(CONTEXT))

@@ -5,7 +5,7 @@ use crate::help::online;
 use crate::output::lines;
 use crate::review::report::is_coloured;
 use crate::sources::{SOURCE_HELP, SchemaSource, SourceFlags};
-use crate::subjects::{Intent, SubjectResolver, VersionName};
+use crate::subjects::{Intent, SubjectArgument, SubjectResolver, VersionName};
 use clap::{Args, ColorChoice};
 use registrar_client::Silent;
 use registrar_formats::Schema;
@@ -20,12 +20,16 @@ const GREEN: u8 = 32;
 const YELLOW: u8 = 33;
 
 #[derive(Debug, Args)]
-#[command(after_help = online(&["registrar diff orders-value@1 orders-value@2", "registrar diff orders-value@latest order.avsc"]))]
+#[command(after_help = online(&["registrar diff orders-value@1 orders-value@2", "registrar diff order.avsc --subject orders-value"]))]
 pub(crate) struct Diff {
     #[arg(help = SOURCE_HELP)]
     old: SchemaSource,
     /// The new version, in one of the same forms
-    new: SchemaSource,
+    #[arg(required_unless_present = "subject")]
+    new: Option<SchemaSource>,
+    /// Take the latest version of this subject as the old side, and the only argument as the new one
+    #[arg(long, conflicts_with = "new")]
+    subject: Option<SubjectArgument>,
     #[arg(
         long,
         value_name = "WHEN",
@@ -42,9 +46,10 @@ pub(crate) struct Diff {
 
 impl Diff {
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let search = self.sources.search(self.new.path().or(self.old.path()), &[])?;
-        let old = self.sources.load(&search, &self.old).await?;
-        let new_set = self.sources.load(&search, &self.new).await?;
+        let (old_source, new_source) = self.sides()?;
+        let search = self.sources.search(new_source.path().or(old_source.path()), &[])?;
+        let old = self.sources.load(&search, &old_source).await?;
+        let new_set = self.sources.load(&search, &new_source).await?;
         old.check_comparable(&new_set)?;
         let old = old.schemas();
         let new = new_set.schemas();
@@ -62,7 +67,7 @@ impl Diff {
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()
             {
-                let status = Box::pin(self.file_status(&search)).await?;
+                let status = Box::pin(self.file_status(&search, &old_source, &new_source)).await?;
                 drop_spellings(&mut found, old, new, status)?;
                 if found.is_empty() {
                     found.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
@@ -82,10 +87,24 @@ impl Diff {
         if self.exit_code && !text.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
     }
 
+    /// Returns the old side and the new one.
+    fn sides(&self) -> Result<(SchemaSource, SchemaSource), Failure> {
+        let first = self.old.clone();
+        match (&self.subject, &self.new) {
+            (Some(subject), _) => Ok((SchemaSource::Subject(subject.clone(), None), first)),
+            (None, Some(new)) => Ok((first, new.clone())),
+            (None, None) => Err(Exit::Usage.because("give a second schema, or --subject")),
+        }
+    }
+
     /// Returns what `push` would find, if a file on the disk is compared with the latest version of a subject.
-    async fn file_status(&self, search: &FileSearch) -> Result<Option<FileStatus>, Failure> {
-        let ((SchemaSource::Path(path), registered) | (registered, SchemaSource::Path(path))) = (&self.old, &self.new)
-        else {
+    async fn file_status(
+        &self,
+        search: &FileSearch,
+        old: &SchemaSource,
+        new: &SchemaSource,
+    ) -> Result<Option<FileStatus>, Failure> {
+        let ((SchemaSource::Path(path), registered) | (registered, SchemaSource::Path(path))) = (old, new) else {
             return Ok(None);
         };
         // A pipe cannot be read a second time. `FILE#TYPE` is no existing path.

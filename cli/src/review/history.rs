@@ -8,8 +8,8 @@ use registrar_client::Reporter;
 
 use registrar_sources::push::GivenReference;
 use registrar_sources::review::{Histories, History, Purpose, Revision, SchemaReport, against_sets, refusals};
-use registrar_sources::{FileSearch, SchemaSet};
-use std::path::PathBuf;
+use registrar_sources::{FileSearch, SchemaSet, has_schema_extension};
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct HistoryFlags {
@@ -45,6 +45,18 @@ pub(crate) struct HistoryFlags {
 
 fn parse_rename(text: &str) -> Result<(PathBuf, PathBuf), &'static str> {
     text.split_once('=').map(|(old, new)| (old.into(), new.into())).ok_or("not OLD=NEW")
+}
+
+/// Other tools take a revision after `--against`. Git is not asked, because a clone in CI often lacks that revision.
+fn with_git_advice(failure: Failure, against: &SchemaSource) -> Failure {
+    let SchemaSource::Path(path) = against else { return failure };
+    let name = path.to_string_lossy();
+    let file = name.rsplit_once('#').map_or(&*name, |(file, _)| file);
+    if name == "-" || path.exists() || has_schema_extension(Path::new(file)) {
+        return failure;
+    }
+
+    failure.exit.because(format!("{failure}; to compare with a Git revision, give --git in place of --against"))
 }
 
 impl HistoryFlags {
@@ -138,7 +150,10 @@ impl HistoryFlags {
         }
         let (new, paths) = match &sources[..] {
             [only] if self.git.is_none() => (self.sources.load(&search, only).await?, Vec::new()),
-            _ if !self.against.is_empty() => return Err(Exit::Usage.because("--against needs one file or folder")),
+            _ if !self.against.is_empty() => {
+                let failure = Exit::Usage.because("--against needs one file or folder");
+                return Err(with_git_advice(failure, &self.against[0]));
+            }
             _ => self.load_paths(&search, &sources).await?,
         };
         new.report_omissions(reporter);
@@ -151,7 +166,8 @@ impl HistoryFlags {
         } else {
             let mut earlier = Vec::new();
             for source in self.against.iter().rev() {
-                earlier.push(self.sources.load(&search, source).await?);
+                let loaded = self.sources.load(&search, source).await;
+                earlier.push(loaded.map_err(|failure| with_git_advice(failure, source))?);
             }
             against_sets(new, earlier, purpose, reporter)?
         };
