@@ -1,11 +1,10 @@
 //! Which subjects an exporter copies, and their names at the destination.
 
-use registrar_model::{ContextName, NamePattern, Subject};
+use registrar_model::{ContextName, ExporterPattern, Subject};
 use registrar_store::ExporterItem;
 
 pub(crate) struct SubjectMapping {
-    /// Each with its context; `None` for all contexts.
-    patterns: Vec<(Option<ContextName>, NamePattern)>,
+    patterns: Vec<ExporterPattern>,
     /// The context of the destination that takes the default context. The others are named below it, since their ids overlap.
     context: ContextName,
     format: String,
@@ -20,17 +19,16 @@ impl SubjectMapping {
         };
         let context = ContextName::parse_lenient(context).ok_or_else(|| format!("{context} cannot name a context"))?;
         let format = exporter.subject_rename_format.clone().filter(|format| !format.is_empty());
-        let mut patterns: Vec<_> = exporter.subjects.iter().filter_map(|text| pattern(text)).collect();
+        let mut patterns: Vec<_> = exporter.subjects.iter().filter_map(|text| ExporterPattern::parse(text)).collect();
         // Terraform's provider sends an empty list for the default.
-        patterns.extend(pattern("*").filter(|_| exporter.subjects.is_empty()));
+        if exporter.subjects.is_empty() {
+            patterns.extend(ExporterPattern::parse(ExporterPattern::DEFAULT));
+        }
         Ok(Self { patterns, context, format: format.unwrap_or_else(|| "${subject}".to_owned()) })
     }
 
     pub(crate) fn selects(&self, subject: &Subject) -> bool {
-        let fits = |(context, names): &(Option<ContextName>, NamePattern)| {
-            context.as_ref().is_none_or(|context| context == subject.context()) && names.matches(subject.name())
-        };
-        !subject.context().is_of_doctor() && self.patterns.iter().any(fits)
+        self.patterns.iter().any(|pattern| pattern.matches(subject))
     }
 
     pub(crate) fn renamed(&self, subject: &Subject) -> Subject {
@@ -45,14 +43,4 @@ impl SubjectMapping {
     pub(crate) fn fingerprint(&self) -> String {
         format!("{} {}", self.context.as_str(), self.format)
     }
-}
-
-/// A context without a name after it stands for all its subjects.
-fn pattern(text: &str) -> Option<(Option<ContextName>, NamePattern)> {
-    let subject = Subject::parse(text);
-    let (context, name) = match text.strip_prefix(":*:") {
-        Some(name) => (None, name),
-        None => (Some(subject.context().clone()), subject.name()),
-    };
-    Some((context, if name.is_empty() { NamePattern::ALL } else { NamePattern::parse(name)? }))
 }

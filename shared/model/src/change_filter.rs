@@ -1,6 +1,6 @@
 //! The patterns by which webhooks and `registrar watch` choose changes.
 
-use crate::{NamePattern, OUTCOMES};
+use crate::{NamePattern, OUTCOMES, Subject};
 
 /// Reads a pattern for outcomes, which may begin with `registrar.`. One that no change can match is refused.
 pub fn outcome_pattern(text: &str) -> Result<NamePattern, String> {
@@ -27,6 +27,18 @@ impl SubjectPattern {
         let name = text.strip_prefix(":.:");
         let names = NamePattern::parse(name.unwrap_or(text)).ok_or("it has a * that is not at its end")?;
         Ok(Self { names, names_default_context: name.is_some() })
+    }
+
+    /// Says why its form keeps it from matching the subjects that were meant.
+    #[doc(hidden)]
+    pub fn spelling_fault(&self) -> Option<&'static str> {
+        // A prefix is judged by a name that it matches. It may end within the context.
+        let example = match &self.names {
+            NamePattern::Exactly(name) => name.clone(),
+            NamePattern::Prefix(start) if start.starts_with(":.") => format!("{start}a:a"),
+            NamePattern::Prefix(start) => format!("{start}a"),
+        };
+        if self.matches(&example) { Subject::spelling_fault(&example) } else { Some("it names two contexts") }
     }
 
     /// Whether it covers a subject, written as responses have it.

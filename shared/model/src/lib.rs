@@ -9,6 +9,7 @@ mod change_kind;
 mod config;
 mod content;
 mod content_rule;
+mod exporter_pattern;
 mod hash;
 mod id_range;
 mod ids;
@@ -30,6 +31,8 @@ pub use change_kind::{ChangeKind, OUTCOMES};
 pub use config::{Config, ConfigUpdate, Update};
 pub use content::{Reference, SchemaContent, SchemaType};
 pub use content_rule::{ContentRule, ContentRuleName, ContentRuleType, Severity, SubjectGlob};
+#[doc(hidden)]
+pub use exporter_pattern::ExporterPattern;
 pub use hash::{Guid, Sha256Hash};
 pub use id_range::IdRange;
 pub use ids::{SchemaId, Version, VersionSpec};

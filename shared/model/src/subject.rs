@@ -141,6 +141,26 @@ impl Subject {
         self.check_for_settings()
     }
 
+    /// Says why a text that is compared with the printed names of subjects will not meet the one that was meant.
+    #[doc(hidden)]
+    pub fn spelling_fault(text: &str) -> Option<&'static str> {
+        let subject = Self::parse(text);
+        let resembles_context = text.strip_prefix([':', '.']).is_some_and(|rest| rest.contains(':'));
+        if subject.context.is_global() {
+            Some("the scope .__GLOBAL has no subjects")
+        } else if subject.is_context() {
+            Some("it names a context, and none of its subjects")
+        } else if subject.to_string() != text {
+            Some("a subject of the default context is written without :.:")
+        } else if subject.context.is_default() && resembles_context {
+            Some("a subject of a context is written as :.CONTEXT:NAME")
+        } else if subject.check().is_err() {
+            Some("no subject can have this name")
+        } else {
+            None
+        }
+    }
+
     /// Whether its name, and that of its context with the dot, have 1 to [`MAX_STRICT_NAME`] of the characters `a-zA-Z0-9._-`.
     pub fn is_strict(&self) -> bool {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');

@@ -79,6 +79,7 @@ impl Receiver {
         let pause = |&seconds: &f64| (0.0..=LONGEST_PAUSE).contains(&seconds).then(|| Duration::from_secs_f64(seconds));
         let pauses = retry_seconds.as_deref().unwrap_or(&PAUSES).iter().map(pause).collect::<Option<_>>();
         let timeout = Some(timeout_seconds.unwrap_or(15)).filter(|seconds| (1..=30).contains(seconds));
+        warn_of_misspelled_filters(&name, subjects.as_deref().unwrap_or_default());
         Ok(Self {
             name,
             url,
@@ -113,6 +114,21 @@ impl Receiver {
         let signed = format!("{id}.{seconds}.{body}");
         let sign = |key| format!("v1,{}", STANDARD.encode(hmac::sign(key, signed.as_bytes())));
         self.keys.iter().map(sign).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// Such a filter is valid, but the receiver would wait in vain.
+fn warn_of_misspelled_filters(webhook: &str, filters: &[String]) {
+    for filter in filters {
+        if let Ok(pattern) = SubjectPattern::parse(filter)
+            && let Some(why) = pattern.spelling_fault()
+        {
+            tracing::warn!(
+                webhook,
+                filter,
+                "a filter of a webhook matches no subject, because {why}; :.CONTEXT:* covers a context, and * covers all"
+            );
+        }
     }
 }
 

@@ -3,7 +3,7 @@
 use super::ExporterError::{InvalidConfig, InvalidSubjects};
 use super::{EXPORTER_TOKEN_URL, EXPORTER_URL};
 use crate::{Registry, RegistryError};
-use registrar_model::{ContextName, NamePattern, Subject};
+use registrar_model::{ContextName, ExporterPattern, Subject};
 use registrar_store::{ExporterItem, ExporterValue};
 use std::collections::BTreeMap;
 
@@ -160,6 +160,5 @@ fn check_names(exporter: &ExporterItem) -> Result<(), String> {
 }
 
 fn is_pattern(text: &str) -> bool {
-    let name = text.strip_prefix(":*:").map_or_else(|| Subject::parse(text).name().to_owned(), str::to_owned);
-    !text.is_empty() && !text.chars().any(char::is_control) && NamePattern::parse(&name).is_some()
+    !text.is_empty() && !text.chars().any(char::is_control) && ExporterPattern::parse(text).is_some()
 }
