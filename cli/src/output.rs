@@ -93,6 +93,17 @@ pub(crate) fn note(text: &str) {
     write_err(&format!("registrar: {}", lines([text])));
 }
 
+/// Writes one line for each warning of a response.
+pub(crate) fn note_warnings(headers: &http::HeaderMap) {
+    for value in headers.get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok()) {
+        // One header may have several warnings, each with its text in quotes.
+        let texts = if value.contains('"') { value.split('"').skip(1).step_by(2).collect() } else { vec![value] };
+        for text in texts {
+            note(&format!("warning: {text}"));
+        }
+    }
+}
+
 /// As [`note`], for a line that must not be missed although the command succeeds.
 pub(crate) fn alert(text: &str) {
     if !std::io::stderr().is_terminal() {

@@ -4,7 +4,7 @@ use crate::client::ClientFlags;
 use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, text_file};
 use crate::help::online;
-use crate::output::{lines, plain, table};
+use crate::output::{lines, note_warnings, plain, table};
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_access::Grant;
@@ -75,7 +75,10 @@ impl Policy {
             })?),
             PolicyCommand::Set { file } => Some(json_object_file(&file)?),
         };
-        let policy = client.call(changed.map_or_else(access::policy, access::set_policy)).await?;
+        let call = changed.map_or_else(access::policy, access::set_policy);
+        let response = client.respond(&call).await?;
+        let policy = client.read(&call, &response)?;
+        note_warnings(response.headers());
         self.flags.server.output.show(&to_json(&policy)?, &text(&policy))
     }
 }

@@ -62,6 +62,14 @@ impl Principal {
         is_valid.then(|| Self { method, name: [method.name(), name].join(":"), ..Self::anonymous() })
     }
 
+    /// Reads a name with its prefix.
+    pub fn parse(name: &str) -> Option<Self> {
+        match AuthMethod::of(name)? {
+            AuthMethod::Anonymous => Some(Self::anonymous()),
+            method => Self::new(method, name.split_once(':')?.1),
+        }
+    }
+
     /// The sender of a request without credentials.
     pub fn anonymous() -> Self {
         let method = AuthMethod::Anonymous;

@@ -12,15 +12,18 @@ use std::sync::Arc;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
+/// The name of the only entity of the type `Registry`.
+pub(crate) const REGISTRY_ID: &str = "registry";
+
 /// The types of the schema.
 #[derive(Debug)]
 pub(crate) struct EntityTypes {
     action: EntityTypeName,
-    principal: EntityTypeName,
+    pub(crate) principal: EntityTypeName,
     pub(crate) group: EntityTypeName,
-    registry: EntityTypeName,
-    context: EntityTypeName,
-    subject: EntityTypeName,
+    pub(crate) registry: EntityTypeName,
+    pub(crate) context: EntityTypeName,
+    pub(crate) subject: EntityTypeName,
 }
 
 impl EntityTypes {
@@ -37,7 +40,7 @@ impl EntityTypes {
 
     /// The entity of a resource, with all its ancestors as parents.
     fn entity(&self, resource: Resource<'_>) -> Fallible<Entity> {
-        let registry = uid(&self.registry, "registry");
+        let registry = uid(&self.registry, REGISTRY_ID);
         let context = |name: &ContextName| uid(&self.context, name.as_str());
         Ok(match resource {
             Resource::Registry => Entity::with_uid(registry),

@@ -5,6 +5,7 @@
 mod depth;
 mod evaluator;
 mod policies;
+mod unmatchable;
 
 pub use evaluator::InvalidPolicies;
 pub use policies::Policies;

@@ -1,7 +1,7 @@
 //! From texts to a valid set of policies.
 
-use crate::depth;
 use crate::evaluator::{EntityTypes, PolicyEvaluator};
+use crate::{depth, unmatchable};
 use cedar_policy::{ParseErrors, Policy, PolicyId, PolicySet, Schema, ValidationMode, Validator};
 use miette::Diagnostic;
 use registrar_access::{CustomPolicies, Principal};
@@ -16,6 +16,7 @@ pub struct Policies {
     pub(crate) set: PolicySet,
     pub(crate) types: EntityTypes,
     groups: Vec<String>,
+    warnings: Vec<String>,
 }
 
 impl Policies {
@@ -53,7 +54,17 @@ impl Policies {
         let types = EntityTypes::new()?;
         let groups = set.policies().flat_map(Policy::entity_literals).filter(|uid| *uid.type_name() == types.group);
         let groups = groups.map(|uid| uid.id().unescaped().to_owned()).collect();
-        Ok(Self { set, types, groups })
+
+        let mut warnings: Vec<_> = result.validation_warnings().map(ToString::to_string).collect();
+        warnings.extend(set.policies().flat_map(|policy| unmatchable::find(policy, &types)));
+        warnings.sort();
+        warnings.dedup();
+        Ok(Self { set, types, groups, warnings })
+    }
+
+    /// One sentence for each policy or name that cannot match. The policies apply as they are written.
+    pub fn warnings(&self) -> &[String] {
+        &self.warnings
     }
 
     /// The groups that the policies name. A group has no attributes, so no other one can change a verdict.

@@ -40,6 +40,9 @@ impl CompiledPolicy {
             options.grants.iter().cloned().chain(parse_grants(&stored.grants).inspect_err(log)).collect();
         let sources = [("file", options.policy_text.trim()), ("table", stored.cedar.trim())];
         let own = sources.iter().any(|(_, text)| !text.is_empty()).then(|| Policies::parse(&sources).inspect_err(log));
+        for warning in own.iter().flatten().flat_map(|policies| policies.warnings()) {
+            tracing::warn!(warning, "a custom policy may have no effect");
+        }
 
         let of_grants = grants.iter().flat_map(Grants::groups).cloned();
         let of_policies =

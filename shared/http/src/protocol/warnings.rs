@@ -12,6 +12,8 @@ pub(crate) const TAKING_SCHEMAS: [&str; 5] =
 /// Gateways limit the size of headers.
 const MAX_NAMED: usize = 3;
 const MAX_PATH_CHARS: usize = 100;
+const MAX_POLICY_WARNINGS: usize = 8;
+const MAX_POLICY_WARNING_CHARS: usize = 300;
 
 /// The members of a body that tell a request from a schema.
 #[derive(serde::Deserialize)]
@@ -70,6 +72,18 @@ pub(crate) fn about_losses(registered: &Registered) -> Option<Box<str>> {
         report.sentences.join(" ")
     };
     Some(header(&format!("{DATA_LOSS_RULE}: {}", details.replace('"', "'"))))
+}
+
+/// Returns one warning for each sentence about a custom policy.
+pub(crate) fn about_policies(sentences: &[String]) -> Option<Box<str>> {
+    let mut warnings = Vec::new();
+    for sentence in sentences.iter().take(MAX_POLICY_WARNINGS) {
+        warnings.push(header(&shorten(&sentence.replace('"', "'"), MAX_POLICY_WARNING_CHARS)));
+    }
+    if sentences.len() > MAX_POLICY_WARNINGS {
+        warnings.push(header(&format!("the server logs all {} warnings when it loads the policies", sentences.len())));
+    }
+    (!warnings.is_empty()).then(|| warnings.join(", ").into())
 }
 
 /// Joins two warnings into the value of one header.

@@ -8,6 +8,7 @@ use crate::protocol::random::random;
 use crate::protocol::request_error::RequestError;
 use futures_util::future::BoxFuture;
 use http::HeaderMap;
+use registrar_settings::{AnySetting, Values, declared};
 
 impl HttpService {
     /// Call this at the start of a process. It gives a closed registry its first epoch, if the process may write, and reads the policy and
@@ -18,6 +19,9 @@ impl HttpService {
                 tracing::warn!(
                     "access is report-only: everybody may read and change schemas, also without credentials"
                 );
+            }
+            if self.shared.options.auth.is_open() {
+                warn_of_ignored_settings(&self.shared.options.values);
             }
             if let Some(authorizer) = &self.shared.authorizer
                 && !self.shared.options.has_only_pages()
@@ -41,6 +45,11 @@ impl HttpService {
                 authorizer.preload(registry.store()).await?;
             }
         }
+
+        // Loading logs the warnings about custom policies, which should not wait for the first request.
+        if !is_remote && options.is_alone {
+            authorizer.preload(registry.store()).await?;
+        }
         Ok(())
     }
 
@@ -53,5 +62,38 @@ impl HttpService {
             let ErrorResponse { message, detail, .. } = self.refusal(error.into(), None);
             Err(detail.map_or_else(|| message.clone(), |detail| format!("{message}: {detail}")))
         })
+    }
+}
+
+/// Without authentication there is no principal, so nothing that is set for principals applies.
+fn warn_of_ignored_settings(values: &Values) {
+    let mut settings: Vec<&dyn AnySetting> = vec![
+        &declared::REGISTRAR_ISSUERS,
+        &declared::REGISTRAR_ISSUERS_FILE,
+        &declared::REGISTRAR_HTPASSWD_FILE,
+        &declared::REGISTRAR_CERTIFICATE_RULES,
+        &declared::REGISTRAR_PROXIES,
+        &declared::REGISTRAR_GRANTS,
+        &declared::REGISTRAR_GRANTS_FILE,
+        &declared::REGISTRAR_POLICY_FILE,
+    ];
+    for switch in [&declared::REGISTRAR_ANONYMOUS_READ, &declared::REGISTRAR_REQUIRE_APPROVAL] {
+        if values.get(switch) {
+            settings.push(switch);
+        }
+    }
+    if values.get(&declared::REGISTRAR_IDS_BY) == "subject" {
+        settings.push(&declared::REGISTRAR_IDS_BY);
+    }
+    if values.get(&declared::REGISTRAR_REQUESTS_PER_SECOND) > 0 {
+        settings.push(&declared::REGISTRAR_REQUESTS_PER_SECOND);
+    }
+
+    let ignored: Vec<_> = settings.into_iter().filter_map(|setting| values.label(setting)).collect();
+    if !ignored.is_empty() {
+        tracing::warn!(
+            "everybody may read and write, so these settings are ignored: {}; REGISTRAR_ACCESS=keys requires authentication",
+            ignored.join(", ")
+        );
     }
 }

@@ -8,7 +8,8 @@ use crate::auth::principal_of;
 use crate::protocol::random::random;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
-use crate::service::call::{Call, HandlerResult, json};
+use crate::protocol::warnings;
+use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
 use crate::service::rule::AccessRule;
 use registrar_access::{Action, AuthMethod, Grants, Principal, Resource};
@@ -53,6 +54,7 @@ pub(crate) static PUT: Route = Route::put(
         success: Success::json("The new policy.", Named(api::Policy::NAME)),
     },
 )
+.details("A `Warning` header names the custom policies and entities that cannot match. They are stored all the same.")
 .named_body(api::Policy::NAME, r#"{"grants":{"group:jwt:corp:orders":["developer=orders-*"]}}"#)
 .errors(&[PolicyChanged])
 .no_store();
@@ -64,13 +66,17 @@ async fn put(call: Call) -> HandlerResult {
     }
     let request: PolicyRequest = call.read_own("updatePolicy.request")?;
     Grants::parse(&request.grants).map_err(invalid)?;
-    if !request.cedar.is_empty() {
-        Policies::parse(&[("table", &request.cedar)]).map_err(invalid)?;
-    }
+    let warning = if request.cedar.is_empty() {
+        None
+    } else {
+        let policies = Policies::parse(&[("table", &request.cedar)]).map_err(invalid)?;
+        warnings::about_policies(policies.warnings())
+    };
+
     let grants = serde_json::to_string(&request.grants).map_err(|error| RequestError::Internal(error.to_string()))?;
     let policy = PolicyItem { epoch: Epoch { number: 0, secret: random()? }, grants, cedar: request.cedar.clone() };
     let epoch = call.registry().set_policy(&policy, request.epoch).await?;
-    json(&api::Policy { epoch, grants: request.grants, cedar: request.cedar })
+    Ok(HandlerOutput { warning, ..json(&api::Policy { epoch, grants: request.grants, cedar: request.cedar })? })
 }
 
 pub(crate) static EXPLAIN: Route = Route::get(
@@ -135,11 +141,11 @@ async fn other_principal(call: &Call) -> Result<Option<Principal>, RequestError>
 }
 
 fn named_principal<'a>(name: &str, groups: impl Iterator<Item = &'a str>) -> Option<Principal> {
-    let method = AuthMethod::of(name)?;
-    if method == AuthMethod::Anonymous {
-        return Some(Principal::anonymous());
+    let principal = Principal::parse(name)?;
+    if principal.method() == AuthMethod::Anonymous {
+        return Some(principal);
     }
-    let prefix = format!("{}:", method.name());
+    let prefix = format!("{}:", principal.method().name());
     let groups: Vec<&str> = groups.map(|group| group.strip_prefix(&prefix)).collect::<Option<_>>()?;
-    Some(Principal::new(method, name.strip_prefix(&prefix)?)?.in_groups(groups))
+    Some(principal.in_groups(groups))
 }
