@@ -29,6 +29,33 @@ pub struct Inventory {
     pub first_id: Option<u32>,
 }
 
+// The released type can take no further field.
+/// A part of what the table has. The parts of one subject may be on different pages.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema), schemars(rename = "Inventory"))]
+#[doc(hidden)]
+pub struct InventoryDetails {
+    #[serde(flatten)]
+    pub inventory: Inventory,
+    /// Where the settings of the context in `overridesOf` are not in force.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub overrides: Option<Overrides>,
+}
+
+/// The scopes within a context that do not follow its settings.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schemars", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+#[doc(hidden)]
+pub struct Overrides {
+    /// For `mode` and each member of a configuration, the scopes whose own settings put another value in force.
+    pub scopes: BTreeMap<String, Vec<String>>,
+    /// The aliases with their targets. Only the settings of a target count.
+    pub aliases: BTreeMap<String, String>,
+    /// Whether the context has scopes that the caller may not read, which are left out.
+    pub has_hidden: bool,
+}
+
 /// The most contexts in one [`ReservedIds`].
 pub const MAX_RESERVED_CONTEXTS: usize = 100;
 

@@ -11,9 +11,15 @@ macro_rules! catalog {
         pub(crate) fn add_to(generator: &mut schemars::SchemaGenerator) {
             $(generator.subschema_for::<crate::$name $(<$lifetime>)?>();)*
             generator.subschema_for::<crate::DeploymentDetails<'_>>();
+            generator.subschema_for::<crate::InventoryDetails>();
             generator.subschema_for::<crate::SummaryDetails<'_>>();
         }
     };
+}
+
+impl crate::Inventory {
+    /// The name of its schema in the OpenAPI document.
+    pub const NAME: &'static str = "Inventory";
 }
 
 impl crate::SchemaRegistryDeployment<'_> {
@@ -54,7 +60,6 @@ catalog! {
     HashedKey,
     Health<'_>,
     InferredSchema<'_>,
-    Inventory,
     Kek<'_>,
     Key<'_>,
     Metadata<'_>,

@@ -40,7 +40,9 @@ mod error_reference;
 
 pub use access::{AuditEvent, Explanation, Key, Policy};
 pub use association::{Association, AssociationBatchResponse, AssociationInfo, AssociationResponse, AssociationResult};
-pub use backup::{HashedKey, Inventory, MAX_RESERVED_CONTEXTS, ReservedIds, VersionHistory};
+pub use backup::{
+    HashedKey, Inventory, InventoryDetails, MAX_RESERVED_CONTEXTS, Overrides, ReservedIds, VersionHistory,
+};
 pub use changes::{Change, ChangeData, Changes, DeadLetter, FeedSwitch, Webhook};
 pub use config::{Config, ConfigUpdateRequest, Mode, ModeUpdateRequest};
 pub use content::{Metadata, Rule, RuleSet, SchemaEntity, SchemaReference, SchemaTags};

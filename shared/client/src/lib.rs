@@ -10,6 +10,8 @@ mod aws_json;
 mod by_key;
 mod call;
 pub mod calls;
+#[doc(hidden)]
+pub mod coverage;
 mod credentials;
 mod default_context;
 mod error;

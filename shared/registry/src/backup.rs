@@ -1,6 +1,6 @@
 //! What a complete export reads and a restore writes, beyond the ordinary operations.
 
-use crate::{DeniedOperation, Registry, RegistryError};
+use crate::{ContextOverrides, DeniedOperation, Registry, RegistryError};
 use registrar_access::{Action, Resource};
 use registrar_model::{ChangeKind, ContextName, Guid, SchemaId, Subject};
 use registrar_store::table::PrimaryKey;
@@ -39,6 +39,8 @@ pub struct InventoryPage {
     pub hidden_scopes: u64,
     /// The number of DEKs that it may not see.
     pub hidden_deks: u64,
+    /// Where the settings of a context are not in force, if the caller has named one.
+    pub overrides: Option<ContextOverrides>,
     /// Where the table goes on.
     pub next: Option<PrimaryKey>,
 }
@@ -73,9 +75,14 @@ impl Registry {
         &self,
         after: Option<&PrimaryKey>,
         with_versions: bool,
+        overrides_of: Option<&ContextName>,
     ) -> Result<InventoryPage, RegistryError> {
         let (items, next) = self.store.inventory(after, with_versions).await?;
         let mut page = InventoryPage { next, ..InventoryPage::default() };
+        if let Some(context) = overrides_of {
+            page.overrides = Some(Box::pin(self.find_overrides(context, &items, after.is_none())).await?);
+        }
+
         let mut hidden = HashSet::new();
         for item in items {
             match &item {
@@ -129,7 +136,7 @@ impl Registry {
         .await
     }
 
-    fn sees_scope(&self, scope: &Subject) -> bool {
+    pub(crate) fn sees_scope(&self, scope: &Subject) -> bool {
         if scope.is_context() { self.shows(Action::ReadConfig, Resource::of_scope(scope)) } else { self.sees(scope) }
     }
 

@@ -70,6 +70,6 @@ pub use response::{
 pub use response_cache::RecordedChecks;
 pub use scheduler::{LIGHT_BYTES, MODERATE_BYTES, Scheduler};
 pub use server_settings::{MAX_REFERENCES, Settings};
-pub use settings::{Precondition, SettingStamp, SettingStates};
+pub use settings::{ContextOverrides, Precondition, SettingStamp, SettingStates};
 pub use states::{DisabledUse, StatedVersion, SubjectSummary};
 pub use window::{Cursor, PageRequest, Paged};

@@ -6,10 +6,12 @@ mod contexts;
 mod effects;
 mod mode;
 mod of_empty_name;
+mod overrides;
 mod precondition;
 mod scope_settings;
 mod stored;
 mod target;
 
+pub use overrides::ContextOverrides;
 pub use precondition::{Precondition, SettingStamp, SettingStates};
 pub(crate) use target::SettingTarget;

@@ -3,18 +3,22 @@
 use super::GROUP;
 use crate::auth::scan_cursor_key;
 use crate::protocol::cursor;
-use crate::protocol::parameters::{CURSOR, Parameter, flag};
+use crate::protocol::parameters::{CURSOR, Parameter, flag, text};
+use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
 use crate::service::rule::AccessRule;
 use registrar_access::{Action, AuthMethod, Resource};
 use registrar_api as api;
-use registrar_registry::InventoryPage;
+use registrar_model::ContextName;
+use registrar_registry::{ContextOverrides, InventoryPage};
 use registrar_store::InventoryItem;
 use registrar_store::table::PrimaryKey;
 
 static HISTORY: Parameter = flag("history", "Whether the times and authors of versions are included.");
+static OVERRIDES_OF: Parameter =
+    text("overridesOf", "A context, or `.__GLOBAL`. Each page then says where its settings are not in force.");
 
 pub(crate) static GET: Route = Route::get(
     "/x/inventory",
@@ -29,7 +33,7 @@ pub(crate) static GET: Route = Route::get(
     },
 )
 .details("It scans the table, so anonymous reading does not include it. What the caller may not read is counted, but not named.")
-.query(&[&HISTORY, &CURSOR])
+.query(&[&HISTORY, &OVERRIDES_OF, &CURSOR])
 .scans()
 .no_store();
 
@@ -41,8 +45,9 @@ async fn get(call: Call) -> HandlerResult {
         call.registry().require_permission(Action::ReadAudit, Resource::Registry)?;
     }
     let after = cursor::read(&call.query, scan_cursor_key(call.caller.as_ref()), address)?;
-    let InventoryPage { items, hidden_scopes, hidden_deks, next } =
-        call.registry().inventory(after.as_ref(), call.query.flag(&HISTORY)).await?;
+    let context = call.query.first(&OVERRIDES_OF).map(parse_context).transpose()?;
+    let InventoryPage { items, hidden_scopes, hidden_deks, overrides, next } =
+        call.registry().inventory(after.as_ref(), call.query.flag(&HISTORY), context.as_ref()).await?;
     let mut page = api::Inventory { hidden_subjects: hidden_scopes, hidden_deks, ..api::Inventory::default() };
     for item in items {
         add(&mut page, item);
@@ -52,8 +57,24 @@ async fn get(call: Call) -> HandlerResult {
     page.history.sort_by(|left, right| (&left.subject, left.version).cmp(&(&right.subject, right.version)));
     Ok(HandlerOutput {
         next: next.map(|PrimaryKey { pk, sk }| serde_json::json!([pk, sk]).to_string()),
-        ..json(&page)?
+        ..json(&api::InventoryDetails { inventory: page, overrides: overrides.map(show_overrides) })?
     })
+}
+
+fn parse_context(name: &str) -> Result<ContextName, RequestError> {
+    ContextName::parse_lenient(name)
+        .ok_or_else(|| RequestError::BadRequest("Query parameter 'overridesOf' is not a context".to_owned()))
+}
+
+fn show_overrides(found: ContextOverrides) -> api::Overrides {
+    let mut shown = api::Overrides { has_hidden: found.has_hidden, ..api::Overrides::default() };
+    for (setting, scope) in found.scopes {
+        shown.scopes.entry(setting.to_owned()).or_default().push(scope.to_string());
+    }
+    for (alias, target) in found.aliases {
+        shown.aliases.insert(alias.to_string(), target.to_string());
+    }
+    shown
 }
 
 fn address(position: &str) -> Option<PrimaryKey> {

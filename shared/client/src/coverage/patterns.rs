@@ -1,0 +1,49 @@
+//! The subjects that a pattern matches, by the matcher that the server applies to it.
+
+use crate::{Call, calls};
+use registrar_api::ContentRule;
+use registrar_model::{ExporterPattern, Subject, SubjectGlob};
+
+/// What a pattern belongs to, which decides its meaning (`docs/reference/subjects.md`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PatternPlace {
+    /// A content rule, or a filter of a command.
+    Rule,
+    /// An exporter.
+    Exporter,
+}
+
+impl PatternPlace {
+    /// Lists the subjects that count. An exporter also copies soft-deleted ones.
+    pub fn subjects_call(self) -> Call<Vec<String>> {
+        calls::subjects().with("subjectPrefix", ":*:").flag("deleted", self == Self::Exporter)
+    }
+
+    /// Returns those of the subjects that match.
+    pub fn matching<'a>(self, pattern: &str, subjects: &'a [Subject]) -> Vec<&'a Subject> {
+        match self {
+            Self::Rule => {
+                let glob = SubjectGlob(pattern.to_owned());
+                subjects.iter().filter(|subject| glob.matches(subject)).collect()
+            }
+            Self::Exporter => {
+                let Some(pattern) = ExporterPattern::parse(pattern) else { return Vec::new() };
+                subjects.iter().filter(|subject| pattern.matches(subject)).collect()
+            }
+        }
+    }
+}
+
+/// Returns whether a subject is among those of a rule, whatever its format.
+pub fn rule_covers(rule: &ContentRule<'_>, subject: &Subject) -> bool {
+    rule.subjects.is_empty() || rule.subjects.iter().any(|pattern| SubjectGlob(pattern.to_string()).matches(subject))
+}
+
+/// Returns a number of subjects in words.
+pub fn count_subjects(count: usize) -> String {
+    match count {
+        0 => "no subject".to_owned(),
+        1 => "1 subject".to_owned(),
+        _ => format!("{count} subjects"),
+    }
+}

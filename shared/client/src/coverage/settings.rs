@@ -1,0 +1,64 @@
+//! The scopes that the settings of a context miss, as a registrar's inventory lists them.
+
+use crate::{Transport, calls, next_query};
+use registrar_api::InventoryDetails;
+use registrar_model::{ContextName, Subject};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What the inventory says about the scopes within a context.
+#[derive(Debug, Default)]
+pub struct SettingCoverage {
+    overriding: BTreeMap<String, BTreeSet<Subject>>,
+    /// The target of each alias.
+    pub aliases: BTreeMap<Subject, Subject>,
+    /// Whether scopes are left out that the caller may not read.
+    pub has_hidden: bool,
+    /// Whether the last page was read.
+    pub is_complete: bool,
+    /// A registrar up to 0.9.0 compares nothing. These are then the scopes that may have settings.
+    pub uncompared: Option<BTreeSet<Subject>>,
+}
+
+impl SettingCoverage {
+    /// Scans the table, with one request for each page.
+    pub async fn read<T: Transport>(registry: &T, context: &ContextName, max_pages: usize) -> Result<Self, T::Error> {
+        let mut coverage = Self::default();
+        let mut call = calls::inventory().with("overridesOf", context.as_str()).read_as::<InventoryDetails>();
+        for _ in 0..max_pages {
+            let response = registry.respond(&call).await?;
+            coverage.add(registry.read(&call, &response)?, context);
+            let Some(query) = next_query(response.headers()) else {
+                coverage.is_complete = true;
+                break;
+            };
+            call.path = format!("{}?{query}", calls::inventory().path);
+        }
+        Ok(coverage)
+    }
+
+    fn add(&mut self, page: InventoryDetails, context: &ContextName) {
+        let Some(overrides) = page.overrides else {
+            let scopes = page.inventory.settings.iter().map(String::as_str).chain([""]).map(Subject::parse);
+            let within = scopes.filter(|scope| context.is_global() || scope.context() == context);
+            self.uncompared.get_or_insert_default().extend(within);
+            self.has_hidden |= page.inventory.hidden_subjects > 0;
+            return;
+        };
+
+        self.has_hidden |= overrides.has_hidden;
+        for (member, names) in overrides.scopes {
+            self.overriding.entry(member).or_default().extend(names.iter().map(|name| Subject::parse(name)));
+        }
+        for (alias, target) in overrides.aliases {
+            self.aliases.insert(Subject::parse(&alias), Subject::parse(&target));
+        }
+    }
+
+    /// Returns the scopes in which one of these members has another value. Contexts come first, since they weigh more.
+    pub fn missed(&self, members: &[&str]) -> Vec<Subject> {
+        let scopes: BTreeSet<_> = members.iter().filter_map(|member| self.overriding.get(*member)).flatten().collect();
+        let mut scopes: Vec<_> = scopes.into_iter().cloned().collect();
+        scopes.sort_by_key(|scope| !scope.is_context());
+        scopes
+    }
+}

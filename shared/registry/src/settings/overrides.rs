@@ -1,0 +1,129 @@
+//! Where the settings of a context are not in force. It reads each scope as a registration does.
+
+use crate::protocol::SubjectState;
+use crate::registry::SIDE_BY_SIDE;
+use crate::{Registry, RegistryError};
+use futures_util::future::try_join_all;
+use registrar_access::{Action, Resource};
+use registrar_model::{Config, ContextName, Mode, Subject};
+use registrar_store::InventoryItem;
+use std::collections::BTreeSet;
+
+/// The large configurations of one batch are read one after another, so a batch is small.
+const BATCH_SCOPES: usize = 25;
+
+/// The scopes of one page of the inventory that do not follow a context.
+#[derive(Debug, Default)]
+pub struct ContextOverrides {
+    /// The name of a setting, and a scope whose own settings put another value in force.
+    pub scopes: Vec<(&'static str, Subject)>,
+    /// An alias and its target.
+    pub aliases: Vec<(Subject, Subject)>,
+    /// Whether something is left out that the caller may not read.
+    pub has_hidden: bool,
+}
+
+impl Registry {
+    pub(crate) async fn find_overrides(
+        &self,
+        context: &ContextName,
+        items: &[InventoryItem],
+        is_first_page: bool,
+    ) -> Result<ContextOverrides, RegistryError> {
+        let outer = Subject::new(context.clone(), "");
+        for action in [Action::ReadConfig, Action::ReadMode] {
+            self.require_permission(action, Resource::of_scope(&outer))?;
+        }
+
+        let mut found = ContextOverrides::default();
+        let mut scopes = BTreeSet::new();
+        // No item of the inventory stands for the settings of the default context.
+        if is_first_page && context.is_global() {
+            scopes.insert(Subject::parse(""));
+        }
+        for item in items {
+            let InventoryItem::Scope { subject, has_settings, .. } = item else { continue };
+            if !context.is_global() && subject.context() != context {
+                continue;
+            }
+            if !self.sees_scope(subject) || (*has_settings && !self.sees_settings(subject)) {
+                found.has_hidden = true;
+            } else if *has_settings {
+                scopes.insert(subject.clone());
+            }
+        }
+
+        let outer = self.subject_state(&outer).await?;
+        for group in Vec::from_iter(scopes).chunks(SIDE_BY_SIDE * BATCH_SCOPES) {
+            let reads: Vec<_> = group.chunks(BATCH_SCOPES).map(|batch| self.scope_states(batch)).collect();
+            for state in try_join_all(reads).await?.iter().flatten() {
+                self.add_overrides(&mut found, state, &outer);
+            }
+        }
+        Ok(found)
+    }
+
+    fn sees_settings(&self, scope: &Subject) -> bool {
+        let resource = Resource::of_scope(scope);
+        self.shows(Action::ReadConfig, resource) && self.shows(Action::ReadMode, resource)
+    }
+
+    /// The state of a context is that of a subject in it that has no settings.
+    async fn scope_states(&self, scopes: &[Subject]) -> Result<Vec<SubjectState>, RegistryError> {
+        let keys: Vec<_> = scopes.iter().flat_map(SubjectState::keys).collect();
+        let fetched = self.store.fetch_with_configs(keys).await?;
+        scopes.iter().map(|scope| SubjectState::read(scope, &fetched, &self.settings)).collect()
+    }
+
+    fn add_overrides(&self, found: &mut ContextOverrides, state: &SubjectState, outer: &SubjectState) {
+        let scope = &state.subject;
+        if let Some(target) = state.head.alias().map(|alias| scope.alias_target(alias))
+            && target != *scope
+        {
+            found.aliases.push((scope.clone(), target));
+            return;
+        }
+
+        // A subject that only follows its context is no entry of its own.
+        if (scope.is_context() || state.head.mode.is_some()) && !act_alike(state.mode(), outer.mode()) {
+            found.scopes.push(("mode", scope.clone()));
+        }
+        if scope.is_context() || state.head.config.is_some() {
+            let members = differing_members(&self.config_with_defaults(state), &self.config_with_defaults(outer));
+            found.scopes.extend(members.into_iter().map(|member| (member, scope.clone())));
+        }
+    }
+
+    /// An option that is not set acts like one that is set to its default.
+    fn config_with_defaults(&self, state: &SubjectState) -> Config {
+        let effective = state.effective(&self.settings);
+        Config {
+            normalize: Some(effective.normalize),
+            validate_fields: Some(effective.validate_fields),
+            validate_new_schemas: Some(effective.validate_new_schemas),
+            policy: Some(effective.policy),
+            ..state.config(&self.settings)
+        }
+    }
+}
+
+fn act_alike(own: Mode, outer: Mode) -> bool {
+    own == outer || (own.is_read_only() && outer.is_read_only())
+}
+
+fn differing_members(own: &Config, outer: &Config) -> Vec<&'static str> {
+    let members = [
+        ("compatibilityLevel", own.level != outer.level),
+        ("compatibilityPolicy", own.policy != outer.policy),
+        ("compatibilityGroup", own.compatibility_group != outer.compatibility_group),
+        ("normalize", own.normalize != outer.normalize),
+        ("validateFields", own.validate_fields != outer.validate_fields),
+        ("validateNewSchemas", own.validate_new_schemas != outer.validate_new_schemas),
+        ("validateRules", own.validate_rules != outer.validate_rules),
+        ("defaultMetadata", own.default_metadata != outer.default_metadata),
+        ("overrideMetadata", own.override_metadata != outer.override_metadata),
+        ("defaultRuleSet", own.default_rule_set != outer.default_rule_set),
+        ("overrideRuleSet", own.override_rule_set != outer.override_rule_set),
+    ];
+    members.into_iter().filter_map(|(name, differs)| differs.then_some(name)).collect()
+}
