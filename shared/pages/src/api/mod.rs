@@ -1,6 +1,7 @@
 //! Calls of routes as the visitor, and their responses as types.
 
 pub(crate) mod answers;
+pub(crate) mod pattern_counts;
 mod read_ahead;
 mod reference_cache;
 pub(crate) mod references;

@@ -1,6 +1,7 @@
 //! The exporters with their state and lag (`docs/guides/exporters.md`).
 
 use crate::address::PageName;
+use crate::api::pattern_counts::PatternCounts;
 use crate::api::{found, side_by_side};
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, table};
@@ -11,11 +12,14 @@ use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
 use registrar_api::{Exporter, ExporterStatus};
+use registrar_client::coverage::PatternPlace;
 use registrar_client::{Transport, calls};
+use registrar_model::ExporterPattern;
 
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let names = page.api.call(calls::exporters()).await?;
-    let rows = side_by_side(names.iter().map(|name| row(page, name)).collect()).await?;
+    let counts = PatternCounts::read(page.api, PatternPlace::Exporter).await;
+    let rows = side_by_side(names.iter().map(|name| row(page, name, &counts)).collect()).await?;
     Ok(page.show(
         "Exporters",
         &html! {
@@ -33,22 +37,30 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 }
 
 /// `None` if the exporter was deleted since the list was read.
-async fn row(page: &Page<'_>, name: &str) -> Result<Option<[Markup; 5]>, PageError> {
+async fn row(page: &Page<'_>, name: &str, counts: &PatternCounts) -> Result<Option<[Markup; 5]>, PageError> {
     let exporter = found(page.api.call(calls::exporter(name)).await)?;
     let status = found(page.api.call(calls::exporter_status(name)).await)?;
-    Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status)))
+    Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status, counts)))
 }
 
-fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>) -> [Markup; 5] {
+fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, counts: &PatternCounts) -> [Markup; 5] {
     let is_paused = status.state == "PAUSED";
     let switch = html! {
         (hidden("name", &exporter.name))
         button.quiet name="resume" value=(is_paused) { @if is_paused { "Resume" } @else { "Pause" } }
     };
     let destination = exporter.config.get("schema.registry.url").map_or("", AsRef::as_ref);
+    let matches = if exporter.subjects.is_empty() {
+        counts.describe(&[ExporterPattern::DEFAULT])
+    } else {
+        counts.describe(&exporter.subjects)
+    };
     [
         html! { bdi { (exporter.name) } },
-        html! { samp { (cut::line(&exporter.subjects.join(", "))) } " to " samp { (cut::line(destination)) } },
+        html! {
+            samp { (cut::line(&exporter.subjects.join(", "))) } " to " samp { (cut::line(destination)) }
+            p.muted { (cut::line(&matches)) }
+        },
         html! {
             (badge(&status.state))
             @if let Some(trace) = &status.trace { p { samp { (cut::line(trace)) } } }

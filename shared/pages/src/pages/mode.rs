@@ -3,23 +3,18 @@
 use super::shown_setting::{self, ShownSetting};
 use super::{in_force, settings};
 use crate::address::PageName;
-use crate::api::{permitted, side_by_side};
+use crate::api::permitted;
 use crate::error::PageError;
 use crate::html::controls::{hidden, post, select};
-use crate::html::links;
 use crate::page::{Page, PageResult};
 use maud::{Markup, html};
 use registrar_access::{Action, Resource};
+use registrar_client::calls;
 use registrar_client::calls::Setting;
-use registrar_client::{Transport, calls, next_query};
-use registrar_model::{ContextName, Mode, Subject};
+use registrar_model::{Mode, Subject};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 
-/// How many scopes are asked for their mode after a freeze.
-const MAX_SCOPES: usize = 50;
-
-fn mode_in(response: &Value) -> Option<Mode> {
+pub(crate) fn mode_in(response: &Value) -> Option<Mode> {
     response["mode"].as_str().and_then(Mode::parse)
 }
 
@@ -27,58 +22,6 @@ fn mode_in(response: &Value) -> Option<Mode> {
 pub(crate) async fn is_read_only(page: &Page<'_>, scope: &Subject) -> Result<bool, PageError> {
     let mode = permitted(in_force::value(page, Setting::Mode, scope).await)?;
     Ok(mode.as_ref().and_then(mode_in).is_some_and(Mode::is_read_only))
-}
-
-/// Names the contexts and subjects that still accept schemas, although a context is read-only.
-pub(crate) async fn missed_by_freeze(page: &Page<'_>, frozen: &Subject) -> Result<Markup, PageError> {
-    let (scopes, is_complete) = scopes_beside(page, frozen.context()).await?;
-    let mut reads = Vec::new();
-    for scope in &scopes {
-        reads.push(async move { permitted(in_force::value(page, Setting::Mode, scope).await) });
-    }
-    let modes = side_by_side(reads).await?;
-    let is_writable = |mode: Option<&Value>| mode.and_then(mode_in).is_some_and(|mode| !mode.is_read_only());
-    let writable: Vec<_> = scopes.iter().zip(&modes).filter(|(_, mode)| is_writable(mode.as_ref())).collect();
-
-    Ok(html! {
-        @if !writable.is_empty() {
-            p.notice.warn {
-                "These still accept schemas: "
-                @for (at, (scope, _)) in writable.iter().enumerate() { @if at > 0 { ", " } (links::scope(page, scope)) }
-                ". A mode of their own comes first."
-                @if frozen.context().is_default() {
-                    " Other contexts follow only the mode of " (links::scope(page, &Subject::new(ContextName::global(), ""))) "."
-                }
-            }
-        }
-        @if !is_complete { p.muted { "Scopes with a mode of their own keep it. This page cannot list them all." } }
-    })
-}
-
-/// Returns the scopes that one might expect to be frozen with a context, and whether these are all.
-async fn scopes_beside(page: &Page<'_>, frozen: &ContextName) -> Result<(Vec<Subject>, bool), PageError> {
-    let mut scopes = BTreeSet::new();
-    if frozen.is_default() || frozen.is_global() {
-        let names: Vec<String> = page.api.fetch(calls::contexts().with("limit", MAX_SCOPES + 1)).await?;
-        scopes.extend(names.iter().filter_map(|name| Some(Subject::new(ContextName::parse_lenient(name)?, ""))));
-    }
-
-    // The inventory scans the table, so only its first page is read, and only for someone who has just saved.
-    let mut is_complete = false;
-    if page.fields.given("done").is_some() {
-        let call = calls::inventory();
-        let response = page.api.respond(&call).await?;
-        if let Some(inventory) = permitted(page.api.read(&call, &response))? {
-            let configured = inventory.settings.iter().map(|name| Subject::parse(name));
-            scopes.extend(configured.filter(|scope| frozen.is_global() || scope.context() == frozen));
-            is_complete = next_query(response.headers()).is_none() && scopes.len() <= MAX_SCOPES;
-        }
-    }
-
-    let mut scopes: Vec<_> = scopes.into_iter().filter(|scope| !scope.context().is_global()).collect();
-    scopes.sort_by_key(|scope| !scope.is_context());
-    scopes.truncate(MAX_SCOPES);
-    Ok((scopes, is_complete))
 }
 
 /// Empty if the visitor may not change the mode.

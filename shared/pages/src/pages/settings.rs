@@ -1,5 +1,8 @@
 //! The configuration of a subject, a context, the default context or all contexts.
 
+mod content_rules;
+mod missed;
+
 use super::in_force::{self, MEMBERS, MemberKind};
 use super::mode;
 use super::shown_setting::{self, ShownSetting};
@@ -8,9 +11,9 @@ use crate::api::permitted;
 use crate::byte_budget;
 use crate::error::PageError;
 use crate::fields::MAX_LINE_FIELD_BYTES;
-use crate::html::controls::{hidden, long_table, post, select, text_area, text_field};
-use crate::html::notice::{SuccessNotice, badge, part};
-use crate::html::{command, cut, links};
+use crate::html::controls::{hidden, post, select, text_area, text_field};
+use crate::html::links;
+use crate::html::notice::{SuccessNotice, part};
 use crate::page::{Page, PageResult};
 use bytes::Bytes;
 use http::Response;
@@ -36,13 +39,20 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let in_force = in_force::of(page, &scope).await?;
     let shown = ShownSetting::read(page, Setting::Config, &scope).await?;
     let is_read_only = mode::is_read_only(page, &scope).await?;
-    let missed = if is_read_only && scope.is_context() {
-        part(mode::missed_by_freeze(page, &scope).await)?
-    } else {
-        Markup::default()
+    let alias_target = missed::alias_target(&scope, &shown);
+    let missed = match &alias_target {
+        Some(target) => missed::by_alias(page, target),
+        None if scope.is_context() => part(missed::within_context(page, &scope, &shown, is_read_only).await)?,
+        None => Markup::default(),
     };
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
-    let rules = if scope.to_string().is_empty() { permitted(content_rules(page).await)? } else { None };
+    let rules = if !scope.is_context() {
+        Some(content_rules::of_subject(page, alias_target.as_ref().unwrap_or(&scope)).await?)
+    } else if scope.context().is_default() {
+        permitted(content_rules::all(page).await)?
+    } else {
+        None
+    };
     let is_repeated = error.is_some() && page.name == PageName::Settings && shown.is_posted(page);
     let mut scopes = registrar_client::scopes_above(&scope);
     scopes.extend((!scopes.contains(&Subject::parse(""))).then(|| Subject::parse("")));
@@ -172,53 +182,4 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
         (true, None) => Ok(()),
         (false, _) => shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await,
     }
-}
-
-/// The subjects and languages that a rule applies to.
-fn reach_of(rule: &Value) -> Markup {
-    let listed = |name: &str| {
-        let items: Vec<_> = rule[name].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-        (!items.is_empty()).then(|| html! { code { (cut::line(&items.join(", "))) } })
-    };
-    html! {
-        @if let Some(patterns) = listed("subjects") { (patterns) } @else { "All, in every context" }
-        @if let Some(languages) = listed("schema_types") { " (only " (languages) ")" }
-    }
-}
-
-async fn content_rules(page: &Page<'_>) -> Result<Markup, PageError> {
-    let rules: Vec<Value> = page.api.fetch(calls::rules::list()).await?;
-    if rules.is_empty() {
-        let presets = command::curl(page, &calls::rules::presets());
-        let next = html! {
-            "A rule refuses schemas by their content, or warns. This lists the presets:"
-        };
-        return Ok(command::empty("There are no content rules.", &next, &presets));
-    }
-    let row = |rule: &Value| {
-        let text = |name: &str| rule[name].as_str().unwrap_or_default();
-        [
-            html! {
-                code { (text("name")) }
-            },
-            html! {
-                (badge(text("level")))
-                @if rule["active"] == false { " " (badge("off")) }
-            },
-            reach_of(rule),
-            html! {
-                (text("rule_type"))
-                " "
-                code { (cut::line(text("config"))) }
-            },
-        ]
-    };
-    Ok(long_table(
-        page,
-        "Content rules",
-        ["Name", "Severity", "Subjects", "Rule"],
-        rules.len(),
-        rules.iter().map(row),
-        "Use the API for the full list.",
-    ))
 }

@@ -1,0 +1,119 @@
+//! Where the settings of a scope are not in force.
+
+use crate::api::{permitted, side_by_side};
+use crate::error::PageError;
+use crate::html::links;
+use crate::page::Page;
+use crate::pages::shown_setting::ShownSetting;
+use crate::pages::{in_force, mode};
+use maud::{Markup, html};
+use registrar_client::calls::{self, Setting};
+use registrar_client::coverage::SettingCoverage;
+use registrar_model::{ContextName, Subject};
+use serde_json::Value;
+
+/// How many writable scopes a freeze names, and how many contexts are asked for their mode.
+const MAX_WRITABLE: usize = 50;
+/// How many missed scopes any other setting names.
+const MAX_MISSED: usize = 5;
+const MAX_INVENTORY_PAGES: usize = 1;
+
+pub(super) fn alias_target(scope: &Subject, config: &ShownSetting) -> Option<Subject> {
+    let target = scope.alias_target(config.stored.as_ref()?["alias"].as_str()?);
+    (!scope.is_context() && target != *scope).then_some(target)
+}
+
+pub(super) fn by_alias(page: &Page<'_>, target: &Subject) -> Markup {
+    html! {
+        p.notice.warn {
+            "This name is an alias, so its mode, level and rules have no effect. Only those of "
+            (links::scope(page, target))
+            " count."
+        }
+    }
+}
+
+pub(super) async fn within_context(
+    page: &Page<'_>,
+    scope: &Subject,
+    config: &ShownSetting,
+    is_frozen: bool,
+) -> Result<Markup, PageError> {
+    // The inventory scans the table, so it is read only for someone who has just saved.
+    let has_saved = page.fields.given("done").is_some();
+    let mut coverage = SettingCoverage::default();
+    if has_saved {
+        let read = SettingCoverage::read(&page.api, scope.context(), MAX_INVENTORY_PAGES).await;
+        coverage = permitted(read)?.unwrap_or_default();
+    }
+
+    let stored = config.stored.as_ref().and_then(Value::as_object);
+    let mut members: Vec<&str> = stored.into_iter().flatten().map(|(name, _)| name.as_str()).collect();
+    if has_saved && !is_frozen && in_force::stored(page, Setting::Mode, scope).await?.is_some() {
+        members.push("mode");
+    }
+    let missed = coverage.missed(&members);
+
+    Ok(html! {
+        @if is_frozen { (by_freeze(page, scope.context(), &coverage).await?) }
+        @if !missed.is_empty() {
+            p.notice.warn {
+                "These settings miss " (missed.len())
+                @if missed.len() == 1 { " scope that has its own: " } @else { " scopes that have their own: " }
+                (link_some(page, &missed, MAX_MISSED)) "."
+            }
+        }
+        @if (is_frozen || has_saved) && (!coverage.is_complete || coverage.has_hidden) {
+            p.muted { "Scopes with settings of their own keep them. This page cannot list them all." }
+        }
+    })
+}
+
+/// Names the contexts and subjects that still accept schemas, although a context is read-only.
+async fn by_freeze(page: &Page<'_>, frozen: &ContextName, coverage: &SettingCoverage) -> Result<Markup, PageError> {
+    let mut writable = coverage.missed(&["mode"]);
+    // One might expect the other contexts to be frozen with the default one.
+    if frozen.is_default() || frozen.is_global() {
+        writable.extend(writable_contexts(page).await?);
+    }
+    writable.sort_by_key(|scope| (!scope.is_context(), scope.clone()));
+    writable.dedup();
+
+    Ok(html! {
+        @if !writable.is_empty() {
+            p.notice.warn {
+                "These still accept schemas: " (link_some(page, &writable, MAX_WRITABLE))
+                ". A mode of their own comes first."
+                @if frozen.is_default() {
+                    " Other contexts follow only the mode of "
+                    (links::scope(page, &Subject::new(ContextName::global(), ""))) "."
+                }
+            }
+        }
+    })
+}
+
+async fn writable_contexts(page: &Page<'_>) -> Result<Vec<Subject>, PageError> {
+    let names: Vec<String> = page.api.fetch(calls::contexts().with("limit", MAX_WRITABLE + 1)).await?;
+    let mut reads = Vec::new();
+    for name in &names {
+        let Some(context) = ContextName::parse_lenient(name).filter(|context| !context.is_global()) else { continue };
+        reads.push(async move {
+            let scope = Subject::new(context, "");
+            let response = permitted(in_force::value(page, Setting::Mode, &scope).await)?;
+            let is_writable = response.as_ref().and_then(mode::mode_in).is_some_and(|mode| !mode.is_read_only());
+            Ok(is_writable.then_some(scope))
+        });
+    }
+    Ok(side_by_side(reads).await?.into_iter().flatten().collect())
+}
+
+fn link_some(page: &Page<'_>, scopes: &[Subject], most: usize) -> Markup {
+    html! {
+        @for (at, scope) in scopes.iter().take(most).enumerate() {
+            @if at > 0 { ", " }
+            (links::scope(page, scope))
+        }
+        @if scopes.len() > most { " and others" }
+    }
+}
