@@ -82,7 +82,8 @@ def test_a_rule_names_what_it_misses(online):
     for subject in ("a-value", ":.team:b-value"):
         assert register(Http(online.url), subject, "long").status == 200
     assert ":.team:b-value" in online("rules", "add", "one", "--preset", "documented", "--subject", "*-value").stderr
-    assert online("rules", "set", "one", "--subject", "*-value", "--subject", ":.team:*").stderr == ""
+    done = online("rules", "set", "one", "--subject", "*-value", "--subject", ":.team:*")
+    assert done.stderr == "registrar: *-value matches 1 subject; :.team:* matches 1 subject\n"
 
 
 def test_a_refused_option_changes_nothing(online):

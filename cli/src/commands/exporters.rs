@@ -4,9 +4,11 @@ use crate::client::ServerFlags;
 use crate::failure::Failure;
 use crate::help::online;
 use crate::output::{Output, date_time, facts, note, plain, table};
+use crate::subjects::patterns::note_exporter_coverage;
 use clap::{Args, Subcommand};
 use registrar_client::{Call, RegistryClient, Transport, calls};
 use registrar_identity::read_secret_text;
+use registrar_model::ExporterPattern;
 use serde_json::{Map, Value, json};
 use std::path::PathBuf;
 
@@ -113,6 +115,11 @@ impl Exporters {
                     Ok(status) => warn(&status),
                     Err(failure) => note(&format!("its state is unknown: {failure}")),
                 }
+                if exporter.subjects.is_empty() {
+                    note_exporter_coverage(&client, &[ExporterPattern::DEFAULT]).await;
+                } else {
+                    note_exporter_coverage(&client, &exporter.subjects).await;
+                }
                 Ok(())
             }
             ExportersCommand::Get(ExporterNameFlags { name }) => {
@@ -128,7 +135,11 @@ impl Exporters {
             ExportersCommand::Update(exporter) => {
                 // The request replaces all settings.
                 let stored = client.call(calls::exporter_config(&exporter.name).read_as()).await?;
-                change(calls::update_exporter(&exporter.name, exporter.body(stored)?), "changed").await
+                change(calls::update_exporter(&exporter.name, exporter.body(stored)?), "changed").await?;
+                if !exporter.subjects.is_empty() {
+                    note_exporter_coverage(&client, &exporter.subjects).await;
+                }
+                Ok(())
             }
             ExportersCommand::Config { exporter: ExporterNameFlags { name }, settings } => {
                 let settings = settings.read()?;

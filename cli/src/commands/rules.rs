@@ -5,7 +5,7 @@ use crate::failure::{Exit, Failure};
 use crate::flags::values::{json_object_file, name, without_nulls};
 use crate::help::online;
 use crate::output::{Output, note};
-use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, reach};
+use crate::subjects::{ProjectFlags, SubjectResolver, no_effect, patterns};
 use clap::{ArgGroup, Args, Subcommand};
 use registrar_api::ContentRule;
 use registrar_client::RegistryClient;
@@ -105,7 +105,7 @@ impl Rules {
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let resolver = self.project.resolver(&client)?;
-        let context = self.resolve_scope(&client, &resolver).await?;
+        let context = self.resolve_scope(&resolver)?;
 
         let output = self.server.output;
         let name = ("NAME", "name");
@@ -117,7 +117,7 @@ impl Rules {
                 let context =
                     if matches!(output, Output::Json) { resolver.of_environment() } else { resolver.chosen() };
                 output.rows(
-                    &reach::rules_of_context(client.extension(rules::list()).await?, context),
+                    &patterns::rules_of_context(client.extension(rules::list()).await?, context),
                     [name, rule_type, ("LEVEL", "level"), ("ACTIVE", "active"), ("SUBJECTS", "subjects"), description],
                 )
             }
@@ -133,7 +133,7 @@ impl Rules {
                     }
                     added => added?,
                 };
-                reach::note_missed_by_rule(&client, &resolver, &added).await;
+                patterns::note_rule_coverage(&client, &resolver, &added).await;
                 output.members(&added)
             }
             RulesCommand::Set { name, rule } => {
@@ -147,9 +147,9 @@ impl Rules {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
                 }
                 let changed = client.extension(rules::set(&name, body).with_each("context", context)).await?;
-                reach::note_missed_by_rule(&client, &resolver, &changed).await;
+                patterns::note_rule_coverage(&client, &resolver, &changed).await;
                 if let Some(before) = &before {
-                    reach::note_dropped_by_rule(before, &changed);
+                    patterns::note_dropped_by_rule(before, &changed);
                 }
                 output.members(&changed)
             }
@@ -161,17 +161,13 @@ impl Rules {
     }
 
     /// Returns the context of `--env`. With it, the registry refuses to touch a rule that also holds for other environments.
-    async fn resolve_scope(
-        &mut self,
-        client: &RegistryClient,
-        resolver: &SubjectResolver<'_>,
-    ) -> Result<Option<String>, Failure> {
+    fn resolve_scope(&mut self, resolver: &SubjectResolver<'_>) -> Result<Option<String>, Failure> {
         if matches!(self.command, RulesCommand::Add { .. } | RulesCommand::Set { .. } | RulesCommand::Delete { .. }) {
             // The registry prefers the context of the URL, so it would change the rules of that one.
             resolver.refuse_other_url_context()?;
         }
         if let RulesCommand::Add { rule, .. } | RulesCommand::Set { rule, .. } = &mut self.command {
-            rule.resolve_subjects(client, resolver).await;
+            rule.resolve_subjects(resolver);
         }
         Ok(resolver.of_environment().map(|context| context.as_str().to_owned()))
     }
@@ -213,16 +209,12 @@ fn is_same_preset(body: &Value, stored: &ContentRule<'_>) -> bool {
 
 impl RuleFlags {
     /// The registry itself confines a rule to the context of the URL.
-    async fn resolve_subjects(&mut self, client: &RegistryClient, resolver: &SubjectResolver<'_>) {
+    fn resolve_subjects(&mut self, resolver: &SubjectResolver<'_>) {
         if resolver.of_environment().is_some() {
             if self.subjects.is_empty() && self.is_whole() {
                 self.subjects.push("*".to_owned());
             }
             self.subjects = self.subjects.iter().map(|pattern| resolver.pattern(pattern)).collect();
-        }
-
-        for pattern in &self.subjects {
-            no_effect::note_if_unmatched(client, &resolver.pattern(pattern)).await;
         }
     }
 

@@ -3,12 +3,13 @@
 use super::in_force;
 use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
-use crate::output::{alert, note};
+use crate::output::{alert, note, note_warnings};
+use crate::subjects::import_switch::EarlierSubjects;
 use crate::subjects::producers::EarlierContracts;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect, reach};
+use crate::subjects::reach::ContextSetting;
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use http::header::WARNING;
 use registrar_api::ConfigUpdateRequest;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{RegistryClient, Transport};
@@ -46,21 +47,35 @@ impl ScopeFlags {
         let sets_alias = change.as_ref().is_some_and(|change| change["alias"].is_string());
         let prepares_import = change.as_ref().is_some_and(|change| change["mode"] == "IMPORT");
 
+        let clears_all_contexts = prepares_import && !force && scope.is_empty();
+        let earlier_subjects = if clears_all_contexts { Some(EarlierSubjects::read(&client).await) } else { None };
         if self.reset {
             client.call(calls::reset(setting, &scope)).await?;
-        } else if let Some(change) = change {
+        } else if let Some(change) = change.clone() {
             let contracts = EarlierContracts::read(&client, &parsed, &change).await;
             write(&client, setting, &scope, change, force).await?;
             if let Some(contracts) = contracts {
                 contracts.report(&client).await;
             }
         }
-        let answer = in_force::show(&client, setting, &parsed, self.server.output, changes && !self.reset).await?;
-        if changes && parsed.is_context() && reach::is_frozen(&answer) {
-            reach::note_missed_by_freeze(&client, parsed.context()).await;
+        // A registrar follows every mode that it accepts.
+        if change.as_ref().is_some_and(freeze::is_frozen) && in_force::is_registrar(&client).await != Ok(true) {
+            freeze::confirm(&client, &parsed).await?;
         }
-        if changes && matches!(setting, Setting::Config) && parsed.context().is_global() {
-            reach::note_missed_by_global_level(&client, &answer).await;
+
+        let answer = in_force::show(&client, setting, &parsed, self.server.output, changes && !self.reset).await?;
+        if changes && parsed.is_context() {
+            let context = parsed.context();
+            ContextSetting { client: &client, setting, context, change: change.as_ref(), in_force: &answer }
+                .note_missed()
+                .await;
+        } else if change.is_some() && !sets_alias && reach::note_if_alias(&client, setting, &parsed).await {
+            return Ok(());
+        }
+        if let Some(earlier) = earlier_subjects
+            && earlier.note_deleted(&client).await
+        {
+            return Ok(());
         }
 
         let may_miss = if scope.is_empty() { changes && subject.is_none() } else { !(self.reset || prepares_import) };
@@ -75,11 +90,7 @@ impl ScopeFlags {
             ));
         } else if matches!(name, "set" | "get") {
             note(&format!("{name} is read as the name of a subject; for the whole context, leave that word out"));
-        } else if let Some(target) = answer["alias"].as_str().filter(|alias| !alias.is_empty()) {
-            if changes && !sets_alias {
-                note(&format!("{scope} is an alias, so only the configuration of {target} counts"));
-            }
-        } else if may_miss {
+        } else if may_miss && answer["alias"].as_str().is_none_or(str::is_empty) {
             no_effect::note_reach_of_setting(&client, &scope).await;
         }
         Ok(())
@@ -107,9 +118,7 @@ async fn write(
         note(&carried);
     }
     refuse_ignored(Some(&asked), response.body())?;
-    for warning in response.headers().get_all(WARNING).iter().filter_map(|value| value.to_str().ok()) {
-        note(&format!("warning: {}", warning.split('"').nth(1).unwrap_or(warning)));
-    }
+    note_warnings(response.headers());
     Ok(())
 }
 

@@ -1,8 +1,11 @@
 //! From what a user has typed to a subject, and what to say if that is probably not the one that was meant.
 
 pub(crate) mod absent;
+pub(crate) mod freeze;
+pub(crate) mod import_switch;
 mod names;
 pub(crate) mod no_effect;
+pub(crate) mod patterns;
 pub(crate) mod producers;
 pub(crate) mod reach;
 mod resolver;

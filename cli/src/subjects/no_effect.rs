@@ -4,14 +4,16 @@
 //! has done what it was told.
 
 use super::names::parse_version;
+use super::patterns::{list_subjects, suggest_pattern};
 use crate::arguments::spelling::nearest;
 use crate::output::note;
 use crate::terminal::Terminal;
+use registrar_client::coverage::PatternPlace;
 use registrar_client::{RegistryClient, Reporter, Transport, calls};
 use registrar_explain::REGISTRY_FLAGS;
-use registrar_model::{ContextName, Subject, SubjectGlob};
+use registrar_model::{Subject, SubjectGlob};
 use registrar_sources::name_some;
-use registrar_text::{Command, shell_word};
+use registrar_text::Command;
 
 /// How far to look for the subject that was meant.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -141,29 +143,12 @@ pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) 
 
 /// Speaks if a pattern matches nothing, although another one would.
 pub(crate) async fn note_if_unmatched(client: &RegistryClient, pattern: &str) {
-    if !matching(client, pattern).await.is_empty() {
-        return;
+    let Ok(subjects) = list_subjects(client, PatternPlace::Rule).await else { return };
+    if PatternPlace::Rule.matching(pattern, &subjects).is_empty()
+        && let Some(hint) = suggest_pattern(PatternPlace::Rule, pattern, &subjects)
+    {
+        note(&format!("{pattern} matches no subject; {hint}"));
     }
-
-    // Rules are often added before the first schema, so this must not depend on an example.
-    let scope = Subject::parse(pattern);
-    if scope.is_context() && !pattern.is_empty() {
-        let all = pattern_of_context(scope.context());
-        return note(&format!("{pattern} matches no subject; {} would match all in that scope", shell_word(&all)));
-    }
-
-    let mut others = vec![format!("{pattern}-value"), format!(":*:{pattern}")];
-    others.extend(ContextName::parse_lenient(pattern).as_ref().map(pattern_of_context));
-    others.push(format!("{pattern}*"));
-    for other in others {
-        if let Some(example) = matching(client, &other).await.first() {
-            return note(&format!("{pattern} matches no subject; {} would match {example}", shell_word(&other)));
-        }
-    }
-}
-
-fn pattern_of_context(context: &ContextName) -> String {
-    if context.is_global() { ":*:*".to_owned() } else { format!(":{}:*", context.as_str()) }
 }
 
 /// Says that a registration has only found an older version.

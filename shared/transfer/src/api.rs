@@ -120,7 +120,7 @@ impl Api {
 
     /// Returns whether this is the compatibility API of Apicurio, which has none of the additions of Confluent or registrar.
     pub(crate) fn is_apicurio(&self) -> bool {
-        self.name.contains("/apis/ccompat/")
+        is_apicurio_url(&self.name)
     }
 
     /// Refuses a URL that ends in a context.
@@ -267,6 +267,11 @@ impl Api {
             has_links = link.is_some();
         }
     }
+}
+
+/// Returns whether a URL is that of Apicurio's compatibility API.
+pub fn is_apicurio_url(url: &str) -> bool {
+    url.contains("/apis/ccompat/")
 }
 
 /// Returns whether a response refuses one schema for its text or size.

@@ -22,7 +22,7 @@ mod surrogates;
 mod verify;
 mod version;
 
-pub use api::Api;
+pub use api::{Api, is_apicurio_url};
 pub use apply::{FolderApply, PlannedSubject, PlannedVersion, SchemaFolder};
 pub use export::{Export, Exported};
 pub use finding::Finding;

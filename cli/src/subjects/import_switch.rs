@@ -1,0 +1,31 @@
+//! What the switch of the default context to IMPORT deletes. Unlike the mode itself, that reaches every context.
+
+use crate::failure::Failure;
+use crate::output::note;
+use registrar_client::{RegistryClient, calls};
+use registrar_sources::name_some;
+use std::collections::BTreeSet;
+
+/// The subjects before the switch, also the soft-deleted ones.
+pub(crate) struct EarlierSubjects(Result<BTreeSet<String>, Failure>);
+
+impl EarlierSubjects {
+    pub(crate) async fn read(client: &RegistryClient) -> Self {
+        let names = client.list(calls::subjects().with("subjectPrefix", ":*:").flag("deleted", true)).await;
+        Self(names.map(BTreeSet::from_iter))
+    }
+
+    /// Names the subjects that are gone, and returns whether it has said anything.
+    pub(crate) async fn note_deleted(self, client: &RegistryClient) -> bool {
+        let deleted = match (self.0, Self::read(client).await.0) {
+            (Ok(before), Ok(after)) if before.is_subset(&after) => return false,
+            (Ok(before), Ok(after)) => name_some(&before.difference(&after).collect::<Vec<_>>()),
+            (Err(why), _) | (_, Err(why)) => format!("it is unknown whether there were any ({why})"),
+        };
+        note(&format!(
+            "warning: the mode holds only in the default context, but the switch has permanently deleted the soft-deleted \
+             subjects of every context, with their ids: {deleted}"
+        ));
+        true
+    }
+}
