@@ -118,7 +118,11 @@ impl ImportAdvice {
         let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
         let limit =
             if cutover.closed_scopes.is_empty() { "" } else { " only if they need no new schema in those scopes" };
-        note(&format!("{when} {who} can switch{limit}"));
+        let mut verdict = format!("{when} {who} can switch{limit}");
+        for (index, reservation) in cutover.reservations.iter().enumerate() {
+            verdict.extend([if index == 0 { ", but " } else { ", and " }, reservation]);
+        }
+        note(&verdict);
     }
 }
 

@@ -40,6 +40,13 @@ impl SettingKind {
 /// A setting and its scope. A subject without a name stands for its context.
 pub(crate) type SettingKey = (SettingKind, Subject);
 
+/// Something that cannot be copied or checked, and that clients may need.
+pub(crate) struct Reservation {
+    /// A clause for the last line of an import, where it follows "clients can switch, but".
+    pub(crate) summary: &'static str,
+    pub(crate) warning: String,
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Inventory {
     pub(crate) versions: BTreeMap<VersionKey, StoredVersion>,
@@ -54,6 +61,8 @@ pub(crate) struct Inventory {
     pub(crate) damaged: BTreeMap<Subject, String>,
     /// What the reader left out or could not know.
     pub(crate) notes: BTreeSet<String>,
+    /// The summary of each [`Reservation`] among the notes.
+    pub(crate) reservations: BTreeSet<&'static str>,
     /// KEKs, DEKs, drafts, content rules and, in a complete copy, keys, the policy and histories.
     pub(crate) entries: BTreeMap<EntryKey, Value>,
     /// How many things of each kind the source has and this inventory lacks.

@@ -21,6 +21,9 @@ pub struct Cutover {
     /// The shared KEKs whose DEKs the target does not unwrap. A dry run cannot know them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub locked_keks: Vec<String>,
+    /// What could not be copied or compared, each as a clause. The warnings have the details.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub reservations: BTreeSet<&'static str>,
 }
 
 impl Cutover {
@@ -47,6 +50,7 @@ impl Cutover {
             closed_scopes,
             only_on_target: others.into_iter().map(shown).collect(),
             locked_keks: Vec::new(),
+            reservations: source.reservations.clone(),
         }
     }
 }

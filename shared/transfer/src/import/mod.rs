@@ -1,5 +1,7 @@
 //! The copy of a source into a registry, with the same ids: `docs/guides/migrate.md`.
 
+mod client_comparison;
+mod client_view;
 mod conditions;
 mod cutover;
 mod descriptors;
@@ -23,6 +25,7 @@ mod skip_list;
 mod some_subjects;
 mod source;
 mod source_history;
+mod source_outline;
 mod texts;
 mod writer;
 

@@ -1,10 +1,11 @@
 //! The steps of an import: read and plan, write, finish. A watch repeats the first two.
 
-use super::entry_plan::{self, EntryPlan};
+mod finish;
+
+use super::entry_plan::EntryPlan;
 use super::following::WatchState;
 use super::journal::{Journal, JournalFile, Mark};
 use super::preflight::{ExistingSubjects, ImportPlan, Preflight, scopes_around};
-use super::report::Comparison;
 use super::source::{DesiredState, Source};
 use super::{Cutover, ImportOptions, PlanSummary, id_table, modes, remedies, reservation, selection, texts, writer};
 use crate::api::Api;
@@ -290,134 +291,6 @@ impl<'a> Session<'a> {
         self.say_once(lines);
         self.say_once(round.plan.missing.iter().map(|one| format!("not deleted: {one}")));
         self.write_id_table(&round.wanted, &round.target)
-    }
-
-    /// Gives modes back after a failure. A subject that is partly copied keeps IMPORT, since only force could switch it again.
-    pub(super) async fn release_finished(&mut self, round: &mut Round) -> Result<(), Error> {
-        self.plan(round).await?;
-        let Round { plan, target, .. } = round;
-        let mut open: BTreeSet<_> = plan.changed_versions().map(|key| &key.subject).collect();
-        open.extend(plan.settings.iter().map(|key| &key.1).chain(plan.conflicts.iter().map(|one| &one.subject)));
-        open.extend(round.wanted.inventory.settings_of(SettingKind::Mode).map(|(scope, _)| scope));
-        let mut finished = self.journal.held();
-        open.retain(|subject| target.has_versions(subject));
-        let is_open = |scope: &Subject| {
-            open.contains(scope) || (scope.is_context() && open.iter().any(|one| one.context() == scope.context()))
-        };
-        finished.retain(|scope| !is_open(scope));
-        modes::release(&self.api, &mut self.journal, &finished).await?;
-        Ok(if self.held() == 0 { self.file.remove() } else { self.file.save(&self.journal) }?)
-    }
-
-    /// Sets the final modes, and compares.
-    pub(super) async fn finish(&mut self, Round { wanted, target, plan, entries }: Round) -> Result<Comparison, Error> {
-        let api = &self.api;
-        let source = &wanted.inventory;
-        self.journal.placeholders.extend(reservation::placeholders(source));
-        self.file.save(&self.journal)?;
-        let failed = plan.conflicts.iter().chain(&self.refused).map(|finding| &finding.subject).collect();
-        reservation::raise_counters(api, source, &target, &failed).await?;
-        // These wait for the end of a watch, since the source may remove them. A read-only mode would refuse them.
-        let mut refused = Box::pin(entries.write(api, source, &[EntryKind::Draft, EntryKind::Rule])).await?;
-        refused.extend(Box::pin(self.set_modes(source, &target, &plan)).await?);
-        let (staying, leaving): (Vec<_>, _) =
-            self.journal.held().into_iter().partition(|one| source.own_mode(one) == Some(IMPORT));
-        modes::release(api, &mut self.journal, &leaving).await?;
-        self.journal.release(&staying);
-        if plan.missing.is_empty() {
-            self.file.remove()?;
-        } else {
-            self.file.save(&self.journal)?;
-            (self.options.note)(&format!(
-                "{} stays, so that the same command with --delete-missing can delete what the source lacks",
-                self.options.state.display()
-            ));
-        }
-        // The policy comes last, since it may change the permissions of this caller.
-        refused.extend(Box::pin(entries.write(api, source, &[EntryKind::Key, EntryKind::Policy])).await?);
-
-        drop(target);
-        let target = self.read_target(source).await?;
-        self.write_id_table(&wanted, &target)?;
-        self.say_once(source.not_copied());
-        refused.extend(self.removed_keys(source));
-        self.say_once(self.removed_contexts(source, &target));
-        let is_left = |one: &&Subject| target.own_mode(one) == Some(IMPORT) && source.own_mode(one) != Some(IMPORT);
-        for subject in source.subjects().into_iter().filter(is_left) {
-            (self.options.note)(&format!("{subject} was in IMPORT before this import, and stays so"));
-        }
-        // An export of an earlier release has no KEKs. It is only a warning, since a rule may name a KEK before it exists.
-        if self.source.api().is_none() && !source.hides_keks {
-            match entry_plan::missing_keks(&self.api, source).await {
-                Ok(missing) => self.say_once(missing.iter().map(|finding| format!("warning: {finding}"))),
-                Err(failure) => {
-                    self.say_once([format!("warning: the KEKs that rules name were not checked: {failure}")]);
-                }
-            }
-        }
-        let locked_keks = entry_plan::locked_keks(&self.api, source).await.unwrap_or_else(|failure| {
-            self.say_once([format!("warning: the DEKs of shared KEKs were not checked: {failure}")]);
-            Vec::new()
-        });
-        self.say_once(locked_keks.iter().map(|name| format!(
-            "warning: the KEK {name} is shared, but the target does not unwrap its DEKs for this caller; check its KMS settings before clients switch"
-        )));
-
-        let mut comparison = Comparison::of(&self.api, source, &target).await?;
-        comparison.written = self.written;
-        comparison.cutover = Cutover { locked_keks, ..Cutover::of(&wanted, &target, &[], self.options) };
-        comparison
-            .differences
-            .extend(plan.conflicts.into_iter().chain(plan.missing).chain(refused).chain(self.refused.drain(..)));
-        comparison.differences.sort();
-        comparison.differences.dedup();
-        Ok(comparison)
-    }
-
-    /// Gives the scopes the modes of the source, and returns those that they do not get.
-    async fn set_modes(
-        &self,
-        source: &Inventory,
-        target: &Inventory,
-        plan: &ImportPlan,
-    ) -> Result<Vec<Finding>, Error> {
-        let api = &self.api;
-        // A context that stands for its subjects must stay in IMPORT until they have their own modes.
-        let final_modes = plan.modes.iter().filter_map(|scope| Some((scope, source.own_mode(scope)?)));
-        let (of_contexts, of_subjects): (Vec<_>, Vec<_>) = final_modes.partition(|(scope, _)| scope.is_context());
-        let set = async |(scope, mode): (&Subject, &str)| {
-            let is_switch =
-                mode == IMPORT && target.mode(scope) != IMPORT && !plan.opens(scope) && !plan.forced.contains(scope);
-            let why = if is_switch && target.has_versions(scope) {
-                modes::force(api, scope).await.map(|()| None)
-            } else if is_switch {
-                modes::switch(api, scope).await.map(|()| None)
-            } else if mode.starts_with("READONLY") && self.unsettled.contains(scope) {
-                Ok(Some(format!("{mode} is not set, since a second import could then not write the refused setting")))
-            } else {
-                modes::offer(api, scope, mode).await
-            };
-            Ok(why?.map(|why| Finding::new(SettingKind::Mode.name(), scope, why)))
-        };
-        let refused = api.workers.in_waves("setting modes", vec![of_subjects, of_contexts], set).await?;
-        Ok(refused.into_iter().flatten().collect())
-    }
-
-    /// A watch destroys no key, but one that was deleted to make data unreadable must not live on unnoticed.
-    fn removed_keys(&self, source: &Inventory) -> Vec<Finding> {
-        let removed = self.keys.iter().filter(|key| !source.hides_keks && !source.entries.contains_key(key));
-        removed
-            .map(|key| {
-                entry_plan::finding(key, "the source no longer shows it, and a watch deletes no key permanently")
-            })
-            .collect()
-    }
-
-    fn removed_contexts(&self, source: &Inventory, target: &Inventory) -> Vec<String> {
-        let keys = target.settings.keys().filter(|key| key.0 == SettingKind::Context);
-        keys.filter(|key| !source.settings.contains_key(key) && self.journal.knows(&Mark::setting(key, None)))
-            .map(|(_, scope)| format!("not copied: the removal of the context {}", scope.context().as_str()))
-            .collect()
     }
 
     fn write_id_table(&mut self, wanted: &DesiredState, target: &Inventory) -> Result<(), Error> {

@@ -4,6 +4,7 @@ use super::evidence::DeleteEvidence;
 use super::floor::GivenIds;
 use super::following::WatchState;
 use super::source_history::{SourceHistory, hides_nothing};
+use super::source_outline::SourceOutline;
 use super::texts::{self, Texts};
 use super::{ImportOptions, cutover, selection};
 use crate::api::Api;
@@ -107,6 +108,8 @@ pub(super) struct DesiredState {
     pub(super) left_out_contexts: Vec<String>,
     pub(super) evidence: DeleteEvidence,
     pub(super) given: GivenIds,
+    /// `None` unless the source is a running registry and this round can be the last.
+    pub(super) outline: Option<SourceOutline>,
     texts: Texts,
 }
 
@@ -133,6 +136,13 @@ impl Source {
 
     pub(super) fn api(&self) -> Option<&Api> {
         if let Kind::Server { api, .. } = &self.origin.0 { Some(api) } else { None }
+    }
+
+    /// Reads the versions and settings of a running registry once more.
+    pub(super) async fn read_outline(&self, options: &ImportOptions) -> Result<SourceOutline, Error> {
+        let Kind::Server { api, also, .. } = &self.origin.0 else { return Err("it is no running registry".into()) };
+        let skips = |subject: &Subject| options.mapping.skips(subject);
+        Ok(SourceOutline::of(&Box::pin(server::read_without(api, also, &skips, ReadOptions::default())).await?))
     }
 
     /// A watch reads KEKs, DEKs, drafts and rules only in its first and last round, `with_entries`.
@@ -168,6 +178,8 @@ impl Source {
                 (inventory, Some(uuids), SourceProduct::Person)
             }
         };
+        let outline = (with_entries && self.api().is_some()).then(|| SourceOutline::of(&inventory));
+
         if !complete {
             drop_privileged(&mut inventory);
         } else if !inventory.is_complete() {
@@ -200,7 +212,7 @@ impl Source {
         let faults = texts.settle(&mut inventory);
         let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
-        Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, texts })
+        Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, outline, texts })
     }
 }
 

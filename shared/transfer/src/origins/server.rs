@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Up to this many scopes are asked one by one even if a catalog describes them, which also confirms the catalog.
-const FEW_SCOPES: usize = 200;
+pub(crate) const FEW_SCOPES: usize = 200;
 
 /// How a registry is read.
 #[derive(Clone, Copy, Default)]

@@ -1,0 +1,246 @@
+//! Compares two running registries as their clients see them: the live versions of each subject, and its level in force.
+//!
+//! The comparison in `report.rs` cannot notice that the source was misread, because it trusts the inventory that was
+//! copied. Here, that inventory only names further subjects to ask for, and tells which differences the user has chosen.
+
+use super::ImportOptions;
+use super::client_view::{ClientView, Latest, LiveVersions};
+use super::preflight::scopes_around;
+use super::report::Count;
+use super::source_outline::SourceOutline;
+use crate::api::Api;
+use crate::finding::Finding;
+use crate::inventory::{Inventory, Reservation, SettingKind};
+use crate::origins::server::FEW_SCOPES;
+use crate::version::VersionKey;
+use registrar_client::Error;
+use registrar_model::Subject;
+use std::cell::Cell;
+use std::collections::BTreeSet;
+
+/// After this many failures that a retry did not mend, a registry counts as down, and no further subject is asked for.
+const MAX_TRANSIENT_FAILURES: usize = 10;
+
+pub(super) struct ClientComparison<'a> {
+    pub(super) source_api: &'a Api,
+    pub(super) target_api: &'a Api,
+    pub(super) options: &'a ImportOptions,
+    pub(super) first_read: &'a SourceOutline,
+    /// The source with the names of the target.
+    pub(super) copied: &'a Inventory,
+    pub(super) target: &'a Inventory,
+    /// The scopes of the target that are known to differ. They are not reported a second time.
+    pub(super) differing: BTreeSet<Subject>,
+}
+
+#[derive(Default)]
+pub(super) struct ClientReport {
+    /// The live subjects of the source that were asked for.
+    pub(super) count: Count,
+    pub(super) differences: Vec<Finding>,
+    pub(super) reservations: Vec<Reservation>,
+}
+
+struct SubjectResult {
+    /// The name on the source.
+    subject: Subject,
+    is_live: bool,
+    other_versions: Option<Finding>,
+    other_level: Option<Finding>,
+    /// What has ended the comparison of this subject early.
+    failure: Option<Error>,
+}
+
+impl SubjectResult {
+    fn differs(&self) -> bool {
+        self.other_versions.is_some() || self.other_level.is_some()
+    }
+}
+
+impl ClientComparison<'_> {
+    /// `second_read` runs only if something differs, to tell whether the source has changed during the import.
+    pub(super) async fn run(&self, second_read: impl Future<Output = Result<SourceOutline, Error>>) -> ClientReport {
+        let mut report = ClientReport::default();
+        let mut results = match self.compare_all(&mut report.reservations).await {
+            Ok(results) => results,
+            Err(failure) => {
+                report.reservations.push(not_compared("the subjects", &failure));
+                return report;
+            }
+        };
+
+        for result in results.iter().filter(|result| result.is_live) {
+            report.count.source += 1;
+            report.count.equal += usize::from(!result.differs() && result.failure.is_none());
+        }
+
+        let failures: Vec<_> = results.iter().filter_map(|result| result.failure.as_ref()).collect();
+        if let Some(first) = failures.first() {
+            report.reservations.push(not_compared(&format!("{} of the subjects", failures.len()), first));
+        }
+
+        if results.iter().any(SubjectResult::differs) {
+            match second_read.await {
+                Ok(later) => report.reservations.extend(self.excuse_changes(&later, &mut results)),
+                Err(failure) => report.reservations.push(Reservation {
+                    summary: "the source could not be read again",
+                    warning: format!("the source may have changed, but it could not be read again: {failure}"),
+                }),
+            }
+        }
+
+        for result in results {
+            report.differences.extend(result.other_versions.into_iter().chain(result.other_level));
+        }
+        report
+    }
+
+    async fn compare_all(&self, reservations: &mut Vec<Reservation>) -> Result<Vec<SubjectResult>, Error> {
+        let (source, target) = self.views().await?;
+
+        let mut subjects: BTreeSet<_> = self.first_read.subjects().cloned().collect();
+        match source.subjects().await {
+            Ok(live) => subjects.extend(live),
+            Err(failure) => reservations.push(not_compared("the lists of subjects", &failure)),
+        }
+        subjects.retain(|subject| self.is_compared(subject));
+
+        let transient_failures = Cell::new(0);
+        let compare = async |subject: Subject| {
+            let mut result =
+                SubjectResult { subject, is_live: false, other_versions: None, other_level: None, failure: None };
+            if transient_failures.get() >= MAX_TRANSIENT_FAILURES {
+                result.failure = Some("too many requests have failed".into());
+            } else if let Err(failure) = Box::pin(self.compare_subject(&source, &target, &mut result)).await {
+                transient_failures.set(transient_failures.get() + usize::from(failure.is_transient()));
+                result.failure = Some(failure);
+            }
+            Ok(result)
+        };
+        self.source_api.workers.each("comparing", subjects, compare).await
+    }
+
+    /// Both sides are asked in the same way, since lists show less.
+    async fn views(&self) -> Result<(ClientView<'_>, ClientView<'_>), Error> {
+        match (&self.first_read.catalog, &self.target.catalog) {
+            (Some(source), Some(target)) if self.copied.subjects().len() > FEW_SCOPES => {
+                let source = Box::pin(ClientView::by_lists(self.source_api, source));
+                let target = Box::pin(ClientView::by_lists(self.target_api, target));
+                tokio::try_join!(source, target)
+            }
+            _ => Ok((ClientView::by_subject(self.source_api), ClientView::by_subject(self.target_api))),
+        }
+    }
+
+    fn is_compared(&self, subject: &Subject) -> bool {
+        let ImportOptions { only, mapping, .. } = self.options;
+        let copy = mapping.subject(subject);
+        let is_chosen = only.is_empty() || only.iter().any(|glob| glob.matches(subject));
+        // The path of an alias or of a subject without a name leads elsewhere.
+        let has_path =
+            !subject.is_context() && !self.first_read.aliases.contains(subject) && !self.target.is_alias(&copy);
+
+        is_chosen && has_path && !mapping.skips(subject) && !self.differing.contains(&copy)
+    }
+
+    async fn compare_subject(
+        &self,
+        source: &ClientView<'_>,
+        target: &ClientView<'_>,
+        result: &mut SubjectResult,
+    ) -> Result<(), Error> {
+        let copy = self.options.mapping.subject(&result.subject);
+        let wanted = source.versions(&result.subject).await?;
+        result.is_live = wanted.latest.is_some();
+        if !result.is_live && !self.copied.has_versions(&copy) {
+            return Ok(());
+        }
+
+        let found = target.versions(&copy).await?;
+        result.other_versions = self.compare_versions(&copy, &wanted, &found);
+        if !result.is_live || found.latest.is_none() || self.may_have_other_level(&result.subject, &copy) {
+            return Ok(());
+        }
+
+        let wanted = source.level(&result.subject).await?;
+        let found = target.level(&copy).await?;
+        if wanted != found {
+            let message = format!("{wanted} is in force on the source, and {found} on the target");
+            result.other_level = Some(Finding::new("level", &copy, message));
+        }
+        Ok(())
+    }
+
+    fn compare_versions(&self, copy: &Subject, wanted: &LiveVersions, found: &LiveVersions) -> Option<Finding> {
+        // `--only` leaves the target the versions that were added there.
+        let is_added =
+            |number| self.copied.is_part && !self.copied.versions.contains_key(&VersionKey::new(copy, number));
+        if found.latest.is_some_and(|latest| is_added(latest.version)) {
+            return None;
+        }
+
+        if wanted.latest != found.latest {
+            let [wanted, found] = [wanted.latest, found.latest].map(describe);
+            let message = format!("clients get {wanted} from the source, and {found} from the target");
+            return Some(Finding::new("latest", copy, message));
+        }
+
+        let mut differing = wanted.numbers.symmetric_difference(&found.numbers);
+        let number = differing.find(|&number| wanted.numbers.contains(number) || !is_added(*number))?;
+        let side = if wanted.numbers.contains(number) { "source" } else { "target" };
+        Some(Finding::new("version", copy, format!("version {number}: clients see it only on the {side}")))
+    }
+
+    /// Returns whether the user has left out a configuration from which the subject may have its level, or whether such
+    /// a configuration is reported already.
+    fn may_have_other_level(&self, subject: &Subject, copy: &Subject) -> bool {
+        if self.copied.setting(SettingKind::Config, copy).is_some() {
+            return false;
+        }
+
+        let mapping = &self.options.mapping;
+        let stays = |scope: &Subject| mapping.keeps(SettingKind::Config, scope) || self.differing.contains(scope);
+        let is_merged = mapping.map_context.iter().any(|(_, new)| new == copy.context());
+        self.copied.is_part
+            || is_merged
+            || subject.context() != copy.context()
+            || scopes_around([copy].into()).iter().any(stays)
+            || scopes_around([subject].into()).iter().any(|scope| mapping.skips(scope))
+    }
+
+    /// Drops each difference for which the two reads of the source differ too.
+    fn excuse_changes(&self, later: &SourceOutline, results: &mut [SubjectResult]) -> Option<Reservation> {
+        let mut changed = BTreeSet::new();
+        for SubjectResult { subject, other_versions, other_level, .. } in results {
+            if other_versions.is_some() && self.first_read.differs_in_versions(later, subject) {
+                *other_versions = None;
+                changed.insert(subject.to_string());
+            }
+            if other_level.is_some() && self.first_read.differs_in_config(later, subject) {
+                *other_level = None;
+                changed.insert(subject.to_string());
+            }
+        }
+
+        let first = changed.first()?;
+        let others = if changed.len() > 1 { format!(" and {} more", changed.len() - 1) } else { String::new() };
+        Some(Reservation {
+            summary: "the source has changed during the import, so freeze it and import again first",
+            warning: format!("the source has changed {first}{others} during the import, which the target lacks"),
+        })
+    }
+}
+
+fn describe(latest: Option<Latest>) -> String {
+    match latest {
+        Some(Latest { version, id }) => format!("version {version} with id {id}"),
+        None => "no version".to_owned(),
+    }
+}
+
+fn not_compared(what: &str, failure: &Error) -> Reservation {
+    Reservation {
+        summary: "not everything could be compared",
+        warning: format!("{what} could not be compared as clients see them: {failure}"),
+    }
+}

@@ -1,0 +1,146 @@
+//! A subject as the clients of a registry see it.
+//!
+//! This is the judge of the readers in `origins`, so it uses none of their interpretations of a response.
+
+use crate::api::{Api, live_versions};
+use crate::config;
+use crate::inventory::{LEVEL, scope_of};
+use crate::origins::catalog::Catalog;
+use registrar_client::Error;
+use registrar_client::calls::{self, Setting};
+use registrar_model::{ContextName, Subject};
+use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The version that `latest` means.
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+pub(super) struct Latest {
+    pub(super) version: u32,
+    pub(super) id: u32,
+}
+
+#[derive(Deserialize)]
+struct VersionResponse {
+    subject: String,
+    #[serde(flatten)]
+    latest: Latest,
+}
+
+#[derive(Default)]
+pub(super) struct LiveVersions {
+    /// A view that uses lists knows only the number of the latest version.
+    pub(super) numbers: BTreeSet<u32>,
+    pub(super) latest: Option<Latest>,
+}
+
+/// What the lists of a registrar say, which saves several requests for each subject.
+struct Lists {
+    latest: BTreeMap<Subject, Latest>,
+    context_levels: BTreeMap<ContextName, String>,
+    configured: BTreeSet<Subject>,
+}
+
+pub(super) struct ClientView<'a> {
+    api: &'a Api,
+    lists: Option<Lists>,
+}
+
+impl<'a> ClientView<'a> {
+    /// A view that asks for each subject.
+    pub(super) fn by_subject(api: &'a Api) -> Self {
+        Self { api, lists: None }
+    }
+
+    /// A view of a registrar that asks only for the subjects with settings of their own.
+    pub(super) async fn by_lists(api: &'a Api, catalog: &Catalog) -> Result<Self, Error> {
+        let mut entries = Vec::new();
+        let call = calls::schemas().flag("latestOnly", true).with("subjectPrefix", ":*:");
+        api.each_schema(call, |entry| entries.push(VersionResponse::deserialize(entry))).await?;
+
+        let mut latest = BTreeMap::new();
+        for entry in entries {
+            let entry = entry.map_err(|error| api.fault(&format!("its list of schemas is not understood: {error}")))?;
+            latest.insert(Subject::parse(&entry.subject), entry.latest);
+        }
+
+        let contexts: BTreeSet<_> = latest.keys().map(Subject::context).cloned().collect();
+        let read = async |context: ContextName| Ok((context.clone(), level_in_force(api, &scope_of(&context)).await?));
+        let context_levels = api.workers.each("reading levels", contexts, read).await?.into_iter().collect();
+        Ok(Self { api, lists: Some(Lists { latest, context_levels, configured: catalog.configured.clone() }) })
+    }
+
+    /// Lists the live subjects of all contexts.
+    pub(super) async fn subjects(&self) -> Result<BTreeSet<Subject>, Error> {
+        if let Some(lists) = &self.lists {
+            return Ok(lists.latest.keys().cloned().collect());
+        }
+        let api = self.api;
+        let names = api.list(calls::subjects()).await?.ok_or_else(|| api.fault("GET /subjects is unknown"))?;
+        let mut subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
+
+        // Some products list a context's subjects only to clients that have the context in their URL.
+        let listed: BTreeSet<_> = subjects.iter().map(Subject::context).cloned().collect();
+        let contexts = api.list(calls::contexts()).await?.unwrap_or_default();
+        for context in contexts.iter().filter_map(|name| ContextName::parse_lenient(name)) {
+            if context.is_default() || context.is_global() || listed.contains(&context) {
+                continue;
+            }
+            let names = api.within(&context).list(calls::subjects()).await?.unwrap_or_default();
+            subjects.extend(names.iter().map(|name| Subject::new(context.clone(), Subject::parse(name).name())));
+        }
+        Ok(subjects)
+    }
+
+    pub(super) async fn versions(&self, subject: &Subject) -> Result<LiveVersions, Error> {
+        if let Some(lists) = &self.lists {
+            let latest = lists.latest.get(subject).copied();
+            return Ok(LiveVersions { numbers: latest.iter().map(|latest| latest.version).collect(), latest });
+        }
+
+        let versions = read_versions(self.api, subject).await?;
+        if versions.latest.is_some() || subject.context().is_default() {
+            return Ok(versions);
+        }
+        // A product may know a context only as a part of the URL.
+        read_versions(&self.api.within(subject.context()), &Subject::parse(subject.name())).await
+    }
+
+    pub(super) async fn level(&self, subject: &Subject) -> Result<String, Error> {
+        if let Some(lists) = &self.lists
+            && !lists.configured.contains(subject)
+            && let Some(level) = lists.context_levels.get(subject.context())
+        {
+            return Ok(level.clone());
+        }
+        level_in_force(self.api, subject).await
+    }
+}
+
+async fn read_versions(api: &Api, subject: &Subject) -> Result<LiveVersions, Error> {
+    let numbers = api.numbers(live_versions(subject)).await?;
+    let Some(&highest) = numbers.last() else { return Ok(LiveVersions::default()) };
+
+    // A registrar has no `latest` if all versions are disabled, and may then respond with that of another context.
+    let mut response = api.find(calls::version(subject, "latest").read_as::<VersionResponse>()).await?;
+    response.take_if(|found| subject.context().is_default() && Subject::parse(&found.subject) != *subject);
+    if response.is_none() {
+        response = api.find(calls::version(subject, highest).flag("deleted", true).read_as()).await?;
+    }
+
+    let response = response.ok_or_else(|| api.fault(&format!("{subject} lists version {highest}, and lacks it")))?;
+    Ok(LiveVersions { numbers, latest: Some(response.latest) })
+}
+
+/// Old releases respond with 404 for a level that is inherited, so the enclosing scopes are asked next.
+async fn level_in_force(api: &Api, subject: &Subject) -> Result<String, Error> {
+    let mut scopes = vec![subject.clone(), scope_of(subject.context()), Subject::parse("")];
+    scopes.dedup();
+
+    for scope in scopes {
+        let response = api.find(calls::setting(Setting::Config, &scope).flag("defaultToGlobal", true)).await?;
+        if let Some(level) = config::tidy(&response.unwrap_or_default())[LEVEL].as_str() {
+            return Ok(level.to_owned());
+        }
+    }
+    Err(api.fault("it shows no compatibility level"))
+}
