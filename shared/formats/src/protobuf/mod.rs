@@ -54,6 +54,7 @@ mod to_descriptor;
 mod to_options;
 mod type_kind;
 pub(crate) mod type_name;
+mod type_uses;
 mod wire;
 mod without_extensions;
 

@@ -4,6 +4,7 @@
 //! get the rename as their cause. A new number would not fix such a field; it would only lose its values.
 
 use super::type_name::{is_scalar, simple_name};
+use super::type_uses::{TypeUse, TypeUses};
 use crate::cause::{Cause, Site};
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
@@ -80,7 +81,19 @@ pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) ->
     let [new_places, old_places] =
         [new, old].map(|file| file.types.iter().map(|named| &named.head.name).zip(0..).collect::<HashMap<_, usize>>());
     let added = types_only_in(new, old);
-    for (_, before) in types_only_in(old, new) {
+    if added.is_empty() {
+        return Ok(renames);
+    }
+
+    // The message of a field may be renamed together with its enum, so messages come first.
+    let mut removed = types_only_in(old, new);
+    removed.sort_by_key(|(_, before)| before.category() == TypeCategory::Enum);
+    let mut enum_fields = None;
+    if removed.iter().any(|(_, before)| before.category() == TypeCategory::Enum) {
+        enum_fields = Some(EnumFields::new(new, old, budget)?);
+    }
+
+    for (_, before) in removed {
         budget.spend(added.iter().map(|(_, after)| 1 + after.fields.len()).sum())?;
         let fields: HashMap<_, _> = before.fields.iter().map(|field| (&field.name, field)).collect();
         let likeness = |after: &TypeOutline| {
@@ -93,7 +106,16 @@ pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) ->
             (shared.len(), shared.iter().filter(|(new, old)| new.number == old.number && new.kind == old.kind).count())
         };
 
-        let best = added.iter().map(|(_, after)| (likeness(after), &after.head.name)).max();
+        let mut best = None;
+        for (_, after) in &added {
+            if let Some(enum_fields) = &enum_fields
+                && enum_fields.rule_out_rename(after, before, &renames, budget)?
+            {
+                continue;
+            }
+            best = best.max(Some((likeness(after), &after.head.name)));
+        }
+
         let Some(((shared, _), name)) = best else { continue };
         let takes_place = shared > 0 && new_places[name] == old_places[&before.head.name];
         if 2 * shared + usize::from(takes_place) > fields.len() {
@@ -101,6 +123,56 @@ pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) ->
         }
     }
     Ok(renames)
+}
+
+/// Tells a renamed enum from one that is replaced. Unrelated enums often share names, such as `UNKNOWN`.
+struct EnumFields<'a> {
+    new: TypeUses<'a>,
+    old: TypeUses<'a>,
+    /// The types that both versions have.
+    kept: HashSet<&'a str>,
+}
+
+impl<'a> EnumFields<'a> {
+    fn new(new: &'a Outline, old: &'a Outline, budget: &mut Budget) -> Result<Self, Exceeded> {
+        let [new_names, old_names] =
+            [new, old].map(|file| file.types.iter().map(|named| named.head.name.as_str()).collect::<HashSet<_>>());
+        let kept = new_names.intersection(&old_names).copied().collect();
+        Ok(Self { new: TypeUses::in_file(new, budget)?, old: TypeUses::in_file(old, budget)?, kept })
+    }
+
+    /// Whether `before` is an enum whose file had fields of it, none of which keeps its number with `after`. An enum
+    /// without such fields is meant for other files, of which nothing is known here.
+    fn rule_out_rename(
+        &self,
+        after: &TypeOutline,
+        before: &TypeOutline,
+        renames: &[[String; 2]],
+        budget: &mut Budget,
+    ) -> Result<bool, Exceeded> {
+        let old_fields = self.old.of(before);
+        if before.category() != TypeCategory::Enum || old_fields.is_empty() {
+            return Ok(false);
+        }
+
+        for new in self.new.of(after) {
+            budget.spend(old_fields.len() * (1 + renames.len()))?;
+            if old_fields.iter().any(|old| self.is_same_field(new, old, renames)) {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    fn is_same_field(&self, new: &TypeUse<'_>, old: &TypeUse<'_>, renames: &[[String; 2]]) -> bool {
+        if new.field.number != old.field.number {
+            return false;
+        }
+        if self.kept.contains(new.message) || self.kept.contains(old.message) {
+            return new.message == old.message;
+        }
+        new.field.name == old.field.name || renames.iter().any(|names| *names == [new.message, old.message])
+    }
 }
 
 fn wrap_different_types(new: &Declaration, old: &Declaration) -> bool {

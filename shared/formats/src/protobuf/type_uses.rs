@@ -1,0 +1,66 @@
+//! Which fields of a file have one of its own types.
+
+use super::symbols::join;
+use crate::declared_type::LIST_SEPARATOR;
+use crate::outline::{Declaration, Outline, TypeOutline};
+use crate::{Budget, Exceeded};
+use std::collections::HashMap;
+
+/// A field, with the name of its message.
+#[derive(Clone, Copy)]
+pub(super) struct TypeUse<'a> {
+    pub(super) message: &'a str,
+    pub(super) field: &'a Declaration,
+}
+
+/// The fields of each type, by its name without the package. A map counts as a field of the type of its values.
+pub(super) struct TypeUses<'a>(HashMap<&'a str, Vec<TypeUse<'a>>>);
+
+type TypesByFullName<'a> = HashMap<String, &'a TypeOutline>;
+
+impl<'a> TypeUses<'a> {
+    pub(super) fn in_file(file: &'a Outline, budget: &mut Budget) -> Result<Self, Exceeded> {
+        let types: TypesByFullName<'a> =
+            file.types.iter().map(|named| (file.in_package(&named.head.name), named)).collect();
+
+        let mut uses = HashMap::<_, Vec<_>>::new();
+        for owner in file.types.iter().filter(|owner| map_value(owner).is_none()) {
+            let scope = file.in_package(&owner.head.name);
+            budget.spend_copying(owner.fields.len() * scope.split('.').count() * scope.len())?;
+            for field in &owner.fields {
+                let mut used = resolve(&types, &scope, field);
+                if let Some(value) = used.and_then(map_value) {
+                    used = resolve(&types, &scope, value);
+                }
+                if let Some(used) = used {
+                    uses.entry(used.head.name.as_str()).or_default().push(TypeUse { message: &owner.head.name, field });
+                }
+            }
+        }
+        Ok(Self(uses))
+    }
+
+    pub(super) fn of(&self, named: &TypeOutline) -> &[TypeUse<'a>] {
+        self.0.get(named.head.name.as_str()).map_or(&[], Vec::as_slice)
+    }
+}
+
+/// A serializer's descriptor has a message for the entries of each map. Returns the field `value` of such a message.
+fn map_value(named: &TypeOutline) -> Option<&Declaration> {
+    let [_, value] = &named.fields[..] else { return None };
+    let mut options = named.head.attributes.get("options")?.split(LIST_SEPARATOR);
+    options.any(|option| option == "map_entry = true").then_some(value)
+}
+
+/// Looks for the type of a field from the innermost scope outwards. An early version is read without its imports, so
+/// there may be no linked file to ask.
+fn resolve<'a>(types: &TypesByFullName<'a>, scope: &str, field: &Declaration) -> Option<&'a TypeOutline> {
+    let written = field.type_names().next_back()?;
+    if let Some(full_name) = written.strip_prefix('.') {
+        return types.get(full_name).copied();
+    }
+
+    let outer_scopes = scope.rmatch_indices('.').map(|(dot, _)| &scope[..dot]);
+    let mut scopes = [scope].into_iter().chain(outer_scopes).chain([""]);
+    scopes.find_map(|scope| types.get(&join(scope, written)).copied())
+}
