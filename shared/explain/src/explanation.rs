@@ -281,28 +281,15 @@ impl Explainer {
         self.policy = Some(policy);
     }
 
-    /// Explains one comparison of a verdict, for the commands and the web UI alike. A version before the latest has only
-    /// breaks, since its losses are those of earlier changes, or drift.
-    pub fn explain_in_history(
-        &mut self,
-        new: &Version,
-        old: &Version,
-        direction: Direction,
-        differences: &[Difference],
-        is_latest: bool,
-    ) -> Explanations {
-        let mut found = self.explain(new, old, direction, differences);
-        if !is_latest {
-            found.losses.clear();
-        }
-        found
-    }
-
     /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to [`ExampleSearch`].
+    ///
+    /// `latest` is given if `old` is a version before it. Such a version has only breaks, since its losses are those of
+    /// earlier changes, or drift.
     pub fn explain(
         &mut self,
         new: &Version,
         old: &Version,
+        latest: Option<&Schema>,
         direction: Direction,
         differences: &[Difference],
     ) -> Explanations {
@@ -312,7 +299,11 @@ impl Explainer {
             direction,
             policy: self.policy.unwrap_or(Policy::Strict),
         };
-        let found = pair.explain(differences, &mut self.causes);
+        let mut found = pair.explain(latest, differences, &mut self.causes);
+        if latest.is_some() {
+            found.losses.clear();
+        }
+
         let are_breaks_harmless = if direction == Direction::Backward && !differences.is_empty() {
             pair.reads_every_record(differences, &mut self.causes.at_most(MAX_STEPS_OF_ONE))
         } else {

@@ -10,6 +10,7 @@ use serde::Serialize;
 use similar::{ChangeTag, TextDiff};
 use std::collections::HashSet;
 use std::fmt;
+use std::hash::Hash;
 
 /// How many edits or effects a sentence names.
 const MAX_CLAUSES: usize = 3;
@@ -101,6 +102,12 @@ impl Fix {
     }
 }
 
+/// Several edits can have the same clause, as when several branches of a union have one property.
+pub(crate) fn remove_repeats<T: Clone + Eq + Hash>(items: &mut Vec<T>) {
+    let mut seen = HashSet::new();
+    items.retain(|item| seen.insert(item.clone()));
+}
+
 pub(crate) fn join_clauses(clauses: &[String]) -> String {
     match clauses {
         [first, rest @ ..] if clauses.len() > MAX_CLAUSES => format!("{first} (and {} more)", rest.len()),
@@ -110,7 +117,8 @@ pub(crate) fn join_clauses(clauses: &[String]) -> String {
 
 /// Returns a list such as `a, b and c`, or `a, b, c and 4 more`.
 pub(crate) fn list_names<'a>(names: impl Iterator<Item = &'a str>) -> String {
-    let names: Vec<_> = names.collect();
+    let mut names: Vec<_> = names.collect();
+    remove_repeats(&mut names);
     match &names[..] {
         _ if names.len() > MAX_CLAUSES => {
             format!("{} and {} more", names[..MAX_CLAUSES].join(", "), names.len() - MAX_CLAUSES)

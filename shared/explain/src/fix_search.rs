@@ -2,12 +2,14 @@
 
 use crate::edits;
 use crate::explanation::Version;
-use crate::fix::{Fix, FixCaveat, diffs, join_clauses};
+use crate::fix::{Fix, FixCaveat, diffs, join_clauses, remove_repeats};
 use crate::opened::with_open_objects;
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
-use registrar_formats::review::{Cause, Direction, Site, causes, links, losses, outline};
+use registrar_formats::review::{
+    Cause, Direction, Edit, Site, causes, causes_in_history, links, losses, lost_defaults, outline,
+};
 use registrar_formats::{Budget, Difference, Policy, Schema, SchemaType, compatibility_within};
 use registrar_model::Level;
 use std::collections::{BTreeSet, HashSet};
@@ -67,7 +69,7 @@ impl CandidateFix {
             self.causes.iter().map(|(_, cause)| cause).filter(|cause| !known.contains(&(cause.kind, &cause.site)));
         let mut effects: Vec<_> =
             losses.map(|cause| format!("old values of {} are read differently", cause.name)).collect();
-        effects.dedup();
+        remove_repeats(&mut effects);
         effects
     }
 }
@@ -142,9 +144,10 @@ impl<'a> FixSearch<'a> {
                 if differences.is_empty() && direction == Direction::Forward {
                     continue;
                 }
-                let found = causes(
+                let found = causes_in_history(
                     (schema, &new.references),
                     (&old.schema, &old.references),
+                    (age > 0).then_some(&earlier[0].schema),
                     direction,
                     &differences,
                     &mut self.budget,
@@ -252,11 +255,34 @@ impl<'a> FixSearch<'a> {
         widened.any(|planned_edit| !sites.contains(&planned_edit.site))
     }
 
+    /// Messages from before an Avro field existed are read with its default. If the field has lost that, then null
+    /// would change their values.
+    fn prefer_lost_defaults(&self, schema: &Schema, planned_edits: &mut [PlannedEdit]) {
+        let mut waiting: Vec<_> =
+            planned_edits.iter_mut().filter(|edit| edit.edit_kind == EditKind::Edit(Edit::Optional)).collect();
+        for (age, old) in self.question.earlier.iter().enumerate() {
+            waiting.retain(|edit| edit.age > age);
+            if waiting.is_empty() {
+                return;
+            }
+
+            let defaults = lost_defaults(schema, &old.schema);
+            for edit in waiting.extract_if(.., |edit| defaults.contains_key(&edit.site)) {
+                // The planned edit restores null too, and makes sure that the type allows it.
+                if defaults[&edit.site] != "null" {
+                    edit.edit_kind = EditKind::RestoreDefault(defaults[&edit.site].clone());
+                }
+            }
+        }
+    }
+
     /// Returns an edited draft that passes.
     fn search_for_fix(&mut self, mut draft: CandidateFix, allowed_edits: AllowedEdits) -> Option<CandidateFix> {
         for _ in 0..MAX_ROUNDS {
             let count = draft.planned_edits.len();
-            draft = self.apply_edits(&draft, draft.plan_next_edits(allowed_edits))?;
+            let mut planned_edits = draft.plan_next_edits(allowed_edits);
+            self.prefer_lost_defaults(&draft.schema, &mut planned_edits);
+            draft = self.apply_edits(&draft, planned_edits)?;
             if draft.planned_edits.len() == count {
                 break;
             }

@@ -1,6 +1,6 @@
 //! Which edit is tried for a cause, and what it does to old values.
 
-use crate::fix::list_names;
+use crate::fix::{list_names, remove_repeats};
 use registrar_formats::SchemaType;
 use registrar_formats::review::{Cause, Edit, Site};
 
@@ -19,6 +19,8 @@ pub(crate) enum EditKind {
     Edit(Edit),
     /// The type becomes a union with the type that it has in an earlier version.
     Widen,
+    /// An Avro field gets back this default, which is JSON.
+    RestoreDefault(String),
     /// A field or constant of Protobuf gets this number, and may move to the end of its type.
     SetNumber {
         number: i32,
@@ -76,6 +78,9 @@ impl EditSummary {
             summary.add(&group, schema_type);
             remaining = others;
         }
+
+        remove_repeats(&mut summary.instructions);
+        remove_repeats(&mut summary.effects);
         summary
     }
 
@@ -144,6 +149,7 @@ impl PlannedEdit {
             EditKind::Edit(Edit::EnumDefault(symbol)) => format!("give {name} the default {symbol}"),
             EditKind::Edit(Edit::Reserve(number)) => format!("reserve the number {number}"),
             EditKind::Edit(Edit::Renumber(old, _)) => format!("give {name} a new number and reserve {old}"),
+            EditKind::RestoreDefault(default) => format!("restore the default {default} of {name}"),
             EditKind::Widen => format!("make {name} a union of its new and its old type"),
             EditKind::SetNumber { .. } => format!("restore the old numbers in {}", self.site.owner),
         }

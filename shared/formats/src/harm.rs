@@ -51,7 +51,7 @@ pub(crate) struct Harm {
 pub struct NamedHarms {
     /// Empty if the finding has no certain name, so that only the texts of the change can be approved.
     pub ids: Vec<FindingId>,
-    /// Other ids that release 0.8.0 has given the same finding. They approve it, but are not offered.
+    /// Other ids that an earlier release or step has given the same finding. They approve it, but are not offered.
     pub released_ids: Vec<FindingId>,
     /// The ids of what its sentence says besides, such as the rename behind a missing default.
     pub implied_ids: Vec<FindingId>,

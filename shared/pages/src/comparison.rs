@@ -8,7 +8,7 @@ use crate::page::Page;
 use registrar_explain::{CheckConfig, Explainer, Explanation, Suggestions, UpgradeOrder, Version};
 use registrar_formats::review::{Cause, ChangeFindings, ChangeReview, Checks, Direction, LossKind};
 use registrar_formats::succession::{Availability, Reach, Role, SkipReason, VersionSelector, reserved_fields};
-use registrar_formats::{Budget, compatibility_within};
+use registrar_formats::{Budget, Schema, compatibility_within};
 use registrar_model::{Level, Metadata};
 use std::collections::HashMap;
 
@@ -80,6 +80,8 @@ pub(crate) struct Comparison {
     /// Whether the search for losses against older versions has run out of steps.
     pub(crate) is_drift_incomplete: bool,
     explainer: Explainer,
+    /// The first version that was compared.
+    latest: Option<Schema>,
     /// Why the comparison ended before it had a verdict.
     cut: Option<String>,
 }
@@ -268,7 +270,7 @@ async fn incompatibilities(
             compatibility_within(budget, rules.config.policy, api.ui_request.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
         let mut explained =
-            comparison.explainer.explain_in_history(new, &old, direction, &differences, comparison.compared.is_empty());
+            comparison.explainer.explain(new, &old, comparison.latest.as_ref(), direction, &differences);
         comparison.explainer.safety.regard(direction, &explained);
         let count = explained.breaks.len();
         for shown in [&mut explained.breaks, &mut explained.losses] {
@@ -285,6 +287,7 @@ async fn incompatibilities(
         }));
     }
     review.add(against as usize, &old.schema);
+    comparison.latest.get_or_insert(old.schema);
     Ok(found)
 }
 

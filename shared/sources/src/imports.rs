@@ -153,12 +153,19 @@ impl<'a> Reader<'a> {
         types.unwrap_or_else(|| vec![schema])
     }
 
+    /// An import that a revision lacks, such as a file of an installed package, comes from the disk. Other languages
+    /// get the present imports later, but IDL has no schemas without them.
     fn idl_import(&self, user: &Path, name: &str) -> Result<(PathBuf, String), InvalidText> {
         let folders = user.parent().into_iter().chain(self.roots.iter().map(PathBuf::as_path));
-        let path = folders.map(|folder| without_dots(&folder.join(name))).find(|path| self.tree.has(path));
-        let path = path.ok_or("there is no such file; --include names further folders")?;
-        self.imported.borrow_mut().insert(path.clone());
-        self.tree.read(&path).map(|content| (path, content.into_text())).map_err(|error| error.to_string().into())
+        let paths = folders.map(|folder| without_dots(&folder.join(name)));
+        for tree in [self.tree, &FileTree::Disk] {
+            if let Some(path) = paths.clone().find(|path| tree.has(path)) {
+                self.imported.borrow_mut().insert(path.clone());
+                let content = tree.read(&path).map_err(|error| error.to_string())?;
+                return Ok((path, content.into_text()));
+            }
+        }
+        Err("there is no such file; --include names further folders".into())
     }
 
     pub(crate) fn link(&mut self, own: Rc<SchemaText>) -> Result<LinkedSchema, Error> {

@@ -25,6 +25,10 @@ impl File<'_> {
         })
     }
 
+    pub(super) fn set_default(&self, site: &Site, default: &str) -> Option<Vec<Splice>> {
+        Some(vec![self.new_member(self.object_at(site)?, "default", default)])
+    }
+
     /// Older libraries take a default only from the first branch, so `null` goes there.
     fn nullable(&self, of: usize) -> Vec<Splice> {
         let is_null = |at: &usize| self.parts.tokens[self.parts.member(*at, "type").unwrap_or(*at)].text == "null";

@@ -74,6 +74,7 @@ fn splices_of(
         (SchemaType::Json, EditKind::Widen) => file.widen_json(&site.owner, old),
         (SchemaType::Protobuf, EditKind::Edit(edit)) => file.protobuf(site, edit, renumbered),
         (SchemaType::Protobuf, EditKind::Widen) => None,
+        (_, EditKind::RestoreDefault(default)) => file.set_default(site, default),
         (_, EditKind::SetNumber { number, is_moved_last }) => file.set_number(site, *number, *is_moved_last),
     }
 }

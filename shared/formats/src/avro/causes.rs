@@ -13,6 +13,9 @@ use crate::loss_kind::LossKind;
 use crate::{Budget, Difference, Exceeded, MAX_DIFFERENCE_BYTES, MAX_DIFFERENCES};
 use std::collections::{HashMap, HashSet};
 
+/// What a sentence says of a rename for which other names fit as well.
+pub(crate) const UNSURE_PAIRING: &str = "but that is unsure, since only the position pairs them";
+
 /// The old name of each type or field that seems to be renamed, by the new names of type and field.
 pub(crate) type OldNames = HashMap<(String, Option<String>), OldName>;
 
@@ -257,6 +260,12 @@ impl<'a> CauseFinder<'a> {
             _ if self.direction == Direction::Forward => {
                 (format!("The field {name} is removed or renamed, and old readers have no default for it."), None)
             }
+            Some(OldName { name: old, is_doubtful: true }) => (
+                format!(
+                    "The field {name} may replace {old}, {UNSURE_PAIRING}. Without an alias it gets no old values."
+                ),
+                Some(Edit::Alias(old.clone())),
+            ),
             Some(OldName { name: old, .. }) => (
                 format!(
                     "The field {name} seems to replace {old}, but without an alias it does not get the old values."
@@ -303,12 +312,26 @@ impl<'a> CauseFinder<'a> {
         branches.iter().any(|&id| name_of(self.writer, id) == name_of(self.reader, visit.pair.0))
     }
 
+    fn renamed_type(&self, visit: &Visit<'_>) -> Cause {
+        let (new, old) = self.names(visit.pair);
+        let cause = self.at_type(visit.pair, None);
+        // Outside a union, the field shows which type has taken the place of which.
+        let outer = visit.parent.map(|at| self.reader.kind(self.visits[at].pair.0));
+        let sentence = if cause.doubt.is_some() && matches!(outer, Some(SchemaKind::Union(_))) {
+            format!("The type {new} may replace {old}, {UNSURE_PAIRING}. The reader has no alias for the other name.")
+        } else {
+            format!("The type {old} is now {new}, and the reader has no alias for the other name.")
+        };
+
+        let alias = if new.contains('.') && !old.contains('.') { format!(".{old}") } else { old.to_owned() };
+        Cause { sentence, edit: Some(Edit::Alias(alias)), ..cause }
+    }
+
     fn add_break(&mut self, visit: &Visit<'_>, finding: &Finding) {
         if self.is_full() {
             return;
         }
-        let (new, old) = self.names(visit.pair);
-        let about_type = |sentence, edit| Cause { sentence, edit, ..self.at_type(visit.pair, None) };
+        let (new, _) = self.names(visit.pair);
         let (cause, path) = match (finding.cause, self.reader.kind(visit.pair.0), visit.holder) {
             (findings::Cause::MissingDefault(at), SchemaKind::Record(record), _) => {
                 (self.missing_field(visit.pair, &record.fields[at]), format!("/fields/{at}"))
@@ -316,16 +339,7 @@ impl<'a> CauseFinder<'a> {
             (findings::Cause::Name, ..) if self.reads_another_branch(visit) => {
                 (self.type_change(visit, None, ""), "/name".to_owned())
             }
-            (findings::Cause::Name, ..) => {
-                let alias = if new.contains('.') && !old.contains('.') { format!(".{old}") } else { old.to_owned() };
-                (
-                    about_type(
-                        format!("The type {old} is now {new}, and the reader has no alias for the other name."),
-                        Some(Edit::Alias(alias)),
-                    ),
-                    "/name".to_owned(),
-                )
-            }
+            (findings::Cause::Name, ..) => (self.renamed_type(visit), "/name".to_owned()),
             (findings::Cause::FixedSize, reader, _) => {
                 let sentence = match self.direction.arrange(reader, self.writer.kind(visit.pair.1)) {
                     (SchemaKind::Fixed(after), SchemaKind::Fixed(before)) => {
@@ -333,7 +347,7 @@ impl<'a> CauseFinder<'a> {
                     }
                     _ => format!("The size of {new} changes."),
                 };
-                (about_type(sentence, None), "/size".to_owned())
+                (Cause { sentence, ..self.at_type(visit.pair, None) }, "/size".to_owned())
             }
             (findings::Cause::Symbols, ..) => {
                 (self.missing_symbols(visit.pair).unwrap_or_default(), "/symbols".to_owned())

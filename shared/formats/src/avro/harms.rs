@@ -1,10 +1,11 @@
 //! The [`Harm`]s behind the findings of Avro. A type is spelled without documentation and without Java's annotations.
 
 use super::causes::{OldNames, partner};
-use super::compat::Side;
-use super::lost_items::{branches, has_alternatives, lost_branches, lost_symbols};
+use super::compat::{Side, compare};
+use super::lost_items::{branches, containers, has_alternatives, lost_branches, lost_symbols};
 use super::model::{Field, Graph, NodeId, SchemaKind};
 use super::schema::AvroSchema;
+use crate::Budget;
 use crate::cause::{Cause, Direction};
 use crate::harm::{Harm, HarmKind};
 use crate::json_text::KeyOrder;
@@ -103,6 +104,42 @@ impl<'a> AvroHarms<'a> {
         Some(vec![harm])
     }
 
+    /// A renamed branch of a union is approved as a rename. Later changes guess none against older versions, and find
+    /// that the union has lost the branch. Returns the renames if they are all that such a break consists of.
+    pub(crate) fn renames_behind(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
+        if !cause.is_type_change() || self.old_names.is_empty() {
+            return None;
+        }
+        let (new, old) = if cause.name.is_empty() {
+            (self.new.root, self.old.root)
+        } else {
+            let (new, old) = self.fields(&cause.name)?;
+            (new?.schema, old?.schema)
+        };
+        let (reader, writer) = direction.arrange(self.new.graph, self.old.graph);
+        let (read, written) = direction.arrange(branches(self.new.graph, new), branches(self.old.graph, old));
+
+        let mut budget = Budget::default();
+        let mut renames = Vec::new();
+        for text in lost_branches(&read, &written) {
+            budget.spend(read.len()).ok()?;
+            let lost = Side { graph: writer, root: written[text] };
+            let neighbours = read.iter().filter(|(other, _)| containers(other).eq(containers(text)));
+            let mut readers = neighbours.map(|(_, &root)| Side { graph: reader, root });
+            if !readers.clone().any(|branch| continues(branch, lost, &mut budget)) {
+                renames.push(readers.find_map(|branch| self.guessed_rename(direction.arrange(branch, lost)))?);
+            }
+        }
+        Some(renames)
+    }
+
+    fn guessed_rename(&self, (new, old): (Side<'_>, Side<'_>)) -> Option<Harm> {
+        let new = new.graph.named(new.root)?.name.full();
+        let old = old.graph.named(old.root)?.name.full();
+        let guess = self.old_names.get(&(new.to_owned(), None))?;
+        (guess.name == old).then(|| HarmKind::Rename.change(new, old, ""))
+    }
+
     fn of_named_type(&self, cause: &Cause, direction: Direction) -> Option<Vec<Harm>> {
         let name = &cause.name;
         if let Some(rename) = Harm::of_guessed_rename(cause) {
@@ -152,6 +189,17 @@ impl<'a> AvroHarms<'a> {
             lost => lost.into_iter().map(harm).collect(),
         }
     }
+}
+
+/// Whether a branch is promoted, or goes on under its name or an alias. A break within it has its own finding.
+fn continues(reader: Side<'_>, writer: Side<'_>, budget: &mut Budget) -> bool {
+    let (Some(read), Some(written)) = (reader.graph.named(reader.root), writer.graph.named(writer.root)) else {
+        return compare(reader, writer, budget).is_ok_and(|differences| differences.is_empty());
+    };
+
+    let is_same_kind = reader.graph.kind(reader.root).type_name() == writer.graph.kind(writer.root).type_name();
+    let has_alias = read.aliases.iter().any(|alias| alias.as_alias_of(&read.name) == written.name.full());
+    is_same_kind && (has_alias || read.name.simple() == written.name.simple())
 }
 
 fn named_types(graph: &Graph, id: NodeId) -> Vec<NodeId> {

@@ -24,6 +24,11 @@ pub(super) fn has_alternatives(branches: &Branches) -> bool {
     branches.keys().filter(|text| text.rsplit(' ').next() != Some("null")).count() > 1
 }
 
+/// Returns the arrays and maps around a branch, the outermost first.
+pub(super) fn containers(branch: &str) -> impl Iterator<Item = &str> {
+    branch.split(' ').take_while(|word| matches!(*word, "array" | "map"))
+}
+
 /// Returns the types within unions, arrays and maps, by texts such as `array long "timestamp-millis"`.
 pub(super) fn branches(graph: &Graph, id: NodeId) -> Branches {
     let mut found = BTreeMap::new();

@@ -1,7 +1,8 @@
 //! From the differences of a check to the changes behind them.
 
-use super::{links, pairing};
-use crate::avro::causes::{OldName, OldNames};
+use super::avro_step::{AvroStep, guess_old_names};
+use super::links;
+use crate::avro::causes::OldNames;
 use crate::cause::{Cause, Direction};
 use crate::difference::AnyDifferenceKind;
 use crate::loss_kind::LossKind;
@@ -35,7 +36,20 @@ pub fn causes(
     differences: &[Difference],
     budget: &mut Budget,
 ) -> Causes {
-    let mut causes = PairAnalysis { new, old, direction, policy: Policy::Lenient }.explain(differences, budget);
+    causes_in_history(new, old, None, direction, differences, budget)
+}
+
+/// As [`causes`]. If `old` is a version before the latest, `latest` must be given.
+#[doc(hidden)]
+pub fn causes_in_history(
+    new: Version<'_>,
+    old: Version<'_>,
+    latest: Option<&Schema>,
+    direction: Direction,
+    differences: &[Difference],
+    budget: &mut Budget,
+) -> Causes {
+    let mut causes = PairAnalysis { new, old, direction, policy: Policy::Lenient }.explain(latest, differences, budget);
     causes.losses.retain(|loss| loss.loss_kind() != Some(LossKind::UnknownSymbol));
     causes
 }
@@ -51,8 +65,8 @@ pub struct PairAnalysis<'a> {
 }
 
 impl PairAnalysis<'_> {
-    /// As [`causes`], with each symbol that old readers lack among the losses.
-    pub fn explain(self, differences: &[Difference], budget: &mut Budget) -> Causes {
+    /// As [`causes_in_history`], with each symbol that old readers lack among the losses.
+    pub fn explain(self, latest: Option<&Schema>, differences: &[Difference], budget: &mut Budget) -> Causes {
         let Self { new, old, direction, .. } = self;
         let mut all = match (new.0, old.0) {
             (Schema::Json(after), Schema::Json(before)) => after.causes(before, direction, differences, budget),
@@ -63,7 +77,7 @@ impl PairAnalysis<'_> {
         };
         // Beside a break, the losses of JSON Schema are left to `hidden_losses`.
         let is_refused_json = !differences.is_empty() && new.0.schema_type() == SchemaType::Json;
-        if !is_refused_json && let Err(exceeded) = self.find_harms(&self.guess_renames(), budget, &mut all) {
+        if !is_refused_json && let Err(exceeded) = self.find_harms_in_history(latest, budget, &mut all) {
             all.push(Cause::undecided(&format!("it {exceeded}")));
         }
         let has_unknown_symbols = all.iter().any(|cause| cause.loss_kind() == Some(LossKind::UnknownSymbol));
@@ -150,6 +164,22 @@ impl PairAnalysis<'_> {
         }
     }
 
+    fn find_harms_in_history(
+        self,
+        latest: Option<&Schema>,
+        budget: &mut Budget,
+        harms: &mut Vec<Cause>,
+    ) -> Result<(), Exceeded> {
+        let Some(step) = latest.and_then(|latest| AvroStep::new(self.new.0, latest)) else {
+            return self.find_harms(&self.guess_renames(), budget, harms);
+        };
+
+        let step = step.with_guessed_renames();
+        self.find_harms(&step.names_in(self.old.0), budget, harms)?;
+        step.correct_new_fields(harms);
+        Ok(())
+    }
+
     pub(super) fn guess_renames(self) -> OldNames {
         match (self.new.0, self.old.0) {
             (Schema::Avro(new), Schema::Avro(old)) => old_names(old, new),
@@ -158,22 +188,9 @@ impl PairAnalysis<'_> {
     }
 }
 
-/// A field that has become optional or wider under its new name counts as renamed, too.
 pub(super) fn old_names(old: &AvroSchema, new: &AvroSchema) -> OldNames {
     let (Ok(old), Ok(new)) = (old.outline(), new.outline()) else { return OldNames::new() };
-    let entry = |one: pairing::Rename<'_>| {
-        let old =
-            OldName { name: one.old_name.to_owned(), is_doubtful: one.likeness == pairing::RenameScore::Position };
-        ((one.owner.head.name.clone(), one.field.map(|field| field.name.clone())), old)
-    };
-    pairing::renames(&old, &new, |field| match &*field.facts.plain_type {
-        "int" => "long",
-        "float" => "double",
-        other => other,
-    })
-    .into_iter()
-    .map(entry)
-    .collect()
+    guess_old_names(&old, &new)
 }
 
 fn in_references(mut causes: Vec<Cause>, references: &[NamedText]) -> Vec<Cause> {

@@ -52,7 +52,15 @@ impl<'a> FindingIds<'a> {
             Language::Incomparable => None,
         };
         let rename = Harm::of_guessed_rename(cause).map(|rename| rename.id(Direction::Backward));
-        NamedHarms { implied_ids: Vec::from_iter(rename), ..NamedHarms::of(harms.unwrap_or_default(), direction) }
+        let mut named = NamedHarms::of(harms.unwrap_or_default(), direction);
+        named.implied_ids.extend(rename);
+
+        if let Language::Avro(versions) = &self.0
+            && let Some(renames) = versions.renames_behind(cause, direction)
+        {
+            named.released_ids = NamedHarms::of(renames, direction).ids;
+        }
+        named
     }
 
     /// Names a broken lint rule.

@@ -6,6 +6,7 @@ use registrar_model::SchemaType;
 
 use super::lint_rule::{Lint, LintRule};
 use super::pairing;
+use crate::avro::causes::UNSURE_PAIRING;
 use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, TypeOutline};
 
@@ -123,7 +124,9 @@ fn renames(old: &Outline, new: &Outline) -> Vec<Lint> {
         let path = one.field.map_or_else(|| one.owner.head.name.clone(), |field| one.owner.path_of(field));
         let name = one.old_name;
         let message = if one.likeness == pairing::RenameScore::Position {
-            format!("it or another new field seems to replace {name}; add \"aliases\": [\"{name}\"] to the right one")
+            format!(
+                "it may replace {name}, {UNSURE_PAIRING}; for a rename, add \"aliases\": [\"{name}\"] to the right one"
+            )
         } else {
             format!("it seems to replace {name}; add \"aliases\": [\"{name}\"]")
         };

@@ -4,15 +4,15 @@
 //! `int64 cents = 2`. Each step is harmless, but version 3 reads the grams of version 1 as cents. A new version is blamed only for
 //! what the latest version does not do already.
 
+use super::avro_step::{AvroStep, is_missing_field};
 use super::causes::{PairAnalysis, Version};
 use super::change_scope::ChangeScope;
-use super::pairing;
-use crate::avro::causes::{OldName, OldNames};
+use crate::avro::causes::OldNames;
 use crate::cause::{Cause, Direction};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded, Policy, ProtobufRules, Schema, compatibility_within};
 use registrar_model::Level;
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 
 /// The name of the lint rule whose findings are those of [`losses`].
 pub const DATA_LOSS_RULE: &str = "data-loss";
@@ -264,6 +264,12 @@ impl<'s> LossSearch<'s> {
         if self.level.is_transitive() || !self.level.checks_backward() {
             drop_incompatibilities(pair, &mut causes, budget)?;
         }
+
+        if causes.iter().any(is_missing_field)
+            && let Some(step) = AvroStep::new(self.new.0, &self.latest)
+        {
+            step.correct_new_fields(&mut causes);
+        }
         self.add(causes.into_iter().map(as_drift).collect(), pair.direction, id);
         Ok(())
     }
@@ -285,30 +291,13 @@ fn as_drift(cause: Cause) -> Cause {
     }
 }
 
-/// Returns the fields of `old` that `latest` reads through an alias. Guessing renames over several versions would take any new
-/// field for one that was removed long ago.
+/// Returns the fields of `old` that only `latest` reads, through an alias. The step reports its own renames.
 fn aliases_of_latest(new: &Schema, latest: &Schema, old: &Schema) -> OldNames {
-    let mut old_names = OldNames::new();
-    let (Schema::Avro(new), Schema::Avro(latest), Schema::Avro(old)) = (new, latest, old) else { return old_names };
-    if !latest.has_field_aliases() {
-        return old_names;
+    if !matches!(latest, Schema::Avro(latest) if latest.has_field_aliases()) {
+        return OldNames::new();
     }
 
-    let (Ok(new), Ok(latest), Ok(old)) = (new.outline(), latest.outline(), old.outline()) else { return old_names };
-    let mut aliases = HashMap::new();
-    for (before, owner) in pairing::types(&old, &latest).kept {
-        let renamed = pairing::fields(before, owner).kept.into_iter().filter(|(from, to)| from.name != to.name);
-        aliases.extend(renamed.map(|(from, to)| ((&owner.head.name, &to.name), &from.name)));
-    }
-    for (before, owner) in pairing::types(&latest, &new).kept {
-        for (from, to) in pairing::fields(before, owner).kept {
-            if let Some(&name) = aliases.get(&(&before.head.name, &from.name)) {
-                old_names.insert(
-                    (owner.head.name.clone(), Some(to.name.clone())),
-                    OldName { name: name.clone(), is_doubtful: false },
-                );
-            }
-        }
-    }
+    let mut old_names = AvroStep::new(new, latest).map(|step| step.names_in(old)).unwrap_or_default();
+    old_names.retain(|(_, field), _| field.is_some());
     old_names
 }

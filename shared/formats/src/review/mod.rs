@@ -11,6 +11,7 @@
 //! # Ok::<(), registrar_formats::SchemaError>(())
 //! ```
 
+mod avro_step;
 mod causes;
 mod change_review;
 mod change_scope;
@@ -40,9 +41,9 @@ pub use crate::changed_part::ChangedPart;
 pub use crate::declared_type::{Cardinality, TypeCategory};
 pub use crate::loss_kind::LossKind;
 pub use crate::outline::{Declaration, Facts, Links, Outline, SubschemaRole, TypeOutline};
-#[doc(hidden)]
-pub use causes::PairAnalysis;
 pub use causes::{ADVICE_STEPS, Causes, Version, causes};
+#[doc(hidden)]
+pub use causes::{PairAnalysis, causes_in_history};
 pub use changes::{Change, FirstChanges, changes, first_changes};
 pub use field_tree::{TreeRow, field_tree};
 pub use ineffective::ineffective_attributes;
@@ -55,6 +56,7 @@ pub use normal_form::{comparable, enums_with_moved_default, resolved_outline, ro
 #[doc(hidden)]
 pub use {
     crate::harm::{FindingId, NamedHarms},
+    avro_step::lost_defaults,
     change_review::{ChangeFinding, ChangeFindings, ChangeReview, Checks, NO_VERSION},
     change_scope::ChangeScope,
     file_paths::resolve_uri,

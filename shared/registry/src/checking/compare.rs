@@ -4,7 +4,7 @@ use crate::schema::LazySchema;
 use registrar_formats::{Budget, Difference, Exceeded, ProtobufRules, Schema, compatibility_within};
 use registrar_model::{Level, Policy, Version};
 
-use registrar_formats::review::{ADVICE_STEPS, Direction, Edit, causes};
+use registrar_formats::review::{ADVICE_STEPS, Direction, Edit, causes_in_history};
 
 /// Longest old schema that a message shows in full, in UTF-16 units.
 const SHOWN_SCHEMA: usize = 10_240;
@@ -29,6 +29,8 @@ pub(crate) struct Conflict {
     pub(crate) cause: Option<String>,
     /// The newest version that was compared, so that the search for losses need not read it again.
     pub(crate) compared: Option<Box<ComparedVersion>>,
+    /// The latest version, if the conflict is with an older one.
+    pub(crate) latest: Option<Box<ComparedVersion>>,
 }
 
 /// An earlier version with the texts of its references.
@@ -37,6 +39,17 @@ pub(crate) struct ComparedVersion {
     pub(crate) form: LazySchema,
     /// Whether the caller may read all schemas that it refers to.
     pub(crate) is_readable: bool,
+}
+
+impl ComparedVersion {
+    /// Returns the latest version as the explanation of a conflict with an older one may see it. If it must not be
+    /// quoted, `new` takes its place, so that the explanation says nothing about the step.
+    pub(crate) fn schema_to_explain(&self, new: &Schema) -> Schema {
+        match self.form.detached_schema() {
+            Ok(schema) if self.is_readable => schema,
+            _ => new.clone(),
+        }
+    }
 }
 
 impl Conflict {
@@ -62,6 +75,7 @@ impl ComparisonRules {
         budget: &mut Budget,
         new: &Schema,
         old: &Schema,
+        latest: Option<&ComparedVersion>,
         version: Version,
         old_text: &str,
     ) -> Result<Conflict, Exceeded> {
@@ -79,9 +93,10 @@ impl ComparisonRules {
         let advice = if self.advice && knows_fix { self.advice(new, old, &forward, &backward) } else { None };
         let (direction, first) =
             if backward.is_empty() { (Direction::Forward, &forward) } else { (Direction::Backward, &backward) };
-        let cause =
-            (self.advice && !first.is_empty()).then(|| first_cause(new, old, direction, first, knows_fix)).flatten();
-        Ok(Conflict { messages, advice, cause, compared: None })
+        let cause = (self.advice && !first.is_empty())
+            .then(|| first_cause(new, old, latest, direction, first, knows_fix))
+            .flatten();
+        Ok(Conflict { messages, advice, cause, ..Conflict::default() })
     }
 
     fn differences(self, budget: &mut Budget, reader: &Schema, writer: &Schema) -> Result<Vec<Difference>, Exceeded> {
@@ -97,13 +112,17 @@ impl ComparisonRules {
 fn first_cause(
     new: &Schema,
     old: &Schema,
+    latest: Option<&ComparedVersion>,
     direction: Direction,
     differences: &[Difference],
     knows_fix: bool,
 ) -> Option<String> {
     let mut budget = Budget::new(ADVICE_STEPS);
     budget.spend_reading(new.text().len() + old.text().len()).ok()?;
-    let cause = causes((new, &[]), (old, &[]), direction, differences, &mut budget).breaks.into_iter().next()?;
+    let latest = latest.map(|latest| latest.schema_to_explain(new));
+    let causes = causes_in_history((new, &[]), (old, &[]), latest.as_ref(), direction, differences, &mut budget);
+    let cause = causes.breaks.into_iter().next()?;
+
     // An optional property is still refused in an open JSON Schema.
     let is_fixed =
         knows_fix && differences.len() == 1 && cause.edit == Some(Edit::Optional) && !matches!(new, Schema::Json(_));

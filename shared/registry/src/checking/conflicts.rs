@@ -15,6 +15,14 @@ use registrar_store::VersionRow;
 /// The references of this many versions are read together.
 const PREFETCHED_VERSIONS: usize = 64;
 
+/// What the comparisons of one check share.
+struct CheckProgress {
+    budget: Budget,
+    references: ReferenceCache,
+    /// The first version that has passed.
+    latest: Option<Box<ComparedVersion>>,
+}
+
 impl Registry {
     /// Why `candidate` may not follow `earlier_versions` (oldest first); without messages if it may. Only a transitive level
     /// compares disabled versions.
@@ -59,27 +67,24 @@ impl Registry {
         mut deciding: Vec<VersionRow>,
         config: &EffectiveConfig,
     ) -> Result<Conflict, RegistryError> {
-        let mut budget = Budget::new(self.settings.max_check_steps);
-        let mut compared = None;
-        let mut references = ReferenceCache::default();
+        let budget = Budget::new(self.settings.max_check_steps);
+        let mut progress = CheckProgress { budget, references: ReferenceCache::default(), latest: None };
         for group in deciding.chunks_mut(PREFETCHED_VERSIONS) {
-            self.prefetch_references(group, &mut references).await?;
+            self.prefetch_references(group, &mut progress.references).await?;
             // A few at a time: contents may be large.
             for rows in group.chunks_mut(AT_A_TIME) {
                 self.fill_contents(rows.iter_mut().map(|row| (subject.context().clone(), row))).await?;
                 for row in rows {
-                    let conflict = self
-                        .check_earlier_version(subject, candidate, row, config, &mut budget, &mut references)
-                        .await?;
+                    let conflict = self.check_earlier_version(subject, candidate, row, config, &mut progress).await?;
                     if !conflict.messages.is_empty() {
-                        return Ok(conflict);
+                        return Ok(Conflict { latest: progress.latest, ..conflict });
                     }
-                    compared = compared.or(conflict.compared);
+                    progress.latest = progress.latest.or(conflict.compared);
                     row.content = None;
                 }
             }
         }
-        Ok(Conflict { compared, ..Conflict::default() })
+        Ok(Conflict { compared: progress.latest, ..Conflict::default() })
     }
 
     async fn check_earlier_version(
@@ -88,8 +93,7 @@ impl Registry {
         candidate: &Candidate,
         row: &VersionRow,
         config: &EffectiveConfig,
-        budget: &mut Budget,
-        references: &mut ReferenceCache,
+        CheckProgress { budget, references, latest }: &mut CheckProgress,
     ) -> Result<Conflict, RegistryError> {
         if config.level == Level::None {
             return Ok(Conflict::default());
@@ -121,7 +125,7 @@ impl Registry {
         };
         let new = candidate.schema_to_compare()?;
         let mut first = budget.at_most(self.light_steps());
-        if let Ok(conflict) = rules.compare(&mut first, &new, &old, row.version, &content.text) {
+        if let Ok(conflict) = rules.compare(&mut first, &new, &old, latest.as_deref(), row.version, &content.text) {
             *budget = budget.after(first);
             if let Some(key) = comparison.filter(|_| conflict.messages.is_empty()) {
                 self.schemas.compatible.insert(key, first.spent(), 0);
@@ -130,6 +134,6 @@ impl Registry {
         }
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(finish(rules.compare(budget, &new, &old, row.version, &content.text)?))
+        Ok(finish(rules.compare(budget, &new, &old, latest.as_deref(), row.version, &content.text)?))
     }
 }

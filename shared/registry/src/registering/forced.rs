@@ -5,7 +5,7 @@ use crate::checking::Conflict;
 use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_content_rules::Violation;
-use registrar_formats::review::{ADVICE_STEPS, Direction, causes};
+use registrar_formats::review::{ADVICE_STEPS, Direction, causes_in_history};
 use registrar_formats::{Budget, compatibility_within};
 use registrar_store::{StoreError, VersionRow};
 
@@ -50,13 +50,15 @@ impl Registry {
         {
             let budget = &mut Budget::new(ADVICE_STEPS);
             let versions = [(new, candidate.form.referenced()), (&old, earlier.form.referenced())];
+            let latest = conflict.latest.map(|latest| latest.schema_to_explain(new));
             for direction in Direction::checked_by(config.level) {
                 let (reader, writer) = direction.arrange(new, &old);
                 if let Ok(differences) =
                     compatibility_within(budget, config.policy, self.settings.protobuf_rules, reader, writer)
                 {
-                    let breaks = causes(versions[0], versions[1], direction, &differences, budget).breaks;
-                    sentences.extend(breaks.into_iter().map(|cause| cause.sentence));
+                    let causes =
+                        causes_in_history(versions[0], versions[1], latest.as_ref(), direction, &differences, budget);
+                    sentences.extend(causes.breaks.into_iter().map(|cause| cause.sentence));
                 }
             }
         }

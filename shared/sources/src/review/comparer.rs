@@ -1,6 +1,8 @@
 //! Compares a schema with each earlier version, for its findings and for the order of upgrades.
 
+use super::finding::SCHEMA_TYPE_CHANGED;
 use super::history::History;
+use super::history_gaps::warn_briefly;
 use super::losses::find_losses;
 use super::verdict::CheckRules;
 use super::{Finding, SchemaReport};
@@ -29,6 +31,8 @@ pub(super) struct Comparer<'a> {
     explainer: Explainer,
     /// What the order of upgrades depends on. A comparison that gives no finding is made only if the order needs it.
     comparisons: Vec<(Comparison<'a>, Option<Explanations>)>,
+    /// The warnings about comparisons that have stopped at their limit, until they are printed.
+    cut_comparisons: Vec<String>,
     pub(super) report: SchemaReport,
 }
 
@@ -43,6 +47,7 @@ impl<'a> Comparer<'a> {
             latest: earlier.first(),
             explainer,
             comparisons: Vec::new(),
+            cut_comparisons: Vec::new(),
             report: SchemaReport::default(),
         };
 
@@ -53,7 +58,12 @@ impl<'a> Comparer<'a> {
                 }
             }
         }
+        comparer.warn_of_cuts();
         comparer
+    }
+
+    fn warn_of_cuts(&mut self) {
+        warn_briefly(&std::mem::take(&mut self.cut_comparisons), self.rules.review.reporter);
     }
 
     fn add(&mut self, comparison: Comparison<'a>) {
@@ -66,8 +76,7 @@ impl<'a> Comparer<'a> {
             ..finding
         };
         if old.schema.schema_type() != self.new.schema.schema_type() {
-            let finding =
-                Finding::new("SCHEMA_TYPE_CHANGED", "The versions have different languages; use a new subject");
+            let finding = Finding::new(SCHEMA_TYPE_CHANGED, "The versions have different languages; use a new subject");
             self.report.findings.extend(counts.then(|| against(finding)));
             return self.explainer.safety.harm(direction);
         }
@@ -100,7 +109,8 @@ impl<'a> Comparer<'a> {
             return;
         }
 
-        let known = explainer_for(self.rules).explain(latest, old, direction, &differences).breaks;
+        let known =
+            explainer_for(self.rules).explain(latest, old, Some(&latest.schema), direction, &differences).breaks;
         let known: HashSet<_> = known.iter().map(|one| &one.cause.sentence).collect();
         for finding in breaks {
             finding.is_inherited = finding.cause().is_some_and(|cause| known.contains(&cause.sentence));
@@ -119,14 +129,15 @@ impl<'a> Comparer<'a> {
             return None;
         }
 
-        let found = self.explainer.explain_in_history(self.new, old, direction, &differences, age == 0);
+        let latest = if age == 0 { None } else { self.latest.map(|latest| &latest.schema) };
+        let found = self.explainer.explain(self.new, old, latest, direction, &differences);
         if found.is_cut {
             let warning = format!(
                 "the {} comparison with {label} stops after {} differences",
                 direction.name(),
                 differences.len()
             );
-            self.rules.review.reporter.warn(&warning);
+            self.cut_comparisons.push(warning);
         }
         Some(found)
     }
@@ -169,6 +180,7 @@ impl<'a> Comparer<'a> {
                 self.explainer.safety.regard(direction, &found);
             }
         }
+        self.warn_of_cuts();
         self.explainer.safety.order()
     }
 }

@@ -7,12 +7,13 @@ use registrar_explain::{AcceptEntry, Explanation};
 use registrar_formats::review::{Cause, FindingIds, NamedHarms, Site};
 use registrar_text::shorten;
 use serde::{Serialize, Serializer};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 /// The characters of a source line that are shown. A generated schema is often one line.
 const MAX_EXCERPT: usize = 160;
 pub(super) const INVALID_SCHEMA: &str = "INVALID_SCHEMA";
+pub(super) const SCHEMA_TYPE_CHANGED: &str = "SCHEMA_TYPE_CHANGED";
 pub(super) const REFUSED: &str = "REFUSED_BY_REGISTRY";
 
 /// One reason why a schema fails, or loses values.
@@ -42,9 +43,9 @@ pub struct Finding {
     /// The other schemas that have this cause. Only one of their findings lists them.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub reaches: BTreeSet<String>,
-    /// The further comparisons of this schema that have found it.
+    /// The labels of the further versions against which this schema has it, by direction.
     #[serde(skip)]
-    pub also: BTreeSet<String>,
+    pub also: BTreeMap<Option<&'static str>, BTreeSet<String>>,
     /// Whether the text of another finding stands for it.
     #[serde(skip)]
     pub is_repeat: bool,
@@ -200,12 +201,17 @@ impl Finding {
         self.harms.edited_site.as_ref().or(site).filter(|site| **site != Site::default())
     }
 
-    pub(super) fn comparison(&self) -> String {
-        let parts = [
-            self.against.as_ref().map(|old| format!(", against {old}")),
-            self.direction.map(|direction| format!(", {direction}")),
-        ];
-        parts.into_iter().flatten().collect()
+    /// Versions are counted, since a history may have hundreds. JSON has a finding for each.
+    fn further_comparisons(&self) -> impl Iterator<Item = String> {
+        self.also.iter().map(|(direction, labels)| {
+            let versions = match labels.first() {
+                Some(only) if labels.len() == 1 => only.clone(),
+                _ if *direction == self.direction => format!("{} more versions", labels.len()),
+                _ => format!("{} versions", labels.len()),
+            };
+            let direction = direction.map(|direction| format!(", {direction}")).unwrap_or_default();
+            format!("; also against {versions}{direction}")
+        })
     }
 
     /// The kind, the path and the comparison.
@@ -214,9 +220,10 @@ impl Finding {
             Some(self.kind.to_owned()),
             self.path.as_ref().map(|path| format!(" at {path}")),
             self.field.as_ref().map(|field| format!(" ({field})")),
-            Some(self.comparison()),
+            self.against.as_ref().map(|old| format!(", against {old}")),
+            self.direction.map(|direction| format!(", {direction}")),
         ];
-        parts.into_iter().flatten().chain(self.also.iter().map(|more| more.replacen(',', "; also", 1))).collect()
+        parts.into_iter().flatten().chain(self.further_comparisons()).collect()
     }
 }
 

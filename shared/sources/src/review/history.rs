@@ -6,7 +6,8 @@
 //! For example, `check v3 --against v1 v2` adds `v2` as the base and then `v1`. At a transitive level, both decide the verdict.
 //! Otherwise `v1` is kept only to warn of drift. With `--git`, the revision is the base, and `HistoryReader` adds older commits.
 
-use super::pairing::{FormerKeys, Pairs, pair};
+use super::history_gaps::{HistoryGaps, syntax_error_in};
+use super::pairing::{FormerKeys, pair};
 use super::repair::remove_invalid_versions;
 use super::{Finding, SchemaReport, SchemaResult};
 use crate::search::{Entry, SchemaKey, SchemaSet};
@@ -18,6 +19,7 @@ use registrar_formats::review::ChangeScope;
 use registrar_model::{Level, SchemaType};
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::path::Path;
 use std::rc::Rc;
 
 /// A schema with what it is compared with.
@@ -73,7 +75,7 @@ pub struct Histories {
     pub unchecked: Vec<SchemaReport>,
     /// The schemas of the base that have been edited, moved or deleted.
     pub replaced: Vec<LinkedSchema>,
-    /// The warnings about `registrar.toml`, and about the changed schemas that it misses.
+    /// The warnings about `registrar.toml`, and about the changed schemas that it misses or that are not compared.
     pub annotations: Vec<crate::Annotation>,
 }
 
@@ -105,6 +107,7 @@ pub(super) struct Comparison {
     pub(super) histories: BTreeMap<SchemaKey, History>,
     pub(super) former: FormerKeys,
     pub(super) purpose: Purpose,
+    pub(super) gaps: HistoryGaps,
     has_base: bool,
     replaced: Vec<LinkedSchema>,
     unchecked: Vec<SchemaReport>,
@@ -197,7 +200,17 @@ fn find_version_files<'a>(set: &'a SchemaSet, subject: &str) -> BTreeMap<u32, &'
 impl Comparison {
     pub(super) fn new(new: SchemaSet, former: FormerKeys, purpose: Purpose, reporter: &'static dyn Reporter) -> Self {
         let histories = new.asked().map(|(key, entry)| (key.clone(), History::of_entry(entry))).collect();
-        Self { new, histories, former, purpose, has_base: false, replaced: Vec::new(), unchecked: Vec::new(), reporter }
+        Self {
+            new,
+            histories,
+            former,
+            purpose,
+            gaps: HistoryGaps::default(),
+            has_base: false,
+            replaced: Vec::new(),
+            unchecked: Vec::new(),
+            reporter,
+        }
     }
 
     /// Adds a set that is older than all that were added before.
@@ -223,9 +236,17 @@ impl Comparison {
                 }
             }
         }
+
+        let paired: BTreeSet<_> = pairs.values().flatten().copied().collect();
+        for (key, entry) in self.new.asked() {
+            if is_base || self.purpose.needs_all_versions(&self.histories[key]) {
+                self.gaps.add_if_unreadable(&entry.schema.own, old, &key.0, &paired);
+            }
+        }
         if !is_base {
             return;
         }
+
         // Older sets have a moved file at its old place.
         for (&key, old_keys) in &pairs {
             for &old_key in old_keys.iter().filter(|old_key| **old_key != key) {
@@ -237,8 +258,9 @@ impl Comparison {
                 self.replaced.push(entry.schema.clone());
             }
         }
+
         self.unchecked = self.report_unread(old);
-        self.unchecked.extend(self.report_removed(old, &pairs));
+        self.unchecked.extend(self.report_removed(old, &paired));
     }
 
     /// Returns a report for each changed file that cannot be compared, so that it does not pass unchecked.
@@ -251,23 +273,24 @@ impl Comparison {
             }
         }
         for (file, before) in &base.unread {
-            let Some((_, entry)) = self.new.asked().find(|((path, _), _)| path == file) else { continue };
-            let why = format!("{} is not read: {}", before.label, before.why);
+            let Some(entry) = first_schema_in(&self.new, file) else { continue };
             // A link may lead to a schema that Git lacks. Any other file was no text, and has been repaired.
             if entry.schema.own.path().is_symlink() {
+                let why = format!("{} is not read: {}", before.label, before.why);
                 reports.push(not_checked(&entry.schema.own.label, why));
-            } else {
-                self.reporter.warn(&why);
             }
         }
         reports
     }
 
     /// Warns of each removed schema, and returns a report for each file that stays and no longer holds one.
-    fn report_removed(&self, base: &SchemaSet, pairs: &Pairs<'_>) -> Vec<SchemaReport> {
-        let paired: BTreeSet<_> = pairs.values().flatten().collect();
+    fn report_removed(&self, base: &SchemaSet, paired: &BTreeSet<&SchemaKey>) -> Vec<SchemaReport> {
         let mut reports = Vec::new();
         for ((file, _), entry) in base.asked().filter(|(key, _)| !paired.contains(key)) {
+            if syntax_error_in(base, file).is_some() && first_schema_in(&self.new, file).is_some() {
+                continue;
+            }
+
             let label = &entry.schema.own.label;
             // A file with a syntax error counts as a schema, although its repair may show a `package.json`.
             if let Some(other) = self.new.others.get(file)
@@ -284,7 +307,7 @@ impl Comparison {
 
     pub(super) fn remove_invalid_versions(&mut self) {
         for history in self.histories.values_mut() {
-            remove_invalid_versions(history, self.reporter);
+            remove_invalid_versions(history, &mut self.gaps);
         }
     }
 
@@ -295,13 +318,16 @@ impl Comparison {
                 self.new.entries[key].add_earlier_files(history, needs_all);
             }
         }
-        Histories {
-            all: self.histories.into_values().collect(),
-            unchecked: self.unchecked,
-            replaced: self.replaced,
-            annotations: Vec::new(),
-        }
+
+        let all: Vec<_> = self.histories.into_values().collect();
+        let annotations = self.gaps.report(&all, self.reporter);
+        Histories { all, unchecked: self.unchecked, replaced: self.replaced, annotations }
     }
+}
+
+fn first_schema_in<'a>(set: &'a SchemaSet, file: &Path) -> Option<&'a Entry> {
+    let later = set.entries.range((file.to_owned(), None)..);
+    later.take_while(|((path, _), _)| path == file).map(|(_, entry)| entry).find(|entry| !entry.is_history_only)
 }
 
 fn not_checked(label: &str, why: String) -> SchemaReport {

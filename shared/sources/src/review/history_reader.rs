@@ -15,8 +15,9 @@
 //! that file a candidate. Its last version declares other types, so it is dropped, and the other 299 are never read.
 
 use super::history::{Comparison, History, Purpose};
+use super::history_gaps::{Gap, HistoryGaps, syntax_error_in};
 use super::pairing::pair;
-use super::repair::{check_valid, has_valid_version};
+use super::repair::{check_valid, complete_imports, has_valid_version};
 use crate::exclusions::name_some;
 use crate::git::{Commit, Edit, Repository};
 use crate::input::Syntax;
@@ -200,13 +201,19 @@ impl HistoryReader<'_> {
         // 3. Give each schema its versions, and drop the candidates that have turned out to be other schemas.
         for (key, old_keys) in match_versions(&old, &concerned, comparison) {
             let Some((trail, history)) = trails.get_mut(key).zip(comparison.histories.get_mut(key)) else { continue };
-            trail.candidates.retain(|file| !changed.contains(file) || is_unreadable(&old, file));
+            // A file with a syntax error does not show which schema it is, so its version before decides.
+            trail.candidates.retain(|file| !changed.contains(file) || syntax_error_in(&old, file).is_some());
+
+            let paired = old_keys.iter().copied().collect();
+            for file in &trail.files {
+                comparison.gaps.add_if_unreadable(&history.new.own, &old, file, &paired);
+            }
             for old_key in old_keys {
                 trail.files.insert(old_key.0.clone());
                 if !self.needs_no_imports(&old_key.0) {
                     trail.imports.extend(old.imported.iter().cloned());
                 }
-                self.add_version(history, &old.entries[old_key].schema);
+                self.add_version(history, &old.entries[old_key].schema, &mut comparison.gaps);
             }
             if !self.needs_more(history) {
                 trails.remove(key);
@@ -215,11 +222,23 @@ impl HistoryReader<'_> {
         Ok(())
     }
 
-    fn add_version(&self, history: &mut History, version: &LinkedSchema) {
-        let is_known = history.earlier.iter().any(|known| self.purpose.sees_no_change(known, version));
-        if !is_known && (self.purpose.needs_all_versions(history) || check_valid(version, &history.new).is_ok()) {
-            history.earlier.push_front(version.clone());
+    fn add_version(&self, history: &mut History, version: &LinkedSchema, gaps: &mut HistoryGaps) {
+        if history.earlier.iter().any(|known| self.purpose.sees_no_change(known, version)) {
+            return;
         }
+
+        if !self.purpose.needs_all_versions(history)
+            && let Err(failure) = check_valid(version, &history.new)
+        {
+            // The newest version that lacks only an import is compared. It supersedes the invalid ones before it.
+            if history.earlier.iter().any(|newer| complete_imports(newer, &history.new).is_some()) {
+                return;
+            }
+            if complete_imports(version, &history.new).is_none() {
+                return gaps.add(Gap::LeftOut, &history.new.own, &version.own, &failure.to_string());
+            }
+        }
+        history.earlier.push_front(version.clone());
     }
 
     /// Reads files of a commit without their imports. Returns `None` unless all are plain Protobuf or Avro files.
@@ -230,7 +249,7 @@ impl HistoryReader<'_> {
             let Some(syntax @ (Syntax::Protobuf | Syntax::Avro)) = Syntax::of(file) else { return Ok(None) };
             let Some(blob) = commit.written.get(file) else { return Ok(None) };
             let text = match self.repository.content(blob).and_then(|bytes| decode(file, &bytes)) {
-                Err(error) if is_no_text(&error) => continue,
+                Err(error) if is_no_text(&error) => return Ok(None),
                 content => content.map_err(|error| unreadable(file, &error))?.into_text(),
             };
             let own = SchemaText::new(format!("git:{}:{}", commit.id, relative(file, &here)), syntax.language(), text);
@@ -297,10 +316,4 @@ fn is_unrelated(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison)
         .iter()
         .all(|(key, entry)| entry.subjects.is_empty() && comparison.histories[key].earlier.is_empty())
         && match_versions(old, concerned, comparison).iter().all(|(_, old_keys)| old_keys.is_empty())
-}
-
-/// A file with a syntax error does not show which schema it is, so its version before decides.
-fn is_unreadable(set: &SchemaSet, file: &Path) -> bool {
-    let entry = set.entries.get(&(file.to_owned(), None));
-    entry.is_some_and(|entry| entry.schema.own.links.defined.is_empty() && entry.schema.parsed().is_err())
 }

@@ -7,6 +7,7 @@ mod finding;
 mod fix;
 mod hazards;
 mod history;
+mod history_gaps;
 mod history_reader;
 mod lint;
 mod locate;

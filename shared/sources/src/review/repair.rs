@@ -2,8 +2,9 @@
 //! fail the commit that repairs them.
 
 use super::history::History;
+use super::history_gaps::{Gap, HistoryGaps};
 use crate::text::{Import, LinkedSchema};
-use registrar_client::{Error, Reporter};
+use registrar_client::Error;
 use std::rc::Rc;
 
 /// Fails for an earlier version of `new` that no registry would have accepted.
@@ -22,11 +23,13 @@ pub(super) fn has_valid_version(history: &History) -> bool {
 
 /// Removes the invalid versions, each with a warning. One that only lacks a valid import is still compared, because Git may
 /// never have had that import, such as a generated file.
-pub(super) fn remove_invalid_versions(history: &mut History, reporter: &dyn Reporter) {
+pub(super) fn remove_invalid_versions(history: &mut History, gaps: &mut HistoryGaps) {
     if history.is_unchanged && history.earlier.iter().all(|old| old.has_texts_of(&history.new)) {
         return;
     }
+
     let count = history.earlier.len();
+    let mut invalid = Vec::new();
     for (position, old) in std::mem::take(&mut history.earlier).into_iter().enumerate() {
         let Err(failure) = check_valid(&old, &history.new) else {
             history.earlier.push_back(old);
@@ -40,16 +43,20 @@ pub(super) fn remove_invalid_versions(history: &mut History, reporter: &dyn Repo
             history.is_unchanged = history.new.validated().is_ok();
             history.earlier.push_back(LinkedSchema::new(Rc::clone(&old.own), history.new.imports.to_vec()));
         } else if let Some(completed) = complete_imports(&old, &history.new) {
-            reporter.warn(&format!("{failure}; it is compared with the present imports"));
+            invalid.push((Gap::PresentImport, old, failure));
             history.earlier.push_back(completed);
         } else {
-            reporter.warn(&format!("left out: {failure}"));
+            invalid.push((Gap::LeftOut, old, failure));
         }
+    }
+
+    for (gap, old, failure) in invalid.into_iter().rev() {
+        gaps.add(gap, &history.new.own, &old.own, &failure.to_string());
     }
 }
 
 /// Links an old text with the imports of the new one, in their old versions if that is enough to make it valid.
-fn complete_imports(old: &LinkedSchema, new: &LinkedSchema) -> Option<LinkedSchema> {
+pub(super) fn complete_imports(old: &LinkedSchema, new: &LinkedSchema) -> Option<LinkedSchema> {
     let prefer_old =
         |import: &Import| old.imports.iter().find(|known| known.name == import.name).unwrap_or(import).clone();
     [new.imports.iter().map(prefer_old).collect(), new.imports.to_vec()]

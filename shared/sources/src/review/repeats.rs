@@ -1,9 +1,12 @@
 //! Marks the findings that another one stands for: in an importer, against a further version, or in the other direction.
 
-use super::finding::{Finding, INVALID_SCHEMA};
+use super::finding::{Finding, INVALID_SCHEMA, SCHEMA_TYPE_CHANGED};
 use registrar_formats::review::FindingId;
 use std::collections::{HashMap, HashSet};
 use std::path::PathBuf;
+
+/// How many old types or values of one element get a finding of their own in a text.
+const MAX_VARIANTS: usize = 3;
 
 /// What the findings of one cause share, within the file that has it.
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -19,7 +22,10 @@ impl Finding {
         let of_cause = match (self.cause(), self.site()) {
             (Some(_), Some(site)) if site.owner.starts_with('#') => Some(Likeness::Pointer(site.owner.clone())),
             (Some(cause), _) => Some(Likeness::Sentence(cause.sentence.clone())),
-            _ if self.hazard.is_some() || !self.harms.ids.is_empty() || self.kind == INVALID_SCHEMA => {
+            _ if self.hazard.is_some()
+                || !self.harms.ids.is_empty()
+                || [INVALID_SCHEMA, SCHEMA_TYPE_CHANGED].contains(&self.kind) =>
+            {
                 Some(Likeness::Sentence(self.summary()))
             }
             _ => None,
@@ -29,7 +35,7 @@ impl Finding {
 
     /// Whether its text says all that a finding with this likeness would.
     fn stands_for(&self, other: &Self, likeness: &Likeness, is_of_same_schema: bool) -> bool {
-        let has_its_ids = !other.harms.ids.is_empty() && other.harms.ids.iter().all(|id| self.harms.ids.contains(id));
+        let has_its_ids = self.has_ids_of(other);
         let has_its_sentence = self.cause().zip(other.cause()).is_some_and(|(own, its)| own.sentence == its.sentence);
         match likeness {
             Likeness::Sentence(_) => true,
@@ -47,6 +53,21 @@ impl Finding {
                     self.direction != other.direction && (self.against == other.against || !is_of_same_schema);
                 self.harms.edit == other.harms.edit || (is_reverse && other.harms.items.is_empty())
             }
+        }
+    }
+
+    fn has_ids_of(&self, other: &Self) -> bool {
+        !other.harms.ids.is_empty() && other.harms.ids.iter().all(|id| self.harms.ids.contains(id))
+    }
+
+    fn add_comparisons_of(&mut self, repeat: &Self) {
+        if let Some(label) = &repeat.against
+            && (self.against != repeat.against || self.direction != repeat.direction)
+        {
+            self.also.entry(repeat.direction).or_default().insert(label.clone());
+        }
+        for (direction, labels) in &repeat.also {
+            self.also.entry(*direction).or_default().extend(labels.iter().cloned());
         }
     }
 
@@ -96,8 +117,35 @@ pub(super) fn mark_repeats<'a>(findings: impl Iterator<Item = (&'a str, &'a mut 
         first.take_over(finding);
         if source != *own {
             first.reaches.insert(source.to_owned());
-        } else if finding.comparison() != first.comparison() {
-            first.also.insert(finding.comparison());
+        } else {
+            first.add_comparisons_of(finding);
+        }
+    }
+    mark_older_variants(printed);
+}
+
+/// An element that has changed often, such as a growing enum, breaks each older version in other words. A finding is
+/// only counted if it has no harm of its own, or once a few show that break. Lost items are still all named.
+fn mark_older_variants(findings: Vec<(&str, &mut Finding)>) {
+    let mut printed = HashMap::<_, Vec<&mut Finding>>::new();
+    for (source, finding) in findings {
+        let Some(cause) = finding.cause() else { continue };
+        let element = (source, cause.site.clone(), cause.name.clone());
+        let status = (finding.is_warning, finding.is_inherited, finding.reason.is_some());
+        let variants = printed.entry((element, finding.kind, finding.direction, status)).or_default();
+
+        let mut position = variants.iter().position(|variant| variant.has_ids_of(finding));
+        if variants.len() >= MAX_VARIANTS {
+            position = position.or(Some(variants.len() - 1));
+        }
+        match position {
+            Some(position) if finding.is_against_older && variants[position].against != finding.against => {
+                let variant = &mut variants[position];
+                variant.take_over(finding);
+                variant.add_comparisons_of(finding);
+                variant.reaches.append(&mut finding.reaches);
+            }
+            _ => variants.push(finding),
         }
     }
 }

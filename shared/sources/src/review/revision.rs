@@ -1,6 +1,7 @@
 //! The earlier versions that a git revision has: it is read, its files are paired with the new ones, and then their history is read.
 
 use super::history::{Comparison, Histories, Purpose};
+use super::history_gaps::Gap;
 use super::history_reader::HistoryReader;
 use super::pairing::FormerKeys;
 use super::subject_match::{Change, SubjectChanges, SubjectMatch, subject_matches};
@@ -8,7 +9,7 @@ use crate::git::Repository;
 use crate::search::{Entry, FileSearch, SchemaKey, SchemaSet};
 use crate::subjects::record_of;
 use crate::text::LinkedSchema;
-use crate::tree::real_path;
+use crate::tree::{FileTree, real_path};
 use registrar_client::{Error, ErrorKind, Reporter};
 use std::path::PathBuf;
 
@@ -48,12 +49,14 @@ impl Revision<'_> {
         let mut comparison = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
         annotations.extend(changes.lost.warn_of_moves(comparison.histories.values(), reporter));
         self.add_earlier_settings(search, &repository, &mut comparison)?;
+        note_present_imports(&search.tree_at(&repository, self.name, self.paths)?, &mut comparison);
         let reader =
             HistoryReader { search, repository: &repository, revision: self.name, paths: self.paths.to_vec(), purpose };
         reader.add_versions(&mut comparison)?;
         comparison.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))?;
         comparison.remove_invalid_versions();
-        let mut histories = Histories { annotations, ..comparison.finish() };
+        let mut histories = comparison.finish();
+        histories.annotations.extend(annotations);
         if purpose != Purpose::Lint {
             histories
                 .all
@@ -139,6 +142,19 @@ impl Revision<'_> {
                 history.earlier.len() == 1 && comparison.purpose.sees_no_change(&history.earlier[0], &history.new);
         }
         Ok(comparison)
+    }
+}
+
+/// IDL has taken such an import from the disk, so a change of the import itself is not seen.
+fn note_present_imports(revision: &FileTree<'_>, comparison: &mut Comparison) {
+    for history in comparison.histories.values().filter(|history| !history.is_unchanged) {
+        if let Some(LinkedSchema { own: old, .. }) = history.earlier.back()
+            && let Some((import, _)) = old.included.iter().find(|(import, _)| !revision.has(import))
+        {
+            let name = import.file_name().unwrap_or_default().display();
+            let why = format!("{} imports {name}, which Git lacks", old.label);
+            comparison.gaps.add(Gap::PresentImport, &history.new.own, old, &why);
+        }
     }
 }
 

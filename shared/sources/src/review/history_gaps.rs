@@ -1,0 +1,105 @@
+//! The warnings about earlier versions that are not compared as they were. Each file gets one of a kind, however many
+//! types and versions it has.
+
+use super::history::History;
+use crate::annotation::Annotation;
+use crate::search::{SchemaKey, SchemaSet};
+use crate::text::SchemaText;
+use registrar_client::{Error, Reporter};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::path::Path;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Gap {
+    /// The version cannot be read, or is invalid.
+    LeftOut,
+    /// It is compared with an import of today.
+    PresentImport,
+}
+
+#[derive(Default)]
+pub(super) struct HistoryGaps {
+    /// The warnings by the label of the new file, with that about the newest version first.
+    warnings: BTreeMap<(String, Gap), Vec<String>>,
+    /// The labels of new files, each with the text of a version that has a warning, or with why it has no text.
+    seen: HashSet<(String, String)>,
+}
+
+impl HistoryGaps {
+    /// Notes a `file` of `old` that is not among the `paired` ones because it cannot be read or parsed. Such a file does
+    /// not show its types, by which IDL, protocols and returning records are paired.
+    pub(super) fn add_if_unreadable(
+        &mut self,
+        new: &SchemaText,
+        old: &SchemaSet,
+        file: &Path,
+        paired: &BTreeSet<&SchemaKey>,
+    ) {
+        let key = (file.to_owned(), None);
+        if let Some(unread) = old.unread.get(file) {
+            self.add_once(Gap::LeftOut, new, &unread.why, format!("{} is not read: {}", unread.label, unread.why));
+        } else if let Some(label) = old.others.get(file) {
+            // JSON or YAML with a syntax error may not show that it is meant as a schema.
+            self.add_once(Gap::LeftOut, new, "", format!("left out: {label} contains no readable schema"));
+        } else if !paired.contains(&key)
+            && let Some(failure) = syntax_error_in(old, file)
+        {
+            self.add(Gap::LeftOut, new, &old.entries[&key].schema.own, &failure.to_string());
+        }
+    }
+
+    /// `why` names the version `old`, and what is wrong with it.
+    pub(super) fn add(&mut self, gap: Gap, new: &SchemaText, old: &SchemaText, why: &str) {
+        let warning = match gap {
+            Gap::LeftOut => format!("left out: {why}"),
+            Gap::PresentImport => format!("{why}; it is compared with the present imports"),
+        };
+        self.add_once(gap, new, old.file.as_ref().map_or(&old.text, |file| &file.text), warning);
+    }
+
+    /// One version is met for each type of the file, and under the names of both its branch and its commit.
+    fn add_once(&mut self, gap: Gap, new: &SchemaText, version: &str, warning: String) {
+        let label = file_label(new).to_owned();
+        if self.seen.insert((label.clone(), version.to_owned())) {
+            self.warnings.entry((label, gap)).or_default().push(warning);
+        }
+    }
+
+    /// Prints the warnings, and returns an annotation for each file that is left with nothing to be compared with.
+    pub(super) fn report(self, histories: &[History], reporter: &dyn Reporter) -> Vec<Annotation> {
+        let with_versions = histories.iter().filter(|history| !history.earlier.is_empty());
+        let compared: HashSet<_> = with_versions.map(|history| file_label(&history.new.own)).collect();
+
+        let mut annotations = Vec::new();
+        for ((file, _), warnings) in self.warnings {
+            warn_briefly(&warnings, reporter);
+            if !compared.contains(file.as_str()) {
+                let message = format!("{file} is not compared, because no earlier version of it can be read");
+                reporter.warn(&message);
+                annotations.push(Annotation { file, line: None, kind: "NOT_COMPARED", message });
+            }
+        }
+        annotations
+    }
+}
+
+/// Prints the first of several warnings that differ in their earlier version, and counts the others.
+pub(super) fn warn_briefly(warnings: &[String], reporter: &dyn Reporter) {
+    if warnings.len() > 1 && !reporter.is_verbose() {
+        reporter.warn(&format!("{} (and {} more like this; see --verbose)", warnings[0], warnings.len() - 1));
+        return;
+    }
+    for warning in warnings {
+        reporter.warn(warning);
+    }
+}
+
+/// Returns the error of a file that does not even show which schemas it has.
+pub(super) fn syntax_error_in(set: &SchemaSet, file: &Path) -> Option<Error> {
+    let schema = &set.entries.get(&(file.to_owned(), None))?.schema;
+    if schema.own.links.defined.is_empty() { schema.parsed().err() } else { None }
+}
+
+fn file_label(schema: &SchemaText) -> &str {
+    schema.file.as_ref().map_or(&schema.label, |file| &file.label)
+}
