@@ -134,13 +134,13 @@ impl Api {
         )))
     }
 
-    /// Returns whether the health check names Karapace. A gateway may hide it, so `false` proves nothing.
-    pub(crate) async fn says_karapace(&self) -> Result<bool, Error> {
-        let response = self.respond(&Call::<()>::new(Method::GET, "/_health", None)).await?;
-        let server = response.headers().get(http::header::SERVER);
-        let health: Value = serde_json::from_slice(response.body()).unwrap_or_default();
-        Ok(health["karapace_version"].is_string()
-            || server.is_some_and(|name| name.as_bytes().starts_with(b"Karapace/")))
+    /// Refuses a target that accepts IMPORT mode, but ignores the ids that it is given.
+    pub(crate) fn require_given_ids(&self) -> Result<(), Error> {
+        if self.is_apicurio() {
+            return Err(self
+                .fault("Apicurio assigns its own ids even in IMPORT mode, so it cannot take schemas with their ids"));
+        }
+        Ok(())
     }
 
     /// Changes or deletes what may be absent.

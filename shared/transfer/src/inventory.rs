@@ -100,6 +100,11 @@ impl Inventory {
         }
     }
 
+    pub(crate) fn add_reservation(&mut self, reservation: Reservation) {
+        self.reservations.insert(reservation.summary);
+        self.notes.insert(format!("warning: {}", reservation.warning));
+    }
+
     /// Replaces the unknown members of a scope's configuration.
     pub(crate) fn set_unknown_members(&mut self, scope: &Subject, names: Vec<String>) {
         if names.is_empty() {
@@ -185,6 +190,11 @@ impl Inventory {
         subject: &Subject,
     ) -> std::collections::btree_map::Range<'_, VersionKey, StoredVersion> {
         self.versions.range(VersionKey::new(subject, 0)..=VersionKey::new(subject, u32::MAX))
+    }
+
+    /// Registries with guids answer 404 for a setting that a subject only inherits.
+    pub(crate) fn has_guids(&self) -> bool {
+        self.versions.values().any(|version| version.guid.is_some())
     }
 
     pub(crate) fn has_versions(&self, subject: &Subject) -> bool {

@@ -71,6 +71,8 @@ pub(super) async fn widen(api: &Api, plan: &mut ImportPlan, target: &Inventory) 
 
 /// Fails if a target has no call that sets a mode. The mode that it asks for is not valid, so nothing changes.
 pub(super) async fn check_support(api: &Api) -> Result<(), Error> {
+    api.require_given_ids()?;
+
     let response = api.respond(&calls::set(Setting::Mode, reservation::SUBJECT, json!({ "mode": "PROBE" }))).await?;
     if matches!(response.status(), StatusCode::NOT_FOUND | StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED)
     {

@@ -92,6 +92,8 @@ struct CopiedSubject {
 impl<M: MarkStore> SubjectCopy<'_, M> {
     /// Copies versions, states, deletes and configurations of the subjects and of all that they refer to. A conflict stops only its subject.
     pub async fn run(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
+        self.target.require_given_ids()?;
+
         let (source, subjects) = self.read_source(subjects).await?;
         let load = async |subject: Subject| {
             Ok(CopiedSubject {

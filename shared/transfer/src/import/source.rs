@@ -15,7 +15,7 @@ use crate::inventory::{IMPORT, Inventory, SettingKind, shown};
 use crate::origins::folder::{self, FolderIds};
 use crate::origins::glue::{self, Uuids};
 use crate::origins::server::ReadOptions;
-use crate::origins::{bundle, server, server_entries, topic_dump};
+use crate::origins::{bundle, product_limits, server, server_entries, topic_dump};
 use registrar_client::{AwsReader, Error, Workers};
 use registrar_model::Subject;
 use serde_json::{Value, json};
@@ -30,7 +30,7 @@ enum Kind {
         api: Api,
         /// The scopes that are read even if no list has them.
         also: BTreeSet<Subject>,
-        /// It is asked once: another answer in a later round would make a watch replace texts.
+        /// The first answer counts: another one in a later round would make a watch replace texts.
         says_karapace: Option<bool>,
     },
     /// It is read once, so the import takes the inventory.
@@ -164,10 +164,8 @@ impl Source {
                 if options.follows() {
                     check_history(api, &inventory, options, history).await?;
                 }
-                if says_karapace.is_none() {
-                    *says_karapace = Some(is_named_karapace(api, &mut inventory).await);
-                }
-                inventory.is_karapace = says_karapace.filter(|&says| says);
+                let is_karapace = *says_karapace.get_or_insert(inventory.is_karapace == Some(true));
+                inventory.is_karapace = is_karapace.then_some(true);
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
                 also.extend(inventory.scopes());
                 (inventory, None, SourceProduct::Registry)
@@ -190,6 +188,9 @@ impl Source {
         mapping.note_skips(&mut inventory);
         mapping.note_names(&mut inventory);
         let sorts_keys = uuids.is_none() && texts::sorts_keys(&inventory);
+        if sorts_keys && with_entries && !options.is_of_export {
+            product_limits::note_karapaces_deleted_ids(&mut inventory);
+        }
         let is_karapace = inventory.is_karapace == Some(true);
         let is_doubtful = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
@@ -251,17 +252,6 @@ async fn read_server(
     }
     inventory.entries.extend(access);
     Ok(inventory)
-}
-
-/// Returns whether the health check names Karapace. A gateway may drop the request, and the texts must then tell.
-async fn is_named_karapace(api: &Api, inventory: &mut Inventory) -> bool {
-    if inventory.catalog.is_some() || server::has_guids(inventory) || api.is_apicurio() {
-        return false;
-    }
-    api.says_karapace().await.unwrap_or_else(|failure| {
-        inventory.notes.insert(format!("/_health does not tell whether the source is Karapace: {failure}"));
-        false
-    })
 }
 
 /// Leaves out what a complete bundle has beyond an ordinary one.

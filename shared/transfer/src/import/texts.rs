@@ -3,7 +3,6 @@
 use super::mapping::Mapping;
 use crate::finding::Finding;
 use crate::inventory::{Inventory, SettingKind};
-use crate::origins::server::has_guids;
 use crate::soundness::parsed;
 use crate::version::{Content, VersionKey};
 use registrar_formats::Schema;
@@ -101,7 +100,7 @@ pub(super) fn canonicalize_foreign(target: &mut Inventory) {
 
 /// Returns whether the source sorts the keys of schemas, as Karapace does. The texts tell if nothing else has.
 pub(super) fn sorts_keys(source: &Inventory) -> bool {
-    if has_guids(source) {
+    if source.has_guids() {
         return false;
     }
     let of_type = |name: &'static str| source.versions.iter().filter(move |(_, one)| one.content.schema_type == name);
@@ -117,7 +116,7 @@ pub(super) fn may_sort_keys(source: &Inventory) -> bool {
     let is_unsorted_record =
         |content: &Content| content.schema_type == "AVRO" && content.schema.starts_with(r#"{"type":"record""#);
     source.is_karapace.is_none()
-        && !has_guids(source)
+        && !source.has_guids()
         && !source.versions.values().any(|version| is_unsorted_record(&version.content))
 }
 

@@ -1,12 +1,11 @@
 //! Reads one subject of a registry, for a copy that knows what has changed.
 
+use super::schema_list::SchemaList;
 use super::server::read_subject;
 use crate::api::Api;
 use crate::inventory::{Inventory, SettingKind, shown};
-use crate::version::NamedVersion;
-use registrar_client::{Error, Transport, Whole, calls};
+use registrar_client::{Error, Transport, calls};
 use registrar_model::Subject;
-use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -48,10 +47,8 @@ pub(crate) async fn read(api: &Api, subject: &Subject) -> Result<Inventory, Erro
         return Ok(part);
     }
     // Only the list shows the versions behind an alias, so here it must be whole.
-    let mut whole = Inventory::default();
-    let call = calls::schemas().flag("deleted", true).with("subjectPrefix", shown(subject));
-    api.each_schema(call, |entry| add(&mut whole, subject, entry)).await?;
-    Ok(Inventory { versions: whole.versions, ..part })
+    let whole = SchemaList::of_subject(api, subject, true).await?;
+    Ok(Inventory { versions: whole.hidden_versions(api, subject).await?, ..part })
 }
 
 /// As [`read`], and a subject with versions has the mode that is in force for it.
@@ -67,27 +64,19 @@ pub(crate) async fn read_with_mode(api: &Api, subject: &Subject) -> Result<Inven
     Ok(part)
 }
 
-fn add(listed: &mut Inventory, subject: &Subject, entry: Value) {
-    if let Ok(named) = Whole::deserialize(entry).and_then(NamedVersion::answered)
-        && named.key().subject == *subject
-    {
-        listed.insert(named.key(), named.stored);
-    }
-}
-
 /// Returns what `GET /schemas` shows of a subject. That only saves calls, so a refusal ends the list and is no failure.
-async fn listed(api: &Api, subject: &Subject) -> Result<Inventory, Error> {
-    let mut listed = Inventory::default();
+async fn listed(api: &Api, subject: &Subject) -> Result<SchemaList, Error> {
+    let mut listed = SchemaList::default();
     let mut limit = FIRST_PAGE;
     loop {
-        let known = listed.versions.len();
+        let known = listed.inventory.versions.len();
         let call = calls::schemas().flag("deleted", true).with("subjectPrefix", shown(subject));
         let response = api.respond(&call.with("offset", known).with("limit", limit)).await?;
         let entries: Vec<Value> = serde_json::from_slice(response.body()).unwrap_or_default();
         for entry in entries {
-            add(&mut listed, subject, entry);
+            listed.add_if_of(subject, entry);
         }
-        if listed.versions.len() < known + limit {
+        if listed.inventory.versions.len() < known + limit {
             return Ok(listed);
         }
         limit = LARGEST_PAGE.min(4 * limit);

@@ -11,37 +11,64 @@ use std::collections::{BTreeMap, BTreeSet};
 
 const VERSION_PROPERTY: &str = "/properties/confluent:version";
 
-/// Reads each context that the list of all subjects has nothing of, by its own path.
-pub(super) async fn read_contexts_by_path(
-    api: &Api,
-    listed: &BTreeSet<Subject>,
-    skips: &dyn Fn(&Subject) -> bool,
-    inventory: &mut Inventory,
-) -> Result<(), Error> {
-    let mut contexts: BTreeSet<ContextName> =
-        inventory.settings_of(SettingKind::Context).map(|(scope, _)| scope.context().clone()).collect();
-    contexts.retain(|context| !context.is_global() && listed.iter().all(|subject| subject.context() != context));
-    for context in contexts {
-        let inner = api.within(&context);
-        if inner.list(calls::subjects().flag("deleted", true)).await?.unwrap_or_default().is_empty() {
-            continue;
+/// The contexts whose subjects are listed only below the context's own path.
+#[derive(Default)]
+pub(super) struct ContextsByPath {
+    pub(super) contexts: BTreeSet<ContextName>,
+    /// Their subjects, if the registry names them without their context. It then does so on every route.
+    pub(super) unqualified: BTreeSet<Subject>,
+}
+
+impl ContextsByPath {
+    /// Asks each context of the inventory that the list of all subjects has nothing of.
+    pub(super) async fn find(api: &Api, listed: &BTreeSet<Subject>, inventory: &Inventory) -> Result<Self, Error> {
+        let mut found = Self::default();
+        for (scope, _) in inventory.settings_of(SettingKind::Context) {
+            let context = scope.context();
+            if context.is_global() || listed.iter().any(|subject| subject.context() == context) {
+                continue;
+            }
+
+            let names = api.within(context).list(calls::subjects().flag("deleted", true)).await?;
+            for name in names.unwrap_or_default() {
+                found.contexts.insert(context.clone());
+                if Subject::parse(&name).context().is_default() {
+                    found.unqualified.insert(Subject::new(context.clone(), &name));
+                }
+            }
         }
-        let moved = |subject: &Subject| Subject::new(context.clone(), subject.name());
-        let reading = ReadOptions { skips_catalog: true, is_one_context: true, ..ReadOptions::default() };
-        let mut part =
-            Box::pin(read_without(&inner, &BTreeSet::new(), &|subject| skips(&moved(subject)), reading)).await?;
-        for (key, version) in part.versions {
-            inventory.insert(VersionKey::new(&moved(&key.subject), key.number), version);
-        }
-        inventory
-            .settings
-            .extend(part.settings.into_iter().map(|((kind, scope), value)| ((kind, moved(&scope)), value)));
-        inventory.unknown_members.extend(part.unknown_members.into_iter().map(|(scope, names)| (moved(&scope), names)));
-        inventory.skipped.extend(part.skipped.iter().map(moved));
-        inventory.notes.append(&mut part.notes);
-        part.highest_ids.into_values().for_each(|id| inventory.raise(&context, id));
+        Ok(found)
     }
-    Ok(())
+
+    /// Adds all that these contexts have.
+    pub(super) async fn read(
+        &self,
+        api: &Api,
+        skips: &dyn Fn(&Subject) -> bool,
+        inventory: &mut Inventory,
+    ) -> Result<(), Error> {
+        for context in &self.contexts {
+            let inner = api.within(context);
+            let moved = |subject: &Subject| Subject::new(context.clone(), subject.name());
+            let reading = ReadOptions { skips_catalog: true, is_one_context: true, ..ReadOptions::default() };
+            let mut part =
+                Box::pin(read_without(&inner, &BTreeSet::new(), &|subject| skips(&moved(subject)), reading)).await?;
+
+            for (key, version) in part.versions {
+                inventory.insert(VersionKey::new(&moved(&key.subject), key.number), version);
+            }
+            inventory
+                .settings
+                .extend(part.settings.into_iter().map(|((kind, scope), value)| ((kind, moved(&scope)), value)));
+            inventory
+                .unknown_members
+                .extend(part.unknown_members.into_iter().map(|(scope, names)| (moved(&scope), names)));
+            inventory.skipped.extend(part.skipped.iter().map(moved));
+            inventory.notes.append(&mut part.notes);
+            part.highest_ids.into_values().for_each(|id| inventory.raise(context, id));
+        }
+        Ok(())
+    }
 }
 
 /// A registry may add `confluent:version` to each version that it shows, or give one id to texts that differ in `doc`. What it shows

@@ -4,15 +4,15 @@
 //! calls, and shows what an alias hides: a registry may lack it, or leave versions out of it.
 
 use super::catalog::Catalog;
+use super::other_products::{self, ContextsByPath};
+use super::schema_list::{ListedVersion, SchemaList};
+use super::server_settings;
 use crate::api::{Api, all_versions, by_id, live_versions};
-use crate::config;
 use crate::entries::{EntryKey, members};
-use crate::inventory::{Inventory, LEVEL, SettingKey, SettingKind, scope_of, shown};
-use crate::version::{NamedVersion, StoredVersion, VersionKey};
-use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, Whole};
+use crate::inventory::{Inventory, SettingKey, SettingKind, scope_of, shown};
+use crate::version::{StoredVersion, VersionKey};
+use registrar_client::{Error, calls};
 use registrar_model::{ContextName, Subject};
-use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -50,6 +50,7 @@ pub(crate) async fn read_without(
     let names = api.list(calls::subjects().flag("deleted", true)).await?;
     let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
     let subjects: BTreeSet<_> = names.iter().map(|name| Subject::parse(name)).collect();
+
     let mut inventory = Inventory::default();
     let catalog =
         if reading.skips_catalog { None } else { read_catalog(api, reading.with_history, &mut inventory).await? };
@@ -58,18 +59,26 @@ pub(crate) async fn read_without(
         Err(error) if reading.goes_past_damage && catalog.is_some() && is_damage(&error) => Default::default(),
         listed => listed?,
     };
-    inventory.highest_ids.clone_from(&listed.highest_ids);
-    inventory.notes.append(&mut listed.notes);
+    inventory.highest_ids.clone_from(&listed.inventory.highest_ids);
+    inventory.notes.append(&mut listed.inventory.notes);
+
     let has_contexts = !reading.is_one_context && read_contexts(api, &mut inventory).await?;
+    let by_path = match catalog {
+        Some(_) => ContextsByPath::default(),
+        None => ContextsByPath::find(api, &subjects, &inventory).await?,
+    };
+
     let mut scopes = inventory.scopes();
-    scopes.extend(subjects.iter().chain(also).chain(&aliases).chain(listed.subjects()).cloned());
+    scopes.extend(subjects.iter().chain(also).chain(&aliases).chain(listed.inventory.subjects()).cloned());
     scopes.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().chain(catalog.versions.keys()).cloned()));
     scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<BTreeSet<_>>());
     inventory.skipped = scopes.extract_if(.., |scope| skips(scope)).collect();
+    scopes.retain(|scope| !by_path.unqualified.contains(scope));
+
     let known = ListedFacts {
         subjects: &subjects,
         listed: &listed,
-        has_guids: has_guids(&listed),
+        has_guids: listed.inventory.has_guids(),
         catalog: if scopes.len() > FEW_SCOPES { catalog.as_ref() } else { None },
     };
     let read = async |scope| match read_scope(api, scope, &known).await {
@@ -95,18 +104,27 @@ pub(crate) async fn read_without(
     }
     inventory.first_id = catalog.as_ref().and_then(|catalog| catalog.first_id);
     inventory.catalog = catalog;
-    read_top(api, &mut inventory, has_contexts).await?;
-    drop_inherited_modes(&mut inventory);
+
+    // Apicurio lists a context, but takes `:.__GLOBAL:` for the name of a subject.
+    server_settings::read_top(api, &mut inventory, has_contexts && !api.is_apicurio()).await?;
+    server_settings::drop_inherited_modes(&mut inventory);
+    if api.is_apicurio() {
+        server_settings::drop_inherited_none(&mut inventory);
+    }
+    if !by_path.unqualified.is_empty() {
+        server_settings::drop_context_defaults(api, &mut inventory).await?;
+    }
+
     if !reading.is_one_context {
         read_associations(api, &mut inventory, reading.with_history).await?;
     }
-    read_highest_ids(api, &mut inventory).await?;
+    read_highest_ids(api, &by_path, &mut inventory).await?;
     if let Some(first_id @ 2..) = inventory.first_id {
         inventory.raise(&ContextName::default_context(), first_id - 1);
     }
     if inventory.catalog.is_none() {
-        super::other_products::take_contents_of_ids(api, &mut inventory).await?;
-        super::other_products::read_contexts_by_path(api, &subjects, skips, &mut inventory).await?;
+        other_products::take_contents_of_ids(api, &mut inventory).await?;
+        by_path.read(api, skips, &mut inventory).await?;
     }
     Ok(inventory)
 }
@@ -136,22 +154,21 @@ async fn listed_schemas(
     api: &Api,
     with_aliases: bool,
     like: Option<&Inventory>,
-) -> Result<(Inventory, BTreeSet<Subject>), Error> {
-    let mut listed = Inventory::default();
+) -> Result<(SchemaList, BTreeSet<Subject>), Error> {
+    let mut listed = SchemaList::default();
     let mut aliases = BTreeSet::new();
     let call = calls::schemas().flag("deleted", true).flag("aliases", with_aliases).with("subjectPrefix", ":*:");
     let take = |entry: Value| {
         aliases.extend(entry["aliases"].as_array().into_iter().flatten().filter_map(Value::as_str).map(Subject::parse));
-        // An entry of another shape is read by its own path.
-        if let Ok(mut named) = Whole::deserialize(entry).and_then(NamedVersion::answered) {
-            let key = named.key();
-            let text = &mut named.stored.content.schema;
-            if let Some(same) = like.and_then(|like| like.versions.get(&key)).filter(|one| one.content.schema == *text)
-            {
-                text.clone_from(&same.content.schema);
-            }
-            listed.insert(key, named.stored);
+        let Some(mut version) = ListedVersion::parse(entry) else { return };
+
+        let text = &mut version.stored.content.schema;
+        if let Some(same) = like.and_then(|like| like.versions.get(&version.key))
+            && same.content.schema == *text
+        {
+            text.clone_from(&same.content.schema);
         }
+        listed.add(version);
     };
     api.each_schema(call, take).await?;
     Ok((listed, aliases))
@@ -184,15 +201,15 @@ pub(crate) async fn read_some_contexts(
         if names.iter().any(|name| name == context.as_str()) {
             read_context_record(api, context, inventory).await?;
         }
-        inventory.settings.extend(read_subject(api, &scope_of(context), &Inventory::default()).await?.settings);
+        inventory.settings.extend(read_subject(api, &scope_of(context), &SchemaList::default()).await?.settings);
     }
-    read_top(api, inventory, true).await
+    server_settings::read_top(api, inventory, true).await
 }
 
 /// What the lists have told before the scopes are read.
 struct ListedFacts<'a> {
     subjects: &'a BTreeSet<Subject>,
-    listed: &'a Inventory,
+    listed: &'a SchemaList,
     has_guids: bool,
     /// Saves the calls whose responses it foretells.
     catalog: Option<&'a Catalog>,
@@ -207,8 +224,9 @@ struct ScopeContents {
 }
 
 /// Reads one subject, of which `listed` has what `GET /schemas` shows.
-pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &Inventory) -> Result<Inventory, Error> {
-    let known = ListedFacts { subjects: &BTreeSet::new(), listed, has_guids: has_guids(listed), catalog: None };
+pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &SchemaList) -> Result<Inventory, Error> {
+    let known =
+        ListedFacts { subjects: &BTreeSet::new(), listed, has_guids: listed.inventory.has_guids(), catalog: None };
     let ScopeContents { settings, versions, unknown_members, .. } = read_scope(api, subject, &known).await?;
     Ok(Inventory {
         settings: settings.into_iter().collect(),
@@ -222,12 +240,7 @@ async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Resu
     let mut part = Inventory::default();
     let may_have_settings = scope.is_context() || known.catalog.is_none_or(|all| all.configured.contains(scope));
     if may_have_settings && !scope.context().is_global() && *scope != Subject::parse("") {
-        for kind in [SettingKind::Config, SettingKind::Mode] {
-            if let Some(FetchedSetting { value, unknown_members }) = setting(api, kind, scope, false).await? {
-                part.set(kind, scope.clone(), value).map_err(|why| api.inconsistency(&why))?;
-                part.unknown_members.extend(of_scope(scope, unknown_members));
-            }
-        }
+        server_settings::read_own(api, scope, &mut part).await?;
     }
     Box::pin(read_versions_of_scope(api, scope, known, &mut part)).await?;
     let settings = part.settings.into_iter().collect();
@@ -242,7 +255,7 @@ async fn read_versions_of_scope(
     part: &mut Inventory,
 ) -> Result<(), Error> {
     let is_listed = known.subjects.contains(scope);
-    part.versions.extend(known.listed.versions_of(scope).map(|(key, version)| (key.clone(), version.clone())));
+    part.versions = known.listed.versions_of(scope);
     if scope.is_context() || part.is_alias(scope) {
         // A list without guids is of a registry that does not mark soft-deleted versions in it.
         if is_listed && part.versions.values().all(|version| version.guid.is_none()) {
@@ -251,9 +264,13 @@ async fn read_versions_of_scope(
                 shown(scope)
             )));
         }
+        part.versions = known.listed.hidden_versions(api, scope).await?;
         return Ok(());
     }
-    part.versions.retain(|_, version| version.guid.is_some());
+
+    // A list is trusted only where it says which versions are soft-deleted.
+    let has_delete_marks = !known.listed.without_delete_marks.contains(scope);
+    part.versions.retain(|_, version| has_delete_marks && version.guid.is_some());
     let numbers: Vec<_> = part.versions.keys().map(|key| key.number).collect();
     let count = known.catalog.map(|all| all.versions.get(scope).copied().unwrap_or(0));
     if count == Some(numbers.len() as u64) && is_listed != numbers.is_empty() {
@@ -262,49 +279,16 @@ async fn read_versions_of_scope(
     if numbers.is_empty() || api.find(all_versions(scope)).await? != Some(numbers) {
         part.versions = read_versions(api, scope).await?;
     }
+
     if is_listed && part.versions.is_empty() {
         // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted subject.
-        if known.has_guids || known.listed.has_versions(scope) || api.is_apicurio() {
+        if known.has_guids || known.listed.inventory.has_versions(scope) || api.is_apicurio() {
             let why = "is listed and shows no version; try again, skip it, or import a topic dump";
             return Err(api.inconsistency(&format!("{scope} {why}")));
         }
         part.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
     }
-    drop_unset_level(api, scope, part).await
-}
-
-/// Registries with guids answer 404 for a setting that a subject only inherits.
-pub(crate) fn has_guids(inventory: &Inventory) -> bool {
-    inventory.versions.values().any(|version| version.guid.is_some())
-}
-
-/// Apicurio answers NONE for a subject without a level. A copy of that would switch the checks off.
-async fn drop_unset_level(api: &Api, subject: &Subject, part: &mut Inventory) -> Result<(), Error> {
-    let kind = SettingKind::Config;
-    if has_guids(part) || part.setting(kind, subject) != Some(&json!({ LEVEL: "NONE" })) {
-        return Ok(());
-    }
-    let in_force = setting(api, kind, subject, true).await?;
-    if in_force.is_some_and(|config| config.value[LEVEL] != "NONE") {
-        part.settings.remove(&(kind, subject.clone()));
-    }
-    Ok(())
-}
-
-/// Karapace and Apicurio answer a mode for every subject. Copies of these would override the target's top level.
-fn drop_inherited_modes(inventory: &mut Inventory) {
-    let subjects: Vec<Subject> = inventory.subjects().into_iter().cloned().collect();
-    if subjects.is_empty()
-        || has_guids(inventory)
-        || subjects.iter().any(|subject| inventory.own_mode(subject).is_none())
-    {
-        return;
-    }
-    for subject in inventory.scopes().into_iter().filter(|scope| !scope.is_context()) {
-        if inventory.mode(&subject) == inventory.mode(&scope_of(subject.context())) {
-            inventory.settings.remove(&(SettingKind::Mode, subject));
-        }
-    }
+    server_settings::drop_unset_level(api, scope, part).await
 }
 
 async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionKey, StoredVersion>, Error> {
@@ -321,61 +305,6 @@ async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionK
         versions.insert(key, StoredVersion { deleted: !live.contains(&number), ..found.stored });
     }
     Ok(versions)
-}
-
-/// A mode, or a configuration in its tidy form with the names of the members that this lacks.
-struct FetchedSetting {
-    value: Value,
-    unknown_members: Vec<String>,
-}
-
-fn of_scope(scope: &Subject, names: Vec<String>) -> Option<(Subject, Vec<String>)> {
-    (!names.is_empty()).then(|| (scope.clone(), names))
-}
-
-/// Reads a configuration or a mode. With `in_force`, a scope without its own answers what it inherits.
-async fn setting(
-    api: &Api,
-    kind: SettingKind,
-    scope: &Subject,
-    in_force: bool,
-) -> Result<Option<FetchedSetting>, Error> {
-    let call = |setting| calls::setting(setting, scope).flag("defaultToGlobal", in_force);
-    if kind == SettingKind::Mode {
-        let mode = api.find_if_supported(call(Setting::Mode)).await?.and_then(|response| response.get("mode").cloned());
-        return Ok(mode.map(|value| FetchedSetting { value, unknown_members: Vec::new() }));
-    }
-    let response = api.find(call(Setting::Config)).await?;
-    Ok(response
-        .map(|whole| FetchedSetting { value: config::tidy(&whole), unknown_members: config::unknown_members(&whole) }))
-}
-
-/// The top level and `:.__GLOBAL:` answer a default if nothing is set. A response counts as set if it changes what holds.
-async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Error> {
-    let top = Subject::parse("");
-    let global = scope_of(&ContextName::global());
-    for (kind, default) in
-        [(SettingKind::Config, json!({ LEVEL: "BACKWARD" })), (SettingKind::Mode, json!("READWRITE"))]
-    {
-        let inherited = if has_contexts { setting(api, kind, &global, false).await? } else { None };
-        let own = setting(api, kind, &top, false).await?;
-        let unknown = [(&global, &inherited), (&top, &own)].map(|(scope, response)| {
-            response.as_ref().and_then(|response| of_scope(scope, response.unknown_members.clone()))
-        });
-        let inherited = inherited.map_or_else(|| default.clone(), |response| response.value);
-        let own = own.map(|response| response.value);
-        let in_force = setting(api, kind, &top, true).await?.map(|response| response.value);
-        // Where each option is inherited by itself, what holds is a blend of both.
-        let counts = |own: &Value| in_force.as_ref().is_some_and(|in_force| in_force == own || *in_force != inherited);
-        if let Some(own) = own.filter(|own| counts(own) && (*own != default || inherited != default)) {
-            inventory.set(kind, top.clone(), own)?;
-        }
-        if inherited != default {
-            inventory.set(kind, global.clone(), inherited)?;
-        }
-        inventory.unknown_members.extend(unknown.into_iter().flatten());
-    }
-    Ok(())
 }
 
 /// The members of an association that every copy keeps.
@@ -414,10 +343,10 @@ pub(crate) fn add_associations(
     Ok(())
 }
 
-async fn read_highest_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
+async fn read_highest_ids(api: &Api, by_path: &ContextsByPath, inventory: &mut Inventory) -> Result<(), Error> {
     let contexts = inventory.settings_of(SettingKind::Context).map(|(scope, _)| scope.context());
     let empty: Vec<_> = contexts
-        .filter(|one| !one.is_default() && !inventory.highest_ids.contains_key(one))
+        .filter(|one| !one.is_default() && !inventory.highest_ids.contains_key(one) && !by_path.contexts.contains(one))
         .map(ContextName::as_str)
         .collect();
     if !empty.is_empty() {

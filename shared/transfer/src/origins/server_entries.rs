@@ -25,6 +25,7 @@ pub(crate) async fn read_source(
     if complete {
         require_all_visible(api, inventory)?;
     }
+    super::product_limits::note_limits(api, inventory).await?;
     if api.is_apicurio() {
         return Ok(());
     }
@@ -34,6 +35,7 @@ pub(crate) async fn read_source(
             // On the target, a KEK without its DEKs would look like a successful copy.
             inventory.entries.retain(|key, _| key.kind != EntryKind::Kek);
             inventory.hides_keks = true;
+            inventory.reservations.insert("the keys of encrypted fields could not be read");
             inventory.notes.insert(format!("not copied: KEKs and DEKs, if there are any: {failure}"));
         }
         read => read?,
@@ -251,9 +253,12 @@ async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) ->
         inventory.leave_out("times of versions", timed);
         let hint =
             "this registry lists neither hidden subjects nor those that have only settings; --also names the latter";
-        inventory.notes.extend((timed > 0).then(|| hint.to_owned()));
+        inventory.notes.insert(hint.to_owned());
         return Ok(());
     };
+    if catalog.hidden_subjects + catalog.hidden_deks > 0 {
+        inventory.reservations.insert("what the source hides from these credentials is not copied");
+    }
     inventory.leave_out("subjects that the caller may not read", catalog.hidden_subjects);
     inventory.leave_out("DEKs that the caller may not read", catalog.hidden_deks);
     inventory.leave_out(AUDIT_EVENTS, catalog.events);

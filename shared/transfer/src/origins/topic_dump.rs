@@ -1,6 +1,7 @@
 //! The records of a `_schemas` topic, one on a line, replayed in their order.
 
 use super::dump_lines::{announced, quoted, records};
+use super::karapace_signs::KarapaceSigns;
 use super::server::KEPT;
 use crate::inventory::{Inventory, SettingKind, scope_of};
 use crate::surrogates::marked;
@@ -23,13 +24,13 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
     // The key registry has a topic of its own.
     inventory.hides_keks = true;
     let mut offsets = Vec::new();
+    let mut signs = KarapaceSigns::default();
     for record in records(text) {
         let (line, number) = record?;
         let at_line = |why| format!("line {number}: {why}: {}", quoted(&line));
         let record = TopicRecord::parse(&marked(&line)).map_err(at_line)?;
         offsets.extend(record.offset);
-        // One product may have taken the topic over from another, so the last sign counts.
-        inventory.is_karapace = record.is_of_karapace().or(inventory.is_karapace);
+        signs.add(record.has_karapaces_order(), &record.value);
         if record.has_lost_a_race().map_err(at_line)? {
             ignored += 1;
         } else {
@@ -37,6 +38,8 @@ pub(crate) fn read(text: &str) -> Result<Inventory, String> {
             replayed += 1;
         }
     }
+    inventory.is_karapace = signs.is_karapace();
+
     let misplaced = format!("{ignored} records do not count, because their `seq` is not their offset");
     if ignored > replayed {
         return Err(format!("{misplaced}; dump the registry's own topic, not a copy"));
@@ -108,7 +111,7 @@ impl TopicRecord {
     }
 
     /// Early releases of Redpanda write values as Karapace does, but only Redpanda's keys have `seq`.
-    fn is_of_karapace(&self) -> Option<bool> {
+    fn has_karapaces_order(&self) -> Option<bool> {
         if self.key.get("seq").is_some() { Some(false) } else { self.has_type_last }
     }
 

@@ -1,0 +1,61 @@
+//! Tells from the records of a `_schemas` topic whether Karapace has written them.
+//!
+//! Karapace writes `schemaType` last, and sorts the keys of schemas. The first sign alone proves nothing, because the
+//! order of members in Confluent's records can differ between its processes.
+
+use registrar_formats::json_text::{Json, JsonSyntax};
+use serde_json::Value;
+
+#[derive(Default)]
+pub(super) struct KarapaceSigns {
+    /// One product may have taken the topic over from another, so the last record that tells counts.
+    has_its_member_order: Option<bool>,
+    has_sorted_text: bool,
+    has_unsorted_text: bool,
+    /// Whether an Avro schema with unsorted keys was registered after a record with Karapace's order.
+    is_contradicted: bool,
+}
+
+impl KarapaceSigns {
+    pub(super) fn add(&mut self, has_its_member_order: Option<bool>, value: &Value) {
+        self.has_its_member_order = has_its_member_order.or(self.has_its_member_order);
+
+        match value["schema"].as_str().and_then(has_sorted_keys) {
+            Some(true) => self.has_sorted_text = true,
+            Some(false) => {
+                let is_avro = value["schemaType"].is_null() || value["schemaType"] == "AVRO";
+                self.has_unsorted_text = true;
+                self.is_contradicted |= is_avro && value["deleted"] != true && self.has_its_member_order == Some(true);
+            }
+            None => {}
+        }
+    }
+
+    /// Returns `None` if the records leave it open.
+    pub(super) fn is_karapace(&self) -> Option<bool> {
+        let never_sorts = self.has_unsorted_text && !self.has_sorted_text;
+        match self.has_its_member_order {
+            Some(true) if self.is_contradicted || never_sorts => None,
+            verdict => verdict,
+        }
+    }
+}
+
+/// Returns `None` unless the text is JSON, and has an object with several keys.
+fn has_sorted_keys(text: &str) -> Option<bool> {
+    let json = Json::parse(text, JsonSyntax { comments: false, non_finite: true }).ok()?;
+    let mut verdict = None;
+
+    let mut open = vec![json.root()];
+    while let Some(value) = open.pop() {
+        let keys: Vec<_> = value.members().map(|(key, _)| key).collect();
+        if !keys.is_sorted() {
+            return Some(false);
+        }
+        if keys.len() > 1 {
+            verdict = Some(true);
+        }
+        open.extend(value.items().chain(value.members().map(|(_, member)| member)));
+    }
+    verdict
+}

@@ -1,0 +1,80 @@
+//! The versions that `GET /schemas` shows.
+
+use crate::api::Api;
+use crate::inventory::{Inventory, shown};
+use crate::version::{NamedVersion, StoredVersion, VersionKey};
+use registrar_client::{Error, Whole, calls};
+use registrar_model::Subject;
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// One entry of the list.
+pub(super) struct ListedVersion {
+    pub(super) key: VersionKey,
+    pub(super) stored: StoredVersion,
+    /// Whether the entry says if the version is soft-deleted. Many releases of Confluent 8 do not.
+    has_delete_mark: bool,
+}
+
+impl ListedVersion {
+    /// Returns `None` for an entry of another shape. Its version is then read by its own path.
+    pub(super) fn parse(entry: Value) -> Option<Self> {
+        let has_delete_mark = entry["deleted"].is_boolean();
+        let named = Whole::deserialize(entry).and_then(NamedVersion::answered).ok()?;
+        Some(Self { key: named.key(), stored: named.stored, has_delete_mark })
+    }
+}
+
+#[derive(Default)]
+pub(super) struct SchemaList {
+    pub(super) inventory: Inventory,
+    /// The subjects with a version that may be soft-deleted, although the inventory has it as live.
+    pub(super) without_delete_marks: BTreeSet<Subject>,
+}
+
+impl SchemaList {
+    /// Reads all pages for one subject.
+    pub(super) async fn of_subject(api: &Api, subject: &Subject, with_deleted: bool) -> Result<Self, Error> {
+        let mut list = Self::default();
+        let call = calls::schemas().flag("deleted", with_deleted).with("subjectPrefix", shown(subject));
+        api.each_schema(call, |entry| list.add_if_of(subject, entry)).await?;
+        Ok(list)
+    }
+
+    pub(super) fn add(&mut self, version: ListedVersion) {
+        if !version.has_delete_mark {
+            self.without_delete_marks.insert(version.key.subject.clone());
+        }
+        self.inventory.insert(version.key, version.stored);
+    }
+
+    /// The list for a subject also has the subjects whose names only begin so.
+    pub(super) fn add_if_of(&mut self, subject: &Subject, entry: Value) {
+        if let Some(version) = ListedVersion::parse(entry)
+            && version.key.subject == *subject
+        {
+            self.add(version);
+        }
+    }
+
+    pub(super) fn versions_of(&self, subject: &Subject) -> BTreeMap<VersionKey, StoredVersion> {
+        self.inventory.versions_of(subject).map(|(key, version)| (key.clone(), version.clone())).collect()
+    }
+
+    /// Returns the versions of a subject whose own routes lead elsewhere, because it is an alias or has no name.
+    pub(super) async fn hidden_versions(
+        &self,
+        api: &Api,
+        subject: &Subject,
+    ) -> Result<BTreeMap<VersionKey, StoredVersion>, Error> {
+        let mut versions = self.versions_of(subject);
+        if self.without_delete_marks.contains(subject) {
+            let live = Self::of_subject(api, subject, false).await?.inventory;
+            for (key, version) in &mut versions {
+                version.deleted = !live.versions.contains_key(key);
+            }
+        }
+        Ok(versions)
+    }
+}
