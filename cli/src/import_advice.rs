@@ -53,11 +53,12 @@ impl ImportAdvice {
             }
             Remedy::KeepMode(scope) => format!("to keep the target's mode, add: --keep-mode {}", word(scope)),
             Remedy::CopyChanges => format!(
-                "to copy soft deletes and the other changes of existing versions too, run: {}",
+                "once clients have switched, this command would undo their deletes on the target; before that, to copy soft deletes and the other changes of existing versions too, run: {}",
                 self.plain_command.clone().flag("--only", ":*:*")
             ),
             Remedy::MapContext => {
-                "to keep the ids of both registries, import into another context with --map-context".to_owned()
+                "if both registries are in use, keep the ids of both: import into another context with --map-context"
+                    .to_owned()
             }
             Remedy::Rename => "to import a subject under another name, use --rename".to_owned(),
             Remedy::Skip => {

@@ -53,13 +53,13 @@ pub(crate) struct Import {
     /// Follow the source until Ctrl-C or SIGTERM, waiting this many seconds between polls [default: 5]
     #[arg(long, value_name = "SECONDS", num_args = 0..=1, default_missing_value = "5", value_parser = seconds)]
     watch: Option<Duration>,
-    /// Permanently delete what a watch with this state file has copied and the source lacks, without a sign that it was deleted there
+    /// Permanently delete the copies that the source lacks, if a watch with this state file follows them or has reported them as missing
     #[arg(long, conflicts_with_all = ["abandon", "only", "complete", "from_topic_dump", "from_bundle", "from_folder"])]
     delete_missing: bool,
     /// Give no new schema a lower id, in any context; for a restore, it must be above all ids that were ever assigned
     #[arg(long, value_name = "ID", value_parser = super::restore::first_id, conflicts_with_all = ["abandon", "watch", "from_glue"])]
     first_id: Option<SchemaId>,
-    /// The file that keeps the old modes until the import has ended
+    /// The file that keeps the old modes until the import has ended, and what a watch has written
     #[arg(long, value_name = "FILE", default_value = DEFAULT_STATE)]
     state: PathBuf,
     /// Abandon an unfinished import: restore the previous modes, and copy nothing more

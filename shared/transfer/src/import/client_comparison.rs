@@ -9,7 +9,7 @@ use super::preflight::scopes_around;
 use super::report::Count;
 use super::source_outline::SourceOutline;
 use crate::api::Api;
-use crate::finding::Finding;
+use crate::finding::{Finding, first_and_count};
 use crate::inventory::{Inventory, Reservation, SettingKind};
 use crate::origins::server::FEW_SCOPES;
 use crate::version::VersionKey;
@@ -222,11 +222,10 @@ impl ClientComparison<'_> {
             }
         }
 
-        let first = changed.first()?;
-        let others = if changed.len() > 1 { format!(" and {} more", changed.len() - 1) } else { String::new() };
+        let names = first_and_count(changed)?;
         Some(Reservation {
             summary: "the source has changed during the import, so freeze it and import again first",
-            warning: format!("the source has changed {first}{others} during the import, which the target lacks"),
+            warning: format!("the target lacks what the source has changed during the import, in {names}"),
         })
     }
 }

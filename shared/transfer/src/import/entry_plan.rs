@@ -46,19 +46,28 @@ impl EntryPlan {
         plan
     }
 
-    /// Turns the deletes and undeletes of DEKs into conflicts where their subject has left IMPORT. A KEK with a live DEK stays by itself.
-    pub(super) async fn spare_taken_over(&mut self, target: &Api, switches: &BTreeSet<Subject>) -> Result<(), Error> {
-        let is_change = |(key, step): &(EntryKey, Step)| key.kind == EntryKind::Dek && *step != Step::Create;
-        let subjects: BTreeSet<_> =
-            self.steps.iter().filter(|one| is_change(one)).map(|(key, _)| key.scope.clone()).collect();
-        for subject in subjects.into_iter().filter(|subject| !switches.contains(subject)) {
+    /// Asks the target which subjects with a changed DEK have left IMPORT, and spares them. A KEK with a live DEK stays
+    /// by itself.
+    pub(super) async fn spare_taken_over(&mut self, target: &Api) -> Result<(), Error> {
+        let changes = self.steps.iter().filter(|(key, step)| key.kind == EntryKind::Dek && *step != Step::Create);
+        let subjects: BTreeSet<_> = changes.map(|(key, _)| key.scope.clone()).collect();
+
+        for subject in subjects {
             let found = Box::pin(one_subject::read_with_mode(target, &subject)).await?;
             if found.has_versions(&subject) && found.mode(&subject) != IMPORT {
-                let spared = self.steps.extract_if(.., |one| is_change(one) && one.0.scope == subject);
-                self.conflicts.extend(spared.map(|(key, _)| finding(&key, TAKEN_OVER)));
+                self.spare(&[subject].into());
             }
         }
         Ok(())
+    }
+
+    /// Turns each change of these subjects into a conflict. A new DEK is still added, because records may need it.
+    pub(super) fn spare(&mut self, taken_over: &BTreeSet<Subject>) {
+        let spared = self.steps.extract_if(.., |(key, step)| {
+            let is_new_dek = key.kind == EntryKind::Dek && *step == Step::Create;
+            key.kind.is_of_subject() && !is_new_dek && taken_over.contains(&key.scope)
+        });
+        self.conflicts.extend(spared.map(|(key, _)| finding(&key, TAKEN_OVER)));
     }
 
     pub(super) fn len(&self) -> usize {

@@ -130,9 +130,19 @@ pub(super) enum CopyDecision {
     Keep,
 }
 
-/// Decides on a copy. Only the caller knows whether it is this copier's own.
+/// What the journal says about one copy.
+#[derive(Clone, Copy)]
+pub(super) struct CopyStanding {
+    /// Whether the copier has written it. What it has only found may be in use, or be the copy of another source.
+    pub(super) is_own: bool,
+    /// Whether the user's order to delete reaches it.
+    pub(super) is_ordered: bool,
+}
+
+/// Decides on a copy that no other writer has changed.
 pub(super) fn decide_on_copy(
     evidence: &DeleteEvidence,
+    standing: CopyStanding,
     subject: &Subject,
     part: Part,
     source: &Inventory,
@@ -151,7 +161,8 @@ pub(super) fn decide_on_copy(
             return if is_written { CopyDecision::Delete } else { CopyDecision::Wait };
         }
     }
-    if evidence.is_ordered || evidence.ended.contains(&(subject.clone(), part)) {
+
+    if standing.is_ordered || (standing.is_own && evidence.ended.contains(&(subject.clone(), part))) {
         CopyDecision::Delete
     } else {
         CopyDecision::Keep
@@ -181,6 +192,7 @@ mod tests {
             ("absent", DeleteEvidence::default(), &[][..], &[(1, 7)][..], CopyDecision::Keep),
             ("replaced", DeleteEvidence::default(), &[(1, 8)], &[(1, 7)], CopyDecision::Keep),
             ("deleted", ended("s", part(1, 7)), &[], &[(1, 7)], CopyDecision::Delete),
+            ("found", ended("s", part(1, 7)), &[], &[(1, 7)], CopyDecision::Keep),
             ("another id", ended("s", part(1, 8)), &[], &[(1, 7)], CopyDecision::Keep),
             ("another version", ended("s", part(2, 7)), &[], &[(1, 7)], CopyDecision::Keep),
             ("another subject", ended("t", part(1, 7)), &[], &[(1, 7)], CopyDecision::Keep),
@@ -188,8 +200,16 @@ mod tests {
             ("moving", DeleteEvidence::default(), &[(2, 7)], &[(1, 7)], CopyDecision::Wait),
             ("moved", DeleteEvidence::default(), &[(2, 7)], &[(1, 7), (2, 7)], CopyDecision::Delete),
         ] {
+            let standing = CopyStanding { is_own: case != "found", is_ordered: evidence.is_ordered };
             assert_eq!(
-                decide_on_copy(&evidence, &Subject::parse("s"), part(1, 7), &inventory(source), &inventory(target)),
+                decide_on_copy(
+                    &evidence,
+                    standing,
+                    &Subject::parse("s"),
+                    part(1, 7),
+                    &inventory(source),
+                    &inventory(target)
+                ),
                 expected,
                 "{case}"
             );

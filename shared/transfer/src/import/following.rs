@@ -67,12 +67,17 @@ impl WatchState {
         Ok(Some(inventory))
     }
 
+    /// Makes the next round read the whole target.
+    pub(super) fn forget_target(&mut self) {
+        self.target = None;
+    }
+
     /// Keeps a target for which a plan was made, unless that writes more than the versions and configurations of subjects.
     pub(super) fn keep_target(&mut self, source: &Inventory, target: &Inventory, plan: &ImportPlan) {
         let versions = plan.changed_versions().chain(&plan.removals).chain(&plan.moving).map(|key| &key.subject);
         let settings = plan.settings.iter().map(|key| &key.1);
         let conflicts = plan.conflicts.iter().map(|conflict| &conflict.subject);
-        let stale: BTreeSet<_> = versions.chain(settings).chain(conflicts).cloned().collect();
+        let stale: BTreeSet<_> = versions.chain(settings).chain(conflicts).chain(&plan.switches).cloned().collect();
         let is_narrow = plan.settings.iter().all(|key| key.0 == SettingKind::Config)
             && plan.dissociations.is_empty()
             && !stale.iter().any(Subject::is_context);

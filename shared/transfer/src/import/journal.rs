@@ -1,17 +1,16 @@
-//! The state file. It has what the target cannot tell after a crash, and is written before the calls that it describes.
+//! What a copier knows and the target cannot tell after a crash. It is saved before the calls that it describes.
 //!
 //! Progress is not in it: an import compares source and target, and writes what is missing.
 
+use super::custody::{Custody, WatchRecord};
 use super::source_history::SourceHistory;
-use crate::files::{self, at, checksum};
-use crate::inventory::{SettingKey, shown};
+use crate::files::checksum;
+use crate::inventory::{Inventory, SettingKey, shown};
 use crate::version::{StoredVersion, VersionKey};
 use registrar_model::Subject;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
-use std::path::{Path, PathBuf};
 
 /// A version or setting, and the checksum of one of its values; `None` for its absence.
 pub(super) struct Mark(String, Option<String>);
@@ -36,7 +35,7 @@ impl Mark {
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct Journal {
-    target: String,
+    pub(super) target: String,
     /// The checksum of the source's name and of the mapping.
     job: String,
     /// The subjects that the import has switched to IMPORT or is about to, each with the mode that was set for it.
@@ -47,14 +46,64 @@ pub(super) struct Journal {
     expected: BTreeMap<String, BTreeSet<Option<String>>>,
     #[serde(default, skip_serializing_if = "SourceHistory::is_empty")]
     pub(super) source: SourceHistory,
+    /// The versions that this copier has written. It has only found the others, and deletes none of them permanently.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    written: BTreeSet<String>,
+    /// The copies that were reported as missing in the source.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    missing: BTreeSet<String>,
+    #[serde(default, skip_serializing_if = "WatchRecord::is_empty")]
+    pub(super) watch: WatchRecord,
 }
 
 impl Journal {
+    pub(super) fn new(target: &str) -> Self {
+        Self { target: target.to_owned(), ..Self::default() }
+    }
+
+    /// Returns whether a watch has ended, and nothing on the target waits to be restored.
+    pub(super) fn is_finished(&self) -> bool {
+        self.watch.has_finished && self.old_modes.is_empty() && self.placeholders.is_empty()
+    }
+
+    /// Up to 0.9.0, the journal of a watch had only marks of versions. Those versions count as found.
+    pub(super) fn add_missing_watch_record(&mut self) {
+        if !self.watch.is_empty() {
+            return;
+        }
+
+        // Placeholders were noted at the end, and the journal then stayed only for `--delete-missing`.
+        let has_finished = self.old_modes.is_empty() && !self.placeholders.is_empty();
+        let custody = if has_finished { Custody::Released } else { Custody::Followed };
+        for (_, subject) in self.expected.keys().filter_map(|name| name.strip_prefix("version ")?.split_once(" of ")) {
+            self.watch.set(&Subject::parse(subject), custody);
+        }
+
+        if has_finished && !self.watch.is_empty() {
+            self.missing = self.expected.keys().cloned().collect();
+            self.finish();
+        }
+    }
+
+    /// Goes on from the journal of a finished watch, and keeps what an interrupted import has yet to restore.
+    pub(super) fn continue_from(&mut self, finished: Self) {
+        let Self { old_modes, placeholders, .. } = std::mem::take(self);
+        *self = Self { old_modes, placeholders, ..finished };
+    }
+
+    /// Notes that the placeholders are removed, and that a watch, if there was one, has ended.
+    pub(super) fn finish(&mut self) {
+        self.placeholders.clear();
+        self.watch.has_finished = true;
+    }
+
     /// Forgets what was copied if source or mapping have changed. Otherwise a watch would delete it.
     pub(super) fn begin(&mut self, job: &str) {
         if self.job != checksum(job) {
             self.job = checksum(job);
             self.expected.clear();
+            self.written.clear();
+            self.missing.clear();
             self.source.forget();
         }
     }
@@ -68,6 +117,9 @@ impl Journal {
     pub(super) fn release(&mut self, subjects: &[Subject]) {
         for subject in subjects {
             self.old_modes.remove(&subject.to_string());
+            if self.watch.custody(subject) == Some(Custody::Followed) {
+                self.watch.set(subject, Custody::Released);
+            }
         }
     }
 
@@ -114,56 +166,30 @@ impl Journal {
 
     /// Notes the value that source and target agree on.
     pub(super) fn settle(&mut self, Mark(name, value): Mark) {
+        self.missing.remove(&name);
         self.expected.insert(name, [value].into());
     }
-}
 
-/// The file of a journal. One process has it at a time.
-pub(super) struct JournalFile {
-    path: PathBuf,
-    saved: Journal,
-    _lock: File,
-}
-
-impl JournalFile {
-    pub(super) fn open(path: &Path, target: &str) -> Result<(Self, Journal), String> {
-        // The journal itself cannot carry the lock, because each write replaces the file.
-        let lock = File::create(path.with_added_extension("lock")).map_err(files::unwritable(path))?;
-        lock.try_lock().map_err(|error| at(path)(format!("another import uses this state file ({error})")))?;
-        let mut file = Self {
-            path: path.to_owned(),
-            saved: Journal { target: target.to_owned(), ..Journal::default() },
-            _lock: lock,
-        };
-        if path.exists() {
-            file.saved = serde_json::from_str(&files::read(path)?).map_err(at(path))?;
-        }
-        if file.saved.target != target {
-            return Err(at(path)(format!(
-                "an import into {} is unfinished; finish it, or give another --state",
-                file.saved.target
-            )));
-        }
-        let journal = file.saved.clone();
-        Ok((file, journal))
+    /// Returns whether this copier has written a version, or was about to.
+    pub(super) fn owns(&self, Mark(name, _): &Mark) -> bool {
+        self.written.contains(name)
     }
 
-    pub(super) fn save(&mut self, journal: &Journal) -> Result<(), String> {
-        if self.saved != *journal {
-            files::replace(&self.path, &json!(journal).to_string())?;
-            self.saved = journal.clone();
-        }
-        Ok(())
+    pub(super) fn claim(&mut self, Mark(name, _): Mark) {
+        self.written.insert(name);
     }
 
-    pub(super) fn remove(&self) -> Result<(), String> {
-        if self.path.exists() { fs::remove_file(&self.path).map_err(at(&self.path)) } else { Ok(()) }
+    /// Gives up the claims on versions that the target lacks. If such a version appears, another writer has added it.
+    pub(super) fn keep_claims_in(&mut self, target: &Inventory) {
+        let present = target.versions.keys().map(|key| Mark::version(key, None).0);
+        self.written = present.filter(|name| self.written.contains(name)).collect();
     }
-}
 
-impl Drop for JournalFile {
-    fn drop(&mut self) {
-        // A file that stays is empty, and locks nothing.
-        let _ = fs::remove_file(self.path.with_added_extension("lock"));
+    pub(super) fn was_missing(&self, Mark(name, _): &Mark) -> bool {
+        self.missing.contains(name)
+    }
+
+    pub(super) fn note_missing(&mut self, Mark(name, _): Mark) {
+        self.missing.insert(name);
     }
 }

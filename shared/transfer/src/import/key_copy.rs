@@ -8,7 +8,6 @@ use crate::inventory::Inventory;
 use crate::origins::server_entries;
 use registrar_client::Error;
 use registrar_model::Subject;
-use std::collections::BTreeSet;
 
 /// Adds all KEKs of a source to a target, and the DEKs of the subjects to which `rename` gives a name there. Soft deletes are followed,
 /// but no key is replaced or destroyed. Returns the conflicts.
@@ -27,7 +26,7 @@ pub async fn copy_keys(
     let mut found = Inventory::default();
     server_entries::read_target(target, &mut found, &wanted, false).await?;
     let mut plan = EntryPlan::new(&wanted, &found, true);
-    plan.spare_taken_over(target, &BTreeSet::new()).await?;
+    plan.spare_taken_over(target).await?;
     let refused = plan.write(target, &wanted, &[EntryKind::Kek, EntryKind::Dek]).await?;
     Ok([plan.conflicts, refused].concat())
 }

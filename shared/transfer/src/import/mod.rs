@@ -3,6 +3,7 @@
 mod client_comparison;
 mod client_view;
 mod conditions;
+mod custody;
 mod cutover;
 mod descriptors;
 mod entry_plan;
@@ -11,6 +12,7 @@ mod floor;
 mod following;
 mod id_table;
 mod journal;
+mod journal_file;
 mod key_copy;
 mod mapping;
 mod modes;
@@ -39,8 +41,10 @@ pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_e
 pub use source::{Origin, Source};
 
 use crate::{Api, Finding, Note};
-use journal::{Journal, JournalFile};
-use registrar_client::{Error, ErrorKind};
+use custody::WatchRecord;
+use journal::Journal;
+use journal_file::JournalFile;
+use registrar_client::{Error, ErrorKind, calls};
 use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
 use session::{Round, Session};
@@ -56,7 +60,7 @@ pub struct ImportOptions {
     pub dry_run: bool,
     /// The pause between two rounds, if it follows the source until it is stopped.
     pub watch: Option<Duration>,
-    /// The file that keeps the old modes until the import has ended.
+    /// The file that keeps the old modes until the import has ended, and what a watch has written.
     pub state: PathBuf,
     /// What is left out or renamed.
     pub mapping: Mapping,
@@ -135,22 +139,47 @@ impl Import {
         }
         let held = self.journal.held();
         modes::release(&self.api, &mut self.journal, &held).await?;
-        self.file.remove()?;
+
+        self.journal.placeholders.clear();
+        if !self.journal.watch.has_finished {
+            self.journal.watch = WatchRecord::default();
+        }
+        self.file.close(&self.journal)?;
         Ok(held.len())
+    }
+
+    /// Only a watch and `--delete-missing` go on from a finished watch. It is forgotten if its target was emptied.
+    async fn load_finished_watch(&mut self) -> Result<(), Error> {
+        let Some(finished) = self.file.take_finished(&self.api.name) else { return Ok(()) };
+        let names = self.api.list(calls::subjects().flag("deleted", true)).await?;
+        let is_known = |name: &String| finished.watch.custody(&Subject::parse(name)).is_some();
+        if names.is_some_and(|names| !names.iter().any(is_known)) {
+            return Ok(());
+        }
+
+        if self.options.follows() {
+            self.journal.continue_from(finished);
+        } else {
+            self.file.keep_finished(finished);
+        }
+        Ok(())
     }
 
     /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to stop.
     pub async fn run<S: AsyncFnMut()>(
-        self,
+        mut self,
         source: Source,
         listen: impl FnOnce() -> Result<S, Error>,
     ) -> Result<ImportOutcome, Error> {
+        source.api().into_iter().chain([&self.api]).try_for_each(Api::require_whole)?;
+        self.load_finished_watch().await?;
+
         let Self { options, api, file, mut journal } = self;
-        source.api().into_iter().chain([&api]).try_for_each(Api::require_whole)?;
         journal.begin(&format!("{} {:?}", source.name(), options.mapping));
         if options.deletes_missing {
             journal.source.forget();
         }
+
         let mut session = Session::new(&options, api, source, file, journal);
         let outcome = Box::pin(copy(&mut session, &options, listen)).await;
         if session.held() > 0 {
@@ -169,11 +198,12 @@ async fn copy<S: AsyncFnMut()>(
     options: &ImportOptions,
     listen: impl FnOnce() -> Result<S, Error>,
 ) -> Result<ImportOutcome, Error> {
+    // A watch that has begun goes on beside its conflicts, also after a restart.
+    let is_resumed_watch = session.is_resumed_watch();
     let mut round = session.read(true).await?;
     session.check_target(&round).await?;
     session.check_range(&round).await?;
-    // A watch that has begun goes on beside its conflicts, also after a restart.
-    let is_resumed_watch = options.watch.is_some() && session.held() > 0;
+
     let writes = !options.dry_run && (is_resumed_watch || !round.plan.is_blocked());
     session.reserve_ids(&mut round, writes).await?;
     if !writes {
@@ -206,7 +236,10 @@ async fn watch(
             async { if session.is_at_rest().await? { Ok(()) } else { follow(session, note, false).await.map(drop) } };
         match Box::pin(round).await {
             Err(failure) if matches!(failure.kind, ErrorKind::Usage | ErrorKind::Conflict) => return Err(failure),
-            Err(failure) => note(&format!("this round failed: {failure}")),
+            Err(failure) => {
+                session.forget_target();
+                note(&format!("this round failed: {failure}"));
+            }
             Ok(()) => {}
         }
     }

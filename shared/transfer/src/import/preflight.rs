@@ -1,8 +1,9 @@
 //! Compares source and target, and decides every write before the first. It calls nothing.
 
+mod ownership;
 mod settings;
 
-use super::evidence::{CopyDecision, DeleteEvidence, Part, decide_on_copy};
+use super::evidence::{CopyDecision, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};
 use super::mapping::Mapping;
 use crate::config;
@@ -14,7 +15,6 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-const ABSENT: &str = "the source does not show it, and has not said that it was deleted";
 const CHANGED: &str = "another writer has changed it on the target";
 const ONLY_ON_TARGET: &str = "only the target has it, so it was registered there or permanently deleted in the source";
 pub(super) const TAKEN_OVER: &str = "it differs, and the subject is not in IMPORT on the target";
@@ -25,6 +25,8 @@ pub(super) struct ImportPlan {
     pub(super) conflicts: Vec<Finding>,
     /// The subjects that are in conflict only because their existing versions would change.
     pub(super) closed: BTreeSet<Subject>,
+    /// The subjects that belong to another writer, and stay as they are.
+    pub(super) taken_over: BTreeSet<Subject>,
     /// The versions of the target that have an id which means another schema in the source.
     pub(super) id_holders: BTreeSet<VersionKey>,
     /// Versions that a watch has copied, and the source has permanently deleted since.
@@ -109,6 +111,12 @@ impl Preflight<'_> {
     /// Returns the plan, and notes in the journal what its writes may leave. `faults` are those of the source alone.
     pub(super) fn plan(mut self, faults: &[Finding]) -> ImportPlan {
         let mut plan = ImportPlan { conflicts: faults.to_vec(), ..ImportPlan::default() };
+        if self.follows {
+            self.journal.keep_claims_in(self.target);
+            plan.taken_over = &self.source.scopes() | &self.target.scopes();
+            plan.taken_over.retain(|subject| self.is_taken_over(subject));
+        }
+
         for key in self.source.versions.keys().chain(self.target.versions.keys()).collect::<BTreeSet<_>>() {
             if let Err(why) = self.plan_version(key, &mut plan) {
                 plan.conflicts.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
@@ -117,6 +125,7 @@ impl Preflight<'_> {
         if self.follows {
             self.plan_dissociations(&mut plan);
         }
+
         self.check_ids(&mut plan);
         self.check_deletes(&mut plan);
         self.check_associated_deletes(&mut plan);
@@ -124,6 +133,7 @@ impl Preflight<'_> {
         self.check_associations(&mut plan);
         self.check_changed_subjects(&mut plan);
         let blocked = self.leave_out_conflicts(&mut plan);
+
         let opened = plan.changed_versions().filter(|key| self.source.is_part || plan.writes.contains(key));
         plan.switches = opened.map(|key| &key.subject).filter(|one| self.target.mode(one) != IMPORT).cloned().collect();
         if self.existing == ExistingSubjects::Adopt {
@@ -132,7 +142,11 @@ impl Preflight<'_> {
             plan.switches.extend(adopted.cloned());
         }
         plan.forced = plan.switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
+
         self.plan_settings(&blocked, &mut plan);
+        if self.follows {
+            self.claim_writes(&plan);
+        }
         self.note_writes(&plan);
         plan.conflicts.sort();
         plan
@@ -160,6 +174,10 @@ impl Preflight<'_> {
             }
             (Some(wanted), None) => plan.write(key, wanted),
             (Some(wanted), Some(found)) if is_expected && wanted.is_same_schema(found) => {
+                // This target cannot undelete, so the version would have to be removed and written again.
+                if !self.journal.owns(&Mark::version(key, None)) {
+                    return Err(difference(wanted, found));
+                }
                 plan.removals.extend([key.clone()]);
             }
             (_, Some(found)) if is_expected => return self.plan_ended(key, found, plan),
@@ -172,31 +190,22 @@ impl Preflight<'_> {
         Ok(())
     }
 
-    fn decide_on_copy(&self, subject: &Subject, part: Part) -> CopyDecision {
-        decide_on_copy(self.evidence, subject, part, self.source, self.target)
-    }
-
     /// Plans a copy of this import that the source lacks, or has another schema for.
-    fn plan_ended(&self, key: &VersionKey, found: &StoredVersion, plan: &mut ImportPlan) -> Result<(), String> {
+    fn plan_ended(&mut self, key: &VersionKey, found: &StoredVersion, plan: &mut ImportPlan) -> Result<(), String> {
         let is_reused = || {
             self.source.versions.iter().any(|(other, one)| {
                 one.id == found.id && other.subject.context() == key.subject.context() && one.content != found.content
             })
         };
-        match (
-            self.decide_on_copy(&key.subject, Part::Version { number: key.number, id: found.id }),
-            self.source.versions.get(key),
-        ) {
+
+        let part = Part::Version { number: key.number, id: found.id };
+        match (self.decide_on_copy(&key.subject, part.clone()), self.source.versions.get(key)) {
             // Writing over it keeps its referrers. An id that is to get another schema must be freed first.
             (CopyDecision::Delete, Some(wanted)) if !is_reused() => plan.write(key, wanted),
             (CopyDecision::Delete, _) => plan.removals.extend([key.clone()]),
             (CopyDecision::Wait, _) => plan.moving.extend([key.clone()]),
             (CopyDecision::Keep, wanted) => {
-                plan.missing.push(Finding::new(
-                    "missing",
-                    &key.subject,
-                    format!("version {}, id {}: {ABSENT}", key.number, found.id),
-                ));
+                self.report_missing(&key.subject, part, Mark::version(key, None), plan);
                 return wanted.map_or(Ok(()), |wanted| Err(difference(wanted, found)));
             }
         }
@@ -213,15 +222,11 @@ impl Preflight<'_> {
             if !wanted.contains_key(&place)
                 && self.decide_on_copy(subject, Part::association(one)) != CopyDecision::Delete
             {
-                plan.missing.push(Finding::new(
-                    "missing",
-                    subject,
-                    format!("the association of {}: {ABSENT}", place.0),
-                ));
+                self.report_missing(subject, Part::association(one), Mark::association(subject, one), plan);
                 continue;
             }
             // In any other mode, the removal of a STRONG association deletes its subject.
-            if self.target.mode(subject) == IMPORT {
+            if self.target.mode(subject) == IMPORT && !self.is_taken_over(subject) {
                 plan.dissociations.push((subject.clone(), one.clone()));
             } else {
                 let why = format!("the source has removed that of {}, and the subject is not in IMPORT", place.0);
@@ -321,6 +326,11 @@ impl Preflight<'_> {
 
     /// Returns why the change of a version is more than a later version for a subject that may get one.
     fn beyond_extension(&self, key: &VersionKey) -> Option<String> {
+        let mark = Mark::version(key, None);
+        if self.journal.was_missing(&mark) && self.is_ordered(&key.subject, &mark) {
+            return None;
+        }
+
         let wanted = match self.source.versions.get(key) {
             Some(wanted) if !self.is_taken_over(&key.subject) => wanted,
             _ => return Some(TAKEN_OVER.to_owned()),
@@ -338,41 +348,12 @@ impl Preflight<'_> {
         Some(format!("version {}: {why}", key.number))
     }
 
-    /// Takes a subject that is not in IMPORT.
-    fn is_taken_over(&self, subject: &Subject) -> bool {
-        match self.existing {
-            ExistingSubjects::Stay => true,
-            ExistingSubjects::Extend => false,
-            ExistingSubjects::Adopt => self.journal.holds(subject),
-        }
-    }
-
-    fn may_adopt(&self, subject: &Subject) -> bool {
-        self.target.has_versions(subject)
-            && self.target.mode(subject) != IMPORT
-            && !self.is_taken_over(subject)
-            && self.obstacle(subject).is_none()
-    }
-
     /// Returns why the versions of a subject cannot be changed in any mode.
     fn obstacle(&self, subject: &Subject) -> Option<Finding> {
         if subject.is_context() || subject.check().is_err() {
             return Some(Finding::new("name", subject, "a subject of this name cannot be imported; use --rename"));
         }
         self.target.is_alias(subject).then(|| Finding::new("alias", subject, "it is an alias on the target"))
-    }
-
-    fn may_import(&self, subject: &Subject) -> bool {
-        self.target.mode(subject) == IMPORT || !self.target.has_versions(subject) || self.may_force(subject)
-    }
-
-    /// Returns whether the user has asked for any change of a subject: by `--only`, or by putting its context or the top level into IMPORT,
-    /// which the own mode of a subject or context overrides.
-    fn may_force(&self, subject: &Subject) -> bool {
-        let is_open = |scope: Subject| self.target.mode(&scope) == IMPORT && !self.journal.holds(&scope);
-        self.evidence.is_ordered
-            || self.source.is_part
-            || [scope_of(subject.context()), Subject::parse("")].into_iter().any(is_open)
     }
 
     /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean another schema.

@@ -12,6 +12,8 @@ use std::collections::BTreeSet;
 /// One way to resolve conflicts. The order is that in which they are best tried.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Remedy {
+    /// `--map-context`. It destroys nothing, and is right for independent registries that happen to share a version.
+    MapContext,
     /// Permanently delete a version of the target.
     DeleteVersion {
         /// Its id. A referrer usually has a higher one than its references, and must go first.
@@ -29,8 +31,6 @@ pub enum Remedy {
     KeepMode(Subject),
     /// `--only`, which may change the versions that the target has.
     CopyChanges,
-    /// `--map-context`.
-    MapContext,
     /// `--rename`.
     Rename,
     /// `--skip`.
@@ -59,7 +59,9 @@ pub(super) fn find(plan: &ImportPlan, source: &Inventory, target: &Inventory) ->
     let distinct = deciding.filter(|conflict| seen.insert((&conflict.subject, conflict.kind)));
     let mut remedies: BTreeSet<_> = distinct.flat_map(|conflict| search.of_conflict(conflict)).collect();
     if is_repeated {
-        remedies.extend(plan.id_holders.iter().map(|key| search.delete(key)));
+        remedies.extend(
+            plan.id_holders.iter().filter(|key| !plan.taken_over.contains(&key.subject)).map(|key| search.delete(key)),
+        );
     }
     remedies
 }
@@ -71,6 +73,7 @@ fn is_copy(key: &VersionKey, source: &Inventory, target: &Inventory) -> bool {
 impl RemedySearch<'_> {
     fn of_conflict(&self, Finding { subject, kind, .. }: &Finding) -> Vec<Remedy> {
         match *kind {
+            _ if self.plan.taken_over.contains(subject) => vec![Remedy::Skip],
             "mode" if self.plan.closed.contains(subject) => vec![Remedy::CopyChanges],
             "mode" => vec![Remedy::KeepMode(subject.clone())],
             "config" | "alias" => self.of_config(subject),
@@ -98,10 +101,18 @@ impl RemedySearch<'_> {
         if strangers.is_empty() {
             return vec![if self.source.is_part { Remedy::Skip } else { Remedy::CopyChanges }];
         }
-        if self.is_repeated || strangers.iter().all(|key| !self.source.versions.contains_key(key)) {
-            return strangers.into_iter().map(|key| self.delete(key)).chain([Remedy::Skip]).collect();
+
+        let shares_numbers = strangers.iter().any(|key| self.source.versions.contains_key(key));
+        let mut remedies = vec![Remedy::Skip];
+        if shares_numbers {
+            remedies.push(Remedy::MapContext);
         }
-        vec![Remedy::MapContext, Remedy::Rename, Remedy::Skip]
+        if self.is_repeated || !shares_numbers {
+            remedies.extend(strangers.into_iter().map(|key| self.delete(key)));
+        } else {
+            remedies.push(Remedy::Rename);
+        }
+        remedies
     }
 
     fn delete(&self, key: &VersionKey) -> Remedy {

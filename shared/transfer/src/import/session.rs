@@ -2,16 +2,18 @@
 
 mod finish;
 
+use super::custody::Custody;
 use super::entry_plan::EntryPlan;
 use super::following::WatchState;
-use super::journal::{Journal, JournalFile, Mark};
+use super::journal::{Journal, Mark};
+use super::journal_file::JournalFile;
 use super::preflight::{ExistingSubjects, ImportPlan, Preflight, scopes_around};
 use super::source::{DesiredState, Source};
 use super::{Cutover, ImportOptions, PlanSummary, id_table, modes, remedies, reservation, selection, texts, writer};
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind};
-use crate::finding::Finding;
-use crate::inventory::{IMPORT, Inventory, SettingKind};
+use crate::finding::{ConflictScope, Finding, first_and_count};
+use crate::inventory::{Inventory, SettingKind};
 use crate::origins::catalog::Catalog;
 use crate::origins::server::ReadOptions;
 use crate::origins::{glue, server, server_entries};
@@ -64,6 +66,12 @@ impl<'a> Session<'a> {
         journal: Journal,
     ) -> Self {
         let scopes = journal.held().into_iter().collect();
+        let existing = match options.watch {
+            Some(_) if journal.watch.has_finished => ExistingSubjects::Stay,
+            Some(_) => ExistingSubjects::Adopt,
+            None => ExistingSubjects::Extend,
+        };
+
         Self {
             options,
             api,
@@ -77,7 +85,7 @@ impl<'a> Session<'a> {
             unsettled: BTreeSet::new(),
             keys: BTreeSet::new(),
             following: WatchState::default(),
-            existing: if options.watch.is_some() { ExistingSubjects::Adopt } else { ExistingSubjects::Extend },
+            existing,
             is_between: false,
             catalog: None,
         }
@@ -86,6 +94,17 @@ impl<'a> Session<'a> {
     /// Returns how many subjects wait for their old mode.
     pub(super) fn held(&self) -> usize {
         self.journal.held().len()
+    }
+
+    /// Returns whether the state file is that of a watch which was interrupted.
+    pub(super) fn is_resumed_watch(&self) -> bool {
+        let watch = &self.journal.watch;
+        self.options.watch.is_some() && (self.held() > 0 || (!watch.is_empty() && !watch.has_finished))
+    }
+
+    /// A round may have failed because a mode of the target is no longer as it was read.
+    pub(super) fn forget_target(&mut self) {
+        self.following.forget_target();
     }
 
     /// Returns whether the feed of the source shows that a round would have nothing to do.
@@ -151,7 +170,12 @@ impl<'a> Session<'a> {
         if wanted.uuids.is_some() {
             glue::assign_ids(&mut wanted.inventory, target, reservation::range(&self.api).await?.first().get());
         }
+
         let source = &wanted.inventory;
+        if self.options.watch.is_some() || !self.journal.watch.is_empty() {
+            self.journal.watch.observe(source, target);
+        }
+
         let mapping = &self.options.mapping;
         let follows = self.options.follows();
         let existing = self.existing;
@@ -167,11 +191,16 @@ impl<'a> Session<'a> {
         {
             *plan = preflight(false);
         }
+
         *entries = EntryPlan::new(source, target, follows);
-        if self.options.watch.is_some() {
-            entries.spare_taken_over(&self.api, &plan.switches).await?;
-        }
+        entries.spare(&plan.taken_over);
         plan.conflicts.append(&mut entries.conflicts);
+        // `--skip` would make the journal forget its copies, so it is no way for an order to get past a takeover.
+        if self.options.deletes_missing {
+            for conflict in plan.conflicts.iter_mut().filter(|conflict| plan.taken_over.contains(&conflict.subject)) {
+                conflict.reach = ConflictScope::Subject;
+            }
+        }
         plan.conflicts.sort();
         self.following.keep_target(source, target, plan);
         Ok(())
@@ -186,7 +215,10 @@ impl<'a> Session<'a> {
     pub(super) fn summary(&mut self, Round { wanted, mut target, plan, entries }: Round) -> PlanSummary {
         self.say_once(wanted.inventory.not_copied());
         self.say_once(plan.missing.iter().map(|one| format!("not deleted: {one}")));
+        self.note_unfollowed();
         let remedies = remedies::find(&plan, &wanted.inventory, &target);
+
+        target.versions.retain(|key, _| !plan.removals.contains(key));
         // An unfinished import will give these their old modes back.
         for scope in self.journal.held() {
             let old = self.journal.old_mode(&scope);
@@ -248,6 +280,9 @@ impl<'a> Session<'a> {
         }
         for subject in &round.plan.switches {
             self.journal.hold(subject, round.target.own_mode(subject));
+            if self.options.watch.is_some() {
+                self.journal.watch.set(subject, Custody::Followed);
+            }
         }
         self.file.save(&self.journal)?;
         // A consumer that finds a schema must find its DEK, and an alias of the settings would lead a DEK elsewhere.
@@ -281,16 +316,32 @@ impl<'a> Session<'a> {
             self.remove(round).await?;
             self.file.save(&self.journal)?;
         }
-        let closed =
-            round.wanted.inventory.subjects().into_iter().filter(|one| round.target.mode(one) != IMPORT).count();
-        self.say_once(
-            (closed > 0).then(|| format!("{closed} subjects are not in IMPORT; their new versions will be conflicts")),
-        );
+
+        self.note_unfollowed();
         let lines: Vec<_> =
             round.plan.conflicts.iter().chain(&self.refused).map(|one| format!("not copied: {one}")).collect();
         self.say_once(lines);
         self.say_once(round.plan.missing.iter().map(|one| format!("not deleted: {one}")));
         self.write_id_table(&round.wanted, &round.target)
+    }
+
+    /// Says which subjects a watch leaves alone, and how to change that.
+    fn note_unfollowed(&mut self) {
+        if self.options.watch.is_none() {
+            return;
+        }
+
+        if let Some(names) = first_and_count(self.journal.watch.names_in(Custody::Released)) {
+            let file = self.options.state.display();
+            self.say_once([format!(
+                "not followed, because an earlier watch has finished: {names}; if no client has switched yet, end this watch, remove {file}, and start again"
+            )]);
+        }
+        if let Some(names) = first_and_count(self.journal.watch.names_in(Custody::TakenOver)) {
+            self.say_once([format!(
+                "taken over on the target, and left alone: {names}; `mode SUBJECT --set IMPORT --force` hands a subject back to the watch"
+            )]);
+        }
     }
 
     fn write_id_table(&mut self, wanted: &DesiredState, target: &Inventory) -> Result<(), Error> {

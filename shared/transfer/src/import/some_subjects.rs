@@ -28,7 +28,8 @@ pub type CopyChecksums = BTreeMap<u32, BTreeSet<String>>;
 
 /// Stands among the checksums once the source has said that this version or configuration has ended.
 const ENDED: &str = "ended";
-/// Stands among them if the target had the version before. Another source may still have it, so no ending counts for it.
+/// Stands among them if the journal does not own the version. No ending is stored beside it, since releases up to 0.9.0
+/// would then delete the version.
 const FOUND: &str = "found";
 
 /// Notes in the marks of a subject what a change of the feed says. Only then may a copy be deleted or replaced.
@@ -231,8 +232,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             let marks = numbers.chain([CONFIG]).map(|number| (number, journal.checksums(&mark(&one.target, number))));
             let mut marks: CopyChecksums = marks.filter(|(_, checksums)| !checksums.is_empty()).collect();
             for (number, checksums) in &mut marks {
-                let is_there = sides[1].versions.contains_key(&VersionKey::new(&one.target, *number));
-                if is_there && one.marks.get(number).is_none_or(|before| before.contains(FOUND)) {
+                if *number != CONFIG && !journal.owns(&mark(&one.target, *number)) {
                     checksums.insert(FOUND.to_owned());
                 }
             }
@@ -263,6 +263,9 @@ fn restored(copied: &[CopiedSubject], target: &Inventory) -> Journal {
         };
         for (number, checksums) in marks.iter().filter(|(number, _)| is_there(**number)) {
             journal.restore(mark(subject, *number), checksums);
+            if *number != CONFIG && !checksums.contains(FOUND) {
+                journal.claim(mark(subject, *number));
+            }
         }
     }
     journal
@@ -271,8 +274,7 @@ fn restored(copied: &[CopiedSubject], target: &Inventory) -> Journal {
 /// The mark of an ending lasts until source and target agree on that version again. `deletes_missing` is a standing setting, so unlike a
 /// command's order it reaches neither what the target had before nor a subject that has left IMPORT.
 fn evidence(copied: &[CopiedSubject], target: &Inventory, deletes_missing: bool) -> DeleteEvidence {
-    let has_ended =
-        |checksums: &BTreeSet<String>| checksums.contains(ENDED) || (deletes_missing && !checksums.contains(FOUND));
+    let has_ended = |checksums: &BTreeSet<String>| checksums.contains(ENDED) || deletes_missing;
     let mut ended = BTreeSet::new();
     for one in copied {
         for (&number, _) in one.marks.iter().filter(|(_, checksums)| has_ended(checksums)) {

@@ -222,7 +222,13 @@ async fn status(call: Call) -> HandlerResult {
         warnings.push(KEYS_STAY.to_owned());
     }
     if !progress.missing.is_empty() {
-        warnings.push(format!("the destination keeps copies that are missing here without a known delete, in {}; registrar.delete.missing=true deletes them", progress.missing.join(", ")));
+        let remedy = if exporter.deletes_missing() {
+            "the exporter did not write them, so delete them there if no record needs them"
+        } else {
+            "registrar.delete.missing=true deletes those that the exporter wrote"
+        };
+        let subjects = progress.missing.join(", ");
+        warnings.push(format!("the destination keeps copies that it had before, or that are missing here without a known delete, in {subjects}; {remedy}"));
     }
     let is_following = has_begun && progress.scan.is_none() && !progress.cursor.is_empty();
     json(&api::ExporterStatus {

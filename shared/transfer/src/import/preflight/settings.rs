@@ -1,6 +1,6 @@
 //! The part of a plan that writes and removes settings.
 
-use super::{ABSENT, CHANGED, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
+use super::{CHANGED, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
 use crate::config;
 use crate::finding::Finding;
 use crate::import::evidence::{CopyDecision, Part};
@@ -48,6 +48,7 @@ impl Preflight<'_> {
             Some(found) if found != wanted && found != IMPORT => {
                 Err(format!("{wanted} on the source, {found} on the target"))
             }
+            _ if self.is_taken_over(scope) => Err(TAKEN_OVER.to_owned()),
             _ if wanted == IMPORT && !self.may_import(scope) => {
                 Err("IMPORT on the source, and the target has versions".to_owned())
             }
@@ -81,7 +82,7 @@ impl Preflight<'_> {
             return Err(if is_known { CHANGED.to_owned() } else { setting_difference(wanted, found) });
         }
         if wanted.is_none() && self.decide_on_copy(scope, Part::Config) != CopyDecision::Delete {
-            plan.missing.push(Finding::new("missing", scope, format!("the configuration: {ABSENT}")));
+            self.report_missing(scope, Part::Config, mark, plan);
             return Ok(false);
         }
         if *kind != SettingKind::Context
@@ -90,8 +91,9 @@ impl Preflight<'_> {
         {
             return Err("it differs, and the target is read-only there".to_owned());
         }
-        // Whoever takes a subject out of IMPORT takes it over.
-        if self.follows && *kind == SettingKind::Config && !self.may_import(scope) && !plan.forced.contains(scope) {
+
+        let is_ordered_removal = wanted.is_none() && self.is_ordered(scope, &mark);
+        if self.is_taken_over(scope) && !is_ordered_removal {
             return Err(TAKEN_OVER.to_owned());
         }
         Ok(true)

@@ -4,6 +4,7 @@ use super::{Round, Session};
 use crate::entries::EntryKind;
 use crate::finding::Finding;
 use crate::import::client_comparison::ClientComparison;
+use crate::import::custody::Custody;
 use crate::import::journal::Mark;
 use crate::import::preflight::ImportPlan;
 use crate::import::source::DesiredState;
@@ -28,7 +29,7 @@ impl Session<'_> {
         };
         finished.retain(|scope| !is_open(scope));
         modes::release(&self.api, &mut self.journal, &finished).await?;
-        Ok(if self.held() == 0 { self.file.remove() } else { self.file.save(&self.journal) }?)
+        Ok(self.file.close(&self.journal)?)
     }
 
     /// Sets the final modes, and compares.
@@ -50,10 +51,11 @@ impl Session<'_> {
             self.journal.held().into_iter().partition(|one| source.own_mode(one) == Some(IMPORT));
         modes::release(api, &mut self.journal, &leaving).await?;
         self.journal.release(&staying);
-        if plan.missing.is_empty() {
-            self.file.remove()?;
-        } else {
-            self.file.save(&self.journal)?;
+        self.journal.finish();
+        self.file.close(&self.journal)?;
+
+        let is_deletable = |finding: &Finding| self.journal.watch.custody(&finding.subject) != Some(Custody::TakenOver);
+        if !self.options.deletes_missing && plan.missing.iter().any(is_deletable) {
             (self.options.note)(&format!(
                 "{} stays, so that the same command with --delete-missing can delete what the source lacks",
                 self.options.state.display()

@@ -1,0 +1,80 @@
+//! Which subjects of the target a watch may change. This is stored, because the target's modes cannot tell a subject that
+//! a rehearsal has copied from one that its team has taken over.
+
+use crate::inventory::{IMPORT, Inventory};
+use registrar_model::Subject;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Who is in charge of a subject on the target.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) enum Custody {
+    /// The watch follows it.
+    Followed,
+    /// A watch has given its mode back, so its clients may have switched.
+    Released,
+    /// Another writer has taken it out of IMPORT, or has given it a mode of its own.
+    TakenOver,
+}
+
+/// What a state file remembers of a watch. It outlasts the watch's end, and any change of its flags.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub(super) struct WatchRecord {
+    /// Whether a watch has run to its end. A later one then adopts no subject.
+    pub(super) has_finished: bool,
+    subjects: BTreeMap<String, Custody>,
+}
+
+impl WatchRecord {
+    pub(super) fn is_empty(&self) -> bool {
+        self.subjects.is_empty()
+    }
+
+    pub(super) fn custody(&self, subject: &Subject) -> Option<Custody> {
+        self.subjects.get(&subject.to_string()).copied()
+    }
+
+    pub(super) fn set(&mut self, subject: &Subject, custody: Custody) {
+        self.subjects.insert(subject.to_string(), custody);
+    }
+
+    pub(super) fn names_in(&self, custody: Custody) -> impl Iterator<Item = &str> {
+        self.subjects.iter().filter(move |(_, found)| **found == custody).map(|(name, _)| name.as_str())
+    }
+
+    /// Notes what the target's modes say about each subject that the source has, or once had.
+    pub(super) fn observe(&mut self, source: &Inventory, target: &Inventory) {
+        let mut subjects = source.scopes();
+        subjects.retain(|scope| !scope.is_context());
+        subjects.extend(self.subjects.keys().map(|name| Subject::parse(name)));
+
+        for subject in subjects {
+            if let Some(custody) = self.new_custody(&subject, source, target) {
+                self.set(&subject, custody);
+            }
+        }
+    }
+
+    fn new_custody(&self, subject: &Subject, source: &Inventory, target: &Inventory) -> Option<Custody> {
+        // Only the subject's own IMPORT hands it back. A wider one may be meant for other subjects.
+        match target.own_mode(subject) {
+            Some(IMPORT) => return Some(Custody::Followed),
+            Some(mode) if source.own_mode(subject) != Some(mode) => return Some(Custody::TakenOver),
+            _ => {}
+        }
+        // The watch's own delete of the last version removes the mode too.
+        if !target.has_versions(subject) {
+            return None;
+        }
+
+        let is_importing = target.mode(subject) == IMPORT;
+        match self.custody(subject) {
+            None if is_importing => Some(Custody::Followed),
+            None if self.has_finished => Some(Custody::Released),
+            Some(Custody::Followed) if !is_importing => Some(Custody::TakenOver),
+            _ => None,
+        }
+    }
+}
