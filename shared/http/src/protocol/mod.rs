@@ -6,6 +6,7 @@ pub(crate) mod conditions;
 pub(crate) mod context_prefix;
 pub(crate) mod cors;
 pub(crate) mod cursor;
+pub(crate) mod dry_run;
 pub(crate) mod encoding;
 pub(crate) mod error_response;
 pub(crate) mod in_flight;

@@ -3,6 +3,7 @@
 use super::call::{Call, HandlerResult};
 use super::rule::AccessRule;
 use crate::RouteSet;
+use crate::protocol::dry_run::{self, DRY_RUN};
 use crate::protocol::old_clients::OldForm;
 use crate::protocol::parameters::Parameter;
 use crate::protocol::shape::{Shape, Type};
@@ -269,12 +270,21 @@ impl Route {
     /// Judges the call by the rule, and runs the handler.
     pub(crate) async fn run(&self, call: Call) -> HandlerResult {
         self.about.rule.check(&call)?;
+        if self.is_write_request() {
+            dry_run::refuse_unsupported(self.query, &call.query)?;
+        }
         self.handler.run(call).await
     }
 
-    /// Whether the handler may read this query parameter.
+    /// A GET may write too, but nothing that its caller has asked for.
+    fn is_write_request(&self) -> bool {
+        self.writes && self.method != Method::GET
+    }
+
+    /// Whether the call gets this query parameter.
     pub(crate) fn takes(&self, parameter: &str) -> bool {
         self.query.iter().any(|declared| declared.name == parameter)
+            || (self.is_write_request() && parameter == DRY_RUN.name)
     }
 
     pub(crate) fn is_open(&self, access: RouteSet) -> bool {

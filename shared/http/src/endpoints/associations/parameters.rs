@@ -8,7 +8,6 @@ pub(crate) static RESOURCE_NAME: Parameter = text("resourceName", "The name of t
 pub(crate) static RESOURCE_NAMESPACE: Parameter = text("resourceNamespace", "The namespace of the topic.");
 pub(crate) static LIFECYCLE: Parameter =
     Parameter { name: "lifecycle", shape: Shape::Choice(lifecycles), meaning: "Only associations of this lifecycle." };
-pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is only checked, and nothing is written.");
 pub(crate) static CASCADE_LIFECYCLE: Parameter = flag(
     "cascadeLifecycle",
     "Whether the subjects of STRONG associations are deleted as well, with all their versions.",

@@ -2,10 +2,11 @@
 
 use super::batch;
 use super::bodies::{BATCH_GET_REQUEST, BATCH_REQUEST, CREATE_OR_UPDATE_REQUEST, read_batch, read_gets, read_request};
-use super::parameters::{CASCADE_LIFECYCLE, DRY_RUN, INCLUDE_SCHEMAS, LIFECYCLE, RESOURCE_NAME, RESOURCE_NAMESPACE};
+use super::parameters::{CASCADE_LIFECYCLE, INCLUDE_SCHEMAS, LIFECYCLE, RESOURCE_NAME, RESOURCE_NAMESPACE};
 use crate::endpoints::common::answers::{show_associated, show_association};
 use crate::endpoints::common::timeout::REGISTER;
 use crate::protocol::conditions::IF_MODE;
+use crate::protocol::dry_run::DRY_RUN;
 use crate::protocol::error_response::ErrorResponse;
 use crate::protocol::parameters::{ASSOCIATION_TYPE, CONTEXT, LIMIT, OFFSET, Parameter, RESOURCE_TYPE};
 use crate::protocol::request_error::RequestError;

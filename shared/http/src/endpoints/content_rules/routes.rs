@@ -8,7 +8,7 @@ use crate::protocol::context_prefix::BadContext;
 use crate::protocol::parameters::{FORCE_REGISTER, NORMALIZE, Parameter};
 use crate::protocol::read::BodyError;
 use crate::protocol::request_error::RequestError;
-use crate::protocol::shape::Shape::{Flag, List, Named, Text};
+use crate::protocol::shape::Shape::{List, Named, Text};
 use crate::protocol::warnings;
 use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
@@ -215,20 +215,4 @@ async fn validate(call: Call) -> HandlerResult {
     let body =
         api::Validation { used_pending, ..show_validation(validation, compares, |failure| call.refusal(failure)) };
     Ok(HandlerOutput { warning, ..json(&body)? })
-}
-
-pub(crate) static NO_DRY_RUN: Parameter = Parameter {
-    name: "dryRun",
-    shape: Flag,
-    meaning: "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.",
-};
-
-/// Other registries ignore the parameter and register. So every value but `false` is refused, also a misspelt one.
-pub(crate) fn refuse_dry_run(call: &Call) -> Result<(), RequestError> {
-    if call.query.all(&NO_DRY_RUN).all(|value| value.eq_ignore_ascii_case("false")) {
-        return Ok(());
-    }
-    let message =
-        "A registration has no dryRun, and nothing was registered; send the body to POST /subjects/{subject}/validate";
-    Err(RequestError::BadRequest(message.to_owned()))
 }

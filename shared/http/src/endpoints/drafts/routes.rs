@@ -5,7 +5,7 @@ use crate::Limits;
 use crate::endpoints::common::answers::show_registered;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::timeout::REGISTER as REGISTER_TIMEOUT;
-use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
+use crate::protocol::dry_run::NO_DRY_RUN;
 use crate::protocol::parameters::{CURSOR, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, SUBJECT_PREFIX};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{Integer, List, Named};
@@ -96,7 +96,6 @@ pub(crate) static CREATE: Route = Route::post(
 .errors(&[Disabled, TooManyDrafts, InvalidSchema, InvalidSubject, SchemaTooLarge, InvalidRuleSet]);
 
 async fn create(call: Call) -> HandlerResult {
-    refuse_dry_run(&call)?;
     let subject = call.subject();
     let entry = call.registry().create_draft(&subject, call.schema("createDraft.request")?).await?;
     json(&show_created(&subject, &entry))
@@ -173,7 +172,6 @@ pub(crate) static APPROVE: Route = Route::post(
 .with_state_headers();
 
 async fn approve(call: Call) -> HandlerResult {
-    refuse_dry_run(&call)?;
     let options = RegisterOptions {
         normalize: call.query.flag(&NORMALIZE),
         format: call.query.text(&FORMAT),

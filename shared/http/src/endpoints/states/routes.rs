@@ -1,8 +1,8 @@
 //! The states of versions, undelete, and the summary of a subject: calls of our own (`docs/guides/version-states.md`).
 
 use super::bodies::{STATE_REQUEST, read, show_state, show_summary};
-use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
 use crate::protocol::conditions::{IF_ID, IF_MODE};
+use crate::protocol::dry_run::NO_DRY_RUN;
 use crate::protocol::parameters::{DELETED, FORCE_REGISTER, Parameter, flag};
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::Named;
@@ -147,7 +147,6 @@ pub(crate) static UNDELETE: Route = Route::post(
 .with_state_headers();
 
 async fn undelete(call: Call) -> HandlerResult {
-    refuse_dry_run(&call)?;
     let VersionSpec::Number(version) = call.version()? else {
         return Err(RequestError::BadRequest(
             "The latest version is never deleted; name a version by its number".to_owned(),

@@ -5,8 +5,8 @@ use crate::endpoints::common::answers::{show_registered, show_version};
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST, TAG_REQUEST};
 use crate::endpoints::common::tags;
 use crate::endpoints::common::timeout::{DELETE_VERSION, REGISTER as REGISTER_TIMEOUT};
-use crate::endpoints::content_rules::routes::{NO_DRY_RUN, refuse_dry_run};
 use crate::protocol::conditions::{IF_ID, IF_LATEST, IF_MODE};
+use crate::protocol::dry_run::NO_DRY_RUN;
 use crate::protocol::parameters::{
     CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT, REFERENCE_FORMAT,
 };
@@ -86,7 +86,6 @@ pub(crate) static REGISTER: Route = Route::post(
 ]);
 
 async fn register(call: Call) -> HandlerResult {
-    refuse_dry_run(&call)?;
     let registry = call.registry();
     let subject = call.subject();
     let request = call.schema("register.request");
@@ -267,7 +266,6 @@ pub(crate) static TAG: Route = Route::post(
 ]);
 
 async fn tag(call: Call) -> HandlerResult {
-    refuse_dry_run(&call)?;
     let request = call.read("tagSchema.request", tags::request)?;
     let registered = call.registry().tag_version(&call.subject(), call.version()?, request).await?;
     Ok(HandlerOutput { warning: warnings::about_losses(&registered), ..json(&show_registered(&registered))? })

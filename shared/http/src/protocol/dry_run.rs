@@ -1,0 +1,27 @@
+//! The parameter `dryRun`. Other registries ignore it where they have no dry run, and so write or delete after all.
+
+use super::parameters::{Parameter, flag};
+use super::query::Query;
+use super::request_error::RequestError;
+
+/// For a route that has a dry run.
+pub(crate) static DRY_RUN: Parameter = flag("dryRun", "Whether the request is only checked, and nothing is written.");
+
+/// For a route that registers, whose dry run is another route.
+pub(crate) static NO_DRY_RUN: Parameter =
+    flag("dryRun", "Refused with 400 unless it is `false`: the dry run is `POST /subjects/{subject}/validate`.");
+
+/// Refuses the parameter on a write that does not declare [`DRY_RUN`]. Every value but `false` counts, also a misspelt one.
+pub(crate) fn refuse_unsupported(declared: &[&Parameter], query: &Query) -> Result<(), RequestError> {
+    let declares = |parameter: &Parameter| declared.iter().any(|one| std::ptr::eq(*one, parameter));
+    if query.all(&DRY_RUN).all(|value| value.eq_ignore_ascii_case("false")) || declares(&DRY_RUN) {
+        return Ok(());
+    }
+
+    let message = if declares(&NO_DRY_RUN) {
+        "A registration has no dryRun, and nothing was registered; send the body to POST /subjects/{subject}/validate"
+    } else {
+        "This route has no dryRun, and nothing was changed; without that parameter, the request takes effect"
+    };
+    Err(RequestError::BadRequest(message.to_owned()))
+}
