@@ -9,6 +9,7 @@ mod doctor_checks;
 mod failure;
 mod flags;
 mod help;
+mod id_table;
 mod import_advice;
 mod messages;
 mod output;

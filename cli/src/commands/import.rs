@@ -12,7 +12,7 @@ use clap::{ArgGroup, Args};
 use registrar_client::Reporter;
 use registrar_model::{ContextName, NamePattern, SchemaId, SubjectGlob};
 use registrar_server::Signals;
-use registrar_transfer::{Comparison, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
+use registrar_transfer::{Comparison, IdTableFile, ImportOptions, ImportOutcome, Mapping, Origin, PlanSummary, Source};
 use serde_json::json;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -241,7 +241,9 @@ impl SourceFlags {
         } else {
             Origin::server(workers.open(&Destination::Server(profile()?)).await?, &self.also)
         };
-        Ok(Source { origin, accepts_new_guids: self.accept_new_guids, id_table: self.id_table })
+
+        let id_table = self.id_table.map(|path| IdTableFile { path, read: crate::id_table::read });
+        Ok(Source { origin, accepts_new_guids: self.accept_new_guids, id_table })
     }
 }
 

@@ -5,7 +5,6 @@ use crate::failure::Failure;
 use flate2::bufread::ZlibDecoder;
 use registrar_codecs::limits::MAX_MESSAGE_BYTES;
 use registrar_codecs::{Guid, SchemaId};
-use registrar_text::{Comments, MAX_BYTES};
 use std::borrow::Cow;
 use std::collections::HashMap;
 use std::io::{ErrorKind, Read};
@@ -52,17 +51,12 @@ pub(crate) fn open(message: &[u8]) -> Result<Option<GluePayload<'_>>, Failure> {
 pub(crate) type IdTable = HashMap<Guid, (SchemaId, String)>;
 
 pub(crate) fn read_id_table(path: &Path) -> Result<IdTable, Failure> {
-    let wrong = |problem: &dyn std::fmt::Display| Failure::from(format!("{}: {problem}", path.display()));
-    let text = registrar_text::read(path, Comments::None, MAX_BYTES).map_err(|error| wrong(&error))?;
-    let mut rows = csv::Reader::from_reader(text.as_bytes());
-    if !rows.headers().is_ok_and(|headings| headings.iter().take(3).eq(["uuid", "id", "subject"])) {
-        return Err(wrong(&"it does not begin with uuid,id,subject, as the id table of an import does"));
+    let mut table = IdTable::new();
+    for row in crate::id_table::read(path)?.rows {
+        let (Some(uuid), Some(id)) = (Guid::parse(&row.uuid), SchemaId::new(row.id.into())) else {
+            return Err(format!("{}: line {} has no UUID and id", path.display(), row.line).into());
+        };
+        table.insert(uuid, (id, row.subject));
     }
-    let entry = |(line, row): (u64, csv::Result<csv::StringRecord>)| {
-        let row = row.map_err(|error| wrong(&error))?;
-        let read = Guid::parse(&row[0]).zip(row[1].parse().ok().and_then(SchemaId::new));
-        let (uuid, id) = read.ok_or_else(|| wrong(&format_args!("line {line} has no UUID and id")))?;
-        Ok((uuid, (id, row[2].to_owned())))
-    };
-    (2..).zip(rows.records()).map(entry).collect()
+    Ok(table)
 }

@@ -23,6 +23,8 @@ mod table;
 
 pub use extend::{Extended, LatestSchema};
 pub use samples::{Samples, TopArray};
+#[doc(hidden)]
+pub use table::grid::{Grid, Row as GridRow, with_headings as grid_with_headings};
 pub use table::{Dialect, TableOptions, from_table, from_table_with};
 
 use crate::error::Result;

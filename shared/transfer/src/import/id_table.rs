@@ -1,53 +1,139 @@
 //! The CSV file that has the id of each UUID of Glue.
 
 use super::mapping::Mapping;
+use crate::files;
 use crate::inventory::Inventory;
 use crate::origins::glue::Uuids;
 use crate::version::VersionKey;
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::path::{Path, PathBuf};
 
 const HEADER: &str = "uuid,id,subject,version\n";
 
-/// Returns a row for each version of Glue that the target has, and notes about changed cells.
-pub(super) fn rows(uuids: &Uuids, mapping: &Mapping, source: &Inventory, target: &Inventory) -> (String, Vec<String>) {
-    let mut table = HEADER.to_owned();
-    let mut notes = Vec::new();
-    for (key, uuid) in uuids.iter().filter(|(key, _)| !mapping.skips(&key.subject)) {
-        let key = VersionKey { subject: mapping.subject(&key.subject), number: key.number };
-        let is_copy = |found: &&_| source.versions.get(&key).is_some_and(|wanted| wanted.is_same_schema(found));
-        let Some(found) = target.versions.get(&key).filter(is_copy) else { continue };
-        if is_computed(&key.subject.to_string()) {
-            notes.push(format!(
-                "{} has an apostrophe in front in the id table, so that a spreadsheet keeps it as text",
-                key.subject
-            ));
+/// The file of `--id-table`.
+pub struct IdTableFile {
+    /// Where it is.
+    pub path: PathBuf,
+    /// Reads it. People edit the file, and this crate has no reader of the forms that spreadsheets save.
+    pub read: fn(&Path) -> Result<SavedIdTable, String>,
+}
+
+/// What the file has.
+#[derive(Default)]
+pub struct SavedIdTable {
+    /// Its rows.
+    pub rows: Vec<IdRow>,
+    /// The names of the columns that no import writes.
+    pub added_columns: BTreeSet<String>,
+}
+
+/// One version of Glue.
+pub struct IdRow {
+    /// The number of its line.
+    pub line: usize,
+    /// The UUID that its records carry.
+    pub uuid: String,
+    /// Its id on the target.
+    pub id: u32,
+    /// The cell of its subject, which may have an apostrophe in front.
+    pub subject: String,
+    /// Its number, if the cell has one. Records do not need it.
+    pub version: Option<u32>,
+}
+
+impl IdTableFile {
+    /// Reads the rows of an earlier import. Fails if replacing the file would lose something.
+    pub(super) fn earlier_rows(&self) -> Result<Vec<IdRow>, String> {
+        const REMEDY: &str = "the import does not replace this file, so correct it, or give another --id-table";
+        if !self.path.is_file() || self.path.metadata().is_ok_and(|file| file.len() == 0) {
+            return Ok(Vec::new());
         }
-        table.extend([uuid, ",", &cells(&key, found.id), "\n"]);
+
+        let saved = (self.read)(&self.path).map_err(|why| format!("{why}; {REMEDY}"))?;
+        let path = self.path.display();
+        if let Some(column) = saved.added_columns.first() {
+            return Err(format!("{path}: its added column {column} would be lost; {REMEDY}"));
+        }
+        if let Some(row) = saved.rows.iter().find(|row| row.subject.is_empty()) {
+            return Err(format!("{path}: line {} has no subject; {REMEDY}", row.line));
+        }
+        Ok(saved.rows)
     }
-    (table, notes)
+
+    /// Writes a row for each version of Glue that the target has, and returns the notes for the user.
+    pub(super) fn write(
+        &self,
+        uuids: &Uuids,
+        mapping: &Mapping,
+        source: &Inventory,
+        target: &Inventory,
+    ) -> Result<Vec<String>, String> {
+        let mut rows = Vec::new();
+        for (key, uuid) in uuids.iter().filter(|(key, _)| !mapping.skips(&key.subject)) {
+            let key = VersionKey { subject: mapping.subject(&key.subject), number: key.number };
+            if let (Some(wanted), Some(found)) = (source.versions.get(&key), target.versions.get(&key))
+                && wanted.is_same_schema(found)
+            {
+                rows.push((uuid.clone(), key));
+            }
+        }
+        let mut notes = Vec::from_iter(keep_earlier(&mut rows, self.earlier_rows()?, target));
+
+        let mut table = HEADER.to_owned();
+        for (uuid, key) in &rows {
+            if is_computed(&key.subject.to_string()) {
+                notes.push(format!(
+                    "{} has an apostrophe in front in the id table, so that a spreadsheet keeps it as text",
+                    key.subject
+                ));
+            }
+            let uuid = if uuid.contains([',', '"', '\n']) { quoted(uuid) } else { uuid.clone() };
+            table.extend([&uuid, ",", &cells(key, target.versions[key].id), "\n"]);
+        }
+        files::replace(&self.path, &table)?;
+        Ok(notes)
+    }
 }
 
 /// Returns the cells after the UUID.
 fn cells(key: &VersionKey, id: u32) -> String {
     let name = key.subject.to_string();
     let apostrophe = if is_computed(&name) { "'" } else { "" };
-    format!("{id},\"{apostrophe}{}\",{}", name.replace('"', "\"\""), key.number)
+    format!("{id},{},{}", quoted(&[apostrophe, &name].concat()), key.number)
+}
+
+fn quoted(cell: &str) -> String {
+    format!("\"{}\"", cell.replace('"', "\"\""))
 }
 
 /// Adds the rows of an earlier table that still hold on the target, and returns a note if others are lost. Records keep their UUID
 /// when this import leaves their schema out, or Glue has deleted it.
-pub(super) fn keep_earlier(table: &mut String, earlier: &str, target: &Inventory) -> Option<String> {
-    // A spreadsheet saves a cell without quotation marks.
-    let bare = |cells: &str| cells.replace('"', "");
-    let valid: HashSet<_> = target.versions.iter().map(|(key, found)| bare(&cells(key, found.id))).collect();
-    let uuid = |row: &str| row.split_once(',').map(|(uuid, _)| bare(uuid));
-    let present: HashSet<_> = table.lines().map(uuid).collect();
-    let absent = earlier.lines().filter(|row| !row.is_empty() && !present.contains(&uuid(row)));
-    let (kept, lost): (Vec<_>, Vec<_>) =
-        absent.partition(|row| row.split_once(',').is_some_and(|(_, cells)| valid.contains(&bare(cells))));
-    table.extend(kept.into_iter().flat_map(|row| [row, "\n"]));
-    (!lost.is_empty())
-        .then(|| format!("warning: {} rows leave the id table, since the target lacks their versions", lost.len()))
+fn keep_earlier(rows: &mut Vec<(String, VersionKey)>, earlier: Vec<IdRow>, target: &Inventory) -> Option<String> {
+    // A spreadsheet may drop the apostrophe.
+    let bare = |subject: &str| subject.trim_start_matches('\'').trim().to_owned();
+    let mut versions = HashMap::<_, Vec<_>>::new();
+    for (key, found) in &target.versions {
+        versions.entry((bare(&key.subject.to_string()), found.id)).or_default().push(key);
+    }
+
+    let mut present: HashSet<_> = rows.iter().map(|(uuid, _)| uuid.to_ascii_lowercase()).collect();
+    let mut lost = Vec::new();
+    for row in earlier.into_iter().filter(|row| present.insert(row.uuid.to_ascii_lowercase())) {
+        let keys = versions.get(&(bare(&row.subject), row.id)).into_iter().flatten();
+        match keys.max_by_key(|key| Some(key.number) == row.version) {
+            Some(&key) => rows.push((row.uuid, key.clone())),
+            None => lost.push(format!("{} (id {} of {})", row.uuid, row.id, row.subject)),
+        }
+    }
+
+    if lost.is_empty() {
+        return None;
+    }
+    Some(format!(
+        "warning: {} rows leave the id table, since the target lacks their versions: {}",
+        lost.len(),
+        lost.join(", ")
+    ))
 }
 
 /// Returns whether a spreadsheet would read a cell as a formula, a number or a date, even in quotation marks.

@@ -33,6 +33,7 @@ mod writer;
 
 pub use cutover::Cutover;
 pub use evidence::DeleteEvent;
+pub use id_table::{IdRow, IdTableFile, SavedIdTable};
 pub use key_copy::copy_keys;
 pub use mapping::Mapping;
 pub use remedies::Remedy;
@@ -172,6 +173,9 @@ impl Import {
         listen: impl FnOnce() -> Result<S, Error>,
     ) -> Result<ImportOutcome, Error> {
         source.api().into_iter().chain([&self.api]).try_for_each(Api::require_whole)?;
+        if let Some(table) = &source.id_table {
+            table.earlier_rows()?;
+        }
         self.load_finished_watch().await?;
 
         let Self { options, api, file, mut journal } = self;

@@ -9,7 +9,7 @@ use super::journal::{Journal, Mark};
 use super::journal_file::JournalFile;
 use super::preflight::{ExistingSubjects, ImportPlan, Preflight, scopes_around};
 use super::source::{DesiredState, Source};
-use super::{Cutover, ImportOptions, PlanSummary, id_table, modes, remedies, reservation, selection, texts, writer};
+use super::{Cutover, ImportOptions, PlanSummary, modes, remedies, reservation, selection, texts, writer};
 use crate::api::Api;
 use crate::entries::{EntryKey, EntryKind};
 use crate::finding::{ConflictScope, Finding, first_and_count};
@@ -17,7 +17,7 @@ use crate::inventory::{Inventory, SettingKind};
 use crate::origins::catalog::Catalog;
 use crate::origins::server::ReadOptions;
 use crate::origins::{glue, server, server_entries};
-use crate::{files, soundness};
+use crate::soundness;
 use registrar_client::{Error, ErrorKind};
 use registrar_model::Subject;
 use std::collections::BTreeSet;
@@ -345,12 +345,8 @@ impl<'a> Session<'a> {
     }
 
     fn write_id_table(&mut self, wanted: &DesiredState, target: &Inventory) -> Result<(), Error> {
-        let (Some(path), Some(uuids)) = (&self.source.id_table, &wanted.uuids) else { return Ok(()) };
-        let (mut table, mut notes) = id_table::rows(uuids, &self.options.mapping, &wanted.inventory, target);
-        if path.is_file() {
-            notes.extend(id_table::keep_earlier(&mut table, &files::read(path)?, target));
-        }
-        files::replace(path, &table)?;
+        let (Some(file), Some(uuids)) = (&self.source.id_table, &wanted.uuids) else { return Ok(()) };
+        let notes = file.write(uuids, &self.options.mapping, &wanted.inventory, target)?;
         self.say_once(notes);
         Ok(())
     }

@@ -6,7 +6,7 @@ use super::following::WatchState;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::source_outline::SourceOutline;
 use super::texts::{self, Texts};
-use super::{ImportOptions, cutover, selection};
+use super::{IdTableFile, ImportOptions, cutover, selection};
 use crate::api::Api;
 use crate::entries::{EntryKind, HISTORY};
 use crate::files::{self, at};
@@ -92,7 +92,7 @@ pub struct Source {
     /// Whether the import goes on if the target stores a text in another form, which changes its guid.
     pub accepts_new_guids: bool,
     /// The CSV file that gets the id of each UUID of Glue.
-    pub id_table: Option<PathBuf>,
+    pub id_table: Option<IdTableFile>,
 }
 
 /// The source at one time, with the names and texts that the target is to have.

@@ -6,20 +6,26 @@ use csv::{ReaderBuilder, Trim};
 const MAX_TITLE_LINES: usize = 50;
 const BARS: [char; 4] = ['|', '│', '║', '┃'];
 
-pub(super) struct Grid {
-    pub(super) headings: Vec<String>,
-    pub(super) rows: Vec<Row>,
+/// A table.
+pub struct Grid {
+    /// The cells of its first row.
+    pub headings: Vec<String>,
+    /// The other rows, without empty ones and comments.
+    pub rows: Vec<Row>,
     /// Whether a comma separates the cells.
     pub(super) has_commas: bool,
 }
 
-pub(super) struct Row {
-    pub(super) line: usize,
-    pub(super) cells: Vec<String>,
+/// A row of a table.
+pub struct Row {
+    /// The number of its first line.
+    pub line: usize,
+    /// Its cells, without surrounding white space.
+    pub cells: Vec<String>,
 }
 
 /// Returns `None` if no line has headings.
-pub(super) fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<Result<Grid, String>> {
+pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<Result<Grid, String>> {
     if let Some(grid) = expanded(text).filter(|grid| are_headings(&grid.headings)) {
         return Some(Ok(grid));
     }

@@ -6,7 +6,7 @@
 mod built_in;
 mod column;
 mod ddl;
-mod grid;
+pub(super) mod grid;
 mod listing;
 mod sql_type;
 mod tokens;
