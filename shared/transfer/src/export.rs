@@ -10,7 +10,7 @@ use crate::origins::signature::SigningKey;
 use crate::origins::{bundle, folder, server, server_entries};
 use crate::{Note, files, soundness};
 use registrar_client::Error;
-use registrar_model::Subject;
+use registrar_model::{Subject, SubjectGlob};
 use serde::Serialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -70,7 +70,10 @@ impl Export {
         };
         let findings = inventory.damaged.iter().map(damaged).chain(soundness::check(&inventory)).collect();
         if let Some(path) = &self.folder {
-            folder::write(&inventory, path, self.replace)?;
+            let only: Vec<_> = self.only.iter().cloned().map(SubjectGlob).collect();
+            for text in folder::write(&inventory, path, self.replace, &only)? {
+                note(&text);
+            }
         }
         if let Some(path) = &self.bundle {
             write_bundle(path, &bundle::write(&inventory, key.as_ref()))?;

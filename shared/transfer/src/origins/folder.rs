@@ -6,7 +6,7 @@ use crate::files::{self, at, checksum};
 use crate::inventory::{Inventory, LEVEL, SettingKind, scope_of, shown};
 use crate::version::{Content, StoredReference, StoredState, StoredVersion, VersionKey};
 use registrar_formats::json_text::indented;
-use registrar_model::Subject;
+use registrar_model::{Subject, SubjectGlob};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -66,29 +66,81 @@ pub type ReadSchema = fn(&Path) -> Result<(&'static str, String), String>;
 const OTHER_LAYOUT: &str = "`registrar push` registers files in any other layout";
 
 /// Writes a folder. With `replaces`, the files of an earlier export are removed; all other files stay.
-pub(crate) fn write(inventory: &Inventory, root: &Path, replaces: bool) -> Result<(), String> {
+///
+/// Returns notes that name the files which are gone, and those which have changed although `only` does not match them.
+pub(crate) fn write(
+    inventory: &Inventory,
+    root: &Path,
+    replaces: bool,
+    only: &[SubjectGlob],
+) -> Result<Vec<String>, String> {
     let mut scopes = inventory.scopes();
     scopes.extend(inventory.highest_ids.keys().map(scope_of));
     scopes.extend(inventory.entries.keys().map(|key| key.scope.clone()));
     let mut folders = BTreeMap::new();
     for scope in &scopes {
-        folders.insert(root.join(folder_name(scope)), files_of(inventory, scope)?);
+        let is_selected = only.is_empty() || only.iter().any(|glob| glob.matches(scope));
+        let texts = files_of(inventory, scope)?.into_iter().collect();
+        folders.insert(root.join(folder_name(scope)), ScopeFolder { texts, is_selected });
     }
+
     fs::create_dir_all(root).map_err(files::unwritable(root))?;
     let earlier = entries(root)?;
     if !replaces && !earlier.is_empty() {
         return Err(at(root)("the folder is not empty; --replace writes over an earlier export"));
     }
     refuse_links(&earlier)?;
-    earlier.iter().filter(|folder| folder.join(MANIFEST).is_file()).try_for_each(|folder| clear(folder))?;
-    for (folder, texts) in folders {
+
+    let mut notes = Vec::new();
+    for folder in earlier.iter().filter(|folder| folder.is_dir()) {
+        notes.extend(describe_replacement(folder, folders.get(folder))?);
+    }
+    earlier.iter().filter(|folder| is_exported(folder)).try_for_each(|folder| clear(folder))?;
+
+    for (folder, ScopeFolder { texts, .. }) in folders {
         fs::create_dir_all(&folder).map_err(files::unwritable(&folder))?;
         texts
             .iter()
             .try_for_each(|(name, text)| fs::write(folder.join(name), text))
             .map_err(files::unwritable(&folder))?;
     }
-    Ok(())
+    Ok(notes)
+}
+
+/// What an export writes for one scope.
+struct ScopeFolder {
+    /// By the names of their files.
+    texts: BTreeMap<String, String>,
+    /// False if it is written only because a selected subject needs it.
+    is_selected: bool,
+}
+
+fn is_exported(folder: &Path) -> bool {
+    folder.join(MANIFEST).is_file()
+}
+
+fn is_exported_file(file: &Path) -> bool {
+    file.ends_with(MANIFEST) || (type_of(file).is_some() && number_of(file).is_some())
+}
+
+fn describe_replacement(folder: &Path, new: Option<&ScopeFolder>) -> Result<Vec<String>, String> {
+    let is_selected = new.is_some_and(|new| new.is_selected);
+    let mut removed = Vec::new();
+    let mut changed = Vec::new();
+    for file in entries(folder)?.iter().filter(|file| is_exported_file(file)) {
+        let name = file.file_name().unwrap_or_default().display().to_string();
+        match new.and_then(|new| new.texts.get(&name)) {
+            None if is_exported(folder) => removed.push(file.display().to_string()),
+            Some(text) if !is_selected && fs::read(file).map_err(at(file))? != text.as_bytes() => {
+                changed.push(file.display().to_string());
+            }
+            _ => {}
+        }
+    }
+
+    let kinds = [("removed, because the export does not have them", removed), ("changed outside --only", changed)];
+    let present = kinds.into_iter().filter(|(_, files)| !files.is_empty());
+    Ok(present.map(|(what, files)| format!("{what}: {}", files.join(", "))).collect())
 }
 
 /// A checkout may have links that lead out of the folder: to a file that an export would replace, or to a secret that an error
@@ -100,10 +152,7 @@ fn refuse_links(top: &BTreeSet<PathBuf>) -> Result<(), String> {
 }
 
 fn clear(folder: &Path) -> Result<(), String> {
-    for file in entries(folder)?
-        .iter()
-        .filter(|file| file.ends_with(MANIFEST) || (type_of(file).is_some() && number_of(file).is_some()))
-    {
+    for file in entries(folder)?.iter().filter(|file| is_exported_file(file)) {
         fs::remove_file(file).map_err(at(file))?;
     }
     if fs::read_dir(folder).map_err(at(folder))?.next().is_none() {
