@@ -27,6 +27,15 @@ pub enum Credentials {
 }
 
 impl Credentials {
+    /// Returns whether a signature covers the spelling of the path.
+    pub(crate) fn signs_paths(&self) -> bool {
+        match self {
+            #[cfg(feature = "aws")]
+            Self::Sigv4(_) => true,
+            _ => false,
+        }
+    }
+
     pub(crate) async fn apply(&self, request: &mut Request<Bytes>) -> Result<(), Error> {
         let text = match self {
             Self::Bearer(token) => format!("Bearer {}", token.trim()),

@@ -106,6 +106,20 @@ impl Remote {
         }
     }
 
+    /// The colons of a context stay plain in a path, because some registries do not decode `%3A`. A signed request goes to
+    /// AWS, whose own clients encode them.
+    fn spelled(&self, uri: &http::Uri) -> String {
+        if self.credentials.as_ref().is_some_and(Credentials::signs_paths) {
+            return uri.to_string();
+        }
+
+        let path = uri.path().replace("%3A", ":");
+        match uri.query() {
+            Some(query) => format!("{path}?{query}"),
+            None => path,
+        }
+    }
+
     async fn addressed(&self, request: &Request<Bytes>, base: &str) -> Result<Request<Bytes>, Error> {
         let base = match split_context(base) {
             Some((registry, context)) if !context.is_default() && self.keeps_to_default_context.load(Relaxed) => {
@@ -114,7 +128,8 @@ impl Remote {
             _ => base,
         };
         let mut request = request.clone();
-        *request.uri_mut() = format!("{base}{}", request.uri()).parse().map_err(|error| format!("{base}: {error}"))?;
+        *request.uri_mut() =
+            format!("{base}{}", self.spelled(request.uri())).parse().map_err(|error| format!("{base}: {error}"))?;
         request.headers_mut().extend(self.headers.clone());
         if let Some(credentials) = &self.credentials {
             credentials.apply(&mut request).await?;
