@@ -73,7 +73,7 @@ fn advice(contexts: &[Subject]) -> String {
     if contexts.is_empty() {
         return OTHER_WAY.to_owned();
     }
-    let freeze = |context| format!("`{}`", command("mode", &[&qualified_name(context), "--set", "READONLY"]));
+    let freeze = |context| format!("`{}`", command("mode", &[&qualified_name(context)]).flag("--set", "READONLY"));
     let commands: Vec<_> = contexts.iter().map(freeze).collect();
     // The releases that ignore the scope also refuse to delete the mode of the default context.
     format!("freeze each context instead, and later thaw it with --set READWRITE: {}", commands.join(", "))
