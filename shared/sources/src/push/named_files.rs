@@ -33,15 +33,21 @@ impl Push<'_> {
         let subjects = units.iter().flat_map(|unit| &unit.subjects);
         let pushed: HashSet<_> = subjects.map(|subject| Subject::parse(subject).name().to_owned()).collect();
 
-        let mut files = BTreeMap::new();
+        let mut by_name = BTreeMap::<_, BTreeMap<_, _>>::new();
         for unit in units.iter().filter(|unit| !unit.is_copy) {
             let own = &*unit.schema.own;
             let Some((name, _)) = split_name(own.path()) else { continue };
             let has_rule = project.rule(own, &unit.root).is_some();
             if !has_rule && !pushed.contains(name) && !is_companion_key(name, &stems) {
-                files.insert(own.path(), format!("{} (subject {})", own.label, unit.subjects[0]));
+                let shown = format!("{} (subject {})", own.label, unit.subjects[0]);
+                by_name.entry(name).or_default().insert(own.path(), shown);
             }
         }
-        files.into_values().collect()
+
+        if project.exists() {
+            // `init` does not choose between files of one name, so running it again would not help.
+            by_name.retain(|_, files| files.len() == 1);
+        }
+        by_name.into_values().flat_map(BTreeMap::into_values).collect()
     }
 }
