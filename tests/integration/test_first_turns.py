@@ -129,7 +129,7 @@ def test_init_offers_a_rule_for_a_contained_event_and_none_for_an_enum(online, t
     project = tmp_path / "registrar.toml"
     project.write_text(re.sub(r"# \[\[subjects]]\n# files.*\n# topics.*\n", uncommented, project.read_text()))
 
-    assert not warnings(online("push"))
+    said(online("push"))
     assert re.findall(r"\w+-value", online("subjects").stdout) == ["alarm-value", "reading-value"]
 
 

@@ -59,14 +59,15 @@ class RememberingTable:
     ([LOST_RESPONSE, CONFLICT, THROTTLED], "aaaa"),
     ([CONFLICT, LOST_RESPONSE, CONFLICT], "abbb"),
 ])
-def test_a_retry_has_a_new_token_until_an_outcome_is_unknown(registrar, stub, dynamodb, tmp_path, faults, tokens):
+def test_a_retry_has_a_new_token_until_an_outcome_is_unknown(registrar, serve, stub, dynamodb, tmp_path, faults, tokens):
     table = RememberingTable(dynamodb)
     place = ["--table", f"t-{uuid.uuid4().hex}", "--endpoint", stub(table).url]
     said(registrar("table", "create", *place))
+    url = serve(*place).url
     write(tmp_path, {"order.avsc": '"int"'})
 
     table.faults = list(faults)
-    said(registrar("register", "orders-value", "order.avsc", *place))
+    said(registrar("register", "orders-value", "order.avsc", "--url", url))
 
     assert [table.tokens.index(token) for token in table.tokens] == [tokens.index(letter) for letter in tokens]
-    assert json.loads(registrar("versions", "orders-value", "--json", *place).stdout) == [1]
+    assert json.loads(registrar("versions", "orders-value", "--json", "--url", url).stdout) == [1]
