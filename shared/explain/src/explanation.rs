@@ -81,6 +81,8 @@ pub struct Explanation {
     pub direction: Direction,
     /// `None` if the search has found none.
     pub example: Option<Example>,
+    /// Whether it is proved that the reader accepts every record, although the check refuses the change.
+    pub is_harmless: bool,
 }
 
 /// A message that both codecs have read.
@@ -124,6 +126,11 @@ impl Serialize for Explanation {
 }
 
 impl Explanation {
+    /// Returns an explanation without an example.
+    pub fn new(cause: Cause, direction: Direction) -> Self {
+        Self { cause, direction, example: None, is_harmless: false }
+    }
+
     /// Returns the cause and the example in sentences.
     pub fn lines(&self) -> Vec<String> {
         [self.sentence()].into_iter().chain(self.reference_line()).chain(self.example_lines()).collect()
@@ -142,6 +149,9 @@ impl Explanation {
 
     /// Returns what one version writes and what the other makes of it, cut around the field.
     pub fn example_lines(&self) -> Vec<String> {
+        if self.is_harmless {
+            return Vec::new();
+        }
         let Some(Example { message, message_type, reading, .. }) = &self.example else {
             return vec!["No message that shows this was found, although there may be one.".to_owned()];
         };
@@ -239,7 +249,7 @@ impl ExampleSearch {
             _ => usize::MAX,
         };
         let mut counts = HashMap::<_, usize>::new();
-        for one in &mut *explanations {
+        for one in explanations.iter_mut().filter(|one| !one.is_harmless) {
             let count = counts.entry(one.cause.kind).or_default();
             *count += 1;
             if *count <= most_per_kind {
@@ -251,6 +261,7 @@ impl ExampleSearch {
         // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim that message.
         if let [only] = explanations
             && only.example.is_none()
+            && !only.is_harmless
             && new.schema.schema_type() == SchemaType::Json
         {
             let (reader, writer) = only.direction.arrange(new, old);
@@ -309,10 +320,32 @@ impl Explainer {
         } else {
             Some(false)
         };
-        let [breaks, losses] = [found.breaks, found.losses]
-            .map(|all| all.into_iter().map(|cause| Explanation { cause, direction, example: None }).collect());
+        let [mut breaks, losses]: [Vec<_>; 2] = [found.breaks, found.losses]
+            .map(|all| all.into_iter().map(|cause| Explanation::new(cause, direction)).collect());
+        if are_breaks_harmless == Some(true) && new.schema.schema_type() == SchemaType::Json {
+            self.mark_harmless(pair, latest.is_some(), &mut breaks);
+        }
+
         let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
         let is_cut = differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES;
         Explanations { breaks, losses, is_cut, are_breaks_harmless }
+    }
+
+    /// The causes are guesses at what harms a record, so the proof that nothing does takes their place.
+    fn mark_harmless(&self, pair: PairAnalysis<'_>, is_against_older: bool, breaks: &mut [Explanation]) {
+        let strict = PairAnalysis { policy: Policy::Strict, ..pair };
+        let needs_lenient = pair.policy == Policy::Lenient
+            && strict.reads_every_record(&[], &mut self.causes.at_most(MAX_STEPS_OF_ONE)) != Some(true);
+        let condition = if needs_lenient { " if it has only declared properties" } else { "" };
+        let record = if is_against_older { "record of that earlier version" } else { "old record" };
+
+        for Explanation { cause, is_harmless, .. } in breaks {
+            let subject =
+                if cause.name.is_empty() { "The schema".to_owned() } else { format!("The property {}", cause.name) };
+            cause.sentence = format!(
+                "{subject} is declared differently. Every {record} stays valid{condition}; only Confluent's rules refuse this change."
+            );
+            *is_harmless = true;
+        }
     }
 }

@@ -9,6 +9,10 @@ use registrar_text::shorten;
 impl Explanation {
     /// Returns the steps as one sentence. `is_only_in_history` says that the break concerns only versions before the latest.
     pub fn safe_steps(&self, level: Level, is_only_in_history: bool) -> Option<String> {
+        if self.is_harmless {
+            return None;
+        }
+
         let site = &self.cause.site;
         let name = shorten(short_name(&self.cause), MAX_LINE_CHARS);
         let is_field = !name.is_empty() && (site.member.is_some() || site.owner.ends_with("/type"));

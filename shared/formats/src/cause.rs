@@ -77,7 +77,8 @@ pub struct Site {
 /// A part of a message, in the writer's names.
 #[derive(Clone, Debug, Default)]
 pub struct Probe {
-    /// For Protobuf, the full name of the message or enum.
+    /// For Protobuf, the full name of the message or enum. For JSON Schema, the pointer of a subschema whose branches
+    /// are compared as a whole.
     pub type_name: String,
     /// The way from the top. For Protobuf, the fields that are set together.
     pub route: Vec<Step>,

@@ -28,6 +28,7 @@ pub(crate) enum HarmKind {
     NumberReused,
     NumberUsedTwice,
     Oneof,
+    OnlyRefused,
     Package,
     Rename,
     Required,
@@ -75,6 +76,17 @@ impl NamedHarms {
         let mut seen = HashSet::new();
         named.items.retain(|item| seen.insert(item.clone()));
         named
+    }
+
+    /// Derives other ids, so that an entry for a harmless change never approves the harm that it resembles.
+    pub(crate) fn into_harmless(self) -> Self {
+        let derive = |id: &FindingId| FindingId {
+            bytes: HarmKind::OnlyRefused.at(&id.to_string()).id(Direction::Backward).bytes,
+            ..*id
+        };
+        let ids = self.ids.iter().map(derive).collect();
+        let released_ids = if self.ids.is_empty() { self.released_ids } else { self.ids };
+        Self { ids, released_ids, edited_site: self.edited_site, ..Self::default() }
     }
 
     /// Names a field that is no longer encrypted.

@@ -179,7 +179,7 @@ impl Comparison {
             self.explainer.safety.regard_loss(&loss.cause, loss.direction);
             if self.losses.len() < MOST_DESCRIBED && self.losses.iter().all(|known| known.cause.name != loss.cause.name)
             {
-                self.losses.push(Explanation { cause: loss.cause, direction: loss.direction, example: None });
+                self.losses.push(Explanation::new(loss.cause, loss.direction));
             }
         }
     }

@@ -6,7 +6,12 @@
 use super::written::{Node, spell};
 use crate::json_text::Value;
 use crate::{Budget, Exceeded};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet, VecDeque};
+
+const STEPS_PER_SUBSCHEMA: usize = 16;
+
+/// A document's number, and the id of a value in it.
+pub(super) type ValueId = (usize, u32);
 
 /// A subschema that is more than a `$ref` or a union.
 pub(super) struct Branch<'a> {
@@ -31,7 +36,39 @@ impl<'a> Branch<'a> {
     }
 }
 
-type Pairs<'b, 'a> = Vec<(&'b Branch<'a>, &'b Branch<'a>)>;
+pub(super) fn id_of(node: &Node<'_>) -> Option<ValueId> {
+    Some((node.document, node.value?.id()))
+}
+
+/// Replaces each subschema that is only a `$ref` or a union by what it stands for. Also returns those unions.
+pub(super) fn branches_and_unions<'a>(
+    nodes: &[Node<'a>],
+    budget: &mut Budget,
+) -> Result<(Vec<Branch<'a>>, Vec<Node<'a>>), Exceeded> {
+    let branch_at = |item: Node<'a>| Branch { node: item.clone(), item };
+    let mut waiting: VecDeque<_> = nodes.iter().cloned().map(branch_at).collect();
+    let mut seen = HashSet::new();
+    let (mut branches, mut unions) = (Vec::new(), Vec::new());
+    while let Some(Branch { node, item }) = waiting.pop_front() {
+        budget.spend(STEPS_PER_SUBSCHEMA)?;
+        budget.spend_copying(node.pointer.len())?;
+        if !seen.insert(id_of(&node)) {
+            continue;
+        }
+
+        match (node.union_keyword(), node.target()) {
+            (_, Some(target)) if node.keywords().count() == 1 => waiting.push_back(Branch { node: target, item }),
+            (Some(union), _) => {
+                waiting.extend(node.child(union).items().map(branch_at));
+                unions.push(node);
+            }
+            _ => branches.push(Branch { node, item }),
+        }
+    }
+    Ok((branches, unions))
+}
+
+pub(super) type Pairs<'b, 'a> = Vec<(&'b Branch<'a>, &'b Branch<'a>)>;
 
 /// Which of the branches that share a key are paired.
 #[derive(Clone, Copy)]
@@ -73,7 +110,12 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         if let ([left], [right]) = (left, right) {
             return Ok(vec![(left, right)]);
         }
-        let Self { mut pairs, unpaired } = Self::kept(left, right, budget)?;
+        Self::kept(left, right, budget)?.with_possible(budget)
+    }
+
+    /// Returns these pairs, and all of the unpaired branches that a value may fit.
+    pub(super) fn with_possible(self, budget: &mut Budget) -> Result<Pairs<'b, 'a>, Exceeded> {
+        let Self { mut pairs, unpaired } = self;
 
         budget.spend(unpaired[0].len() * unpaired[1].len())?;
         let [left_kinds, right_kinds] = unpaired.map(|list| list.into_iter().map(ValueKind::of).collect::<Vec<_>>());
@@ -83,7 +125,7 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         );
 
         // A subschema that stands alone is never an added or a removed branch.
-        if pairs.is_empty() && (left.len() == 1 || right.len() == 1) {
+        if pairs.is_empty() && (left_kinds.len() == 1 || right_kinds.len() == 1) {
             pairs.extend(candidates().map(|(left, right)| (left.branch, right.branch)));
         }
         Ok(pairs)

@@ -4,6 +4,7 @@
 use super::branch_pairs::OneSidedUnion;
 use super::changes::{Change, MAX_HOPS, Place, STEPS_PER_MEMBER, dotted};
 use super::model::Graph;
+use super::value_claims;
 use crate::cause::{Cause, Direction, Probe, brief};
 use crate::json_text::Value;
 use crate::{Budget, Difference, MAX_DIFFERENCES};
@@ -61,7 +62,10 @@ pub(super) fn of(
         }
         changes.into_iter().map(|change| described(change, plain.clone(), direction)).collect()
     };
-    differences.iter().flat_map(explained).take(MAX_DIFFERENCES).collect()
+    let causes: Vec<_> = differences.iter().flat_map(explained).take(MAX_DIFFERENCES).collect();
+
+    // If the budget ends, as that of a server's advice may, the causes still name the edited keywords.
+    value_claims::corrected(new, old, direction, &causes, budget).unwrap_or(causes)
 }
 
 fn described(Change { place, clause, edit, removed, .. }: Change<'_>, plain: Cause, direction: Direction) -> Cause {

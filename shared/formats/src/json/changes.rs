@@ -1,8 +1,8 @@
 //! Walks the documents of two versions together, and finds the keywords and properties that differ.
 
-use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
+use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion, branches_and_unions};
 use super::break_likelihood::BreakLikelihood;
-use super::lost_items::{LostItem, describe_loss};
+use super::lost_items::{LostItem, describe_loss, shared_tags};
 use super::model::Graph;
 use super::written::{ASSERTIONS, COMBINATIONS, NOTES, Node, spell};
 use crate::cause::{Direction, Edit, Site, Step, brief, brief_pair};
@@ -91,10 +91,14 @@ impl<'a> Place<'a> {
         budget: &mut Budget,
     ) -> Result<Vec<Self>, Exceeded> {
         let [new, old] = [&self.new, &self.old].map(Branch::all_in);
-        let branches = BranchPairs::kept(&new, &old, budget)?.with_replacements(keyword, budget)?;
-        let (read, written) = self.direction.arrange(&branches.unpaired[0], &branches.unpaired[1]);
         let is_union = keyword != "allOf" && self.both_are(JsonKind::Array);
+        let kept = BranchPairs::kept(&new, &old, budget)?;
+        if is_union && let Some(inner) = self.compare_regrouped(keyword, &kept, found, budget)? {
+            return Ok(inner);
+        }
 
+        let branches = kept.with_replacements(keyword, budget)?;
+        let (read, written) = self.direction.arrange(&branches.unpaired[0], &branches.unpaired[1]);
         if is_union && !written.is_empty() {
             let (reader, writer) = self.direction.arrange(&self.new, &self.old);
             let lost = LostItem::of_keyword(keyword, reader, writer, budget)?;
@@ -106,6 +110,39 @@ impl<'a> Place<'a> {
             found.extend(self.clone().keyword_change(keyword));
         }
         Ok(branches.pairs.into_iter().map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect())
+    }
+
+    /// Returns the pairs of the innermost branches, if some have moved into or out of a nested union.
+    fn compare_regrouped(
+        &self,
+        keyword: &'a str,
+        kept: &BranchPairs<'_, 'a>,
+        found: &mut Vec<Change<'a>>,
+        budget: &mut Budget,
+    ) -> Result<Option<Vec<Self>>, Exceeded> {
+        if kept.unpaired.iter().flatten().all(|branch| branch.node.union_keyword().is_none()) {
+            return Ok(None);
+        }
+        let [new, old] =
+            kept.unpaired.each_ref().map(|list| list.iter().map(|branch| branch.item.clone()).collect::<Vec<_>>());
+        let (new, _) = branches_and_unions(&new, budget)?;
+        let (old, _) = branches_and_unions(&old, budget)?;
+        let moved = BranchPairs::kept(&new, &old, budget)?;
+        if moved.pairs.is_empty() {
+            return Ok(None);
+        }
+
+        let (_, lost) = self.direction.arrange(&moved.unpaired[0], &moved.unpaired[1]);
+        if lost.is_empty() {
+            let change = self.clone().keyword_change(keyword);
+            found.extend(change.map(|change| Change { suspicion: BreakLikelihood::Harmless, ..change }));
+        } else {
+            let shared = shared_tags(lost.iter().map(|branch| branch.item.clone()));
+            let lost: Vec<_> = lost.iter().map(|branch| LostItem::branch(&branch.item, &shared)).collect();
+            found.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
+        }
+        let pairs = kept.pairs.iter().chain(&moved.pairs);
+        Ok(Some(pairs.map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect()))
     }
 
     fn change(self, keyword: &'a str, clause: String, suspicion: BreakLikelihood) -> Change<'a> {
@@ -206,6 +243,8 @@ impl<'a> Place<'a> {
         let place = self.property(name);
         let (clause, edit) =
             match (place.new.value.is_some(), place.old.value.is_some(), requires(&self.new), requires(&self.old)) {
+                (false, true, ..) if self.new.declares_in_part(name) => ("moves into \"allOf\"", None),
+                (true, false, false, _) if self.old.declares_in_part(name) => ("moves out of \"allOf\"", None),
                 (true, false, true, false) => ("is new and required", Some(Edit::Optional)),
                 (true, false, ..) => ("is new", None),
                 (false, true, ..) => ("is removed", None),
@@ -230,6 +269,19 @@ impl<'a> Place<'a> {
     fn removed_property(&self) -> Option<&'a str> {
         let kept: HashSet<_> = self.new.value?.get("properties")?.members().map(|(name, _)| name).collect();
         self.old.value?.get("properties")?.members().map(|(name, _)| name).find(|name| !kept.contains(name))
+    }
+
+    /// Compares a keyword of this subschema, which a part of its `allOf` may have taken over.
+    fn change_of(&self, keyword: &'a str) -> Option<Change<'a>> {
+        let mut change = self.child(keyword, None).keyword_change(keyword)?;
+        let has_old_value = |part: &Node<'_>| spell(part.get(keyword)) == spell(self.old.get(keyword));
+        if self.new.get(keyword).is_none()
+            && self.new.get("allOf").is_some()
+            && self.new.parts().iter().any(has_old_value)
+        {
+            change.clause = format!("moves its \"{keyword}\" into \"allOf\"");
+        }
+        Some(change)
     }
 
     fn keyword_change(self, keyword: &'a str) -> Option<Change<'a>> {
@@ -278,14 +330,15 @@ impl<'a> Place<'a> {
                 return vec![self.resolved()];
             }
             _ if NOTES.contains(&keyword) => {}
-            _ => found.extend(child.keyword_change(keyword)),
+            _ => found.extend(self.change_of(keyword)),
         }
         Vec::new()
     }
 
     /// Returns the subschemas that are compared here, which may stand behind a `$ref` or in a union.
     fn enter(mut self, found: &mut Vec<Change<'a>>, budget: &mut Budget) -> Self {
-        if let Some(union) = OneSidedUnion::find(&self.new, &self.old, budget) {
+        for _ in 0..MAX_HOPS {
+            let Some(union) = OneSidedUnion::find(&self.new, &self.old, budget) else { break };
             self = self.compare_union(union, found);
         }
         if self.new.get("$ref").is_some() == self.old.get("$ref").is_some() { self } else { self.resolved() }
@@ -357,17 +410,20 @@ impl<'a> Place<'a> {
         let wanted = rest.first().copied().or(kind.starts_with("TYPE_").then_some("type"))?;
         let place = self.resolved_for(wanted);
         let keyword = place.keys().into_iter().find(|one| *one == wanted && !COMBINATIONS.contains(one))?;
-        place.child(keyword, None).keyword_change(keyword)
+        place.change_of(keyword)
     }
 
-    /// Returns the changes at and below this place that are most likely to blame, one for each property of each branch.
+    /// Returns the changes at and below this place that are most likely to blame. A property of a branch has at most one
+    /// for its presence, and one for its values.
     pub(super) fn suspects(&self, budget: &mut Budget) -> Vec<Change<'a>> {
         let mut changes = self.changes(budget);
         let highest = changes.iter().map(|one| one.suspicion).max();
         changes.sort_by_key(|one| (one.keyword != "type", !ASSERTIONS.contains(&one.keyword)));
         let mut seen = HashSet::new();
-        changes
-            .retain(|one| Some(one.suspicion) == highest && seen.insert((dotted(&one.place.route), one.subschema())));
+        changes.retain(|one| {
+            Some(one.suspicion) == highest
+                && seen.insert((dotted(&one.place.route), one.subschema(), one.keyword == "properties"))
+        });
         if highest == Some(BreakLikelihood::Harmless) {
             changes.truncate(1);
         }

@@ -4,22 +4,18 @@
 //! and the pairs tell them from real edits. Both versions are walked together, through `$ref` and into unions, and a subschema
 //! without a union counts as a union of one branch.
 
-use super::branch_pairs::{Branch, BranchPairs};
+use super::branch_pairs::{Branch, BranchPairs, ValueId, branches_and_unions, id_of};
 use super::changes::step_into;
-use super::written::{NAME_MAPS, Node, spell};
+use super::written::{NAME_MAPS, Node, VALUE_KEYWORDS, spell};
 use crate::cause::{Direction, Site, Step};
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use registrar_text::unescape_pointer_step;
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 
-const STEPS_PER_SUBSCHEMA: usize = 16;
 /// The keywords whose subschemas restrict the same value as the one around them.
 const ABOUT_SAME_VALUE: [&str; 9] =
     ["$ref", "$dynamicRef", "allOf", "anyOf", "oneOf", "then", "else", "dependencies", "dependentSchemas"];
-
-/// A document's number, and the id of a value in it.
-type ValueId = (usize, u32);
 
 #[derive(Default)]
 pub(super) struct Counterparts<'a> {
@@ -31,6 +27,40 @@ pub(super) struct Counterparts<'a> {
     pub(super) lost: Vec<LostBranches<'a>>,
     /// Without those inside `if` and `not`, which a valid value need not satisfy.
     pub(super) pairs: Vec<Pair<'a>>,
+    /// The values that have a union, or other types or constants than before.
+    pub(super) values: Vec<ValueBranches<'a>>,
+    seen_values: HashSet<[Option<ValueId>; 2]>,
+}
+
+/// The branches that two versions have for one value, with nested unions flattened.
+pub(super) struct ValueBranches<'a> {
+    pub(super) route: Vec<Step>,
+    pub(super) reader: Node<'a>,
+    pub(super) writer: Node<'a>,
+    pub(super) read: Vec<Branch<'a>>,
+    pub(super) written: Vec<Branch<'a>>,
+    /// Those of the reader, and those of the writer.
+    pub(super) unions: [Vec<Node<'a>>; 2],
+    /// For each written branch, the positions of its counterparts in `read`.
+    pub(super) partners: Vec<Vec<usize>>,
+    /// The positions in `read` of the branches that the writer does not seem to have.
+    pub(super) added: Vec<usize>,
+    pub(super) is_guess: bool,
+}
+
+impl<'a> ValueBranches<'a> {
+    /// Returns each subschema of the reader that describes the value.
+    pub(super) fn of_reader(&self) -> Vec<&Node<'a>> {
+        subschemas(&self.reader, &self.unions[0], &self.read)
+    }
+
+    pub(super) fn of_writer(&self) -> Vec<&Node<'a>> {
+        subschemas(&self.writer, &self.unions[1], &self.written)
+    }
+}
+
+fn subschemas<'n, 'a>(whole: &'n Node<'a>, unions: &'n [Node<'a>], branches: &'n [Branch<'a>]) -> Vec<&'n Node<'a>> {
+    branches.iter().flat_map(|branch| [&branch.node, &branch.item]).chain(unions).chain([whole]).collect()
 }
 
 struct Subschema<'a> {
@@ -53,6 +83,8 @@ pub(super) struct Pair<'a> {
     pub(super) writer: Node<'a>,
     /// The writer's outermost subschema for the same value, of which `writer` may be only a part.
     pub(super) whole_of_writer: Node<'a>,
+    /// Whether the writer's values may as well belong to another branch, here or further out.
+    pub(super) is_guess: bool,
 }
 
 /// The subschemas that describe one value. A version that lacks them has a node without a value.
@@ -61,6 +93,7 @@ struct Place<'a> {
     writer: Vec<Node<'a>>,
     route: Vec<Step>,
     is_condition: bool,
+    is_guess: bool,
     /// The subschema whose `$ref`, combination or condition leads here.
     whole_of_writer: Option<Node<'a>>,
 }
@@ -73,20 +106,20 @@ impl<'a> Counterparts<'a> {
             writer: vec![writer],
             route: Vec::new(),
             is_condition: false,
+            is_guess: false,
             whole_of_writer: None,
         }]);
         let mut seen = HashSet::new();
         while let Some(place) = waiting.pop_front() {
             budget.spend(place.route.len())?;
-            for [reader, writer] in all.add_place(&place, budget)? {
-                if seen.insert([&reader, &writer].map(id_of)) {
-                    all.add(&reader, std::slice::from_ref(&writer));
-                    waiting.extend(places_within(&reader, &writer, &place));
+            for pair in all.add_place(&place, budget)? {
+                if seen.insert(([&pair.reader, &pair.writer].map(id_of), pair.is_guess)) {
+                    all.add(&pair.reader, std::slice::from_ref(&pair.writer));
+                    waiting.extend(places_within(&pair, &place));
                 }
                 // A shared part may be closed by one branch, and left open by another.
                 if !place.is_condition {
-                    let whole_of_writer = place.whole_of_writer.as_ref().unwrap_or(&writer).clone();
-                    all.pairs.push(Pair { route: place.route.clone(), reader, writer, whole_of_writer });
+                    all.pairs.push(pair);
                 }
             }
         }
@@ -94,10 +127,10 @@ impl<'a> Counterparts<'a> {
     }
 
     /// Returns the pairs of the place's branches.
-    fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<[Node<'a>; 2]>, Exceeded> {
+    fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<Pair<'a>>, Exceeded> {
         self.add_common_property(place);
         let (read, unions) = branches_and_unions(&place.reader, budget)?;
-        let (written, _) = branches_and_unions(&place.writer, budget)?;
+        let (written, written_unions) = branches_and_unions(&place.writer, budget)?;
         for union in &unions {
             self.add(union, &place.writer);
         }
@@ -105,23 +138,43 @@ impl<'a> Counterparts<'a> {
             self.add(&branch.node, &[]);
         }
 
-        let pairs = BranchPairs::possible(&read, &written, budget)?;
-        let kept: HashSet<_> = pairs.iter().map(|(_, branch)| id_of(&branch.item)).collect();
+        let (partners, added) = pair_positions(&read, &written, budget)?;
+        self.add_lost(place, &read, &written, &partners);
+        let pairs = place.pairs(&read, &written, &partners, &added);
+
+        let differs = |pair: &Pair<'_>| {
+            VALUE_KEYWORDS.iter().any(|keyword| match (pair.reader.get(keyword), pair.writer.get(keyword)) {
+                (Some(read), Some(written)) => !read.same(written),
+                (read, _) => read.is_some(),
+            })
+        };
+        let unions = [unions, written_unions];
+        if (unions.iter().any(|list| !list.is_empty()) || pairs.iter().any(differs))
+            && let Some([reader, writer]) = place.whole_subschemas()
+            && self.seen_values.insert([&reader, &writer].map(id_of))
+        {
+            let route = place.route.clone();
+            let is_guess = place.is_guess;
+            self.values.push(ValueBranches { route, reader, writer, read, written, unions, partners, added, is_guess });
+        }
+        Ok(pairs)
+    }
+
+    fn add_lost(&mut self, place: &Place<'a>, read: &[Branch<'a>], written: &[Branch<'a>], partners: &[Vec<usize>]) {
         let mut items = Vec::new();
-        for Branch { item, .. } in &written {
+        for (Branch { item, .. }, partners) in written.iter().zip(partners) {
             let Some(id) = id_of(item) else { continue };
-            let is_kept = kept.contains(&Some(id));
-            *self.is_kept.entry(id).or_default() |= is_kept;
-            if !is_kept {
+            *self.is_kept.entry(id).or_default() |= !partners.is_empty();
+            if partners.is_empty() {
                 items.push(item.clone());
             }
         }
+
         if !items.is_empty() {
             let item_of_reader = read.first().map(|branch| branch.item.clone());
             let has_as_many_branches = read.len() == written.len();
             self.lost.push(LostBranches { route: place.route.clone(), items, item_of_reader, has_as_many_branches });
         }
-        Ok(pairs.into_iter().map(|(read, written)| [read.node.clone(), written.node.clone()]).collect())
     }
 
     fn add_common_property(&mut self, place: &Place<'a>) {
@@ -195,48 +248,78 @@ impl<'a> Counterparts<'a> {
     }
 }
 
-fn id_of(node: &Node<'_>) -> Option<ValueId> {
-    Some((node.document, node.value?.id()))
-}
-
-/// Replaces each subschema that is only a `$ref` or a union by what it stands for. Also returns those unions.
-fn branches_and_unions<'a>(
-    nodes: &[Node<'a>],
-    budget: &mut Budget,
-) -> Result<(Vec<Branch<'a>>, Vec<Node<'a>>), Exceeded> {
-    let branch_at = |item: Node<'a>| Branch { node: item.clone(), item };
-    let mut waiting: VecDeque<_> = nodes.iter().cloned().map(branch_at).collect();
-    let mut seen = HashSet::new();
-    let (mut branches, mut unions) = (Vec::new(), Vec::new());
-    while let Some(Branch { node, item }) = waiting.pop_front() {
-        budget.spend(STEPS_PER_SUBSCHEMA)?;
-        budget.spend_copying(node.pointer.len())?;
-        if !seen.insert(id_of(&node)) {
-            continue;
+impl<'a> Place<'a> {
+    /// Returns the reader's and the writer's subschema if each says all about the value. For a definition that both use, it is that.
+    fn whole_subschemas(&self) -> Option<[Node<'a>; 2]> {
+        let ([reader], [writer]) = (&self.reader[..], &self.writer[..]) else { return None };
+        let is_object = |node: &Node<'_>| node.value.is_some_and(|value| value.kind() == JsonKind::Object);
+        if self.is_condition || self.whole_of_writer.is_some() || !is_object(reader) || !is_object(writer) {
+            return None;
         }
 
-        match (node.union_keyword(), node.target()) {
-            (_, Some(target)) if node.keywords().count() == 1 => waiting.push_back(Branch { node: target, item }),
-            (Some(union), _) => {
-                waiting.extend(node.child(union).items().map(branch_at));
-                unions.push(node);
-            }
-            _ => branches.push(Branch { node, item }),
-        }
+        let nodes = [reader, writer];
+        let targets = nodes.map(Node::resolved);
+        let is_shared = targets[0].site() == targets[1].site() && nodes.iter().all(|node| node.keywords().count() == 1);
+        Some(if is_shared { targets } else { nodes.map(Node::clone) })
     }
-    Ok((branches, unions))
+
+    fn pairs(
+        &self,
+        read: &[Branch<'a>],
+        written: &[Branch<'a>],
+        partners: &[Vec<usize>],
+        added: &[usize],
+    ) -> Vec<Pair<'a>> {
+        let mut pairs = Vec::new();
+        for (Branch { node: writer, .. }, partners) in written.iter().zip(partners) {
+            for at in partners {
+                let reader = read[*at].node.clone();
+                let is_other_event = added.binary_search(at).is_ok()
+                    && reader.tag().zip(writer.tag()).is_some_and(|(read, written)| read != written);
+                pairs.push(Pair {
+                    route: self.route.clone(),
+                    reader,
+                    writer: writer.clone(),
+                    whole_of_writer: self.whole_of_writer.as_ref().unwrap_or(writer).clone(),
+                    is_guess: self.is_guess || partners.len() > 1 || is_other_event,
+                });
+            }
+        }
+        pairs
+    }
 }
 
-fn places_within<'a>(reader: &Node<'a>, writer: &Node<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
+/// Returns [`ValueBranches::partners`] and [`ValueBranches::added`].
+fn pair_positions<'a>(
+    read: &[Branch<'a>],
+    written: &[Branch<'a>],
+    budget: &mut Budget,
+) -> Result<(Vec<Vec<usize>>, Vec<usize>), Exceeded> {
+    if read.len() == 1 && written.len() == 1 {
+        return Ok((vec![vec![0]], Vec::new()));
+    }
+    let [in_read, in_written] = [read, written]
+        .map(|list| list.iter().enumerate().map(|(at, branch)| (id_of(&branch.node), at)).collect::<HashMap<_, _>>());
+
+    let kept = BranchPairs::kept(read, written, budget)?;
+    let added = kept.unpaired[0].iter().map(|branch| in_read[&id_of(&branch.node)]).collect();
+    let mut partners = vec![Vec::new(); written.len()];
+    for (reader, writer) in kept.with_possible(budget)? {
+        partners[in_written[&id_of(&writer.node)]].push(in_read[&id_of(&reader.node)]);
+    }
+    Ok((partners, added))
+}
+
+fn places_within<'a>(pair: &Pair<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
+    let Pair { reader, writer, whole_of_writer: whole, .. } = pair;
     let mut places = Vec::new();
-    let whole = outer.whole_of_writer.as_ref().unwrap_or(writer);
 
     for keyword in reader.keywords().chain(writer.keywords()).collect::<BTreeSet<_>>() {
         let mut add = |[reader, writer]: [Vec<Node<'a>>; 2], step: Option<Step>| {
             let route = outer.route.iter().cloned().chain(step).collect();
             let is_condition = outer.is_condition || matches!(keyword, "if" | "not");
             let whole_of_writer = ABOUT_SAME_VALUE.contains(&keyword).then(|| whole.clone());
-            places.push(Place { reader, writer, route, is_condition, whole_of_writer });
+            places.push(Place { reader, writer, route, is_condition, is_guess: pair.is_guess, whole_of_writer });
         };
 
         let children = [reader, writer].map(|node| node.child(keyword));

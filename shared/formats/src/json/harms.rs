@@ -4,13 +4,13 @@
 //! difference for it. A branch is named by its `$ref`, tag, title, type or properties. If another branch has the
 //! same, the finding has no id.
 
-use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
+use super::branch_pairs::{Branch, BranchPairs};
 use super::changes::{Place, dotted};
 use super::enum_names::{self, renumbered_names};
-use super::losses::is_overlap;
+use super::losses::{is_about_all_branches, is_overlap};
 use super::lost_items::LostItem;
 use super::model::Graph;
-use super::schema::JsonSchema;
+use super::value_index::ValueIndex;
 use super::written::{COMBINATIONS, NAME_MAPS, Node, spell};
 use crate::Budget;
 use crate::cause::{Cause, Direction, Site, Step};
@@ -25,6 +25,8 @@ pub(crate) struct JsonHarms<'a> {
     branches: HashMap<Site, Vec<Subschemas<'a>>>,
     /// What each subschema of the new version is compared with. It is found at the first need.
     uses: Option<HashMap<Site, Vec<Place<'a>>>>,
+    /// `None` for a schema that is too large for the comparison.
+    values: HashMap<Direction, Option<ValueIndex<'a>>>,
 }
 
 /// A subschema in both versions.
@@ -38,14 +40,44 @@ struct Subschemas<'a> {
 }
 
 impl<'a> JsonHarms<'a> {
-    pub(crate) fn new(new: &'a JsonSchema, old: &'a JsonSchema) -> Option<Self> {
-        Some(Self { new: new.graph().ok()?, old: old.graph().ok()?, branches: HashMap::new(), uses: None })
+    pub(super) fn between(new: &'a Graph, old: &'a Graph) -> Self {
+        Self { new, old, branches: HashMap::new(), uses: None, values: HashMap::new() }
     }
 
     pub(crate) fn of_cause(&mut self, cause: &Cause, direction: Direction) -> Option<NamedHarms> {
+        let compare = || ValueIndex::between(self.new, self.old, direction, &mut Budget::default()).ok();
+        let values = self.values.entry(direction).or_insert_with(compare).as_ref();
+        let is_ambiguous = values.is_none_or(|values| values.is_ambiguous(cause));
+        let mut lost = None;
+        if is_about_all_branches(cause) {
+            let values = values?;
+            lost = Some(values.all[*values.positions_of(cause).first()?].lost_items());
+        }
+
+        let mut harms = self.at_site(cause, lost.as_deref(), direction)?;
+        if is_ambiguous {
+            harms.released_ids = std::mem::take(&mut harms.ids);
+        }
+        Some(harms)
+    }
+
+    /// Returns the new and the old subschema whose keyword at `site` makes the ids. `is_meant` chooses among several uses.
+    pub(super) fn compared_at(&mut self, site: &Site, is_meant: impl Fn(&Node<'a>) -> bool) -> Option<[Node<'a>; 2]> {
+        let (Subschemas { new, old, .. }, _) = self.follow(site)?;
+        let uses = self.uses_of(&new);
+        if uses.iter().any(|used| used.edited_ref.is_some())
+            && let Some(used) = uses.iter().find(|used| is_meant(&used.old))
+        {
+            return Some([new, used.old.clone()]);
+        }
+        Some([new, old])
+    }
+
+    /// `lost` is given for a cause that is about all branches of a value.
+    fn at_site(&mut self, cause: &Cause, lost: Option<&[LostItem]>, direction: Direction) -> Option<NamedHarms> {
         let (place, rest) = self.follow(&cause.site)?;
-        let mut in_place = self.in_place(cause, &cause.site, direction)?;
-        if cause.difference.is_some() && matches!(&rest[..], [union] if place.is_one_sided(union)) {
+        let mut in_place = self.in_place(cause, lost, &cause.site, direction)?;
+        if lost.is_none() && cause.difference.is_some() && matches!(&rest[..], [union] if place.is_one_sided(union)) {
             in_place.released_ids = self.as_type_change(cause, &place.new, direction).unwrap_or_default().ids;
         }
 
@@ -53,7 +85,7 @@ impl<'a> JsonHarms<'a> {
         if uses.iter().all(|used| used.edited_ref.is_none()) {
             return Some(in_place);
         }
-        let Some(mut harms) = self.of_uses(cause, &place, &rest, &uses, direction) else {
+        let Some(mut harms) = self.of_uses(cause, lost, &place, &rest, &uses, direction) else {
             // A hidden loss may come from an old branch that no use replaces. An edited place has the id of its own edit.
             return (cause.difference.is_none() && !place.is_edited()).then_some(in_place);
         };
@@ -68,7 +100,13 @@ impl<'a> JsonHarms<'a> {
     }
 
     /// Compares a site with the same one in the old version.
-    fn in_place(&mut self, cause: &Cause, site: &Site, direction: Direction) -> Option<NamedHarms> {
+    fn in_place(
+        &mut self,
+        cause: &Cause,
+        lost: Option<&[LostItem]>,
+        site: &Site,
+        direction: Direction,
+    ) -> Option<NamedHarms> {
         let (mut place, rest) = self.follow(site)?;
         let mut edited_site = None;
         // What was edited only leads here. If this import is as it was, or is new, the entry names the importer.
@@ -77,7 +115,10 @@ impl<'a> JsonHarms<'a> {
             place.element = format!("{} {}{}", cause.name, import.unwrap_or_default(), place.element);
             edited_site = import.map(|_| Node::root(self.new).child("$ref").site());
         }
-        Some(NamedHarms { edited_site, ..named(place.harms(cause, &rest, direction)?, place.is_certain, direction) })
+        Some(NamedHarms {
+            edited_site,
+            ..named(place.harms(cause, lost, &rest, direction)?, place.is_certain, direction)
+        })
     }
 
     /// Beside an unknown annotation, 0.8.0 took a union that comes or goes for a change of `type`. The id of an edited
@@ -88,13 +129,14 @@ impl<'a> JsonHarms<'a> {
         if is_of_other_edit || site.reference != cause.site.reference {
             return None;
         }
-        self.in_place(cause, &site, direction)
+        self.in_place(cause, None, &site, direction)
     }
 
     /// Where a `$ref` has got another target, each of its uses is a change of its own, in the document that has the `$ref`.
     fn of_uses(
         &mut self,
         cause: &Cause,
+        lost: Option<&[LostItem]>,
         target: &Subschemas<'a>,
         rest: &[String],
         uses: &[Place<'a>],
@@ -109,7 +151,7 @@ impl<'a> JsonHarms<'a> {
                 place.element = format!("{} {}", holder.element, target.element);
                 place.is_certain = holder.is_certain;
             }
-            let harms = place.harms(cause, rest, direction)?;
+            let harms = place.harms(cause, lost, rest, direction)?;
             if harms.iter().any(Harm::is_change) {
                 is_certain &= place.is_certain;
                 changed.push((used.edited_ref.as_ref().unwrap_or(&cause.site), dotted(&used.route), harms));
@@ -186,6 +228,10 @@ impl<'a> JsonHarms<'a> {
     }
 }
 
+pub(crate) fn is_union(site: &Site) -> bool {
+    site.owner.ends_with("/anyOf") || site.owner.ends_with("/oneOf")
+}
+
 fn named(harms: Vec<Harm>, is_certain: bool, direction: Direction) -> NamedHarms {
     let named = NamedHarms::of(harms, direction);
     if is_certain { named } else { NamedHarms { ids: Vec::new(), ..named } }
@@ -216,7 +262,23 @@ impl Subschemas<'_> {
     }
 
     /// `rest` leads from this subschema to the site of the cause.
-    fn harms(&self, cause: &Cause, rest: &[String], direction: Direction) -> Option<Vec<Harm>> {
+    fn harms(
+        &self,
+        cause: &Cause,
+        lost: Option<&[LostItem]>,
+        rest: &[String],
+        direction: Direction,
+    ) -> Option<Vec<Harm>> {
+        if let Some(lost) = lost {
+            let list = self.child(rest.first()?);
+            // Branches that are only regrouped must not share an id with any loss.
+            return Some(if lost.is_empty() {
+                vec![HarmKind::OnlyRefused.at(&list.element)]
+            } else {
+                list.missing(lost)
+            });
+        }
+
         Some(match (rest, cause.probe.route.last()) {
             ([keyword, name], _) if keyword == "properties" => vec![self.of_property(name, direction)],
             ([keyword], Some(Step::Member(name)))
@@ -313,6 +375,8 @@ impl Subschemas<'_> {
             HarmKind::Required.at(&element)
         } else if old.value.is_some() && new.value.is_some() {
             HarmKind::Keyword.change(&element, spell(old.value), spell(new.value))
+        } else if old.value.is_some() && self.new.declares_in_part(name) {
+            HarmKind::OnlyRefused.at(&element)
         } else {
             let [old, new] =
                 [old, new].map(|node| node.value.map(|value| format!("declared {}", spell(value.get("type")))));
@@ -323,15 +387,13 @@ impl Subschemas<'_> {
     /// Each value or branch that a list has lost is a harm, so that it may gain and lose others.
     fn of_keyword(&self, keyword: &str, direction: Direction) -> Option<Vec<Harm>> {
         let list = self.child(keyword);
-        let (reader, writer) = direction.arrange(&list.new, &list.old);
-        let budget = &mut Budget::default();
-        let lost = if matches!(keyword, "anyOf" | "oneOf") && reader.value.is_none() {
-            OneSidedUnion::find(&self.new, &self.old, budget).as_ref().map(LostItem::of_one_sided).unwrap_or_default()
-        } else {
-            LostItem::of_keyword(keyword, reader, writer, budget).ok()?
-        };
+        let lost = LostItem::between(keyword, &self.new, &self.old, direction, &mut Budget::default()).ok()?;
+        Some(if lost.is_empty() { vec![list.change()] } else { list.missing(&lost) })
+    }
 
-        let harm = |item: LostItem| HarmKind::MissingValue.change(&list.element, item.key, "").for_item(item.name);
-        Some(if lost.is_empty() { vec![list.change()] } else { lost.into_iter().map(harm).collect() })
+    fn missing(&self, lost: &[LostItem]) -> Vec<Harm> {
+        lost.iter()
+            .map(|item| HarmKind::MissingValue.change(&self.element, &item.key, "").for_item(&item.name))
+            .collect()
     }
 }

@@ -2,15 +2,20 @@
 
 use super::changes::dotted;
 use super::counterparts::{Counterparts, LostBranches, Pair};
+use super::harms::is_union;
 use super::losses::{self, Listing, LossSearch, is_overlap, subject_named};
 use super::lost_items::{LostItem, describe_loss, shared_tags};
 use super::model::Graph;
+use super::pair_losses::{self, element_of};
 use super::undeclared;
+use super::value_claims::ValueClaims;
+use super::value_index::{ValueIndex, is_inside};
 use super::written::Node;
-use crate::cause::{Cause, Direction, Probe, Site, Step};
+use crate::cause::{Cause, Direction, Probe, Step};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use registrar_model::Policy;
+use std::collections::HashSet;
 
 pub(super) fn find(
     new: &Graph,
@@ -21,7 +26,8 @@ pub(super) fn find(
     budget: &mut Budget,
 ) -> Result<Vec<Cause>, Exceeded> {
     let (reader, writer) = direction.arrange(new, old);
-    let counterparts = Counterparts::of(Node::root(reader), Node::root(writer), budget)?;
+    let mut counterparts = Counterparts::of(Node::root(reader), Node::root(writer), budget)?;
+    let values = ValueIndex::of(std::mem::take(&mut counterparts.values), direction, budget)?;
     let listing = Listing::EachKeyword(&counterparts, reported);
     let search = LossSearch { new, old, former_reader: None, direction, policy: Policy::Lenient, listing };
     let mut found = violated_keywords(search, &counterparts, budget)?;
@@ -44,7 +50,39 @@ pub(super) fn find(
     for known in reported.iter().filter(|known| !counterparts.is_in_both(&known.site, direction)) {
         found.retain(|loss| !is_part_of(loss, known));
     }
+
+    let mut claims = ValueClaims::new(new, old, values);
+    let mut found = claims.confirm(found, reported, budget)?;
+    add_missed(search, &counterparts, &mut claims, reported, &mut found, budget)?;
     Ok(found)
+}
+
+/// Adds the losses that the pairs of subschemas show, and for which the search has blamed nothing or something else.
+fn add_missed(
+    search: LossSearch<'_>,
+    counterparts: &Counterparts<'_>,
+    claims: &mut ValueClaims<'_>,
+    reported: &[&Cause],
+    found: &mut Vec<Cause>,
+    budget: &mut Budget,
+) -> Result<(), Exceeded> {
+    let searched = found.len();
+    pair_losses::add_removed_properties(counterparts, search.direction, found, budget)?;
+    let mut missed = found.split_off(searched);
+    let elements: HashSet<_> = reported.iter().map(|known| element_of(known)).collect();
+    missed.retain(|loss| !elements.contains(&element_of(loss)));
+
+    let known: Vec<_> = reported.iter().copied().chain(found.iter()).collect();
+    missed.extend(pair_losses::find_limits(search, counterparts, &known, budget)?);
+    missed.extend(claims.unnamed_losses(&known, budget)?);
+    pair_losses::cut_long_list(&mut missed);
+
+    // A pair does not show whether another branch around it accepts the record.
+    let (reader, writer) = search.direction.arrange(search.new, search.old);
+    if !missed.is_empty() && losses::may_refuse(&Node::root(reader), &Node::root(writer), None, budget)? {
+        found.append(&mut missed);
+    }
+    Ok(())
 }
 
 /// If edited keywords explain every refused record, no others are listed: a record also violates the branches that it never had.
@@ -106,15 +144,6 @@ fn loss_of_undeclared(pair: &Pair<'_>, member: &str, direction: Direction) -> Ca
 
     let (site, probe) = (in_new.child("properties").child(member).site(), Probe { route, ..Probe::default() });
     Cause { kind: LossKind::RecordRefused.name(), sentence, name, site, probe, ..Cause::default() }
-}
-
-fn is_union(site: &Site) -> bool {
-    site.owner.ends_with("/anyOf") || site.owner.ends_with("/oneOf")
-}
-
-/// Takes the dotted names of two properties. That of the whole schema is empty.
-fn is_inside(name: &str, outer: &str) -> bool {
-    outer.is_empty() || name.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
 fn is_part_of(loss: &Cause, known: &Cause) -> bool {

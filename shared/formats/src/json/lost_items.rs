@@ -3,11 +3,12 @@
 use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
 use super::written::{Node, spell};
 use crate::cause::{Direction, brief, list_items};
-use crate::json_text::Value;
+use crate::json_text::{KeyOrder, Value};
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
 
 /// A value of an `enum`, or a branch of a union.
+#[derive(Clone)]
 pub(super) struct LostItem {
     /// Its part of an id.
     pub(super) key: String,
@@ -16,6 +17,21 @@ pub(super) struct LostItem {
 }
 
 impl LostItem {
+    /// Compares a keyword of two subschemas, which may be a union that only the writer has.
+    pub(super) fn between<'a>(
+        keyword: &str,
+        new: &Node<'a>,
+        old: &Node<'a>,
+        direction: Direction,
+        budget: &mut Budget,
+    ) -> Result<Vec<Self>, Exceeded> {
+        let (reader, writer) = direction.arrange(new.child(keyword), old.child(keyword));
+        if matches!(keyword, "anyOf" | "oneOf") && reader.value.is_none() {
+            return Ok(OneSidedUnion::find(new, old, budget).as_ref().map(Self::of_one_sided).unwrap_or_default());
+        }
+        Self::of_keyword(keyword, &reader, &writer, budget)
+    }
+
     /// Compares the reader's and the writer's value of a keyword.
     pub(super) fn of_keyword<'a>(
         keyword: &str,
@@ -37,8 +53,12 @@ impl LostItem {
 
     pub(super) fn of_enum(reader: &Node<'_>, writer: &Node<'_>) -> Vec<Self> {
         let known: HashSet<_> = reader.items().map(|item| spell(item.value)).collect();
-        let values = writer.items().map(|item| Self { key: spell(item.value), name: item.text().unwrap_or_default() });
+        let values = writer.items().filter_map(|item| item.value).map(Self::value);
         values.filter(|value| !known.contains(&value.key)).collect()
+    }
+
+    pub(super) fn value(value: Value<'_>) -> Self {
+        Self { key: spell(Some(value)), name: value.to_text(KeyOrder::Kept) }
     }
 
     /// Returns the branches of a union that only one version has, except for the one that stays.

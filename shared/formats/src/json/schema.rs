@@ -5,9 +5,13 @@ use std::sync::{Arc, OnceLock};
 use registrar_model::Policy;
 
 use super::checker::DifferenceFilter;
+use super::harms::JsonHarms;
 use super::model::{Graph, SchemaKind};
 use super::tolerance::Tolerance;
-use super::{advice, causes, compat, enum_names, field_graph, hidden_losses, losses, normalize, parse, tags, text};
+use super::{
+    advice, causes, compat, enum_names, field_graph, hidden_losses, losses, normalize, pair_losses, parse, tags, text,
+    value_claims,
+};
 use crate::budget::{Budget, Exceeded};
 use crate::cause::{Cause, Direction};
 use crate::difference::Difference;
@@ -205,6 +209,11 @@ impl JsonSchema {
         causes::of(new, old, direction, differences, budget)
     }
 
+    /// Returns `None` if a version is not valid.
+    pub(crate) fn harms<'a>(&'a self, old: &'a Self) -> Option<JsonHarms<'a>> {
+        Some(JsonHarms::between(self.graph().ok()?, old.graph().ok()?))
+    }
+
     /// Returns the losses that the `reported` causes hide.
     pub(crate) fn find_hidden_losses(
         &self,
@@ -253,6 +262,10 @@ impl JsonSchema {
                 let listing = losses::Listing::FirstOfEachProperty;
                 let search = losses::LossSearch { new, old, former_reader, direction, policy, listing };
                 losses::find(search, budget, found)?;
+                if former_reader.is_none() {
+                    pair_losses::complete_removals(search, found, budget)?;
+                    *found = value_claims::corrected(new, old, direction, found, budget)?;
+                }
             }
             (Err(error), _) | (_, Err(error)) => {
                 found.push(Cause::undecided(&format!("a version is not valid: {error}")));

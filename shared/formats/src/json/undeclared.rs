@@ -30,7 +30,7 @@ pub(super) fn find<'a>(pair: &Pair<'a>, budget: &mut Budget) -> Result<Vec<&'a s
 }
 
 /// A pattern that cannot be compiled declares nothing, so that no property is missed.
-fn remove_declared(names: &mut Vec<&str>, object: &Node<'_>, budget: &mut Budget) -> Result<(), Exceeded> {
+pub(super) fn remove_declared(names: &mut Vec<&str>, object: &Node<'_>, budget: &mut Budget) -> Result<(), Exceeded> {
     let mut declared: HashSet<_> = object.names_in("properties").collect();
     budget.spend(names.len() + declared.len())?;
 

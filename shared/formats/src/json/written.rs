@@ -18,6 +18,14 @@ pub(super) const ASSERTIONS: [&str; 43] = [
     "uniqueItems", "properties", "patternProperties", "additionalProperties", "unevaluatedProperties", "propertyNames", "required",
     "minProperties", "maxProperties", "dependencies", "dependentRequired", "dependentSchemas",
 ];
+/// The assertions that list types or values.
+pub(super) const VALUE_KEYWORDS: [&str; 3] = ["type", "enum", "const"];
+/// The assertions that limit a value of some type, and have no subschema.
+#[rustfmt::skip]
+pub(super) const LIMITS: [&str; 14] = [
+    "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf", "minLength", "maxLength", "pattern",
+    "format", "minItems", "maxItems", "uniqueItems", "minProperties", "maxProperties",
+];
 /// The annotations that [`spell`] leaves out. Stored ids depend on this list.
 pub(super) const NOTES: [&str; 10] = [
     "title",
@@ -37,7 +45,7 @@ pub(super) const NAME_MAPS: [&str; 5] = ["properties", "patternProperties", "def
 /// A place in a document, which need not have a value.
 #[derive(Clone)]
 pub(super) struct Node<'a> {
-    graph: &'a Graph,
+    pub(super) graph: &'a Graph,
     pub(super) document: usize,
     pub(super) pointer: String,
     pub(super) value: Option<Value<'a>>,
@@ -97,6 +105,12 @@ impl<'a> Node<'a> {
         parts
     }
 
+    /// Whether this subschema leaves the declaration of a property to a part of its `allOf`.
+    pub(super) fn declares_in_part(&self, name: &str) -> bool {
+        let declares = |part: &Self| part.get("properties").is_some_and(|list| list.get(name).is_some());
+        self.get("allOf").is_some() && self.other_properties().is_none() && self.parts().iter().skip(1).any(declares)
+    }
+
     pub(super) fn is_false(&self) -> bool {
         self.value.and_then(Value::as_bool) == Some(false)
     }
@@ -113,14 +127,19 @@ impl<'a> Node<'a> {
         Some(self.child(keyword)).filter(Self::restricts)
     }
 
-    /// Returns the properties that have only one value, with those values. They tell a branch of a union from the others.
-    pub(super) fn tag(&self) -> Option<String> {
+    /// Returns the properties that have only one value, with those values.
+    pub(super) fn constant_properties(&self) -> impl Iterator<Item = (&'a str, Value<'a>)> + use<'a> {
         let lists = self.parts().into_iter().filter_map(|part| part.get("properties"));
-        let tags = lists.flat_map(Value::members).filter_map(|(name, property)| {
+        lists.flat_map(Value::members).filter_map(|(name, property)| {
             let only =
                 property.get("enum").filter(|values| values.items().len() == 1).and_then(|values| values.item(0));
-            Some(format!("{name} ={}", property.get("const").or(only)?.to_text(KeyOrder::Kept)))
-        });
+            Some((name, property.get("const").or(only)?))
+        })
+    }
+
+    /// Returns the constant properties as one text. They tell a branch of a union from the others.
+    pub(super) fn tag(&self) -> Option<String> {
+        let tags = self.constant_properties().map(|(name, value)| format!("{name} ={}", value.to_text(KeyOrder::Kept)));
         tags.collect::<BTreeSet<_>>().into_iter().reduce(|all, tag| all + " " + &tag)
     }
 

@@ -5,7 +5,7 @@ use crate::Schema;
 use crate::avro::harms::AvroHarms;
 use crate::cause::{Cause, Direction};
 use crate::harm::{Harm, HarmKind, NamedHarms};
-use crate::json::harms::JsonHarms;
+use crate::json::harms::{JsonHarms, is_union};
 use crate::loss_kind::LossKind;
 use crate::protobuf::harms::ProtobufHarms;
 
@@ -27,9 +27,7 @@ impl<'a> FindingIds<'a> {
             (Schema::Avro(new), Schema::Avro(old)) => {
                 Language::Avro(AvroHarms::new(new, old, super::causes::old_names(old, new)))
             }
-            (Schema::Json(new), Schema::Json(old)) => {
-                JsonHarms::new(new, old).map_or(Language::Incomparable, Language::Json)
-            }
+            (Schema::Json(new), Schema::Json(old)) => new.harms(old).map_or(Language::Incomparable, Language::Json),
             (Schema::Protobuf(new), Schema::Protobuf(old)) => {
                 Language::Protobuf(Box::new(ProtobufHarms::new(new, old)))
             }
@@ -61,6 +59,13 @@ impl<'a> FindingIds<'a> {
             named.released_ids = NamedHarms::of(renames, direction).ids;
         }
         named
+    }
+
+    /// Names a break that is proved to harm no record.
+    pub fn of_harmless_break(&mut self, cause: &Cause, direction: Direction) -> NamedHarms {
+        let harms = self.of_cause(cause, direction);
+        // Such ids claim no loss, so they can stay the same when a later edit does harm elsewhere.
+        if is_union(&cause.site) && harms.items.is_empty() { harms } else { harms.into_harmless() }
     }
 
     /// Names a broken lint rule.

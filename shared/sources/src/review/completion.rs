@@ -46,9 +46,10 @@ impl SchemaReport {
         let against = Some(latest.own.label.clone());
 
         for direction in [Direction::Backward, Direction::Forward] {
-            let is_of_step = |finding: &&Finding| {
-                finding.against == against && finding.explanation.as_ref().is_some_and(|one| one.direction == direction)
-            };
+            // A break that is proved harmless hides nothing.
+            let may_hide = |one: &Explanation| one.direction == direction && !one.is_harmless;
+            let is_of_step =
+                |finding: &&Finding| finding.against == against && finding.explanation.as_ref().is_some_and(may_hide);
             let findings = self.findings.iter().chain(&self.warnings).chain(breaks);
             let reported: Vec<_> = findings.filter(is_of_step).filter_map(Finding::cause).collect();
             if reported.is_empty() {
@@ -71,7 +72,7 @@ impl SchemaReport {
             let losses = causes.into_iter().map(|cause| Finding {
                 against: against.clone(),
                 needs_approval: true,
-                ..Finding::explained(Explanation { cause, direction, example: None }, &mut ids)
+                ..Finding::explained(Explanation::new(cause, direction), &mut ids)
             });
             self.add_unreported(losses, &history.new);
         }

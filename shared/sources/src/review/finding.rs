@@ -117,7 +117,7 @@ impl Finding {
     }
 
     pub(super) fn explained(explanation: Explanation, ids: &mut FindingIds<'_>) -> Self {
-        let Explanation { cause, direction, .. } = &explanation;
+        let Explanation { cause, direction, is_harmless, .. } = &explanation;
         let (reader, writer) = direction.arrange("new", "old");
         let difference = cause.difference.as_ref();
         Self {
@@ -126,7 +126,11 @@ impl Finding {
             field: cause.field.clone(),
             message: difference.map_or_else(|| cause.sentence.clone(), |one| one.description(reader, writer)),
             direction: Some(direction.name()),
-            harms: ids.of_cause(cause, *direction),
+            harms: if *is_harmless {
+                ids.of_harmless_break(cause, *direction)
+            } else {
+                ids.of_cause(cause, *direction)
+            },
             is_warning: difference.is_none(),
             explanation: Some(explanation),
             ..Self::default()

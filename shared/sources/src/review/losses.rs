@@ -120,7 +120,7 @@ impl<'a> Describer<'a> {
 
     fn loss(&mut self, loss: Loss) -> Finding {
         let path = loss.path();
-        let mut explanation = Explanation { cause: loss.cause, direction: loss.direction, example: None };
+        let mut explanation = Explanation::new(loss.cause, loss.direction);
         if let Some(old) = self.versions.get(&loss.earlier) {
             self.review.examples.illustrate(self.new, old, std::slice::from_mut(&mut explanation));
         }

@@ -121,6 +121,8 @@ fn count_values(value: &Value) -> usize {
 struct Reason<'a> {
     keys: Vec<String>,
     keyword: Option<&'a str>,
+    /// Whether the message must have the value, as for a lost branch.
+    needs_value: bool,
 }
 
 impl<'a> Reason<'a> {
@@ -134,7 +136,8 @@ impl<'a> Reason<'a> {
             Some((around, last)) if !around.ends_with("/properties") && ASSERTIONS.contains(&last) => Some(last),
             _ => None,
         };
-        Self { keys: cause.probe.route.iter().map(key).collect(), keyword }
+        let needs_value = matches!(cause.site.owner.rsplit_once('/'), Some((around, "anyOf" | "oneOf")) if !around.ends_with("/properties"));
+        Self { keys: cause.probe.route.iter().map(key).collect(), keyword, needs_value }
     }
 
     /// Returns the error if it has this reason, or else such an error of one of its branches.
@@ -163,6 +166,9 @@ impl<'a> Reason<'a> {
             }
         }
         let Some(next) = self.keys.get(path.len()) else { return true };
+        if self.needs_value {
+            return false;
+        }
         let text = error.masked().to_string();
         text.contains(&format!("\"{next}\"")) || text.contains(&format!("'{next}'"))
     }

@@ -15,20 +15,20 @@ const TERM_BYTES: usize = 256;
 const SCALAR_BYTES: usize = 48;
 
 /// A set of JSON types, one bit for each.
-pub(super) type Types = u8;
-pub(super) const NULL: Types = 1;
-pub(super) const BOOLEAN: Types = 2;
-pub(super) const INTEGER: Types = 4;
-pub(super) const FRACTION: Types = 8;
-pub(super) const STRING: Types = 16;
-pub(super) const ARRAY: Types = 32;
-pub(super) const OBJECT: Types = 64;
-pub(super) const NUMBER: Types = INTEGER | FRACTION;
-pub(super) const ANY_TYPE: Types = 127;
+pub(crate) type Types = u8;
+pub(crate) const NULL: Types = 1;
+pub(crate) const BOOLEAN: Types = 2;
+pub(crate) const INTEGER: Types = 4;
+pub(crate) const FRACTION: Types = 8;
+pub(crate) const STRING: Types = 16;
+pub(crate) const ARRAY: Types = 32;
+pub(crate) const OBJECT: Types = 64;
+pub(crate) const NUMBER: Types = INTEGER | FRACTION;
+pub(crate) const ANY_TYPE: Types = 127;
 
 /// A value without parts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Scalar<'a> {
+pub(crate) enum Scalar<'a> {
     Null,
     Boolean(bool),
     /// In one spelling, so that 1.0 equals 1.
@@ -37,7 +37,7 @@ pub(super) enum Scalar<'a> {
 }
 
 impl<'a> Scalar<'a> {
-    pub(super) fn read(value: Value<'a>) -> Option<Self> {
+    pub(crate) fn read(value: Value<'a>) -> Option<Self> {
         match value.kind() {
             JsonKind::Null => Some(Self::Null),
             JsonKind::Bool => value.as_bool().map(Self::Boolean),
@@ -55,7 +55,7 @@ impl<'a> Scalar<'a> {
         if let Self::Number(text) = self { SCALAR_BYTES + text.len() } else { SCALAR_BYTES }
     }
 
-    pub(super) fn json_type(&self) -> Types {
+    pub(crate) fn json_type(&self) -> Types {
         match self {
             Self::Null => NULL,
             Self::Boolean(_) => BOOLEAN,

@@ -8,22 +8,22 @@
 //! missing. The first case contradicts the writer. The second does not, so `b` is reported.
 
 mod arrays;
-mod formula;
+pub(super) mod formula;
 mod objects;
 mod scalars;
 mod solver;
-mod translate;
+pub(super) mod translate;
 mod unevaluated;
 mod union_index;
 mod unions;
 
 use super::changes::dotted;
-use super::counterparts::Counterparts;
+use super::counterparts::{Counterparts, Pair};
 use super::lost_items::{LostItem, describe_loss};
 use super::model::Graph;
-use super::written::Node;
+use super::written::{LIMITS, Node};
 use crate::cause::{Cause, Direction, Probe, Site, Step, brief, brief_pair};
-use crate::json_text::KeyOrder;
+use crate::json_text::{KeyOrder, Value};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
 use formula::{Constraint, Formulas, Keyword, Literal, MAX_MEGABYTES, Term, TermId};
@@ -54,6 +54,8 @@ pub(super) enum Listing<'a> {
     /// Each edited keyword, for the records that still have their branch. One that has lost it violates all others, and once
     /// such a violation is listed and excluded, no further record can fail the whole union.
     EditsOfKeptBranches(&'a Counterparts<'a>),
+    /// The limits and required names of one subschema, for the values of its counterpart.
+    LimitsOf(&'a Pair<'a>),
 }
 
 impl Listing<'_> {
@@ -65,6 +67,10 @@ impl Listing<'_> {
                 !is_within_reported || counterparts.is_edited(&keyword(), route)
             }
             Self::EditsOfKeptBranches(counterparts) => counterparts.is_edited(&keyword(), route),
+            Self::LimitsOf(pair) => {
+                let site = keyword();
+                LIMITS.iter().chain(&["required"]).any(|name| pair.reader.child(name).site() == site)
+            }
         }
     }
 }
@@ -72,12 +78,17 @@ impl Listing<'_> {
 pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec<Cause>) -> Result<(), Exceeded> {
     let LossSearch { new, old, former_reader, direction, policy, listing } = search;
     let (reader, writer) = direction.arrange(new, old);
+    let (read, written, route) = match listing {
+        Listing::LimitsOf(pair) => (pair.reader.clone(), pair.writer.clone(), &pair.route[..]),
+        _ => (Node::root(reader), Node::root(writer), &[][..]),
+    };
+
     let mut formulas = Formulas::default();
-    let mut problem = vec![Literal::holding(translate::translate(writer, &mut formulas, budget)?)];
+    let mut problem = vec![Literal::holding(translate::translate_part(&written, None, &mut formulas, budget)?)];
     if let Some(former_reader) = former_reader {
         problem.push(Literal::holding(translate::translate(former_reader, &mut formulas, budget)?));
     }
-    formulas.reader_root = translate::translate(reader, &mut formulas, budget)?;
+    formulas.reader_root = translate::translate_part(&read, None, &mut formulas, budget)?;
     problem.push(Literal::failing(formulas.reader_root));
     if formulas.is_too_large() {
         losses.push(Cause::undecided(&format!("it needs more than {MAX_MEGABYTES} MB of memory")));
@@ -98,7 +109,8 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     let mut names = HashSet::new();
     for _ in 0..MAX_SEARCHES {
         let Some(witness) = solver.find_value(problem.clone())? else { return Ok(()) };
-        let Some(violation) = witness.violation else { break };
+        let Some(mut violation) = witness.violation else { break };
+        violation.route = [route, &violation.route].concat();
         let term = violation.term;
         let name = dotted(&violation.route);
         solver.budget.spend_reading(name.len())?;
@@ -125,6 +137,25 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     Ok(())
 }
 
+/// Returns false only if the reader accepts each value of the writer that has only declared properties, or this one `constant`.
+pub(super) fn may_refuse<'a>(
+    reader: &Node<'a>,
+    writer: &Node<'a>,
+    constant: Option<Value<'a>>,
+    budget: &mut Budget,
+) -> Result<bool, Exceeded> {
+    let mut formulas = Formulas::default();
+    let written = translate::translate_part(writer, constant, &mut formulas, budget)?;
+    formulas.reader_root = translate::translate_part(reader, None, &mut formulas, budget)?;
+    if formulas.is_too_large() {
+        return Ok(true);
+    }
+
+    formulas.classify(budget)?;
+    let problem = vec![Literal::holding(written), Literal::failing(formulas.reader_root)];
+    Ok(Solver::new(&formulas, Policy::Lenient, budget).find_value(problem)?.is_some())
+}
+
 /// Returns the terms of the writer's branches that the reader no longer has.
 fn lost_branches(formulas: &Formulas<'_>, counterparts: &Counterparts<'_>) -> impl Iterator<Item = TermId> {
     let is_union =
@@ -138,7 +169,14 @@ fn lost_branches(formulas: &Formulas<'_>, counterparts: &Counterparts<'_>) -> im
 
 /// Whether a loss is about values that match several branches. The search blames a `oneOf` itself for nothing else.
 pub(super) fn is_overlap(cause: &Cause) -> bool {
-    cause.loss_kind() == Some(LossKind::RecordRefused) && cause.site.owner.ends_with("/oneOf")
+    cause.loss_kind() == Some(LossKind::RecordRefused)
+        && cause.site.owner.ends_with("/oneOf")
+        && !is_about_all_branches(cause)
+}
+
+/// Whether a cause names all that a value has lost, in any of its branches. Only such a cause names the writer's subschema.
+pub(super) fn is_about_all_branches(cause: &Cause) -> bool {
+    !cause.probe.type_name.is_empty()
 }
 
 struct Describer<'d, 'a> {

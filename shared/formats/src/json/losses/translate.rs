@@ -8,6 +8,7 @@ use super::formula::{
 use crate::json::draft::Draft;
 use crate::json::model::{Graph, SchemaSource};
 use crate::json::number;
+use crate::json::written::Node;
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use std::collections::{HashMap, VecDeque};
@@ -61,7 +62,18 @@ pub(super) fn translate<'a>(
     formulas: &mut Formulas<'a>,
     budget: &mut Budget,
 ) -> Result<TermId, Exceeded> {
-    let keyword = Keyword { document: 0, name: "schema", value: graph.documents[0].root() };
+    translate_part(&Node::root(graph), None, formulas, budget)
+}
+
+/// The same for a subschema, or for only one `constant` that it lists.
+pub(super) fn translate_part<'a>(
+    part: &Node<'a>,
+    constant: Option<Value<'a>>,
+    formulas: &mut Formulas<'a>,
+    budget: &mut Budget,
+) -> Result<TermId, Exceeded> {
+    let Node { graph, document, value, .. } = *part;
+    let keyword = Keyword { document, name: "schema", value: value.unwrap_or(graph.documents[document].root()) };
     let mut translator = Translator {
         graph,
         budget,
@@ -71,8 +83,8 @@ pub(super) fn translate<'a>(
         targets: HashMap::new(),
         finished: Vec::new(),
     };
-    let root = translator.subschema(keyword.value);
-    translator.targets.insert(SchemaSource { document: 0, value: keyword.value.id() }, root);
+    let root = translator.enqueue(constant.map_or(Input::Schema(keyword.value), Input::Constant), keyword);
+    translator.targets.insert(SchemaSource { document, value: keyword.value.id() }, root);
     while !translator.formulas.is_too_large()
         && let Some((id, input)) = translator.queue.pop_front()
     {
@@ -86,6 +98,11 @@ pub(super) fn translate<'a>(
         translator.formulas.top_down.extend(translator.finished.drain(..).rev());
     }
     Ok(root)
+}
+
+/// Reads the value of `type`.
+pub(crate) fn types_in(names: Value<'_>) -> Types {
+    names.items().fold(types_named(names), |types, name| types | types_named(name))
 }
 
 fn types_named(name: Value<'_>) -> Types {
@@ -120,7 +137,7 @@ fn assertion<'a>(schema: Value<'a>, keyword: Keyword<'a>) -> Option<Constraint<'
     let is_set = |name| schema.get(name).and_then(Value::as_bool) == Some(true);
     let limit = |is_upper, is_exclusive| Some(Constraint::Limit { value: value.as_number()?, is_upper, is_exclusive });
     Some(match keyword.name {
-        "type" => Constraint::Type(value.items().fold(types_named(value), |types, name| types | types_named(name))),
+        "type" => Constraint::Type(types_in(value)),
         "minimum" => limit(false, is_set("exclusiveMinimum"))?,
         "maximum" => limit(true, is_set("exclusiveMaximum"))?,
         "exclusiveMinimum" => limit(false, true)?,

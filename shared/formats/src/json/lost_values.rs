@@ -1,0 +1,196 @@
+//! The constants, types and branches that a writer allows for one value and a reader does not, however unions group them.
+
+use super::counterparts::ValueBranches;
+use super::losses::formula::{ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types};
+use super::losses::may_refuse;
+use super::lost_items::{LostItem, shared_tags};
+use super::value_set::{ValueSet, type_of};
+use super::written::{Node, spell};
+use crate::json_text::Value;
+use crate::{Budget, Exceeded};
+use std::collections::HashSet;
+
+/// Stored ids depend on these names.
+const TYPE_NAMES: [(Types, &str); 8] = [
+    (NULL, r#"{"type":"null"}"#),
+    (BOOLEAN, r#"{"type":"boolean"}"#),
+    (NUMBER, r#"{"type":"number"}"#),
+    (INTEGER, r#"{"type":"integer"}"#),
+    (FRACTION, "numbers with a fraction"),
+    (STRING, r#"{"type":"string"}"#),
+    (ARRAY, r#"{"type":"array"}"#),
+    (OBJECT, r#"{"type":"object"}"#),
+];
+
+pub(super) struct LostValue {
+    pub(super) item: LostItem,
+    /// The position of the writer's branch that has it.
+    pub(super) branch: usize,
+    pub(super) types: Types,
+    /// Its spelling, if it is a single value.
+    pub(super) constant: Option<String>,
+}
+
+pub(super) struct ValueComparison<'a> {
+    pub(super) branches: ValueBranches<'a>,
+    pub(super) read: Vec<ValueSet<'a>>,
+    written: Vec<ValueSet<'a>>,
+    /// Without what the further keywords of a branch's own counterpart refuse. Those have their own findings.
+    pub(super) lost: Vec<LostValue>,
+    /// Whether a new branch shares values with another. No id can then say which of them stay valid.
+    pub(super) is_ambiguous: bool,
+    /// Whether unions are nested, or values have moved to another branch, so that comparing two lists may mislead.
+    pub(super) is_regrouped: bool,
+    written_texts: HashSet<String>,
+    shared_tags: HashSet<String>,
+}
+
+impl<'a> ValueComparison<'a> {
+    /// Returns `None` if a branch of the writer names neither types nor values.
+    pub(super) fn of(branches: ValueBranches<'a>, budget: &mut Budget) -> Result<Option<Self>, Exceeded> {
+        let written: Option<Vec<_>> = branches.written.iter().map(|branch| ValueSet::of_writer(&branch.node)).collect();
+        let Some(written) = written else { return Ok(None) };
+        let mut comparison = Self {
+            read: branches.read.iter().map(|branch| ValueSet::of(&branch.node)).collect(),
+            written,
+            lost: Vec::new(),
+            is_ambiguous: false,
+            is_regrouped: branches.unions.iter().any(|unions| unions.len() > 1),
+            written_texts: branches.written.iter().map(|branch| spell(branch.node.value)).collect(),
+            shared_tags: shared_tags(branches.written.iter().map(|branch| branch.item.clone())),
+            branches,
+        };
+        budget.spend_reading(comparison.written_texts.iter().map(String::len).sum())?;
+
+        for position in 0..comparison.written.len() {
+            comparison.note_new_branches(position, budget)?;
+            match comparison.written[position].constants.clone() {
+                Some(constants) => comparison.add_lost_constants(position, &constants, budget)?,
+                None => comparison.add_lost_types(position, budget)?,
+            }
+        }
+        Ok(Some(comparison))
+    }
+
+    /// Returns the positions of the reader's branches that may accept a value of this branch of the writer.
+    pub(super) fn readers_of(&self, position: usize) -> impl Iterator<Item = usize> {
+        (0..self.read.len()).filter(move |&at| self.read[at].overlaps(&self.written[position]))
+    }
+
+    pub(super) fn lost_items(&self) -> Vec<LostItem> {
+        let mut seen = HashSet::new();
+        self.lost.iter().filter(|lost| seen.insert(&lost.item.key)).map(|lost| lost.item.clone()).collect()
+    }
+
+    fn note_new_branches(&mut self, position: usize, budget: &mut Budget) -> Result<(), Exceeded> {
+        let ValueBranches { added, partners, .. } = &self.branches;
+        budget.spend(added.len())?;
+        for &at in added {
+            if self.read[at].overlaps(&self.written[position]) {
+                self.is_regrouped = true;
+                self.is_ambiguous |= partners[position].iter().any(|&own| own != at && self.read[own].is_restricted);
+            }
+        }
+        Ok(())
+    }
+
+    fn add_lost_constants(
+        &mut self,
+        position: usize,
+        constants: &[Value<'a>],
+        budget: &mut Budget,
+    ) -> Result<(), Exceeded> {
+        // The limits of a new branch may be reported against another of the writer's branches.
+        let mut partners = self.branches.partners[position].clone();
+        partners.retain(|at| !self.read[*at].is_restricted || self.branches.added.binary_search(at).is_err());
+
+        for &constant in constants {
+            budget.spend(partners.len())?;
+            if partners.iter().any(|&at| self.read[at].may_have(constant)) {
+                continue;
+            }
+
+            budget.spend(self.read.len())?;
+            let others: Vec<_> = self.read.iter().filter(|read| read.may_have(constant)).collect();
+            self.is_regrouped |= !others.is_empty();
+            let writer = &self.branches.written[position].node;
+            let is_lost = others.iter().all(|read| read.is_restricted)
+                && (others.is_empty() || may_refuse(&self.branches.reader, writer, Some(constant), budget)?);
+
+            if is_lost {
+                let item = if constants.len() == 1 { self.whole_branch(position) } else { LostItem::value(constant) };
+                let types = type_of(constant);
+                self.lost.push(LostValue { item, branch: position, types, constant: Some(spell(Some(constant))) });
+            }
+        }
+        Ok(())
+    }
+
+    fn add_lost_types(&mut self, position: usize, budget: &mut Budget) -> Result<(), Exceeded> {
+        let mut types = self.written[position].types;
+        for &at in &self.branches.partners[position] {
+            if self.read[at].constants.is_none() {
+                types &= !self.read[at].types;
+            }
+        }
+        if types == 0 {
+            return Ok(());
+        }
+
+        budget.spend(self.read.len())?;
+        let readers: Vec<_> = self.readers_of(position).collect();
+        for &at in &readers {
+            self.is_regrouped |= !self.branches.partners[position].contains(&at);
+            if self.read[at].constants.is_none() && !self.read[at].is_restricted {
+                types &= !self.read[at].types;
+            }
+        }
+        let writer = &self.branches.written[position].node;
+        let may_be_kept = readers.iter().any(|&at| self.read[at].types & types != 0);
+        if types == 0 || (may_be_kept && !may_refuse(&self.branches.reader, writer, None, budget)?) {
+            return Ok(());
+        }
+
+        for (types, item) in self.name_types(position, types) {
+            let item = self.without_kept_values(item, types, &readers);
+            self.lost.push(LostValue { item, branch: position, types, constant: None });
+        }
+        Ok(())
+    }
+
+    fn name_types(&self, position: usize, mut types: Types) -> Vec<(Types, LostItem)> {
+        if types == self.written[position].types && TYPE_NAMES.iter().any(|(named, _)| *named == types) {
+            return vec![(types, self.whole_branch(position))];
+        }
+
+        let mut items = Vec::new();
+        for (named, name) in TYPE_NAMES {
+            if types & named == named {
+                types &= !named;
+                items.push((named, LostItem { key: name.to_owned(), name: name.to_owned() }));
+            }
+        }
+        items
+    }
+
+    /// The key has the new branches that keep a part, since narrowing one of them is no other finding.
+    fn without_kept_values(&mut self, item: LostItem, types: Types, readers: &[usize]) -> LostItem {
+        let keepers = readers.iter().filter(|&&at| self.read[at].types & types != 0);
+        let keepers: Vec<&Node<'_>> = keepers.map(|&at| &self.branches.read[at].node).collect();
+        if keepers.is_empty() {
+            return item;
+        }
+
+        let mut texts: Vec<_> = keepers.iter().map(|keeper| spell(keeper.value)).collect();
+        texts.retain(|text| !self.written_texts.contains(text));
+        texts.sort_unstable();
+        // An object or an array may depend on definitions, which its text does not have.
+        self.is_ambiguous |= !texts.is_empty() && types & (ARRAY | OBJECT) != 0;
+        texts.insert(0, item.key);
+        LostItem { key: texts.join(" except "), name: format!("some values of {}", item.name) }
+    }
+
+    fn whole_branch(&self, position: usize) -> LostItem {
+        LostItem::branch(&self.branches.written[position].item, &self.shared_tags)
+    }
+}

@@ -1,0 +1,242 @@
+//! Holds the causes about types, constants and branches against what each value has really lost.
+//!
+//! Such a cause compares one keyword of two subschemas, and stored ids depend on that. But another branch may accept what
+//! it calls lost, and no keyword may show what is lost. In both cases, one cause about all branches says what is true.
+
+use super::branch_pairs::{branches_and_unions, id_of};
+use super::changes::dotted;
+use super::harms::JsonHarms;
+use super::losses::is_about_all_branches;
+use super::lost_items::LostItem;
+use super::lost_values::{LostValue, ValueComparison};
+use super::model::Graph;
+use super::value_index::{ValueIndex, split_at_value_keyword};
+use super::value_set::ValueSet;
+use super::written::{Node, VALUE_KEYWORDS, spell};
+use crate::cause::{Cause, Direction};
+use crate::loss_kind::LossKind;
+use crate::{Budget, Exceeded};
+use std::collections::HashSet;
+
+/// What the ids of a cause say about one value. The numbers are positions among its lost values.
+enum Claim {
+    /// Something is lost that the reader accepts.
+    False,
+    Lost(Vec<usize>),
+    /// The list of a union has another text, from which these losses follow.
+    OtherList(Vec<usize>),
+}
+
+pub(super) struct ValueClaims<'a> {
+    values: ValueIndex<'a>,
+    harms: JsonHarms<'a>,
+}
+
+/// Replaces the false ones among the causes of a refusal, or among the losses of an accepted change.
+pub(super) fn corrected(
+    new: &Graph,
+    old: &Graph,
+    direction: Direction,
+    causes: &[Cause],
+    budget: &mut Budget,
+) -> Result<Vec<Cause>, Exceeded> {
+    if causes.iter().all(|cause| split_at_value_keyword(cause).is_none()) {
+        return Ok(causes.to_vec());
+    }
+    let mut claims = ValueClaims::new(new, old, ValueIndex::between(new, old, direction, budget)?);
+
+    let mut corrected = Vec::new();
+    let mut without_loss = Vec::new();
+    for mut cause in causes.iter().cloned() {
+        let Some((position, claim)) = claims.of_regrouped_value(&cause, budget)? else {
+            corrected.push(cause);
+            continue;
+        };
+        let value = &claims.values.all[position];
+        match claim {
+            Claim::False if !value.lost.is_empty() || cause.difference.is_some() => {
+                cause = claims.values.cause_of(value, &cause);
+            }
+            Claim::OtherList(_) => cause.sentence = claims.values.sentence_of(value, &cause.name),
+            Claim::False | Claim::Lost(_) => {}
+        }
+        let is_only_regrouped = value.lost.is_empty() && cause.difference.is_some() && !matches!(claim, Claim::Lost(_));
+        if is_only_regrouped { without_loss.push(cause) } else { corrected.push(cause) }
+    }
+
+    // Each difference needs a cause.
+    for cause in without_loss {
+        if corrected.iter().all(|known| known.difference != cause.difference) {
+            corrected.push(cause);
+        }
+    }
+    Ok(corrected)
+}
+
+impl<'a> ValueClaims<'a> {
+    pub(super) fn new(new: &'a Graph, old: &'a Graph, values: ValueIndex<'a>) -> Self {
+        Self { values, harms: JsonHarms::between(new, old) }
+    }
+
+    /// Returns the `hidden` losses that are true, and that no reported cause about all branches names already.
+    pub(super) fn confirm(
+        &mut self,
+        hidden: Vec<Cause>,
+        reported: &[&Cause],
+        budget: &mut Budget,
+    ) -> Result<Vec<Cause>, Exceeded> {
+        let complete = reported.iter().filter(|known| is_about_all_branches(known));
+        let complete: HashSet<_> = complete.flat_map(|known| self.values.positions_of(known)).collect();
+
+        let mut confirmed = Vec::new();
+        for loss in hidden {
+            match self.of_regrouped_value(&loss, budget)? {
+                None => confirmed.push(loss),
+                Some((position, _)) if complete.contains(&position) => {}
+                Some((_, Claim::Lost(_))) => confirmed.push(loss),
+                Some((position, Claim::OtherList(lost))) if !lost.is_empty() => {
+                    let sentence = self.values.sentence_of(&self.values.all[position], &loss.name);
+                    confirmed.push(Cause { sentence, ..loss });
+                }
+                Some(_) => {}
+            }
+        }
+        Ok(confirmed)
+    }
+
+    /// Returns a cause for each value that has lost something which the ids of the `known` causes do not say.
+    pub(super) fn unnamed_losses(&mut self, known: &[&Cause], budget: &mut Budget) -> Result<Vec<Cause>, Exceeded> {
+        let mut named = HashSet::new();
+        let mut seen = HashSet::new();
+        for cause in known.iter().filter(|cause| seen.insert((&cause.site, &cause.probe.type_name, cause.kind))) {
+            for position in self.values.positions_of(cause) {
+                if !self.values.all[position].lost.is_empty()
+                    && let Claim::Lost(lost) | Claim::OtherList(lost) = self.claim(cause, position, budget)?
+                {
+                    named.extend(lost.into_iter().map(|at| (position, at)));
+                }
+            }
+        }
+
+        let model = Cause { kind: LossKind::ValueDoesNotFit.name(), ..Cause::default() };
+        let mut losses = Vec::new();
+        for (position, value) in self.values.all.iter().enumerate() {
+            if !value.branches.is_guess && (0..value.lost.len()).any(|at| !named.contains(&(position, at))) {
+                losses.push(self.values.cause_of(value, &model));
+            }
+        }
+        Ok(losses)
+    }
+
+    /// Returns `None` if the branches of the cause's value correspond one to one, so that nothing can mislead.
+    fn of_regrouped_value(&mut self, cause: &Cause, budget: &mut Budget) -> Result<Option<(usize, Claim)>, Exceeded> {
+        let positions = self.values.positions_of(cause);
+        budget.spend(positions.len())?;
+        let has_name = |at: &&usize| dotted(&self.values.all[**at].branches.route) == cause.name;
+        let Some(&position) = positions.iter().find(has_name).or(positions.first()) else { return Ok(None) };
+
+        if !self.values.all[position].is_regrouped || cause.loss_kind() == Some(LossKind::Undecided) {
+            return Ok(None);
+        }
+        Ok(Some((position, self.claim(cause, position, budget)?)))
+    }
+
+    fn claim(&mut self, cause: &Cause, position: usize, budget: &mut Budget) -> Result<Claim, Exceeded> {
+        let value = &self.values.all[position];
+        let direction = self.values.direction;
+        if is_about_all_branches(cause) {
+            return Ok(Claim::Lost(positions_of_lost(value, |_| true)));
+        }
+
+        let (_, of_old) = direction.arrange(value.branches.of_reader(), value.branches.of_writer());
+        budget.spend(of_old.len())?;
+        let of_old: HashSet<_> = of_old.into_iter().map(id_of).collect();
+        let compared = self.harms.compared_at(&cause.site, |old| of_old.contains(&id_of(old)));
+        let (Some([new, old]), Some((_, keyword))) = (compared, split_at_value_keyword(cause)) else {
+            return Ok(Claim::False);
+        };
+
+        let items = LostItem::between(keyword, &new, &old, direction, budget)?;
+        let (reader, writer) = direction.arrange(&new, &old);
+        Ok(match keyword {
+            "enum" if !items.is_empty() => claim_of_constants(value, &items),
+            _ if VALUE_KEYWORDS.contains(&keyword) => claim_of_keyword(value, keyword, reader, writer),
+            _ if items.is_empty() => claim_of_list(value, keyword, &new, direction),
+            _ => claim_of_branches(value, &items, &writer.resolved().child(keyword), budget)?,
+        })
+    }
+}
+
+fn positions_of_lost(value: &ValueComparison<'_>, is_meant: impl Fn(&LostValue) -> bool) -> Vec<usize> {
+    (0..value.lost.len()).filter(|&at| is_meant(&value.lost[at])).collect()
+}
+
+fn claim_of_constants(value: &ValueComparison<'_>, items: &[LostItem]) -> Claim {
+    let claimed: HashSet<_> = items.iter().map(|item| &item.key).collect();
+    let lost: HashSet<_> = value.lost.iter().filter_map(|lost| lost.constant.as_ref()).collect();
+    if value.is_regrouped && !claimed.is_subset(&lost) {
+        return Claim::False;
+    }
+    Claim::Lost(positions_of_lost(value, |lost| lost.constant.as_ref().is_some_and(|key| claimed.contains(key))))
+}
+
+/// Judges a `type`, `const` or `enum` whose whole value is in the id.
+fn claim_of_keyword(value: &ValueComparison<'_>, keyword: &str, reader: &Node<'_>, writer: &Node<'_>) -> Claim {
+    let reader = reader.resolved();
+    let writer = id_of(&writer.resolved());
+    let branch = value.branches.written.iter().position(|branch| id_of(&branch.node.resolved()) == writer);
+    let is_compared = |at: usize| id_of(&value.branches.read[at].node.resolved()) == id_of(&reader);
+    let has_other_reader = match branch {
+        // The id says that the writer's keyword takes the place of the whole union.
+        Some(_) if reader.union_keyword().is_some() => {
+            return Claim::Lost(positions_of_lost(value, |lost| Some(lost.branch) == branch));
+        }
+        Some(branch) => !value.readers_of(branch).all(is_compared),
+        None => value.read.len() > 1,
+    };
+    if has_other_reader {
+        return Claim::False;
+    }
+
+    let types = ValueSet::of(&reader).types;
+    let is_refused = |lost: &LostValue| reader.get(keyword).is_some() && (keyword != "type" || lost.types & types == 0);
+    Claim::Lost(positions_of_lost(value, |lost| branch.is_none_or(|branch| branch == lost.branch) && is_refused(lost)))
+}
+
+/// The text of the outermost list says all, except for what its definitions allow.
+fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &Node<'_>, direction: Direction) -> Claim {
+    let (whole, _) = direction.arrange(&value.branches.reader, &value.branches.writer);
+    if new.get(keyword).is_none() || id_of(&whole.resolved()) != id_of(new) {
+        return Claim::OtherList(Vec::new());
+    }
+
+    let list = new.child(keyword).pointer;
+    let (branches, _) = direction.arrange(&value.branches.read, &value.branches.written);
+    let defined = branches.iter().map(|branch| &branch.node);
+    let defined = defined.filter(|node| node.document != new.document || !node.pointer.starts_with(&list));
+    let types = defined.fold(0, |types, node| types | ValueSet::of(node).types);
+    Claim::OtherList(positions_of_lost(value, |lost| lost.types & types == 0))
+}
+
+/// `items` are branches of the writer's `list`, and may be unions themselves.
+fn claim_of_branches(
+    value: &ValueComparison<'_>,
+    items: &[LostItem],
+    list: &Node<'_>,
+    budget: &mut Budget,
+) -> Result<Claim, Exceeded> {
+    let keys: HashSet<_> = items.iter().map(|item| &item.key).collect();
+    let is_named =
+        |item: &Node<'_>| keys.contains(&spell(item.value)) || item.tag().is_some_and(|tag| keys.contains(&tag));
+    let (named, _) = branches_and_unions(&list.items().filter(is_named).collect::<Vec<_>>(), budget)?;
+    let named: HashSet<_> = named.iter().map(|branch| id_of(&branch.node)).collect();
+    let is_claimed = |position: usize| named.contains(&id_of(&value.branches.written[position].node));
+
+    if value.is_regrouped {
+        budget.spend(named.len() * value.read.len())?;
+        if (0..value.branches.written.len()).any(|at| is_claimed(at) && value.readers_of(at).next().is_some()) {
+            return Ok(Claim::False);
+        }
+    }
+    Ok(Claim::Lost(positions_of_lost(value, |lost| is_claimed(lost.branch))))
+}

@@ -1,0 +1,92 @@
+//! The values that one branch of a union allows, as far as its types, constants and tags tell.
+
+use super::losses::formula::{ANY_TYPE, ARRAY, OBJECT, Scalar, Types};
+use super::losses::translate::types_in;
+use super::written::{Node, VALUE_KEYWORDS};
+use crate::json_text::{JsonKind, Value};
+use std::collections::{HashMap, HashSet};
+
+pub(super) struct ValueSet<'a> {
+    pub(super) types: Types,
+    /// `None` if the branch does not list its values.
+    pub(super) constants: Option<Vec<Value<'a>>>,
+    scalars: HashSet<Scalar<'a>>,
+    /// Whether further keywords may refuse some of these values.
+    pub(super) is_restricted: bool,
+    tags: HashMap<&'a str, Scalar<'a>>,
+    declared: HashSet<&'a str>,
+    required: HashSet<&'a str>,
+    is_closed: bool,
+}
+
+impl<'a> ValueSet<'a> {
+    pub(super) fn of(node: &Node<'a>) -> Self {
+        let parts = node.parts();
+        let all = |keyword: &'static str| parts.iter().filter_map(move |part| part.get(keyword));
+
+        let unlimited = if node.is_false() { 0 } else { ANY_TYPE };
+        let mut types = all("type").fold(unlimited, |types, names| types & types_in(names));
+        let mut constants = all("const").next().map(|only| vec![only]);
+        if constants.is_none() {
+            constants = all("enum").next().map(|list| list.items().collect());
+        }
+        if let Some(constants) = &mut constants {
+            constants.retain(|constant| types & type_of(*constant) != 0);
+            types = constants.iter().fold(0, |types, constant| types | type_of(*constant));
+        }
+
+        let lists_containers = constants.is_some() && types & (ARRAY | OBJECT) != 0;
+        let tags = node.constant_properties().filter_map(|(name, value)| Some((name, Scalar::read(value)?)));
+        Self {
+            types,
+            scalars: constants.iter().flatten().copied().filter_map(Scalar::read).collect(),
+            constants,
+            is_restricted: lists_containers || node.keywords().any(|keyword| !VALUE_KEYWORDS.contains(&keyword)),
+            tags: tags.collect(),
+            declared: all("properties").flat_map(Value::members).map(|(name, _)| name).collect(),
+            required: all("required").flat_map(Value::items).filter_map(Value::as_str).collect(),
+            is_closed: node.child("additionalProperties").is_false() && node.get("patternProperties").is_none(),
+        }
+    }
+
+    /// Returns what producers write, or `None` if the branch does not say. One that declares properties means objects.
+    pub(super) fn of_writer(node: &Node<'a>) -> Option<Self> {
+        let set = Self::of(node);
+        if set.types != ANY_TYPE {
+            return Some(set);
+        }
+        (!set.declared.is_empty()).then_some(Self { types: OBJECT, ..set })
+    }
+
+    pub(super) fn may_have(&self, constant: Value<'a>) -> bool {
+        let is_listed = Scalar::read(constant).is_none_or(|scalar| self.scalars.contains(&scalar));
+        self.types & type_of(constant) != 0 && (self.constants.is_none() || is_listed)
+    }
+
+    /// Whether this branch of a reader may accept a value that has only the properties which the writer declares.
+    pub(super) fn overlaps(&self, writer: &Self) -> bool {
+        if let Some(constants) = &writer.constants {
+            return constants.iter().any(|constant| self.may_have(*constant));
+        }
+        match self.types & writer.types {
+            0 => false,
+            OBJECT => !self.refuses_objects_of(writer),
+            _ => true,
+        }
+    }
+
+    fn refuses_objects_of(&self, writer: &Self) -> bool {
+        let is_unwritten = |name: &&str| !writer.declared.contains(name) && !writer.required.contains(name);
+        self.tags.iter().any(|(name, tag)| writer.tags.get(name).is_some_and(|written| written != tag))
+            || (!writer.declared.is_empty() && self.required.iter().any(is_unwritten))
+            || (self.is_closed && !writer.required.is_subset(&self.declared))
+    }
+}
+
+pub(super) fn type_of(value: Value<'_>) -> Types {
+    match Scalar::read(value) {
+        Some(scalar) => scalar.json_type(),
+        None if value.kind() == JsonKind::Array => ARRAY,
+        None => OBJECT,
+    }
+}
