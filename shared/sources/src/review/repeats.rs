@@ -134,8 +134,11 @@ fn mark_older_variants(findings: Vec<(&str, &mut Finding)>) {
         let status = (finding.is_warning, finding.is_inherited, finding.reason.is_some());
         let variants = printed.entry((element, finding.kind, finding.direction, status)).or_default();
 
-        let mut position = variants.iter().position(|variant| variant.has_ids_of(finding));
-        if variants.len() >= MAX_VARIANTS {
+        let mut position = variants
+            .iter()
+            .position(|variant| variant.has_ids_of(finding) && variant.harms.implied_ids == finding.harms.implied_ids);
+        let described_versions: HashSet<_> = variants.iter().map(|variant| variant.against.clone()).collect();
+        if described_versions.len() >= MAX_VARIANTS {
             position = position.or(Some(variants.len() - 1));
         }
         match position {
