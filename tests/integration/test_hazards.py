@@ -199,7 +199,7 @@ def test_a_property_that_is_no_longer_declared_is_no_longer_encrypted(online, tm
     assert SECRET.encode() not in produce(online.url, "cards", contract(json_object(card=json_object(pin=STRING | TAGGED)), "JSON"), value)
     new = contract(json_object() if keywords is None else json_object(card={"type": "object", **keywords}), "JSON")
     write_project(tmp_path, "cards", contract(json_object() | {"additionalProperties": False}, "JSON"))
-    assert "plain text" not in said(online("push", "--dry-run"))
+    assert "producers that still send it" in said(online("push", "--dry-run"))
     write_project(tmp_path, "cards", new)
     done = online("push", "--dry-run")
     assert done.returncode == status and "$.card.pin was encrypted" in said(done), done

@@ -48,8 +48,6 @@ pub struct ObjectMembers {
     pub declared: BTreeSet<String>,
     /// The names under `required`.
     pub required: BTreeSet<String>,
-    /// Whether a subschema forbids other members.
-    pub is_closed: bool,
     pub(crate) patterns: Vec<String>,
     pub(crate) describes_others: bool,
 }
@@ -91,6 +89,8 @@ pub struct FieldNode {
     pub types: Vec<String>,
     /// Whether it can be an array or a map.
     pub is_collection: bool,
+    /// Whether it is a `map<…>` of Protobuf.
+    pub is_protobuf_map: bool,
     /// Where it is declared.
     pub site: Site,
 }

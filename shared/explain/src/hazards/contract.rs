@@ -91,7 +91,12 @@ impl Rules {
     /// Returns whether a rule is about the encryption of fields or of whole records.
     pub fn has_encryption(&self) -> bool {
         let mut rules = self.rule_set.iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
-        rules.any(|rule| has_type(rule, "ENCRYPT") || has_type(rule, "ENCRYPT_PAYLOAD"))
+        rules.any(is_encryption)
+    }
+
+    /// Returns the rules of all categories, also those that are disabled.
+    pub fn all(&self) -> impl Iterator<Item = &Rule> {
+        self.rule_set.iter().flat_map(RuleSet::rules)
     }
 
     /// Returns what a registration with these members stores after the version `previous`, under the subject's configuration
@@ -168,7 +173,13 @@ fn read_choice<T: Copy>(given: Option<&str>, choices: &[T], name: fn(T) -> &'sta
     })
 }
 
-pub(super) fn rule_name(rule: &Rule) -> &str {
+/// Returns whether a rule is about the encryption of fields or of whole records.
+pub fn is_encryption(rule: &Rule) -> bool {
+    has_type(rule, "ENCRYPT") || has_type(rule, "ENCRYPT_PAYLOAD")
+}
+
+/// Returns what follows "the rule" in a sentence.
+pub fn rule_name(rule: &Rule) -> &str {
     rule.name.as_deref().unwrap_or("without a name")
 }
 

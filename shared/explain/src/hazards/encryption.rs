@@ -1,11 +1,12 @@
 //! Finds the fields that one version encrypts and the next one writes as plain text.
 
-use super::contract::{Contract, has_type, rule_name, rule_tags};
+use super::contract::{Contract, rule_name, rule_tags};
+use super::coverage::{can_encrypt, encrypts, selects};
 use super::hazard::{Hazard, HazardKind};
 use super::tagged_fields::{TaggedFields, simple_name};
 use registrar_formats::SchemaError;
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
-use registrar_model::{Rule, RuleKind, RuleMode, SchemaType};
+use registrar_model::{Rule, SchemaType};
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 /// The rule that encrypts a field, by the field's full name.
@@ -37,6 +38,7 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
     }
     if !new.contract.active_rules().any(|rule| encrypts(rule, "ENCRYPT_PAYLOAD")) {
         hazards.extend(check_undeclared(&old.graph, &new.graph, &was_encrypted));
+        hazards.extend(check_removed_numbers(&old.graph, &pairs, &was_encrypted));
     }
     let unions = pairs.iter().map(|(before, after)| (&before.types, &after.types));
     // The roots of Protobuf are no union, since a producer names its message.
@@ -59,10 +61,10 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
 /// Returns the full names of the fields that `new` encrypts and `old` does not.
 pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<String>, SchemaError> {
     let new = TaggedFields::build(new)?;
-    let mut fields = encrypted_fields(&new);
+    let mut fields = encryptable_fields(&new);
     if let Some(old) = old.filter(|old| old.runs_in_clients()) {
         let old = TaggedFields::build(old)?;
-        let was_encrypted = encrypted_fields(&old);
+        let was_encrypted = encryptable_fields(&old);
         for (before, after) in pair_fields(&old.graph, &new.graph) {
             if was_encrypted.contains_key(before.full_name.as_str()) {
                 fields.remove(after.full_name.as_str());
@@ -93,7 +95,8 @@ fn shadowing_fields<'a>(
     shadowing
 }
 
-/// A JSON property that leaves `properties` is no longer encrypted, although records may still have it.
+/// A JSON property that leaves `properties` is no longer encrypted, although records may still have it. That holds
+/// for a closed object too, because the clients for Go and Node do not validate by default.
 fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &EncryptedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
     for (path, before) in &old.objects {
@@ -106,10 +109,8 @@ fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &Encrypte
                 let is_described = after.describes(name);
                 let (kind, producers) = if after.required.contains(name) || (is_described && !before.describes(name)) {
                     (HazardKind::EncryptionEnds, "producers")
-                } else if is_described || !after.is_closed {
-                    (HazardKind::EncryptionAtRisk, "producers that still send it")
                 } else {
-                    continue;
+                    (HazardKind::EncryptionAtRisk, "producers that still send it")
                 };
                 let message = format!(
                     "{field} was encrypted by the rule {}, and {producers} would now write it as plain text; keep {name} under \
@@ -118,6 +119,41 @@ fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &Encrypte
                 );
                 hazards.push(Hazard { name: field.to_owned(), ..Hazard::of_schema(kind, message) });
             }
+        }
+    }
+    hazards
+}
+
+/// A Protobuf producer writes all fields of its own class, and encrypts only those whose numbers the latest version has.
+fn check_removed_numbers(
+    old: &FieldGraph,
+    pairs: &[(&FieldNode, &FieldNode)],
+    was_encrypted: &EncryptedFields<'_>,
+) -> Vec<Hazard> {
+    let with_same_number = pairs.iter().filter(|(before, after)| before.number == after.number);
+    let kept: HashSet<_> = with_same_number.map(|(before, _)| &before.full_name).collect();
+
+    let mut hazards = Vec::new();
+    let mut seen = HashSet::new();
+    for removed in old.fields().filter(|field| field.number.is_some() && !kept.contains(&field.full_name)) {
+        // The fields of a message go with the field that holds it.
+        let mut unread = vec![removed];
+        while let Some(field) = unread.pop() {
+            if !seen.insert(&field.full_name) {
+                continue;
+            }
+            unread.extend(field.types.iter().filter_map(|name| old.records.get(name)).flat_map(|held| &held.fields));
+
+            let Some(rule) = was_encrypted.get(field.full_name.as_str()) else { continue };
+            let message = format!(
+                "{} was encrypted by the rule {}, and producers that still send it would now write it as plain text; keep \
+                 {} until no producer sets it.",
+                field.full_name,
+                rule_name(rule),
+                removed.full_name
+            );
+            let name = field.full_name.clone();
+            hazards.push(Hazard { name, ..Hazard::of_schema(HazardKind::EncryptionAtRisk, message) });
         }
     }
     hazards
@@ -163,19 +199,17 @@ fn remedy(new: &TaggedFields<'_>, field: &FieldNode, old_rule: &Rule) -> String 
     }
 }
 
-fn encrypts(rule: &Rule, rule_type: &str) -> bool {
-    has_type(rule, rule_type)
-        && rule.kind == RuleKind::Transform
-        && matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead)
+fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
+    fields_with_rule(fields, |field, rule| selects(fields, field, rule))
 }
 
-fn encrypted_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
-    let rule_of = |field: &FieldNode| {
-        fields.contract.active_rules().find(|rule| {
-            encrypts(rule, "ENCRYPT_PAYLOAD")
-                || (encrypts(rule, "ENCRYPT") && fields.graph.has_scalar(field) && fields.is_selected(field, rule))
-        })
-    };
+/// Leaves out the fields that a rule selects in vain, because of their type.
+fn encryptable_fields<'a>(fields: &'a TaggedFields<'_>) -> EncryptedFields<'a> {
+    fields_with_rule(fields, |field, rule| selects(fields, field, rule) && can_encrypt(field, rule))
+}
+
+fn fields_with_rule<'a>(fields: &'a TaggedFields<'_>, fits: impl Fn(&FieldNode, &Rule) -> bool) -> EncryptedFields<'a> {
+    let rule_of = |field| fields.contract.active_rules().find(|rule| fits(field, rule));
     fields.graph.fields().filter_map(|field| Some((field.full_name.as_str(), rule_of(field)?))).collect()
 }
 

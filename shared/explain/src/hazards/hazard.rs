@@ -23,6 +23,8 @@ pub enum HazardKind {
     EncryptionEnds,
     /// A value that was encrypted may be written as plain text, depending on what producers send.
     EncryptionAtRisk,
+    /// A rule selects a field for encryption whose type some clients do not encrypt.
+    TypeNotEncrypted,
     /// A tag is where serializers do not read it.
     TagMisplaced,
     /// A tag, its key or its path is wrong only in its case.
@@ -53,6 +55,7 @@ impl HazardKind {
         match self {
             Self::EncryptionEnds => "ENCRYPTION_ENDS",
             Self::EncryptionAtRisk => "ENCRYPTION_AT_RISK",
+            Self::TypeNotEncrypted => "TYPE_NOT_ENCRYPTED",
             Self::TagMisplaced => "TAG_MISPLACED",
             Self::TagCase => "TAG_CASE",
             Self::TagWithoutField => "TAG_WITHOUT_FIELD",

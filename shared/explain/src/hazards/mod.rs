@@ -6,6 +6,7 @@
 
 mod cel;
 mod contract;
+mod coverage;
 mod encryption;
 mod hazard;
 mod kafka;
@@ -15,7 +16,8 @@ mod references;
 mod tagged_fields;
 mod tags;
 
-pub use contract::{Contract, Rules};
+pub use contract::{Contract, Rules, is_encryption, rule_name};
+pub use coverage::{SelectedField, find_selected_fields, why_rule_is_idle};
 pub use hazard::{Hazard, HazardKind};
 pub(crate) use latest::encrypted_in;
 pub use latest::{LatestChange, RuledVersion, encryption_reminder};
@@ -60,7 +62,12 @@ pub fn find_newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> Vec
 /// Returns the line on what producers need to encrypt these fields, unless there are none.
 pub fn encryption_note(fields: &[String]) -> Option<String> {
     let names = list_names(fields.iter().map(String::as_str));
-    (!fields.is_empty()).then(|| format!("{names} must now be encrypted, but {}", ProducerAdvice::Encrypt))
+    (!fields.is_empty()).then(|| {
+        format!(
+            "{names} must now be encrypted, so restart the producers, which cache the former version. Even then, {}",
+            ProducerAdvice::Encrypt
+        )
+    })
 }
 
 fn unchecked(kind: HazardKind, error: &SchemaError) -> Vec<Hazard> {
@@ -75,6 +82,7 @@ fn check_rules(old: Option<Contract<'_>>, new: Contract<'_>) -> Result<Vec<Hazar
     let old = old.map(TaggedFields::build).transpose()?;
     let new = TaggedFields::build(new)?;
     let mut hazards = old.as_ref().map(|old| encryption::check(old, &new)).unwrap_or_default();
+    hazards.extend(coverage::check_types(&new));
     hazards.extend(tags::check(old.as_ref(), &new)?);
     if let Some(old) = &old {
         hazards.extend(tags::check_dropped(old, &new, &hazards));

@@ -73,13 +73,13 @@ impl<'a> GraphBuilder<'a> {
             } else {
                 self.graph.add_stray_tags(tags, StrayPlace::OnType, &field.full_name, &site);
             }
-            field.types.extend(scalar_type(value).map(str::to_owned));
+            field.types.extend(scalar_types(value).into_iter().map(str::to_owned));
             field.is_collection |= value.get("items").is_some();
             if value.get("properties").is_some() {
                 field.types.push(field.full_name.clone());
                 self.add_object(&part, key, &field.full_name, &property.ancestors)?;
             }
-            if scalar_type(value).is_none() {
+            if scalar_types(value).is_empty() {
                 self.add_members(value, &field.full_name)?;
             }
             self.search_skipped(&part, &field.full_name)?;
@@ -121,9 +121,7 @@ impl<'a> GraphBuilder<'a> {
         members.declared.extend(declared);
         members.required.extend(required);
         members.patterns.extend(patterns);
-        members.is_closed |= subschema.as_bool() == Some(false);
         if let Some(others) = subschema.get("additionalProperties").or(subschema.get("unevaluatedProperties")) {
-            members.is_closed |= others.as_bool() == Some(false);
             members.describes_others |= others.members().next().is_some();
         }
         Ok(())
@@ -175,10 +173,11 @@ fn items_of<'a>(list: &Node<'a>) -> Vec<Node<'a>> {
 }
 
 /// Serializers apply no rule to a value whose subschema names no type.
-fn scalar_type(subschema: Value<'_>) -> Option<&str> {
+fn scalar_types(subschema: Value<'_>) -> Vec<&str> {
     if subschema.get("enum").or(subschema.get("const")).is_some() {
-        return Some("enum");
+        return vec!["enum"];
     }
-    let types = subschema.get("type")?;
-    types.items().chain([types]).filter_map(Value::as_str).find(|name| !matches!(*name, "null" | "object" | "array"))
+    let Some(types) = subschema.get("type") else { return Vec::new() };
+    let names = types.items().chain([types]).filter_map(Value::as_str);
+    names.filter(|name| !matches!(*name, "null" | "object" | "array")).collect()
 }

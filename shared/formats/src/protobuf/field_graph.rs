@@ -80,6 +80,7 @@ fn read_field(
     let written = type_name::read(&field.type_name)?;
     let (TypeExpression::Scalar(value) | TypeExpression::Name(value) | TypeExpression::Map { value, .. }) = written;
     let resolved = Scope::of_package(message).find(value, |name| messages.get(name));
+    let is_protobuf_map = matches!(written, TypeExpression::Map { .. });
     Ok(FieldNode {
         name: field.name.clone(),
         full_name: join(message, &field.name),
@@ -87,7 +88,8 @@ fn read_field(
         number: Some(field.tag),
         tags: tags::tags(&field.options, "confluent.field_meta"),
         types: vec![resolved.map_or_else(|| value.to_owned(), |(name, _)| name)],
-        is_collection: matches!(field.label, Some(Label::Repeated)) || matches!(written, TypeExpression::Map { .. }),
+        is_collection: matches!(field.label, Some(Label::Repeated)) || is_protobuf_map,
+        is_protobuf_map,
         site: Site { member: Some(field.name.clone()), ..site.clone() },
     })
 }

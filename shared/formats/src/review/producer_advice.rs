@@ -78,8 +78,9 @@ impl ProducerAdvice {
                  with which old producers fail or mislabel records after a push"
             }
             Self::Encrypt => {
-                "Under another version's id, a generated class writes values into the wrong fields, and Python drops the fields \
-                 that this version lacks; verify a record as in docs/guides/field-encryption.md"
+                "Under another version's id, a generated class writes values into the wrong fields. A field that this version \
+                 lacks is dropped in Avro, and can be plain text in other formats; verify a record as in \
+                 docs/guides/field-encryption.md"
             }
             _ => return None,
         })
