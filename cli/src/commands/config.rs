@@ -1,10 +1,11 @@
 //! `registrar config`.
 
-use crate::failure::Failure;
+use crate::failure::{Exit, Failure};
 use crate::flags::{ScopeFlags, level_parser};
 use crate::help::online;
 use clap::Args;
 use registrar_client::calls::Setting;
+use registrar_explain::strict_contract::check_member;
 use registrar_model::{Level, Policy};
 use serde_json::{Map, Value};
 
@@ -23,6 +24,11 @@ pub(crate) struct Config {
 
 impl Config {
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        for (name, value) in &self.set {
+            check_member(name, value)
+                .map_err(|why| Exit::Usage.because(format!("nothing is changed, because {name} is invalid: {why}")))?;
+        }
+
         let level = self.level.map(|level| ("compatibility".to_owned(), level.name().into()));
         let members: Map<_, _> = self.set.into_iter().chain(level).collect();
         self.scope.change_and_show(Setting::Config, (!members.is_empty()).then(|| members.into()), false).await

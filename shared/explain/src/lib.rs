@@ -28,6 +28,7 @@ mod renamed_properties;
 mod request;
 mod safe_steps;
 pub mod shape;
+pub mod strict_contract;
 mod tokens;
 pub mod violations;
 

@@ -81,6 +81,14 @@ impl Page<'_> {
         serde_json::from_str(text).map_err(|error| PageError::invalid(format!("{label}: this is not JSON: {error}.")))
     }
 
+    /// Reads the member `name` of a request, and refuses metadata or rules of which the registry would drop a part.
+    pub(crate) fn json_member(&self, name: &str, label: &str, text: &str) -> Result<Value, PageError> {
+        let value = self.json(label, text)?;
+        registrar_explain::strict_contract::check_member(name, &value)
+            .map_err(|error| PageError::invalid(format!("{label}: {error}.")))?;
+        Ok(value)
+    }
+
     pub(crate) fn principal(&self) -> Option<&str> {
         self.ui_permissions.as_ref()?.principal()
     }

@@ -185,7 +185,7 @@ impl SchemaForm {
         let mut body = json!({ "schemaType": self.schema_type.name(), "schema": self.schema });
         for ((name, label), text) in JSON_MEMBERS.iter().zip(&self.members).filter(|(_, text)| !text.trim().is_empty())
         {
-            body[name] = page.json(label, text)?;
+            body[name] = page.json_member(name, label, text)?;
         }
         Ok(body)
     }

@@ -165,7 +165,7 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
     for (name, label, kind) in MEMBERS {
         let value = match (page.fields.text(name), kind) {
             (text, _) if text.trim().is_empty() => Value::Null,
-            (text, MemberKind::Switch | MemberKind::Json) => page.json(label, text)?,
+            (text, MemberKind::Switch | MemberKind::Json) => page.json_member(name, label, text)?,
             (text, _) => text.into(),
         };
         is_empty &= value.is_null();
