@@ -11,6 +11,7 @@ pub(crate) mod command;
 pub(crate) mod controls;
 pub(crate) mod cut;
 pub(crate) mod diff;
+pub(crate) mod encryption;
 pub(crate) mod graph;
 mod large_tree;
 pub(crate) mod layout;

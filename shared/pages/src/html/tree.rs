@@ -1,6 +1,7 @@
 //! The fields of a schema as a tree.
 
 use super::cut::{self, TruncatedList, visible};
+use super::encryption::EncryptionMarks;
 use super::large_tree::{self, Entry};
 use super::notice::badge;
 use crate::address::PageName;
@@ -127,6 +128,7 @@ pub(crate) fn of(
     metadata: Option<&Value>,
     imported: &Imported,
     mut uses: Uses,
+    encryption: &EncryptionMarks,
 ) -> Result<Markup, PageError> {
     let paths = metadata.and_then(|metadata| metadata["tags"].as_object()).into_iter().flatten();
     let tags: Vec<_> = paths
@@ -139,7 +141,7 @@ pub(crate) fn of(
             uses.entry(used.key).or_default().push(TypeUse { version: None, row: at, label: label.to_owned() });
         }
     }
-    let each = rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses));
+    let each = rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses, encryption));
     let shown = TruncatedList::framed(page, rows.len(), large_tree::FRAME_BYTES, each);
     let entries: Vec<_> = rows
         .iter()
@@ -148,6 +150,7 @@ pub(crate) fn of(
         .map(|(at, (row, markup))| Entry { at, row, markup, is_type: types.is_defined_by(row) })
         .collect();
     Ok(html! {
+        (encryption.remarks(&rows))
         (shown.note("types and fields", "The schema text shows everything."))
         @if entries.len() > UNFOLDED_ROWS { (large_tree::of(page, &entries)) } @else {
             ul.tree aria-label="Types and fields" {
@@ -176,7 +179,14 @@ fn is_deprecated(declared: &Declaration) -> bool {
         || declared.attributes.get("options").is_some_and(has_option)
 }
 
-fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, uses: &Uses) -> Markup {
+fn row(
+    page: &Page<'_>,
+    at: usize,
+    row: &TreeRow<'_>,
+    types: &TypeNames<'_>,
+    uses: &Uses,
+    encryption: &EncryptionMarks,
+) -> Markup {
     let keys = types.keys(row);
     let uses: Vec<_> = keys.iter().filter_map(|key| uses.get(key)).flatten().collect();
     // A named type stands right below the field of its first use.
@@ -217,6 +227,7 @@ fn row(page: &Page<'_>, at: usize, row: &TreeRow<'_>, types: &TypeNames<'_>, use
                     bdi { (tag) }
                 }
             }
+            (encryption.badges(row))
             @if let Some(doc) = &declared.facts.doc {
                 p.muted.doc {
                     bdi { (cut::line(doc.trim())) }

@@ -8,6 +8,7 @@ use crate::api::{found, name_of, permitted};
 use crate::error::PageError;
 use crate::html::controls::table;
 use crate::html::cut::{self, TruncatedList};
+use crate::html::encryption::EncryptionMarks;
 use crate::html::notice::{badge, part};
 use crate::html::{links, tree, verdicts};
 use crate::outline;
@@ -64,11 +65,15 @@ struct Details {
 }
 
 async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, PageError> {
-    let schema = page.api.parsed(&page.fields.context(), &posted.content(page)?, Strictness::New).await?;
+    let content = posted.content(page)?;
+    let schema = page.api.parsed(&page.fields.context(), &content, Strictness::New).await?;
     schema.validate(false).map_err(PageError::unfit)?;
+
+    let outline = outline::readable(page, &schema).await?;
+    let encryption = EncryptionMarks::of(&schema, &content);
     Ok(html! {
         p.notice.good role="status" { "The schema parses. Name a subject to check its rules and compatibility." }
-        (tree::of(page, &outline::readable(page, &schema).await?, None, &Imported::new(), tree::Uses::new())?)
+        (tree::of(page, &outline, None, &Imported::new(), tree::Uses::new(), &encryption)?)
     })
 }
 

@@ -4,6 +4,7 @@ use super::relations;
 use crate::api::answers::{NamedVersion, StoredVersion};
 use crate::api::permitted;
 use crate::error::PageError;
+use crate::html::encryption::EncryptionMarks;
 use crate::html::tree::{self, TypeUse, Uses};
 use crate::outline;
 use crate::page::Page;
@@ -23,11 +24,12 @@ const CALL_BYTES: usize = 20_000;
 pub(super) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup, PageError> {
     let schema = page.api.parsed(stored.subject.context(), &stored.content, Strictness::Existing).await?;
     let own = outline::readable(page, &schema).await?;
+    let encryption = EncryptionMarks::of(&schema, &stored.content);
     let imported = imported(page, stored).await?;
     let mut search = UseSearch { page, stored, own: &own, uses: Uses::new(), bytes: 0 };
     let is_whole = search.read_referrers().await?;
     Ok(html! {
-        (tree::of(page, &own, stored.content.metadata.as_ref(), &imported, search.uses)?)
+        (tree::of(page, &own, stored.content.metadata.as_ref(), &imported, search.uses, &encryption)?)
         @if !is_whole {
             p.muted {
                 "More schemas may use these types. See all "
