@@ -7,11 +7,13 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{listed, note};
 use crate::review::hints;
+use crate::terminal::Terminal;
 use clap::Args;
-use registrar_client::{Error, RegistryClient};
-use registrar_sources::review::SuccessiveVersions;
+use registrar_client::{Error, RegistryClient, Reporter};
+use registrar_explain::REGISTRY_FLAGS;
+use registrar_sources::review::{AddedVersions, SuccessiveVersions};
 use registrar_transfer::{FolderApply, PlannedSubject, SchemaFolder};
-use serde_json::json;
+use serde_json::{Value, json};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -41,7 +43,7 @@ impl Apply {
         }
         let folder = SchemaFolder::read(&self.folder, registrar_sources::read_alone, &self.only)?;
         let api = self.workers.open(&self.server.destination()?).await?;
-        let application = FolderApply::new(&api, &folder);
+        let application = FolderApply::new(&api, &folder, Terminal::Normal.given_flags(&REGISTRY_FLAGS));
         let plan = application.plan().await?;
         let refused = FolderApply::refusals(&plan);
         let older = application.older().await?;
@@ -63,25 +65,63 @@ impl Apply {
                 context.as_str()
             ));
         }
-        let mut warnings = Box::pin(application.review(async |client, subject| {
+        let mut reviews = Box::pin(application.review(async |client, subject| {
             let what = format!("whether {} loses data", subject.name);
-            hints::or_noted(&what, find_warnings(client, subject).await)
+            hints::or_noted(&what, review_subject(client, subject).await)
         }))
         .await?;
-        warnings.sort();
-        for line in warnings.iter().flatten() {
+        reviews.sort_by(|left, right| left.subject.cmp(&right.subject));
+        for line in reviews.iter().flat_map(|review| &review.warnings) {
             note(line);
         }
 
         if refused > 0 {
             return Err(refusal());
         }
-        if self.dry_run { Ok(()) } else { Ok(application.write(&plan).await?) }
+        if self.dry_run {
+            reviews.iter().for_each(SubjectReview::note_planned_encryption);
+            return Ok(());
+        }
+
+        // After a failure too, the versions that are written stay.
+        let written = application.write(&plan).await;
+        for review in &reviews {
+            review.report_stored_encryption(&application.registered(&review.subject));
+        }
+        Ok(written?)
     }
 }
 
-/// Returns a line for each loss and hazard of the new versions of a subject.
-async fn find_warnings(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<Vec<String>, Error> {
+/// The new versions of one subject.
+#[derive(Default)]
+struct SubjectReview {
+    subject: String,
+    /// A line for each loss and hazard.
+    warnings: Vec<String>,
+    versions: AddedVersions,
+}
+
+impl SubjectReview {
+    fn note_planned_encryption(&self) {
+        let subject = &self.subject;
+        if let Some(line) = hints::or_noted(&format!("what {subject} will encrypt"), self.versions.encryption_note()) {
+            note(&format!("{subject}: {line}"));
+        }
+    }
+
+    fn report_stored_encryption(&self, stored: &[Value]) {
+        let subject = &self.subject;
+        let change = hints::or_noted(&format!("what {subject} encrypts"), self.versions.stored_encryption(stored));
+        if let Some(line) = change.warning {
+            note(&format!("{subject}: warning: {line}"));
+        }
+        if let Some(line) = change.note {
+            note(&format!("{subject}: {line}"));
+        }
+    }
+}
+
+async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<SubjectReview, Error> {
     let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config).await?;
     let mut lines = Vec::new();
     for version in subject.versions {
@@ -90,6 +130,6 @@ async fn find_warnings(client: &RegistryClient, subject: PlannedSubject<'_>) -> 
             lines.push(format!("{} v{}: {line}", subject.name, version.number));
         }
     }
-    lines.extend(versions.encryption_note().map(|line| format!("{}: {line}", subject.name)));
-    Ok(lines)
+    let versions = versions.finish();
+    Ok(SubjectReview { subject: subject.name, warnings: lines, versions })
 }

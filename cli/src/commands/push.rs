@@ -61,6 +61,10 @@ impl Push {
         push.warn_of_files_named_like_subjects(&search.project);
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;
+        if self.exclusions.exclude.is_empty() && search.reads_whole_project(&paths) {
+            push.warn_of_idle_rules(&plan)?;
+        }
+        push.warn_of_missing_keks(&plan).await;
         // An environment has topics of its own.
         if search.project.environment().is_none() {
             push.note_namesakes(&plan).await;
@@ -109,7 +113,8 @@ impl Push {
         let partly = |why: Failure| {
             why.exit.because(format!("{why}; {count} of {changes} changes are written; run push again to continue"))
         };
-        if refused == 0 { done.map_err(partly) } else { done }
+        let can_continue = refused == 0 && !plan.iter().any(Step::has_dropped_encryption);
+        if can_continue { done.map_err(partly) } else { done }
     }
 }
 

@@ -62,7 +62,7 @@ impl Tag {
         let review = async {
             let mut versions = before?;
             let warnings = versions.add_registered().await?;
-            if let Some(line) = versions.encryption_note() {
+            if let Some(line) = versions.finish().encryption_note()? {
                 note(&line);
             }
             Ok(warnings)

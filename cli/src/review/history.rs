@@ -159,6 +159,9 @@ impl HistoryFlags {
         new.report_omissions(reporter);
         let given: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
         let annotations = search.report_project(&given, reporter)?;
+        if purpose == Purpose::Lint && self.exclusions.exclude.is_empty() && search.reads_whole_project(&given) {
+            new.warn_of_idle_rules(reporter)?;
+        }
 
         let mut histories = if let Some(name) = &self.git {
             let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };

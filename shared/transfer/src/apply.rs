@@ -1,4 +1,6 @@
-//! Registers what a folder has and a registry lacks, with the registry's own ids. It deletes nothing.
+//! Registers what a folder has and a registry lacks, with the registry's own ids. It deletes no version.
+
+mod encryption;
 
 use crate::api::{Api, live_versions};
 use crate::finding::Finding;
@@ -83,12 +85,15 @@ pub struct FolderApply<'a> {
     folder: &'a Inventory,
     /// The number in the registry of each version of the folder that it has.
     numbers: RefCell<BTreeMap<VersionKey, u32>>,
+    /// See [`Self::registered`].
+    registered: RefCell<BTreeMap<String, Vec<Value>>>,
+    registry_flags: Vec<String>,
 }
 
 impl<'a> FolderApply<'a> {
-    /// Nothing is called yet.
-    pub fn new(api: &'a Api, folder: &'a SchemaFolder) -> Self {
-        Self { api, folder: &folder.0, numbers: RefCell::default() }
+    /// Nothing is called yet. A printed command repeats the `registry_flags`, so that it reaches the same registry.
+    pub fn new(api: &'a Api, folder: &'a SchemaFolder, registry_flags: Vec<String>) -> Self {
+        Self { api, folder: &folder.0, numbers: RefCell::default(), registered: RefCell::default(), registry_flags }
     }
 
     /// Returns how many lines of a plan are refusals, and not changes.
@@ -211,6 +216,13 @@ impl<'a> FolderApply<'a> {
             return Ok(Some(Finding::new("alias", scope, "it is an alias in the registry")));
         }
         let Some(wanted) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
+        let differences = config::differences(wanted, &found);
+        if !differences.is_empty()
+            && let Some(refusal) = self.find_ended_encryption(scope, &found, wanted).await?
+        {
+            return Ok(Some(refusal));
+        }
+
         if found.as_object().is_none_or(serde_json::Map::is_empty) {
             self.warn_of_lost_options(scope, wanted).await?;
         }
@@ -219,7 +231,7 @@ impl<'a> FolderApply<'a> {
         // Metadata may be sensitive.
         let change =
             |name: &str| if wanted[name].is_object() { name.to_owned() } else { format!("{name} = {}", wanted[name]) };
-        let changes: Vec<_> = config::differences(wanted, &found).into_iter().map(change).collect();
+        let changes: Vec<_> = differences.into_iter().map(change).collect();
         Ok((!changes.is_empty()).then(|| Finding::new(CONFIGURE, scope, changes.join(", "))))
     }
 
@@ -228,7 +240,7 @@ impl<'a> FolderApply<'a> {
         let step = |kind, detail: &str| Ok(Some(Finding::new(kind, &key.subject, format!("v{}{detail}", key.number))));
         let body = self.body(key);
         if let Some(body) = &body
-            && (self.look_up(key, body).await? || self.find_in_history(key, body).await?)
+            && (self.look_up(key, body).await?.is_some() || self.find_in_history(key, body).await?)
         {
             return Ok(None);
         }
@@ -257,15 +269,12 @@ impl<'a> FolderApply<'a> {
         Some(json!(content))
     }
 
-    /// Returns whether the subject has the content, and notes its number. A subject of another context does not count.
-    async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<bool, Error> {
-        let Some(found) = self.api.look_up(&key.subject, body).await?.map(|named| named.key()) else {
-            return Ok(false);
-        };
-        if found.subject == key.subject {
-            self.numbers.borrow_mut().insert(key.clone(), found.number);
-        }
-        Ok(found.subject == key.subject)
+    /// Returns the subject's version with this content, and notes its number. A subject of another context does not count.
+    async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<Option<StoredVersion>, Error> {
+        let found = self.api.look_up(&key.subject, body).await?;
+        let Some(found) = found.filter(|found| found.key().subject == key.subject) else { return Ok(None) };
+        self.numbers.borrow_mut().insert(key.clone(), found.version);
+        Ok(Some(found.stored))
     }
 
     /// Finds a version that has a successor in the folder, by text and references alone. A lookup adds today's inherited metadata
@@ -304,6 +313,15 @@ impl<'a> FolderApply<'a> {
             .ok_or_else(|| self.api.fault(&format!("a target of {key} is not found after its registration")))?;
         self.api.change(calls::register(shown(&key.subject), body.clone())).await?;
         // Most registries answer a registration with the id alone.
-        self.look_up(key, &body).await.map(drop)
+        let content = self.look_up(key, &body).await?.map(|stored| stored.content);
+        let contract = content.map(|content| json!({"metadata": content.metadata, "ruleSet": content.rule_set}));
+        self.registered.borrow_mut().entry(shown(&key.subject)).or_default().push(contract.unwrap_or_default());
+        Ok(())
+    }
+
+    /// Returns the stored metadata and rules of each version that `write` has registered in a subject, the oldest first.
+    /// A version that a lookup has not found is `null`.
+    pub fn registered(&self, subject: &str) -> Vec<Value> {
+        self.registered.borrow().get(subject).cloned().unwrap_or_default()
     }
 }

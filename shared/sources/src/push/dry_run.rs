@@ -63,7 +63,10 @@ impl Push<'_> {
         self.warn_of_first_references(plan);
         self.warn_of_unnormalized(plan);
         self.warn_of_type_lists(plan);
-        self.note_new_encryption(plan);
+        if self.options.is_dry_run {
+            self.report_dropped(plan);
+            self.note_planned_encryption(plan);
+        }
         if let count @ 1.. = requests.untried.get() {
             self.options.reporter.note(&format!("the registry made no dry run for {count} of the schemas, so its own rules, limits and accepted formats are not checked"));
         }
@@ -223,6 +226,10 @@ impl Push<'_> {
         } else {
             requests.dry_runs.send(self, "content rules", call).await?
         };
+        if verdict.is_some() {
+            self.is_known_registrar.set(true);
+        }
+
         // Releases before 0.4.0 ignore what is pending, but know their content rules.
         let verdict = verdict.filter(|one| {
             one.used_pending.is_some()

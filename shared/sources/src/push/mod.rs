@@ -6,12 +6,14 @@ mod by_url;
 mod copies;
 mod defaults;
 mod dry_run;
+mod encryption;
 mod forcing;
 mod given;
 pub(crate) mod graph;
 mod named_files;
 mod namesakes;
 mod pending;
+mod read_back;
 mod revert;
 mod series;
 mod single;
@@ -34,13 +36,12 @@ use crate::tree::{FileTree, real_path};
 use graph::{ImportGraph, SchemaNode};
 use http::StatusCode;
 use registrar_api::SchemaReference;
-use registrar_client::calls::{self, Setting};
-use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Whole, Workers};
+use registrar_client::{Error, ErrorKind, RegistryClient, Reporter, Transport, Whole, Workers, calls};
 use registrar_explain::CheckConfig;
 use registrar_model::{Level, Policy, Subject};
 use serde_json::Value;
-use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::num::NonZeroU16;
 use std::path::PathBuf;
 use std::rc::Rc;
@@ -55,8 +56,8 @@ pub struct Push<'a> {
     registrations: RefCell<HashMap<Subject, (Registration, FoundVersion)>>,
     /// The versions of each subject that has a series of files.
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
-    /// The fields whose encryption the plan begins.
-    newly_encrypted: RefCell<BTreeSet<String>>,
+    /// Whether the registry has made a dry run, which only a registrar can.
+    is_known_registrar: Cell<bool>,
     /// False for the imports of `register`, for which a producer's spelling is enough, and which no hazard refuses.
     is_push_command: bool,
     options: PushOptions,
@@ -158,7 +159,7 @@ impl<'a> Push<'a> {
             versions: RefCell::default(),
             registrations: RefCell::default(),
             alignments: RefCell::default(),
-            newly_encrypted: RefCell::default(),
+            is_known_registrar: Cell::new(false),
             is_push_command: true,
             options,
             review: Review::new(options.reporter),
@@ -214,7 +215,10 @@ impl<'a> Push<'a> {
     /// Makes the changes of a plan without refusals, and marks each step that is written.
     pub async fn write(&self, plan: &mut [Step]) -> Result<(), Error> {
         let changes = plan.iter_mut().filter(|step| step.is_change()).collect();
-        self.by_depth("registering", changes, async |step| self.carry_out(step).await).await
+        let written = self.by_depth("registering", changes, async |step| self.carry_out(step).await).await;
+        self.report_dropped(plan);
+        self.note_stored_encryption(plan);
+        written
     }
 
     /// Ends the steps of each depth before those of the next. The steps of one subject take turns.
@@ -267,13 +271,14 @@ impl<'a> Push<'a> {
             // The first file of a series creates and configures the subject.
             step.action = Action::Update;
         } else if !unit.is_copy {
-            step.level = self.level_to_set(unit, &subject, config)?.map(Level::name);
+            step.level = self.level_to_set(unit, &subject, config.clone())?.map(Level::name);
             if let Some(wanted) = unit.settings.policy.map(Policy::name) {
                 let config = registered::config(self.client, &subject).await?;
                 step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
             }
         }
         let found = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
+        step.expected_rules = encryption::expected_rules(unit, found.as_ref().map(|found| &found.json), config.ok());
         let Some(Whole { typed: latest, json }) = found else { return Ok(()) };
         step.latest = Some(latest.version);
         step.had_references = !latest.references.is_empty();
@@ -284,6 +289,10 @@ impl<'a> Push<'a> {
             Box::pin(self.apply_status_in_series(step, status)).await?;
         } else {
             Box::pin(self.apply_status(step, status)).await?;
+        }
+        let is_found = matches!(status, FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. });
+        if is_found && step.action == Action::Unchanged {
+            self.check_unchanged(step, &json)?;
         }
         if step.version.is_some()
             && let Some(finding) = unit.missing_imports()
@@ -318,15 +327,8 @@ impl<'a> Push<'a> {
 
     async fn carry_out(&self, step: &mut Step) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
-        let subject = &step.subject;
-        let mut change = step.config();
-        if !change.is_empty() {
-            let carried = registrar_client::carry_inherited(&self.client.typed(), subject, &mut change).await?;
-            self.client.typed().call(calls::set(Setting::Config, subject, change.into())).await?;
-            if let Some(carried) = carried {
-                self.options.reporter.note(&carried);
-            }
-            step.is_level_written = true;
+        if !step.config().is_empty() {
+            Box::pin(self.configure(step)).await?;
         }
         if !step.adds_version() {
             return Ok(());
@@ -385,10 +387,10 @@ impl<'a> Push<'a> {
         let found = match number("version").zip(number("id")) {
             Some((version, id)) => FoundVersion::new(version, id),
             None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
-            None => self.lookup(step).find().await?.ok_or("it is not found after its registration")?,
+            None => self.find_registered(step, number("id")).await?,
         };
         self.registrations.borrow_mut().insert(step.target(), (registration, found));
         self.record_version(step, found);
-        Ok(())
+        Box::pin(self.read_back(step, found, &response)).await
     }
 }

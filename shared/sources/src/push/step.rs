@@ -2,7 +2,8 @@
 
 use super::status::FoundVersion;
 use crate::review::{Finding, SchemaReport, SchemaResult, Style, explained_lines};
-use registrar_client::Reporter;
+use registrar_client::{Error, Reporter};
+use registrar_explain::hazards::Rules;
 use registrar_model::Subject;
 use registrar_text::printable_line;
 use serde::Serialize;
@@ -75,6 +76,22 @@ pub struct Step {
     /// Whether the latest version has rules.
     #[serde(skip)]
     pub(super) had_rules: bool,
+    /// The metadata and rules of its version, with those that it inherits.
+    #[serde(skip)]
+    pub(super) expected_rules: Option<Rules>,
+    /// The fields whose encryption it begins: as planned, and once `is_read_back` as stored.
+    #[serde(skip)]
+    pub(super) newly_encrypted: Vec<String>,
+    #[serde(skip)]
+    pub(super) is_read_back: bool,
+    #[serde(skip)]
+    pub(super) read_back_error: Option<Error>,
+    /// What the registry has accepted and not stored, such as "the metadata".
+    #[serde(skip)]
+    pub(super) dropped: Vec<String>,
+    /// The name of a rule that encrypts, and that the registry has not stored.
+    #[serde(skip)]
+    pub(super) dropped_encryption: Option<String>,
     /// The warnings of the registry's dry run.
     #[serde(skip)]
     pub(super) expected_warnings: Vec<String>,
@@ -120,6 +137,12 @@ impl Step {
             is_unnormalized: false,
             had_references: false,
             had_rules: false,
+            expected_rules: None,
+            newly_encrypted: Vec::new(),
+            is_read_back: false,
+            read_back_error: None,
+            dropped: Vec::new(),
+            dropped_encryption: None,
             expected_warnings: Vec::new(),
             latest: None,
             version: None,
@@ -151,6 +174,11 @@ impl Step {
     /// Returns whether it neither forces a version nor brings back an older text.
     pub fn is_routine(&self) -> bool {
         !self.is_forced() && self.restores.is_none() && self.equivalent.is_none()
+    }
+
+    /// Returns whether the registry has dropped a rule that encrypts, which no further push can mend.
+    pub fn has_dropped_encryption(&self) -> bool {
+        self.dropped_encryption.is_some()
     }
 
     pub(super) fn is_forced(&self) -> bool {

@@ -3,7 +3,7 @@
 use super::forcing::RegistryVerdict;
 use super::graph::SchemaNode;
 use super::status::FileLookup;
-use super::{Action, Push, Step};
+use super::{Push, Step};
 use crate::exclusions::name_some;
 use crate::input::type_list;
 use crate::registered::{self, is_denied_or_missing};
@@ -11,7 +11,6 @@ use crate::review::{ConfiguredSubject, Finding, find_losses, review_contract};
 use crate::settings::Settings;
 use crate::text::LinkedSchema;
 use registrar_client::{Error, calls};
-use registrar_explain::hazards::encryption_note;
 use registrar_formats::review::{Checks, ProducerAdvice};
 use registrar_formats::succession::Reach;
 use registrar_model::SchemaType;
@@ -60,7 +59,7 @@ impl Push<'_> {
                 }
                 contract => contract?,
             };
-        self.newly_encrypted.borrow_mut().extend(contract.newly_encrypted);
+        step.newly_encrypted = contract.newly_encrypted;
         let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
         let (ended, others): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
         step.report.warnings.extend(others);
@@ -94,14 +93,6 @@ impl Push<'_> {
             ));
         }
         Ok(())
-    }
-
-    pub(super) fn note_new_encryption(&self, plan: &[Step]) {
-        if plan.iter().all(|step| step.action != Action::Refused)
-            && let Some(note) = encryption_note(&Vec::from_iter(self.newly_encrypted.take()))
-        {
-            self.options.reporter.note(&note);
-        }
     }
 
     pub(super) fn warn_of_first_references(&self, plan: &[Step]) {

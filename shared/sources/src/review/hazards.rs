@@ -17,9 +17,9 @@ use serde_json::{Value, json};
 
 /// A schema with the metadata and rules that hold for it.
 #[derive(Clone, Copy)]
-pub(super) struct RuledSchema<'a> {
-    pub(super) schema: &'a LinkedSchema,
-    pub(super) rules: &'a Rules,
+pub(crate) struct RuledSchema<'a> {
+    pub(crate) schema: &'a LinkedSchema,
+    pub(crate) rules: &'a Rules,
 }
 
 /// Returns the hazards of a file as warnings, by the rules of `registrar.toml` before and after the change.
@@ -126,7 +126,7 @@ pub(super) async fn check_lookups(
     Box::pin(find_unfindable(&client.typed(), &Subject::parse(subject), &before, &after, Some(&schema))).await
 }
 
-pub(super) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<String>, Error> {
+pub(crate) fn newly_encrypted(old: Option<RuledSchema<'_>>, new: RuledSchema<'_>) -> Result<Vec<String>, Error> {
     if !new.rules.has_encryption() {
         return Ok(Vec::new());
     }
@@ -147,11 +147,11 @@ pub(super) async fn read_latest(
     Ok(Some((registered::linked(client, typed, label).await?, rules)))
 }
 
-pub(super) fn rules_of(version: &Value, label: &str) -> Result<Rules, Error> {
+pub(crate) fn rules_of(version: &Value, label: &str) -> Result<Rules, Error> {
     Rules::from_json(version).map_err(|error| format!("the rules of {label} cannot be read: {error}").into())
 }
 
-pub(super) fn effective_rules(given: &Value, inherited: Option<&Rules>, config: &Value) -> Result<Rules, Error> {
+pub(crate) fn effective_rules(given: &Value, inherited: Option<&Rules>, config: &Value) -> Result<Rules, Error> {
     let rules = Rules::from_json(given).and_then(|rules| rules.effective(inherited, config));
     rules.map_err(|error| format!("the metadata and rules cannot be read: {error}").into())
 }

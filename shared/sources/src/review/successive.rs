@@ -1,17 +1,18 @@
 //! The losses and hazards of versions that come from no project's file, as those of `apply` and `tag`.
 
 use super::finding::Finding;
-use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly_encrypted, read_latest};
+use super::hazards::{RuledSchema, check_lookups, compare, effective_rules, newly_encrypted, read_latest, rules_of};
 use super::history::History;
 use super::losses::find_losses;
 use super::verdict::Review;
+use crate::exclusions::name_some;
 use crate::push::is_compatible;
 use crate::registered;
 use crate::text::LinkedSchema;
 use registrar_api::SchemaString;
 use registrar_client::{Error, RegistryClient, Silent};
 use registrar_explain::CheckConfig;
-use registrar_explain::hazards::{Rules, encryption_note};
+use registrar_explain::hazards::{LatestChange, Rules, encryption_note};
 use registrar_formats::NamedText;
 use registrar_formats::review::Checks;
 use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
@@ -26,7 +27,46 @@ pub struct SuccessiveVersions<'a> {
     config: Value,
     /// The latest registered version, followed by the new ones.
     versions: Vec<(LinkedSchema, Rules)>,
-    newly_encrypted: Vec<String>,
+    /// Whether the subject had a version, which is then the first of `versions`.
+    had_version: bool,
+}
+
+/// The versions of a subject that have been reviewed, for the lines on their encryption.
+#[derive(Default)]
+pub struct AddedVersions {
+    before: Option<(LinkedSchema, Rules)>,
+    added: Vec<(LinkedSchema, Rules)>,
+}
+
+impl AddedVersions {
+    /// Returns what producers need for the fields that the last version begins to encrypt, with the rules of the review.
+    pub fn encryption_note(&self) -> Result<Option<String>, Error> {
+        let Some((schema, rules)) = self.added.last() else { return Ok(None) };
+        Ok(encryption_note(&self.newly_encrypted(schema, rules)?))
+    }
+
+    /// Takes the versions that have been registered, as lookups show them; `null` stands for one that is not found.
+    pub fn stored_encryption(&self, stored: &[Value]) -> Result<LatestChange, Error> {
+        let Some(((schema, expected), stored)) = self.added.iter().zip(stored).next_back() else {
+            return Ok(LatestChange::default());
+        };
+        let encrypted = self.newly_encrypted(schema, &rules_of(stored, &schema.own.label)?)?;
+
+        let mut plain = self.newly_encrypted(schema, expected)?;
+        plain.retain(|field| !encrypted.contains(field));
+        let warning = (!plain.is_empty()).then(|| {
+            format!(
+                "The registry shows no rule that encrypts {}, so producers can write plain text.",
+                name_some(&plain)
+            )
+        });
+        Ok(LatestChange { warning, note: encryption_note(&encrypted) })
+    }
+
+    fn newly_encrypted(&self, schema: &LinkedSchema, rules: &Rules) -> Result<Vec<String>, Error> {
+        let before = self.before.as_ref().map(|(schema, rules)| RuledSchema { schema, rules });
+        newly_encrypted(before, RuledSchema { schema, rules })
+    }
 }
 
 impl<'a> SuccessiveVersions<'a> {
@@ -37,7 +77,7 @@ impl<'a> SuccessiveVersions<'a> {
             None => registered::config(client, subject).await?,
         };
         let versions = Vec::from_iter(read_latest(client, subject).await?);
-        Ok(Self { client, subject, config, versions, newly_encrypted: Vec::new() })
+        Ok(Self { client, subject, config, had_version: !versions.is_empty(), versions })
     }
 
     /// Returns the warnings of a registration with this body. `referenced` has the texts of all that it refers to.
@@ -54,9 +94,10 @@ impl<'a> SuccessiveVersions<'a> {
         self.add(schema, rules).await
     }
 
-    /// Returns what producers need for the fields that the added versions begin to encrypt.
-    pub fn encryption_note(&self) -> Option<String> {
-        encryption_note(&self.newly_encrypted)
+    /// Ends the review.
+    pub fn finish(mut self) -> AddedVersions {
+        let before = self.had_version.then(|| self.versions.remove(0));
+        AddedVersions { before, added: self.versions }
     }
 
     fn latest(&self) -> Option<RuledSchema<'_>> {
@@ -85,7 +126,6 @@ impl<'a> SuccessiveVersions<'a> {
         if let Some(old) = self.latest() {
             hazards.extend(check_lookups(self.client, self.subject, &self.config, old.rules, new, false).await?);
         }
-        self.newly_encrypted.extend(newly_encrypted(self.latest(), new)?);
         warnings.extend(hazards.into_iter().map(Finding::hazard));
         self.versions.push((schema, rules));
         Ok(warnings)

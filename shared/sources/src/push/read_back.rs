@@ -1,0 +1,198 @@
+//! Compares what a push has sent with what the registry has stored.
+//!
+//! Other products accept a policy, rules or metadata with 200 and then drop them. Some also ignore them in a lookup, so
+//! only the configuration and the version itself show the truth.
+
+use super::status::{FoundVersion, VERSION_PROPERTY};
+use super::{Push, Step};
+use crate::exclusions::name_some;
+use crate::project::PROJECT_FILE;
+use crate::registered;
+use crate::review::{Finding, RuledSchema, newly_encrypted, rules_of};
+use http::StatusCode;
+use registrar_client::calls::{self, Setting};
+use registrar_client::{Error, ErrorKind, Transport};
+use registrar_explain::CheckConfig;
+use registrar_explain::hazards::{Rules, is_encryption, rule_name};
+use registrar_model::Metadata;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
+
+/// Values are not compared, because `overrideMetadata` may replace them.
+fn has_all_names(stored: &Metadata, sent: &Metadata) -> bool {
+    let mut properties = sent.properties.keys().filter(|name| name.as_str() != VERSION_PROPERTY);
+    properties.all(|name| stored.properties.contains_key(name))
+        && sent.tags.iter().all(|(path, tags)| tags.is_empty() || stored.tags.contains_key(path))
+        && sent.sensitive.is_subset(&stored.sensitive)
+}
+
+/// Karapace and Confluent 6 answer a configuration without a level with 422, and Apicurio with 500.
+fn may_need_level(error: &Error) -> bool {
+    matches!(
+        error.kind,
+        ErrorKind::Refused { status: StatusCode::UNPROCESSABLE_ENTITY | StatusCode::INTERNAL_SERVER_ERROR, .. }
+    )
+}
+
+fn dropped_encryption(rule: &str) -> String {
+    format!(
+        "the registry has not stored the encryption rule {rule}, so producers write plain text; use a registry that keeps rules"
+    )
+}
+
+impl Push<'_> {
+    /// Writes the level and the policy of a step, and takes a policy that is not stored out of the step.
+    pub(super) async fn configure(&self, step: &mut Step) -> Result<(), Error> {
+        let mut change = step.config();
+        let carried = registrar_client::carry_inherited(&self.client.typed(), &step.subject, &mut change).await?;
+        self.write_config(&step.subject, change).await?;
+        if let Some(carried) = carried {
+            self.options.reporter.note(&carried);
+        }
+
+        if let Some(policy) = self.graph.units[step.unit].settings.policy
+            && !self.is_known_registrar.get()
+        {
+            match registered::config(self.client, &step.subject).await {
+                Ok(stored) if stored["compatibilityPolicy"] == policy.name() => {}
+                Ok(_) => {
+                    step.dropped.push(format!("the policy {}", policy.name()));
+                    step.policy = None;
+                }
+                Err(why) => step.read_back_error = Some(why),
+            }
+        }
+        step.is_level_written = !step.config().is_empty();
+        Ok(())
+    }
+
+    async fn write_config(&self, subject: &str, mut change: Map<String, Value>) -> Result<(), Error> {
+        let client = self.client.typed();
+        let Err(refusal) = client.call(calls::set(Setting::Config, subject, change.clone().into())).await else {
+            return Ok(());
+        };
+        if change.contains_key("compatibility") || !may_need_level(&refusal) {
+            return Err(refusal);
+        }
+
+        let level = CheckConfig::read(&registered::config(self.client, subject).await?).level.ok_or(refusal)?;
+        change.insert("compatibility".to_owned(), level.name().into());
+        client.call(calls::set(Setting::Config, subject, change.into())).await.map(drop)
+    }
+
+    /// Finds the version of a registration that was answered with the id alone.
+    pub(super) async fn find_registered(&self, step: &Step, id: Option<u32>) -> Result<FoundVersion, Error> {
+        if let Some(found) = self.lookup(step).find().await? {
+            return Ok(found);
+        }
+        // Confluent's community edition drops the rules of a registration, but not those of a lookup.
+        match registered::latest(self.client, &step.subject).await? {
+            Some(latest) if Some(latest.id) == id => Ok(FoundVersion::of(&latest)),
+            _ => Err("it is not found after its registration".into()),
+        }
+    }
+
+    /// Fails if the registry has dropped a rule that encrypts. `response` is that of the registration.
+    pub(super) async fn read_back(&self, step: &mut Step, found: FoundVersion, response: &Value) -> Result<(), Error> {
+        let unit = &self.graph.units[step.unit];
+        if unit.settings.rules.is_none() && unit.settings.metadata.is_none() && step.newly_encrypted.is_empty() {
+            return Ok(());
+        }
+        let stored = match self.stored_rules(&step.subject, found.version, response).await {
+            Ok(stored) => stored,
+            Err(why) => {
+                step.read_back_error = Some(why);
+                return Ok(());
+            }
+        };
+
+        self.record_dropped(step, &stored)?;
+        // Without what it has dropped, the registry may have known the schema already.
+        if (step.has_dropped_encryption() || !step.dropped.is_empty()) && Some(found.version) <= step.latest {
+            step.is_written = false;
+        }
+        if let Some(rule) = &step.dropped_encryption {
+            return Err(ErrorKind::Conflict.because(dropped_encryption(rule)));
+        }
+
+        if !step.newly_encrypted.is_empty() {
+            let encrypted = newly_encrypted(None, RuledSchema { schema: &unit.schema, rules: &stored })?;
+            let plain: Vec<_> = step.newly_encrypted.extract_if(.., |field| !encrypted.contains(field)).collect();
+            if !plain.is_empty() {
+                step.dropped.push(format!("the encryption of {}", name_some(&plain)));
+            }
+        }
+        step.is_read_back = true;
+        Ok(())
+    }
+
+    async fn stored_rules(&self, subject: &str, version: u32, response: &Value) -> Result<Rules, Error> {
+        // A registrar answers a registration with the stored version.
+        if self.is_known_registrar.get() && response["schema"].is_string() {
+            return rules_of(response, subject);
+        }
+        let stored = self.client.typed().call_uncounted(calls::version(subject, version).whole()).await?;
+        rules_of(&stored.json, subject)
+    }
+
+    /// Checks the latest version when a lookup has taken it for the file, so that a second push says what the first said.
+    pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Error> {
+        let settings = &self.graph.units[step.unit].settings;
+        if !self.is_push_command || (settings.rules.is_none() && settings.metadata.is_none()) {
+            return Ok(());
+        }
+
+        let stored = rules_of(latest, &step.subject)?;
+        self.record_dropped(step, &stored)?;
+        if let Some(rule) = &step.dropped_encryption {
+            step.refuse_for(Finding::new("RULE_NOT_STORED", dropped_encryption(rule)));
+        }
+        Ok(())
+    }
+
+    /// Rules are compared by name, because `overrideRuleSet` may replace their contents.
+    fn record_dropped(&self, step: &mut Step, stored: &Rules) -> Result<(), Error> {
+        let sent = rules_of(&self.graph.units[step.unit].settings.complete(json!({})), PROJECT_FILE)?;
+        for rule in sent.all().filter(|rule| stored.all().all(|kept| kept.name != rule.name)) {
+            if is_encryption(rule) && !rule.disabled {
+                step.dropped_encryption = Some(rule_name(rule).to_owned());
+            } else {
+                step.dropped.push(format!("the rule {}", rule_name(rule)));
+            }
+        }
+
+        if let Some(metadata) = &sent.metadata
+            && !has_all_names(stored.metadata.as_ref().unwrap_or(&Metadata::default()), metadata)
+        {
+            step.dropped.push("the metadata".to_owned());
+        }
+        Ok(())
+    }
+
+    /// Prints one line for each thing that was dropped, however many subjects lack it.
+    pub(super) fn report_dropped(&self, plan: &[Step]) {
+        let reporter = self.options.reporter;
+        let mut subjects_by_part = BTreeMap::<_, Vec<_>>::new();
+        for step in plan {
+            for part in &step.dropped {
+                subjects_by_part.entry(part).or_default().push(&step.subject);
+            }
+        }
+        for (part, mut subjects) in subjects_by_part {
+            subjects.dedup();
+            let names = name_some(&subjects);
+            reporter.warn(&format!("the registry has not stored {part} for {names}, so it has no effect there"));
+        }
+
+        let (unread, errors): (Vec<_>, Vec<_>) =
+            plan.iter().filter_map(|step| Some((&step.subject, step.read_back_error.as_ref()?))).unzip();
+        let Some(why) = errors.first() else { return };
+        let names = name_some(&unread);
+        let line = format!("it is not known whether the policy, rules and metadata of {names} are stored: {why}");
+        if errors.iter().all(|error| error.is_forbidden()) {
+            reporter.note(&line);
+        } else {
+            reporter.warn(&line);
+        }
+    }
+}
