@@ -2,6 +2,7 @@
 import http.client
 import json
 import random
+from urllib.parse import unquote
 
 import pytest
 
@@ -286,7 +287,7 @@ def test_a_source_with_contexts_by_path_null_lists_and_added_properties_is_copie
     both.source.register(":.team:t", schema("t"))
 
     def other_product(request):
-        if request.path.startswith("/x/") or "/schemas?" in request.path or "%3A.team" in request.path:
+        if request.path.startswith("/x/") or "/schemas?" in request.path or ":.team" in unquote(request.path):
             return Response({"error_code": 404, "message": "HTTP 404 Not Found"}, 404)
         status, body = both.source.ask(request.method, request.path)
         if request.path.startswith("/subjects?"):

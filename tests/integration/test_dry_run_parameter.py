@@ -6,11 +6,13 @@ from exporting import Registry
 from serve.paths import ROOT
 
 WITH_DRY_RUN = "/associations"
+ONLY_READING = r"/|/subjects/\{subject\}|/compatibility/.*|.*/(validate|encode|decode|infer|test)"
 
 
 def writes():
     rows = [line.split("\t") for line in (ROOT / "tests/conformance/endpoints.tsv").read_text().splitlines()]
-    return [(row[0], row[1]) for row in rows if row[0] in ("POST", "PUT", "DELETE") and row[3] == "yes" and not row[1].startswith(WITH_DRY_RUN)]
+    routes = [(row[0], row[1]) for row in rows if row[0] in ("POST", "PUT", "DELETE") and row[3] == "yes"]
+    return [(method, path) for method, path in routes if not path.startswith(WITH_DRY_RUN) and not (method == "POST" and re.fullmatch(ONLY_READING, path))]
 
 
 def test_each_write_without_a_dry_run_refuses_the_parameter(serve, registrar, tmp_path):

@@ -124,7 +124,7 @@ def with_program() -> list[Stage]:
         Stage("cli", scripts("cli", "connections schemas"), tools=["git"], needs=PROGRAM, core=True),
         Stage("test-runner", [f"{PYTEST} tests/runner"], tools=["git"], needs=PROGRAM),
         Stage("import-export", sample=[f"{unless_set('REGISTRAR_IMPORT_HISTORIES', '1')} {unless_set('REGISTRAR_IMPORT_SUBJECTS', '1200')} {transfer}"],
-              long=[transfer], needs=PROGRAM),
+              long=[transfer], tools=["jq"], needs=PROGRAM),
         Stage("aws-restore", ["python tests/deploy/restore_drill.py"], needs=PROGRAM),
         Stage("aws-gateways", ["python tests/front/run.py"], needs=PROGRAM),
         Stage("bug-reports", [f"[ -d {quote(f'{SHARED}/cases')} ] || {{ {no_cases}; }}; python tests/conformance/shared_cases.py"],

@@ -242,6 +242,7 @@ TOOLS: dict[str, Callable[[], object]] = {
     "nginx": partial(conda, "nginx", ["nginx=1.31.1"]),
     "postgresql": postgresql,
     "prometheus": partial(debian, "prometheus"),
+    "jq": partial(debian, "jq"),
     "shellcheck": partial(debian, "shellcheck"),
     "valgrind": partial(debian, "valgrind"),
     **{f"java-{name}": partial(jars, name) for name in ("client", "broker", "flink", "connect", "generator", *BUNDLES)},

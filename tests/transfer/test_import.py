@@ -19,7 +19,7 @@ def test_everything_is_kept_and_a_second_import_writes_nothing(rich, target):
     run("import", front, "--from", rich.url)
     assert target.everything() == rich.everything()
     switched = [path for _, path, body in front.writes if body == {"mode": "IMPORT"}]
-    assert switched and not any("?" in path or path.endswith(("%3A", "/mode")) for path in switched)
+    assert switched and not any("?" in path or path.endswith(("%3A", ":", "/mode")) for path in switched)
     front.writes.clear()
     run("import", front, "--from", rich.url)
     assert front.writes == [] and not STATE.exists()
