@@ -3,6 +3,7 @@ import json
 import random
 
 import pytest
+
 from approving import STEPS, Project, entries
 from exporting import Registry
 
