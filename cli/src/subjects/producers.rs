@@ -12,6 +12,8 @@ use serde_json::Value;
 
 const ENCRYPTION: &str = "what happens to encrypted fields";
 const LOOKUPS: &str = "whether producers still find their versions";
+/// Each subject costs several requests, and a context may have thousands.
+const MAX_CHECKED_SUBJECTS: usize = 25;
 const CONTRACT_OPTIONS: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
 pub(crate) fn report(change: &LatestChange) {
@@ -63,6 +65,8 @@ impl EarlierLatest {
 pub(crate) struct EarlierContracts {
     /// The subjects whose latest version has metadata or rules, with those.
     subjects: Vec<(Subject, Rules, InheritedRules)>,
+    /// The names of further such subjects.
+    unchecked: Vec<String>,
     begins_encryption: bool,
 }
 
@@ -86,10 +90,16 @@ impl EarlierContracts {
         };
         let call = calls::schemas().with("subjectPrefix", prefix).flag("latestOnly", true);
         let mut subjects = Vec::new();
+        let mut unchecked = Vec::new();
         for version in client.list(call.read_as::<Vec<Value>>()).await? {
             let subject = Subject::parse(version["subject"].as_str().unwrap_or_default());
             let rules = Rules::from_json(&version).map_err(|error| error.to_string())?;
-            if rules != Rules::default() && (scope.is_context() || subject.name() == scope.name()) {
+            if rules == Rules::default() || !(scope.is_context() || subject.name() == scope.name()) {
+                continue;
+            }
+            if subjects.len() == MAX_CHECKED_SUBJECTS {
+                unchecked.push(subject.to_string());
+            } else {
                 let inherited = inherited(client, &subject, &rules).await?;
                 subjects.push((subject, rules, inherited));
             }
@@ -98,7 +108,11 @@ impl EarlierContracts {
         // The registry refuses rules that cannot be read.
         let encrypts =
             |config: &Value| Rules::default().effective(None, config).is_ok_and(|rules| rules.has_encryption());
-        Ok(Self { subjects, begins_encryption: encrypts(change) && !encrypts(&config(client, scope).await?) })
+        Ok(Self {
+            subjects,
+            unchecked,
+            begins_encryption: encrypts(change) && !encrypts(&config(client, scope).await?),
+        })
     }
 
     /// Speaks once the configuration has changed.
@@ -106,6 +120,12 @@ impl EarlierContracts {
         let warning = or_noted(LOOKUPS, Box::pin(self.unfindable(client)).await);
         let fields = Vec::from_iter(self.begins_encryption.then(|| "the tagged fields of new versions".to_owned()));
         report(&LatestChange { warning, note: encryption_note(&fields) });
+        if !self.unchecked.is_empty() {
+            note(&format!(
+                "only the first {MAX_CHECKED_SUBJECTS} subjects with metadata or rules are checked, so it is unknown {LOOKUPS} in {}",
+                name_some(&self.unchecked)
+            ));
+        }
     }
 
     async fn unfindable(&self, client: &RegistryClient) -> Result<Option<String>, Error> {
