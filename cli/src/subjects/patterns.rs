@@ -49,19 +49,19 @@ impl KnownSubjects {
         Some(known)
     }
 
-    /// Prints one line for all patterns that match, and a warning for each other one.
+    /// Prints one line for all patterns. One without a match may be for future subjects, so only a likely slip is a warning.
     fn note_counts(&self, patterns: &[impl AsRef<str>], remarks: Vec<String>) {
         let reservation = self.reservation.map(|text| format!("; {text}")).unwrap_or_default();
         let mut clauses = Vec::new();
         for pattern in patterns.iter().map(AsRef::as_ref) {
             let count = self.place.matching(pattern, &self.subjects).len();
             let clause = format!("{pattern} matches {}", count_subjects(count));
-            if count > 0 {
-                clauses.push(clause);
+            if count == 0
+                && let Some(hint) = suggest_pattern(self.place, pattern, &self.subjects)
+            {
+                note(&format!("warning: {clause}; {hint}{reservation}"));
             } else {
-                let hint = suggest_pattern(self.place, pattern, &self.subjects);
-                let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
-                note(&format!("warning: {clause}{hint}{reservation}"));
+                clauses.push(clause);
             }
         }
 
