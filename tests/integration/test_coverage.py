@@ -198,6 +198,16 @@ def test_a_mode_or_rule_on_an_alias_says_that_it_has_no_effect(online, has_versi
     assert register(registry, "old", "double") == 422
 
 
+def test_apply_names_what_the_configuration_of_a_context_misses(online, serve):
+    source = filled(serve().url, [":.prod:orders"])
+    source.do("PUT", "/config/:.prod:", {"compatibility": "FULL"})
+    said(online("export", "--folder", "out", "--url", source.url))
+    said(online("config", ":.prod:pay", "--level", "NONE"))
+    assert "misses 1 scope with its own configuration: :.prod:pay;" in said(online("apply", "out"))
+    assert "misses" not in said(online("apply", "out"))
+    assert ":.prod:pay;" in said(online("config", "--level", "FORWARD", "--url", online.url + "/contexts/.prod"))
+
+
 def test_the_web_ui_names_what_a_saved_configuration_misses(online):
     registry = Registry(online.url)
     for scope, level in {"pay": "NONE", "same": "FULL", ":.prod:": "NONE", GLOBAL: "FULL"}.items():

@@ -7,6 +7,7 @@ use crate::flags::WorkerFlags;
 use crate::help::online;
 use crate::output::{listed, note};
 use crate::review::hints;
+use crate::subjects::reach;
 use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{Error, RegistryClient, Reporter};
@@ -88,7 +89,12 @@ impl Apply {
         for review in &reviews {
             review.report_stored_encryption(&application.registered(&review.subject));
         }
-        Ok(written?)
+        written?;
+
+        for (scope, config) in application.planned_configs(&plan) {
+            reach::note_missed_by_applied(api.client(), scope, config).await;
+        }
+        Ok(())
     }
 }
 

@@ -74,6 +74,20 @@ fn noun(setting: Setting) -> &'static str {
     }
 }
 
+/// Names what a configuration of `apply` misses, if it is that of a context.
+pub(crate) async fn note_missed_by_applied(client: &RegistryClient, scope: &Subject, config: &Value) {
+    if !scope.is_context() {
+        return;
+    }
+    let context = match client.url_context() {
+        Some(of_url) if scope.context().is_default() => of_url,
+        _ => scope.context().clone(),
+    };
+    let setting =
+        ContextSetting { client, setting: Setting::Config, context: &context, change: Some(config), in_force: config };
+    setting.note_missed().await;
+}
+
 /// A setting that a context, or `.__GLOBAL`, has just got.
 pub(crate) struct ContextSetting<'a> {
     pub(crate) client: &'a RegistryClient,

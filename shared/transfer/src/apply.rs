@@ -299,12 +299,17 @@ impl<'a> FolderApply<'a> {
 
     /// Makes the changes of a plan that has no refusals.
     pub async fn write(&self, plan: &[Finding]) -> Result<(), Error> {
-        let scopes = plan.iter().filter(|step| step.kind == CONFIGURE).map(|step| &step.subject);
-        let configs = scopes.filter_map(|scope| Some((scope, self.folder.setting(SettingKind::Config, scope)?)));
+        let configs = self.planned_configs(plan);
         let put =
             async |(scope, wanted)| self.api.change(calls::set(Setting::Config, scope, config::request(wanted))).await;
         self.api.workers.each("configuring", configs, put).await?;
         self.api.workers.in_waves("registering", self.missing(), async |key| self.register(key).await).await.map(drop)
+    }
+
+    /// Returns the scopes that a plan configures, each with its new configuration.
+    pub fn planned_configs<'p>(&'p self, plan: &'p [Finding]) -> Vec<(&'p Subject, &'p Value)> {
+        let scopes = plan.iter().filter(|step| step.kind == CONFIGURE).map(|step| &step.subject);
+        scopes.filter_map(|scope| Some((scope, self.folder.setting(SettingKind::Config, scope)?))).collect()
     }
 
     async fn register(&self, key: &VersionKey) -> Result<(), Error> {
