@@ -70,6 +70,8 @@ def values_at(value, names):
 def schema_of_item(item, released):
     """Returns the values that a finding calls lost."""
     definitions = {key: released[key] for key in ("$defs", "definitions") if key in released}
+    if item.startswith("numbers with a fraction"):
+        return {"type": "number", "not": {"type": "integer"}}
     if tag := re.fullmatch(r'the branch .*with .*?kind = ("\w+").*', item):
         return {"type": "object", "required": ["kind"], "properties": {"kind": {"const": json.loads(tag[1])}}}
     if reference := re.match(r"the branch (#\S+)", item):
@@ -89,6 +91,9 @@ def is_false(finding, drawn, kept):
 
     names = finding["name"].split(".") if finding["name"] else []
     for item in finding.get("items", []):
+        # This calls no particular value lost.
+        if item.startswith("some values of"):
+            continue
         is_named = Draft202012Validator(schema_of_item(item, drawn.released)).is_valid
         written, accepted = ({depth for record in records for depth, value in values_at(record, names) if is_named(value)}
                              for records in (drawn.records, kept))

@@ -139,10 +139,15 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
             budget,
         )?;
         if self.are_events(keyword) {
-            self.pair_by(Branch::property_names, Ties::InOrder, budget)?;
-        } else {
-            self.pair_by(|_| Some(String::new()), Ties::InOrderIfEven, budget)?;
+            return self.with_retagged_events(budget);
         }
+        self.pair_by(|_| Some(String::new()), Ties::InOrderIfEven, budget)?;
+        Ok(self)
+    }
+
+    /// Adds the events that have the same properties and another tag.
+    pub(super) fn with_retagged_events(mut self, budget: &mut Budget) -> Result<Self, Exceeded> {
+        self.pair_by(Branch::property_names, Ties::InOrder, budget)?;
         Ok(self)
     }
 

@@ -301,7 +301,11 @@ fn pair_positions<'a>(
     let [in_read, in_written] = [read, written]
         .map(|list| list.iter().enumerate().map(|(at, branch)| (id_of(&branch.node), at)).collect::<HashMap<_, _>>());
 
-    let kept = BranchPairs::kept(read, written, budget)?;
+    let mut kept = BranchPairs::kept(read, written, budget)?;
+    if read.len() > 1 && written.len() > 1 && kept.are_events("anyOf") {
+        kept = kept.with_retagged_events(budget)?;
+    }
+
     let added = kept.unpaired[0].iter().map(|branch| in_read[&id_of(&branch.node)]).collect();
     let mut partners = vec![Vec::new(); written.len()];
     for (reader, writer) in kept.with_possible(budget)? {

@@ -75,9 +75,16 @@ impl<'a> ValueSet<'a> {
         }
     }
 
+    /// Generators make a tag optional if it has a default. Beside a required tag, an optional constant is only a property.
+    fn has_other_tag(&self, writer: &Self) -> bool {
+        let has_required_tag = writer.tags.keys().any(|name| writer.required.contains(name));
+        let mut tags = writer.tags.iter().filter(|(name, _)| !has_required_tag || writer.required.contains(*name));
+        tags.any(|(name, written)| self.tags.get(name).is_some_and(|tag| tag != written))
+    }
+
     fn refuses_objects_of(&self, writer: &Self) -> bool {
         let is_unwritten = |name: &&str| !writer.declared.contains(name) && !writer.required.contains(name);
-        self.tags.iter().any(|(name, tag)| writer.tags.get(name).is_some_and(|written| written != tag))
+        self.has_other_tag(writer)
             || (!writer.declared.is_empty() && self.required.iter().any(is_unwritten))
             || (self.is_closed && !writer.required.is_subset(&self.declared))
     }
