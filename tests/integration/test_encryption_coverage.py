@@ -37,7 +37,7 @@ def test_a_rule_gets_one_warning_exactly_if_the_producer_encrypts_nothing(online
     is_plain = SECRET.encode() in produce(online.url, "cards", body, {"pin": SECRET})
     commit(tmp_path, project(ENCRYPT | rule) | {"card.avsc": card, "note.avsc": record("Note")})
 
-    for command in "lint", "lint --git main", "push", "push .":
+    for command in "lint --allow no-default", "lint --git main", "push", "push .":
         assert said(online(*command.split())).count(IDLE) == is_plain, command
 
 
@@ -67,8 +67,9 @@ def test_each_rule_is_judged_alone_and_with_the_tags_that_the_registry_adds(onli
 ])
 def test_a_tagged_type_that_clients_do_not_encrypt_gets_a_warning(online, tmp_path, body, named):
     write_project(tmp_path, "cards", body)
-    for command in "lint", "push":
-        assert re.findall(r"warning: .*pin, but some clients write the type (\S+)", said(online(command))) == ([named] if named else [])
+    for command in "lint --allow no-default", "push":
+        printed = said(online(*command.split()))
+        assert re.findall(r"warning: .*pin, but some clients write the type (\S+)", printed) == ([named] if named else [])
 
 
 @pytest.mark.parametrize(("old", "new", "exposed"), [
@@ -130,7 +131,8 @@ def folder(scope, **config):
 
 @pytest.mark.parametrize(("ruled", "applied", "option"), [
     (":.:", ":.:", "overrideRuleSet"), ("cards", "cards", "defaultRuleSet"), (":.:", "cards", "overrideRuleSet"),
-    (":.__GLOBAL:", ":.:", "defaultRuleSet"), (":.__GLOBAL:", ":.team:", "overrideRuleSet"), (":.__GLOBAL:", ":.__GLOBAL:", "defaultRuleSet"),
+    (":.__GLOBAL:", ":.:", "defaultRuleSet"), (":.__GLOBAL:", ":.team:", "overrideRuleSet"),
+    (":.__GLOBAL:", ":.__GLOBAL:", "defaultRuleSet"),
 ])
 def test_apply_removes_no_encrypt_rule_until_its_advice_is_followed(serve, registrar, tmp_path, ruled, applied, option):
     registry = Registry(serve().url)
@@ -185,7 +187,8 @@ def test_a_misshapen_rule_set_replaces_no_working_one(online):
 
     assert all(accepted(RULES | {"enableAt": "CLIENT"}))
     before = registry.get("/config/cards"), registry.versions()
-    for rules in {"ruleSet": RULES}, {"rules": [ENCRYPT]}, ENCRYPT, [ENCRYPT], {"domainRules": ENCRYPT}, {"domainRules": [ENCRYPT | {"tag": "A"}]}:
+    mistyped = {"domainRules": [ENCRYPT | {"tag": "A"}]}
+    for rules in {"ruleSet": RULES}, {"rules": [ENCRYPT]}, ENCRYPT, [ENCRYPT], {"domainRules": ENCRYPT}, mistyped:
         assert not any(accepted(rules)), rules
     assert "unknown field `tag`" in said(online("config", "cards", "--set", 'defaultMetadata={"tag": {"**.pin": ["PII"]}}'), 2)
     assert (registry.get("/config/cards"), registry.versions()) == before

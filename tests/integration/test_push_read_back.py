@@ -8,7 +8,7 @@ from exporting import Registry
 from schema_trees import closed, said, write
 from serve.stub import Response, forward
 from test_encryption_coverage import BEGINS, RULES, project
-from test_hazards import CARD, ENCRYPT, record
+from test_hazards import CARD, ENCRYPT, STRING, record
 
 CEL = {"name": "filled", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "message.pin != ''"}
 COMMON_ROUTE = r"/(config|mode)(/[^/]*)?|/(compatibility/)?subjects(/[^/]*(/versions(/[^/]*)?)?)?"
@@ -70,7 +70,7 @@ def test_every_push_fails_while_the_encrypt_rule_is_not_stored(online, imitate, 
 def test_anything_else_that_is_dropped_gets_one_warning_in_every_push(online, imitate, tmp_path, product):
     imitate(**PRODUCTS[product])
     settings = project(CEL)["registrar.toml"] + 'policy = "LENIENT"\nmetadata.properties.owner = "desk"'
-    write(tmp_path, {"registrar.toml": settings, "a.json": closed(pin={"type": "string"}), "b.json": closed(pin={"type": "string"}, more={})})
+    write(tmp_path, {"registrar.toml": settings, "a.json": closed(pin=STRING), "b.json": closed(pin=STRING, more={})})
     words = {"ruleSet": "rule filled", "metadata": "metadata", "compatibilityPolicy": "policy LENIENT"}
     drops = PRODUCTS[product]["drops"]
 
