@@ -110,7 +110,7 @@ async fn find_global_outcome(client: &RegistryClient) -> Result<FreezeOutcome, E
         match is_read_only(client, &context).await? {
             Some(true) => {}
             Some(false) => writable.push(context),
-            // Once one context has shown that the scope is ignored, any that is not known to be frozen needs its command.
+            // Once the scope is known to be ignored, a context without an answer needs its command too.
             None if !writable.is_empty() => writable.push(context),
             None => has_unknown = true,
         }

@@ -49,7 +49,7 @@ impl KnownSubjects {
         Some(known)
     }
 
-    /// Prints one line for all patterns. One without a match may be for future subjects, so only a likely slip is a warning.
+    /// Prints one line for all patterns. One may be for future subjects, so only a likely slip gets a warning.
     fn note_counts(&self, patterns: &[impl AsRef<str>], remarks: Vec<String>) {
         let reservation = self.reservation.map(|text| format!("; {text}")).unwrap_or_default();
         let mut clauses = Vec::new();
