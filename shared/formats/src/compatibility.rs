@@ -13,7 +13,7 @@ pub fn compatibility(reader: &Schema, writer: &Schema) -> Vec<Difference> {
     compatibility_with(Policy::Strict, ProtobufRules::default(), reader, writer)
 }
 
-/// The same by a policy and by the rules of a release; see [`compatibility_within`].
+/// As [`compatibility()`], with the given policy and the Protobuf rules of a release; see [`compatibility_within`].
 pub fn compatibility_with(
     policy: Policy,
     protobuf: ProtobufRules,

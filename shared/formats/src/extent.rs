@@ -44,6 +44,7 @@ fn scan(text: &[u8], language: Language) -> Extent {
     let mut extent = Extent::default();
     let mut depth = 0_usize;
     let mut at = 0;
+
     while let Some(&byte) = text.get(at) {
         at = match byte {
             _ if language.strings.contains(&byte) => after_string(text, at),
@@ -66,6 +67,7 @@ fn scan(text: &[u8], language: Language) -> Extent {
             }
             _ => at + 1,
         };
+
         let opens = byte == b'{' || (byte == b'[' && language.brackets);
         extent.values += usize::from(opens || language.counted.contains(&byte));
         extent.nesting = extent.nesting.max(depth);

@@ -215,7 +215,7 @@ impl Schema {
         }
     }
 
-    /// The same for a schema whose data `reader` does not read because of `differences`.
+    /// As [`Self::advice_as_reader`], for a schema whose data `reader` does not read because of `differences`.
     pub fn advice_as_writer(&self, reader: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
         match (self, reader) {
             (Self::Json(new), Self::Json(old)) => new.advice_as_writer(old, policy, differences),

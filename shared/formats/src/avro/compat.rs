@@ -131,6 +131,7 @@ impl<'a> Checker<'a> {
     fn run(&mut self, root: TypePair) -> Result<List, EarlyExit> {
         let mut stack: Vec<OpenPair> = Vec::new();
         let mut next = (root, PathId::ROOT);
+
         loop {
             let mut decided = match self.memo.get(&next.0) {
                 Some(PairState::InProgress) => Some(List::EMPTY),
@@ -144,6 +145,8 @@ impl<'a> Checker<'a> {
                     }
                 },
             };
+
+            // Hand each result to the pair that waits for it, until one has another child to compare.
             next = loop {
                 let Some(open) = stack.last_mut() else {
                     return Ok(decided.unwrap_or(List::EMPTY));
@@ -171,6 +174,7 @@ impl<'a> Checker<'a> {
             return Err(Exceeded::Pairs(MAX_PAIRS).into());
         }
         self.budget.spend(PAIR_STEPS)?;
+
         let reader = self.reader.kind(pair.0);
         let writer = self.writer.kind(pair.1);
         let shape = match (reader, writer) {
@@ -226,19 +230,19 @@ impl<'a> Checker<'a> {
         if let Shape::Records { fields } = open.shape {
             return self.next_field(open, fields);
         }
+
         let (reader, writer) = open.pair;
         let index = open.next;
         open.next += 1;
+
         let child = match open.shape {
             Shape::Element(word) => {
                 let children = self.reader.child(reader, index).zip(self.writer.child(writer, index));
                 children.map(|pair| (pair, self.locate(pair, open.place, &[PathStep::Word(word)])))
             }
             Shape::WriterUnion => {
-                let branch = self.writer.child(writer, index);
-                branch
-                    .map(|branch| (reader, branch))
-                    .map(|pair| (pair, self.locate(pair, open.place, &[PathStep::Index(index)])))
+                let child_pair = self.writer.child(writer, index).map(|branch| (reader, branch));
+                child_pair.map(|pair| (pair, self.locate(pair, open.place, &[PathStep::Index(index)])))
             }
             Shape::Unions => self.writer.child(writer, index).map(|branch| ((reader, branch), PathId::ROOT)),
             Shape::ReaderUnion => {
@@ -247,6 +251,7 @@ impl<'a> Checker<'a> {
             }
             Shape::Records { .. } => None,
         };
+
         if child.is_none() && open.shape == Shape::ReaderUnion {
             open.entries = vec![self.difference(Cause::Branch, open.pair, open.place, None)];
         }
@@ -262,10 +267,12 @@ impl<'a> Checker<'a> {
         else {
             return Ok(None);
         };
+
         while let Some(field) = reader.fields.get(open.next) {
             let index = open.next;
             open.next += 1;
             self.budget.spend(1 + field.aliases.len())?;
+
             let partner = self.partner(field, index, writer, open.pair.1)?;
             let child = match partner {
                 Some(partner) => partner.schema,
@@ -279,6 +286,7 @@ impl<'a> Checker<'a> {
                     continue;
                 }
             };
+
             let pair = (field.schema, child);
             return Ok(Some((pair, self.locate(pair, fields, &[PathStep::Index(index), PathStep::Word("type")]))));
         }

@@ -99,6 +99,7 @@ impl Checker<'_> {
         let mut known: HashMap<(NodeId, u32), bool> = HashMap::new();
         let mut stack: Vec<PendingCheck<'a>> = Vec::new();
         let mut next = (schema, default.root());
+
         loop {
             let key = (next.0, next.1.id());
             let mut answer = match known.get(&key) {
@@ -116,10 +117,13 @@ impl Checker<'_> {
                     }
                 },
             };
+
             next = loop {
                 let Some(waiting) = stack.last_mut() else {
                     return Ok(answer.unwrap_or(false));
                 };
+
+                // One part that fits decides `Any`, and one that does not fit decides `All`.
                 let decided = answer.take().filter(|part| *part == waiting.any);
                 let exhausted = (waiting.next == waiting.parts.len()).then_some(!waiting.any);
                 if let Some(whole) = decided.or(exhausted) {
@@ -128,6 +132,7 @@ impl Checker<'_> {
                     answer = Some(whole);
                     continue;
                 }
+
                 waiting.next += 1;
                 break waiting.parts[waiting.next - 1];
             };

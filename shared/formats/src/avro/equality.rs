@@ -65,15 +65,18 @@ impl Printer<'_> {
                 return false;
             }
         }
+
         if matches!(node.kind, SchemaKind::Union(_)) {
             self.out.raw("[");
             return true;
         }
+
         self.out.raw("{\"type\":");
         self.out.string(node.kind.type_name());
         if let Some(named) = node.kind.named() {
             self.named(named);
         }
+
         match &node.kind {
             SchemaKind::Array(_) | SchemaKind::Map(_) => {
                 self.out.raw(",\"of\":");
@@ -94,6 +97,7 @@ impl Printer<'_> {
             }
             SchemaKind::Primitive(_) | SchemaKind::Union(_) | SchemaKind::Unresolved(_) => {}
         }
+
         self.props(&node.props);
         self.out.raw("}");
         false

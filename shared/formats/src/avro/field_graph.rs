@@ -61,6 +61,7 @@ impl<'a> GraphBuilder<'a> {
                 }
                 continue;
             }
+
             self.graph.add_stray_tags(tags, StrayPlace::OnUnnamedType, &field.full_name, &field.site);
             match part.as_str().or(member(part, "type")) {
                 None => parts.extend((0..part.items().len()).rev().filter_map(|index| part.item(index))),

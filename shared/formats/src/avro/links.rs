@@ -12,6 +12,7 @@ use crate::outline::Links;
 pub(crate) fn of(text: &str) -> Result<Links, SchemaError> {
     let syntax = JsonSyntax { comments: true, non_finite: true };
     let (json, _) = Json::parse_prefix(text, syntax).map_err(|error| SchemaError::new(error.to_string()))?;
+
     let mut links = Links::default();
     let mut waiting: Vec<(Value<'_>, Option<Rc<str>>)> = vec![(json.root(), None)];
     while let Some((value, mut space)) = waiting.pop() {
@@ -22,8 +23,8 @@ pub(crate) fn of(text: &str) -> Result<Links, SchemaError> {
                 let name = Name::new(member("name").unwrap_or_default(), member("namespace").or(space.as_deref()));
                 links.defined.push(name.full().to_owned());
                 space = name.space().map(Rc::from);
-                children
-                    .extend(value.get("fields").into_iter().flat_map(Value::items).filter_map(|one| one.get("type")));
+                let fields = value.get("fields").into_iter().flat_map(Value::items);
+                children.extend(fields.filter_map(|field| field.get("type")));
             }
             Some("array") => children.extend(value.get("items")),
             Some("map") => children.extend(value.get("values")),
@@ -32,6 +33,8 @@ pub(crate) fn of(text: &str) -> Result<Links, SchemaError> {
         }
         waiting.extend(children.into_iter().rev().map(|child| (child, space.clone())));
     }
+
+    // Keep each needed name once, and only if the text does not define it.
     let mut known: HashSet<_> = links.defined.iter().cloned().collect();
     links.needed.retain(|name| known.insert(name.clone()));
     Ok(links)

@@ -112,11 +112,13 @@ impl<'a> AnnotatedType<'a> {
 
     fn connect_meaning(self) -> Option<Meaning<'a>> {
         const PACKAGES: [&str; 3] = ["org.apache.kafka.connect.data.", "io.debezium.time.", "io.debezium.data."];
+
         let name = self.property("connect.name")?.as_str()?;
         let parameter = |name| {
             let value = self.property("connect.parameters")?.get(name)?;
             value.as_str().or(value.as_number())?.parse().ok()
         };
+
         Some(match PACKAGES.iter().find_map(|package| name.strip_prefix(package))? {
             "Decimal" => {
                 Meaning::Decimal { precision: parameter("connect.decimal.precision"), scale: parameter("scale")? }
@@ -195,6 +197,7 @@ fn decimal_text(digits: &str, scale: i32) -> String {
 /// Compares two types that the compatibility check accepts.
 pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -> Option<Misreading> {
     const CONSUMERS: &str = "by consumers that apply the reader's type, as Java does";
+
     for (written, read) in writer.meanings().into_iter().zip(reader.meanings()) {
         let (kind, effect) = match (written, read) {
             (Meaning::Decimal { scale: from, .. }, Meaning::Decimal { scale: to, .. }) if from != to => {
@@ -226,6 +229,7 @@ pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'
         };
         return Some(Misreading { kind, effect, value: None });
     }
+
     find_lossy_conversion(reader, writer)
 }
 
@@ -253,6 +257,7 @@ fn find_lossy_conversion(reader: AnnotatedType<'_>, writer: AnnotatedType<'_>) -
         let effect = format!("large numbers are rounded: {} is read as {nearest}", nearest + 1);
         Misreading { kind: LossKind::PrecisionLost, effect, value: Some((nearest + 1).to_string()) }
     };
+
     Some(match (writer.primitive()?, reader.primitive()?) {
         (Primitive::Int | Primitive::Long, Primitive::Float) if writer.connect_bits() > f32::MANTISSA_DIGITS => {
             rounding(f32::MANTISSA_DIGITS)

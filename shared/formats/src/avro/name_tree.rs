@@ -37,11 +37,17 @@ fn add_type<'j>(tree: &mut NameTree, value: Value<'j>, around: Option<usize>) ->
         Some("map") => within("values"),
         Some(kind @ ("record" | "error" | "enum" | "fixed")) => {
             let written = member(value, "name").unwrap_or_default();
-            let (own, name) =
-                written.rsplit_once('.').map_or((member(value, "namespace"), written), |(own, name)| (Some(own), name));
-            let space = own.map_or(around, |own| Some(tree.add(None, None, own)));
+            let (namespace, name) = match written.rsplit_once('.') {
+                Some((namespace, name)) => (Some(namespace), name),
+                None => (member(value, "namespace"), written),
+            };
+            let space = match namespace {
+                Some(namespace) => Some(tree.add(None, None, namespace)),
+                None => around,
+            };
             let record = add(tree, space, EntityKind::Record, name, value);
-            let fields = value.get("fields").filter(|_| matches!(kind, "record" | "error"));
+
+            let fields = if matches!(kind, "record" | "error") { value.get("fields") } else { None };
             fields.into_iter().flat_map(Value::items).map(|field| Visit::Field { field, space, record }).collect()
         }
         _ => value.items().map(|branch| Visit::Type(branch, around)).collect(),

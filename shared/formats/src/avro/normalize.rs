@@ -79,6 +79,7 @@ impl Printer<'_> {
             self.out.string(full);
             self.out.text("type", node.kind.type_name());
         }
+
         match &node.kind {
             SchemaKind::Primitive(primitive) => {
                 self.primitive(primitive.name(), id)?;

@@ -215,10 +215,14 @@ impl<'j> ParseState<'_, 'j> {
         let Some(default) = source.get("default") else {
             return Ok(None);
         };
-        let floating = matches!(self.graph.kind(schema), SchemaKind::Primitive(Primitive::Float | Primitive::Double));
-        let Some(text) = default.as_str().filter(|_| floating) else {
+
+        let is_floating =
+            matches!(self.graph.kind(schema), SchemaKind::Primitive(Primitive::Float | Primitive::Double));
+        let number_text = if is_floating { default.as_str() } else { None };
+        let Some(text) = number_text else {
             return Ok(Some(default.to_json(stored_number::stored)));
         };
+
         let Some(value) = java_double::parse_java_double(text) else {
             return Err(self.error(default, &format!("No number: {}", show(default))));
         };

@@ -96,6 +96,7 @@ fn same_node(graph: &Graph, left: NodeId, right: NodeId, pending: &mut Vec<(Node
     if !same_names || !same_props(&left.props, &right.props) {
         return false;
     }
+
     match (&left.kind, &right.kind) {
         (SchemaKind::Primitive(left), SchemaKind::Primitive(right)) => left == right,
         (SchemaKind::Array(left), SchemaKind::Array(right)) | (SchemaKind::Map(left), SchemaKind::Map(right)) => {

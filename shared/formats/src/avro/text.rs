@@ -70,10 +70,14 @@ impl<'a> Printer<'a> {
 
     fn open(&mut self, id: NodeId, space: Option<&str>) -> bool {
         let node = self.graph.node(id);
-        if let Some(named) = node.kind.named().filter(|named| !self.known.insert(named.name.full())) {
+        // A named type is defined at its first use, and only named after that.
+        if let Some(named) = node.kind.named()
+            && !self.known.insert(named.name.full())
+        {
             self.out.string(if self.has_full_names { named.name.full() } else { named.name.relative_to(space) });
             return false;
         }
+
         match &node.kind {
             SchemaKind::Primitive(primitive) => self.primitive(primitive.name(), &node.props),
             SchemaKind::Enum(enumeration) => self.enumeration(enumeration, &node.props, space),

@@ -28,6 +28,7 @@ pub(super) fn print(graph: &Graph, field: &Field) -> Result<Option<String>, Stri
     let Some(default) = &field.default else {
         return Ok(None);
     };
+
     let mut out = String::new();
     let mut stack: Vec<OpenDefault<'_>> = Vec::new();
     let mut next = (default.root(), Some(schema));
@@ -40,6 +41,7 @@ pub(super) fn print(graph: &Graph, field: &Field) -> Result<Option<String>, Stri
             }
             step => stack.push(OpenDefault { step, next: 0 }),
         }
+
         next = loop {
             let Some(open) = stack.last_mut() else {
                 return Ok(Some(out));
@@ -61,6 +63,7 @@ fn begin<'a>(
 ) -> Result<DefaultStep<'a>, String> {
     let schema = schema.map(|schema| first_branch(graph, schema)).transpose()?;
     let kind = schema.map(|schema| graph.kind(schema));
+
     let text = match value.kind() {
         JsonKind::Null => Some("null".to_owned()),
         JsonKind::Bool => value.as_bool().map(|value| value.to_string()),
@@ -83,10 +86,10 @@ fn begin<'a>(
             return Ok(DefaultStep::Members(members, schema));
         }
     };
-    Ok(text.map_or(DefaultStep::Lost, |text| {
-        out.push_str(&text);
-        DefaultStep::Written
-    }))
+
+    let Some(text) = text else { return Ok(DefaultStep::Lost) };
+    out.push_str(&text);
+    Ok(DefaultStep::Written)
 }
 
 /// The next child of an open container; `None` after the last one.
@@ -97,6 +100,7 @@ fn advance<'a>(
 ) -> Result<Option<(Value<'a>, Option<NodeId>)>, String> {
     let index = open.next;
     open.next += 1;
+
     match &open.step {
         DefaultStep::Items(array, items) => {
             let Some(item) = array.item(index) else {

@@ -31,6 +31,7 @@ pub(super) fn walk(graph: &Graph, root: NodeId, visitor: &mut impl Visitor) -> R
     let mut stack: Vec<StackFrame<'_>> = Vec::new();
     let mut space = None;
     let mut next = root;
+
     loop {
         if visitor.enter(next, space)? {
             let inside = match graph.kind(next) {
@@ -41,6 +42,8 @@ pub(super) fn walk(graph: &Graph, root: NodeId, visitor: &mut impl Visitor) -> R
         } else if let Some(parent) = stack.last() {
             visitor.after_child(parent.id, parent.next - 1)?;
         }
+
+        // Leave each finished type, until one has another child.
         next = loop {
             let Some(top) = stack.last_mut() else {
                 return Ok(());
@@ -51,6 +54,7 @@ pub(super) fn walk(graph: &Graph, root: NodeId, visitor: &mut impl Visitor) -> R
                 space = top.space;
                 break child;
             }
+
             visitor.leave(top.id)?;
             stack.pop();
             if let Some(parent) = stack.last() {

@@ -12,6 +12,7 @@ pub(crate) fn to_reader(difference: &Difference, lenient: bool) -> String {
     if lenient {
         return with_lenient_policy(kind, path);
     }
+
     let accepted = match kind {
         Some(
             Kind::OptionalPropertyAddedToOpenContentModel | Kind::RequiredPropertyWithDefaultAddedToOpenContentModel,
@@ -56,6 +57,7 @@ pub(crate) fn to_writer(difference: &Difference, lenient: bool) -> String {
     if lenient {
         return accepts_leniently("");
     }
+
     let accepted = match json_kind(difference) {
         Some(Kind::RequiredAttributeAdded) => format!("the property at '{path}' still required"),
         Some(Kind::ItemAddedToOpenContentModel) => format!("the item at '{path}' kept"),

@@ -71,13 +71,15 @@ impl Anchors {
         let mut stack = vec![SearchedValue { value: root, key: "", around: Arc::clone(uri), twice: false }];
         while let Some(place) = stack.pop() {
             let value = place.value;
-            let at = |what: String| reader.error(value, &what);
-            let base = base_within(Draft::Draft2019On, Tolerance::Strict, &place.around, value).map_err(at)?;
+            let error_here = |what: String| reader.error(value, &what);
+            let base = base_within(Draft::Draft2019On, Tolerance::Strict, &place.around, value).map_err(error_here)?;
             let location = SchemaLocation { document, value: value.id(), base: Arc::clone(&base) };
+
             if value.id() == root.id() {
-                self.claim(uri, &location, false).map_err(at)?;
+                self.claim(uri, &location, false).map_err(error_here)?;
             }
-            self.read_own(&place, &location).map_err(at)?;
+            self.read_own(&place, &location).map_err(error_here)?;
+
             let is_referenced = document > 0;
             let below = members(value).filter(|(key, _)| !is_referenced || is_searched(place.key, key));
             stack.extend(below.map(|(key, value)| SearchedValue {
@@ -90,8 +92,9 @@ impl Anchors {
                 stack.extend(definitions(root, is_referenced, &base));
             }
         }
+
         for (uri, location) in std::mem::take(&mut self.dynamic) {
-            // Unlike the others it may be there already.
+            // Unlike other URIs, a dynamic anchor may replace one that is already known.
             self.places.insert(uri, location.clone());
             self.unread.push(location);
         }

@@ -21,6 +21,7 @@ impl BreakLikelihood {
         let Some(reader) = reader else { return Self::Harmless };
         let number = |value: Value<'_>| value.as_number()?.parse::<f64>().ok();
         let bounds = number(reader).zip(writer.and_then(number));
+
         match keyword {
             "maximum" | "exclusiveMaximum" | "maxLength" | "maxItems" | "maxProperties" => {
                 Self::likely_if(bounds.is_none_or(|(read, written)| read < written))

@@ -58,6 +58,7 @@ pub(super) fn compare(
 fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
     checker.begin(root)?;
     let mut stack = vec![OpenPair::new(root)];
+
     while let Some(open) = stack.last_mut() {
         if let Some(next) = open.waiting_for.pop() {
             if !checker.is_begun(next) {
@@ -66,6 +67,7 @@ fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
             }
             continue;
         }
+
         let pair = open.pair;
         let mut tried = open.tried;
         let report = look_at(checker, pair, &mut tried);
@@ -78,6 +80,7 @@ fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
             open.waiting_for.reverse();
             continue;
         }
+
         checker.finish(pair, report);
         stack.pop();
     }
@@ -90,6 +93,7 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
     if try_branches(checker, pair, tried, &mut report) || checker.needs_more() {
         return report;
     }
+
     let (left, right) = checker.graphs.sides(pair.swapped);
     let original = left.node(pair.original);
     let update = right.node(pair.update);
@@ -102,10 +106,12 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
         }
         return report;
     }
+
     checker.spend(original.kind.size() + update.kind.size());
     if checker.is_exhausted() {
         return report;
     }
+
     compare_notes(original, update, &mut report);
     match (&original.kind, &update.kind) {
         (SchemaKind::String(old), SchemaKind::String(new)) => scalars::compare_strings(old, new, &mut report),
@@ -141,21 +147,23 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
 /// Compares a schema with one that has branches; true if a branch decides.
 fn try_branches<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize, report: &mut PairReport<'a>) -> bool {
     let (left, right) = checker.graphs.sides(pair.swapped);
-    let (branches, decides, kind, of_update) = match (left.kind(pair.original), right.kind(pair.update)) {
-        (SchemaKind::Combined(_), SchemaKind::Combined(_)) => return false,
-        (_, SchemaKind::Combined(new)) => {
-            (&new.branches, new.criterion != Combinator::All, JsonDifferenceKind::SumTypeExtended, true)
-        }
-        (SchemaKind::Combined(old), _) => {
-            (&old.branches, old.criterion == Combinator::All, JsonDifferenceKind::ProductTypeNarrowed, false)
-        }
-        _ => return false,
-    };
-    if branches.len() != 1 && !decides {
+    let (branches, one_branch_suffices, kind, update_has_branches) =
+        match (left.kind(pair.original), right.kind(pair.update)) {
+            (SchemaKind::Combined(_), SchemaKind::Combined(_)) => return false,
+            (_, SchemaKind::Combined(new)) => {
+                (&new.branches, new.criterion != Combinator::All, JsonDifferenceKind::SumTypeExtended, true)
+            }
+            (SchemaKind::Combined(old), _) => {
+                (&old.branches, old.criterion == Combinator::All, JsonDifferenceKind::ProductTypeNarrowed, false)
+            }
+            _ => return false,
+        };
+    if branches.len() != 1 && !one_branch_suffices {
         return false;
     }
+
     while let Some(branch) = branches.get(*tried) {
-        let (original, update) = if of_update { (pair.original, *branch) } else { (*branch, pair.update) };
+        let (original, update) = if update_has_branches { (pair.original, *branch) } else { (*branch, pair.update) };
         let Some(outcome) = checker.ask(original, update, pair.swapped) else {
             return false;
         };

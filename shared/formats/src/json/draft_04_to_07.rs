@@ -110,10 +110,13 @@ impl Builder<'_, '_> {
             }
         }
         parts.extend(self.loader.schema(self.place, "not")?.map(SchemaKind::Not));
-        if let Some(value) = self.fields.get("const").filter(|_| self.place.draft != Draft::Draft4) {
+        if self.place.draft != Draft::Draft4
+            && let Some(value) = self.fields.get("const")
+        {
             self.place.check_id(value)?;
             parts.push(SchemaKind::Const(sorted(value)));
         }
+
         parts.extend(self.typed()?);
         for group in [Group::Array, Group::Object, Group::Number, Group::String] {
             if self.has_unused(self.keywords(group)) {
@@ -121,6 +124,7 @@ impl Builder<'_, '_> {
                 parts.push(kind);
             }
         }
+
         if self.place.draft == Draft::Draft7 && self.has_unused(&CONDITIONAL_KEYWORDS) {
             parts.push(SchemaKind::Conditional(Conditional {
                 condition: self.loader.schema(self.place, "if")?,
@@ -258,31 +262,37 @@ impl Builder<'_, '_> {
 
     fn object_rules(&mut self, typed: bool) -> Result<ObjectRules, SchemaError> {
         let fields = self.fields;
-        let required = fields.get("required").map(|list| fields.reader.strings(list)).transpose()?;
+        let required = match fields.get("required") {
+            Some(list) => fields.reader.strings(list)?,
+            None => Vec::new(),
+        };
         let mut rules = ObjectRules {
             typed,
-            required: required.unwrap_or_default().into_iter().map(str::to_owned).collect(),
+            required: required.into_iter().map(str::to_owned).collect(),
             min_properties: fields.int("minProperties")?,
             max_properties: fields.int("maxProperties")?,
             additional: self.loader.rest(self.place, "additionalProperties")?,
             ..ObjectRules::default()
         };
+
         if let Some(properties) = fields.get("properties") {
             self.place.check_id(properties)?;
         }
-        let id = self.place.draft.id_keyword();
+        let id_keyword = self.place.draft.id_keyword();
         for (name, value) in fields.members("properties")? {
             // The reference implementation takes this member for the id of the object with the properties.
-            if name == id && value.kind() != JsonKind::Object {
+            if name == id_keyword && value.kind() != JsonKind::Object {
                 continue;
             }
             rules.properties.insert(name, self.loader.child(self.place, value)?);
         }
+
         let patterns = fields.members("patternProperties")?;
         for (name, value) in self.place.in_order(patterns) {
             check_pattern(self.place, value, name)?;
             rules.patterns.push((name.to_owned(), self.loader.child(self.place, value)?));
         }
+
         for (name, value) in fields.members("dependencies")? {
             if self.place.draft == Draft::Draft4 && value.kind() == JsonKind::Bool && self.place.is_strict() {
                 return Err(fields.reader.expected(value, "an array or an object"));
@@ -296,6 +306,7 @@ impl Builder<'_, '_> {
                 rules.needs.insert(name.to_owned(), names.into_iter().map(str::to_owned).collect());
             }
         }
+
         if self.place.draft != Draft::Draft4 {
             rules.property_names = self.loader.schema(self.place, "propertyNames")?;
         }

@@ -51,9 +51,11 @@ fn read_notes(fields: Fields<'_>) -> Result<Annotations, SchemaError> {
 fn read_definitions(loader: &mut Loader<'_>, id: NodeId, place: &NodePlace) -> Result<(), SchemaError> {
     let fields = place.fields();
     let definitions = fields.members("$defs")?;
-    let older = fields.get("definitions").filter(|_| fields.source.id() == fields.reader.json.root().id());
+    let is_root = fields.source.id() == fields.reader.json.root().id();
+    let older = if is_root { fields.get("definitions") } else { None };
     let known: HashSet<&str> = definitions.iter().map(|(name, _)| *name).collect();
     let older: Vec<_> = older.into_iter().flat_map(Value::members).filter(|(name, _)| !known.contains(name)).collect();
+
     let mut nodes = Vec::with_capacity(definitions.len() + older.len());
     for (keyword, list) in [("$defs", definitions), ("definitions", older)] {
         for (name, value) in list {

@@ -93,7 +93,7 @@ impl NodePlace {
         self.base_within(value).map(|_| ())
     }
 
-    /// The same for all objects in a value.
+    /// Checks the ids of all objects within `value`.
     pub(super) fn check_ids_below(&self, value: Value<'_>) -> Result<(), SchemaError> {
         ids::within(self.draft, self.tolerance, &self.reader(), value, &self.location.base).map(|_| ())
     }

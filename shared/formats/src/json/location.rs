@@ -25,11 +25,15 @@ pub(super) fn base_within(
     let Some(id) = value.get(draft.id_keyword()).and_then(Value::as_str) else {
         return Ok(Arc::clone(around));
     };
+
     if tolerance == Tolerance::Tolerant {
         // An id changes nothing if the base ends with it already, or if it is no URI.
-        let resolved = uri::resolve_checked(around, id).ok().filter(|_| !around.ends_with(id));
-        return Ok(resolved.map_or_else(|| Arc::clone(around), Arc::from));
+        return Ok(match uri::resolve_checked(around, id) {
+            Ok(resolved) if !around.ends_with(id) => Arc::from(resolved),
+            _ => Arc::clone(around),
+        });
     }
+
     if draft != Draft::Draft2019On {
         return uri::resolve_checked(around, id).map(Arc::from);
     }

@@ -38,7 +38,7 @@ fn levels(edges: &[Vec<usize>], of_left: &[Option<usize>], of_right: &[Option<us
     reached.then_some(levels)
 }
 
-/// Looks for a way from a free left place to a free right one and exchanges the partners along it.
+/// Looks for an augmenting path, from an unmatched left vertex to an unmatched right one, and swaps the partners along it.
 fn augment(
     start: usize,
     edges: &[Vec<usize>],
@@ -49,7 +49,7 @@ fn augment(
 ) {
     let mut path = vec![start];
     while let Some(left) = path.last().copied() {
-        let Some(place) = edges[left].get(next[left]).copied() else {
+        let Some(right) = edges[left].get(next[left]).copied() else {
             levels[left] = None;
             path.pop();
             if let Some(before) = path.last() {
@@ -57,12 +57,13 @@ fn augment(
             }
             continue;
         };
-        match of_right[place] {
+
+        match of_right[right] {
             None => {
                 for left in path.iter().rev() {
-                    let place = edges[*left][next[*left]];
-                    of_left[*left] = Some(place);
-                    of_right[place] = Some(*left);
+                    let right = edges[*left][next[*left]];
+                    of_left[*left] = Some(right);
+                    of_right[right] = Some(*left);
                 }
                 return;
             }

@@ -35,23 +35,25 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
     let outlying = SubschemaGraph::of(&json)?.outlying()?;
     let mut tree = NameTree::default();
     let root = add_record(&mut tree, None, member(json.root(), "title").unwrap_or_default(), "$".to_owned());
+
     let others = outlying
         .iter()
         .rev()
         .map(|one| (one.value, Relation::Outlying { pointer: &one.pointer, name: one.name.unwrap_or_default() }, root));
     let mut waiting: Vec<_> = others.chain([(json.root(), Relation::Root, root)]).collect();
     let mut seen = HashSet::new();
-    while let Some((value, relation, around)) = waiting.pop() {
+    while let Some((value, relation, parent)) = waiting.pop() {
         let mut at = match relation {
-            Relation::Root | Relation::Part => around,
-            Relation::Property(name) => tree.add(Some(around), Some(EntityKind::Field), name),
+            Relation::Root | Relation::Part => parent,
+            Relation::Property(name) => tree.add(Some(parent), Some(EntityKind::Field), name),
             Relation::Outlying { pointer, name } => {
-                add_record(&mut tree, Some(around), name, pointer.trim_start_matches('/').replace('/', "."))
+                add_record(&mut tree, Some(parent), name, pointer.trim_start_matches('/').replace('/', "."))
             }
             Relation::Definition { keyword, name } => {
-                add_record(&mut tree, Some(around), name, format!("{keyword}.{name}"))
+                add_record(&mut tree, Some(parent), name, format!("{keyword}.{name}"))
             }
         };
+
         tree.describe(at, member(value, "description"), value.get(TAGS).map(texts).unwrap_or_default());
         match (member(value, "title"), relation) {
             (_, Relation::Root) => {}
@@ -60,6 +62,7 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
             }
             (title, _) => tree.describe(at, title, Vec::new()),
         }
+
         if seen.insert(value.id()) {
             waiting.extend(children(value).iter().rev().map(|child| (child.value, relation_of(child), at)));
         }

@@ -59,6 +59,7 @@ pub(super) fn compare<'a>(
 ) {
     let (left, right) = checker.graphs.sides(swapped);
     compare_required(old, new, right, report);
+
     for (name, original) in old.properties.iter() {
         let step = PathStep::Name("properties", name);
         if checker.is_exhausted() {
@@ -71,6 +72,7 @@ pub(super) fn compare<'a>(
         };
         checker.include(original, update, swapped, step, report);
     }
+
     for (name, update) in new.properties.iter().filter(|(name, _)| old.properties.get(name).is_none()) {
         if checker.is_exhausted() {
             return;
@@ -78,6 +80,7 @@ pub(super) fn compare<'a>(
         let content = content(checker, left, old, name);
         added(checker, update, name, content, new, swapped, report);
     }
+
     compare_needs(old, new, report);
     compare_needed_schemas(checker, old, new, swapped, report);
     compare_additional(checker, old.additional, new.additional, swapped, report);
@@ -167,6 +170,7 @@ fn added<'a>(
     let (_, right) = checker.graphs.sides(swapped);
     let required = new.required.contains(name);
     let with_default = has_default(right, update);
+
     if let ContentModel::Open = content {
         let kind = match (required, with_default) {
             _ if is_anything(right, update) => JsonDifferenceKind::PropertyWithEmptySchemaAddedToOpenContentModel,
@@ -176,6 +180,7 @@ fn added<'a>(
         };
         return report.add(kind, step);
     }
+
     if let ContentModel::Covered(by) = content {
         let Some(outcome) = checker.ask(by, update, swapped) else { return };
         report.include(outcome, step);
@@ -187,6 +192,7 @@ fn added<'a>(
         };
         report.add(kind, step);
     }
+
     let kind = match (required, with_default) {
         (true, true) => JsonDifferenceKind::RequiredPropertyWithDefaultAddedToUnopenContentModel,
         (true, false) => JsonDifferenceKind::RequiredPropertyAddedToUnopenContentModel,

@@ -46,6 +46,7 @@ impl Keys<'_> {
         if depth >= MAX_DEPTH {
             return key;
         }
+
         match &node.kind {
             SchemaKind::Const(value) => add(&mut key, plain(value)),
             SchemaKind::Enum(values) => add_all(&mut key, values.iter().map(|value| plain(value)).collect()),

@@ -22,24 +22,30 @@ struct Subschema<'a> {
 
 pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
     let root = json.root();
-    let reach = SubschemaGraph::of(json)?;
-    let conditions = reach.conditions();
+    let graph = SubschemaGraph::of(json)?;
+    let conditions = graph.conditions();
+
     let start = |pointer, value, role| Subschema { pointer, value, role, is_required: false, is_condition: false };
     let top = start(String::new(), root, SubschemaRole::Part);
     let head = Declaration { name: "#".to_owned(), ..top.declaration() };
-    let outlying =
-        reach.outlying()?.into_iter().rev().map(|one| {
-            start(one.pointer, one.value, one.name.map_or(SubschemaRole::Part, |_| SubschemaRole::Definition))
-        });
+    let outlying = graph.outlying()?.into_iter().rev().map(|target| {
+        let role = if target.name.is_some() { SubschemaRole::Definition } else { SubschemaRole::Part };
+        start(target.pointer, target.value, role)
+    });
     let mut waiting: Vec<_> = outlying.chain([top]).collect();
+
     let mut fields = Vec::new();
     let mut bytes = PointerBytes::default();
     let mut seen = HashSet::new();
     while let Some(parent) = waiting.pop() {
-        fields.extend((!parent.pointer.is_empty()).then(|| parent.declaration()));
+        let is_root = parent.pointer.is_empty();
+        if !is_root {
+            fields.push(parent.declaration());
+        }
         if !seen.insert(parent.value.id()) {
             continue;
         }
+
         let required: HashSet<_> = required(parent.value).collect();
         let is_condition = conditions.contains(&parent.value.id());
         for Child { keyword, place, value } in children(parent.value).into_iter().rev() {
@@ -53,6 +59,7 @@ pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
             waiting.push(Subschema { pointer, value, role, is_required, is_condition });
         }
     }
+
     let name = root.get("title").and_then(Value::as_str);
     let types = vec![TypeOutline::new(head, fields)];
     Ok(Outline { schema_type: SchemaType::Json, name: name.map(str::to_owned), namespace: id(root), types })

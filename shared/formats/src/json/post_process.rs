@@ -12,11 +12,13 @@ pub(super) fn run(graph: &mut Graph) -> Result<(), SchemaError> {
     if dynamic && has_dynamic_circle(graph) {
         return Err(SchemaError::new("a $dynamicRef that leads back to itself is not supported"));
     }
+
     let lists: Vec<NodeId> =
         (0..graph.nodes.len()).filter(|id| matches!(graph.kind(*id), SchemaKind::Combined(_))).collect();
     for id in &lists {
         flatten(graph, *id);
     }
+
     let mut forms = canonical_form::Forms::default();
     for id in lists {
         let SchemaKind::Combined(combined) = graph.kind(id) else { continue };
@@ -27,6 +29,7 @@ pub(super) fn run(graph: &mut Graph) -> Result<(), SchemaError> {
             set_distinct(graph, id, branches);
             continue;
         }
+
         let mut seen = HashSet::new();
         let distinct =
             combined.branches.iter().copied().filter(|branch| seen.insert(forms.of(graph, *branch))).collect();
@@ -65,15 +68,18 @@ fn has_dynamic_circle(graph: &Graph) -> bool {
         Open,
         Done,
     }
+
     let below = |id: NodeId| match graph.kind(id) {
         SchemaKind::Reference(to) if to.dynamic => vec![to.target],
         kind => kind.children(),
     };
+
     let mut marks = vec![Mark::New; graph.nodes.len()];
     for start in 0..graph.nodes.len() {
         if marks[start] != Mark::New {
             continue;
         }
+
         marks[start] = Mark::Open;
         let mut stack = vec![(start, below(start))];
         while let Some((id, children)) = stack.last_mut() {

@@ -47,7 +47,7 @@ struct ResolvedReference {
     place: Option<SchemaLocation>,
 }
 
-/// The older drafts: an id that is the full URI comes first.
+/// Resolves a reference as the older drafts do: a subschema whose id is the full URI takes precedence.
 fn find_classic(
     documents: &mut Documents<'_>,
     from: &SchemaLocation,
@@ -62,6 +62,7 @@ fn find_classic(
             place: Some(in_document(documents, from.document, reference)?),
         });
     }
+
     let full = uri::resolve_checked(&from.base, reference).map_err(SchemaError::new)?;
     if let Some(place) = documents.by_id(from.document, &full)? {
         return Ok(ResolvedReference { uri: full, place: Some(place) });
@@ -70,6 +71,7 @@ fn find_classic(
         let place = in_document(documents, from.document, reference)?;
         return Ok(ResolvedReference { uri: full, place: Some(place) });
     }
+
     let (name, fragment) = uri::split_fragment(&full);
     let fragment = fragment.map(|fragment| format!("#{fragment}")).unwrap_or_default();
     let Some(document) = documents.by_uri(name, draft)? else {
@@ -77,6 +79,7 @@ fn find_classic(
         let place = own.map(|document| in_document(documents, document, &fragment)).transpose()?;
         return Ok(ResolvedReference { uri: full, place });
     };
+
     let mut place = in_document(documents, document, &fragment)?;
     if tolerance == Tolerance::Strict {
         // The ids around the target do not count if the reference comes from another document.

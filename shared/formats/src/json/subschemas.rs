@@ -133,44 +133,48 @@ impl<'j> SubschemaGraph<'j> {
         let read = |tolerance| Documents::new(draft, tolerance, Arc::clone(json), &[]).ok();
         let mut documents = read(Tolerance::Strict).or_else(|| read(Tolerance::Tolerant));
         let top = documents.as_ref().and_then(|documents| documents.top(0).ok());
+
         let mut waiting = vec![top.unwrap_or(SchemaLocation { document: 0, value: json.root().id(), base: "".into() })];
-        // Keywords come first: they give a subschema the base of its place.
-        let mut targets = Vec::new();
+        // These are visited last, so that a subschema gets its base URI from where it is written.
+        let mut reference_targets = Vec::new();
         let mut edges = HashMap::new();
         let mut dangling = 0;
-        while let Some(at) = waiting.pop().or_else(|| targets.pop()) {
+        while let Some(at) = waiting.pop().or_else(|| reference_targets.pop()) {
             if edges.contains_key(&at.value) {
                 continue;
             }
+
             let schema = json.value(at.value);
-            let mut own = Vec::new();
+            let mut outgoing = Vec::new();
             for Child { keyword, value, .. } in children(schema) {
                 let edge = match keyword {
                     "not" | "if" => Edge::Tests,
                     "definitions" | "$defs" => Edge::Defines,
                     _ => Edge::Applies,
                 };
-                own.push((edge, value.id()));
+                outgoing.push((edge, value.id()));
                 let base =
                     base_within(draft, Tolerance::Strict, &at.base, value).unwrap_or_else(|_| Arc::clone(&at.base));
                 waiting.push(SchemaLocation { document: 0, value: value.id(), base });
             }
+
             for reference in REFERENCES.into_iter().filter_map(|keyword| schema.get(keyword)?.as_str()) {
                 let Some(documents) = &mut documents else { break };
                 if let Ok(ReferenceTarget::Place(target)) = find(documents, &at, reference) {
-                    own.push((Edge::Refers, target.value));
-                    targets.push(target);
+                    outgoing.push((Edge::Refers, target.value));
+                    reference_targets.push(target);
                 } else {
                     let document = uri::split_fragment(reference).0;
-                    let is_own =
+                    let is_in_this_document =
                         document.is_empty() || matches!(find(documents, &at, document), Ok(ReferenceTarget::Place(_)));
-                    dangling += usize::from(is_own);
+                    dangling += usize::from(is_in_this_document);
                 }
             }
+
             if dangling > MAX_DANGLING {
                 return Err(SchemaError::new(format!("more than {MAX_DANGLING} references lead nowhere")));
             }
-            edges.insert(at.value, own);
+            edges.insert(at.value, outgoing);
         }
         Ok(Self { json, edges })
     }

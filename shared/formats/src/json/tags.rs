@@ -63,6 +63,7 @@ fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
                 if keyword == next {
                     words.next();
                 }
+
                 let members = value.get(keyword)?;
                 let mut name = words.next()?.to_owned();
                 while members.get(&name).is_none() {
@@ -88,6 +89,7 @@ fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
             _ => return None,
         };
     }
+
     path.contains('.').then(|| value.id())
 }
 
@@ -192,26 +194,35 @@ impl<'a> TagWalker<'a> {
         let graph = self.graph(visit.graph);
         let SchemaKind::Object(rules) = graph.kind(visit.id) else { return };
         let value_of = |id: NodeId| graph.node(id).source.map(|source| source.value);
-        let own = value_of(visit.id);
+        let object_value = value_of(visit.id);
         let properties: Vec<(String, NodeId, Option<u32>)> =
             rules.properties.iter().map(|(name, id)| (name.to_owned(), id, value_of(id))).collect();
         let definitions: Vec<(&'static str, String, NodeId)> =
             graph.definitions.get(&visit.id).cloned().unwrap_or_default();
+
         let object = self.place(visit.place, "object".to_owned());
-        if let (Some(value), false) = (own, visit.in_field) {
+        if !visit.in_field
+            && let Some(value) = object_value
+        {
             self.found.push(Entity { place: object, kind: EntityKind::Record, value });
         }
+
         for (name, id, value) in properties {
             let field = self.place(object, format!(".{name}"));
-            self.found.extend(value.map(|value| Entity { place: field, kind: EntityKind::Field, value }));
+            if let Some(value) = value {
+                self.found.push(Entity { place: field, kind: EntityKind::Field, value });
+            }
             let place = self.place(field, ".".to_owned());
             self.stack.push(Visit { graph: visit.graph, id, place, in_field: true });
         }
+
         for (keyword, name, id) in definitions {
             let place = self.place(object, format!(".{keyword}.{name}."));
             self.stack.push(Visit { graph: visit.graph, id, place, in_field: false });
         }
-        if let (Some(value), false) = (own, self.graph.splits_branches) {
+        if !self.graph.splits_branches
+            && let Some(value) = object_value
+        {
             self.visit_definitions(object, value);
         }
     }

@@ -29,6 +29,7 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     if has_bad_escape(text) {
         return Err(format!("Malformed escape pair in a URI: {text}"));
     }
+
     let authority = parts.authority.unwrap_or_default();
     let open = authority.matches('[').count();
     let close = authority.matches(']').count();
@@ -39,6 +40,7 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     if brackets_elsewhere {
         return Err(format!("Illegal character in a URI: {text}"));
     }
+
     if parts.scheme.is_none() && text.starts_with(':') {
         return Err(format!("Expected a scheme name at index 0: {text}"));
     }
@@ -88,7 +90,7 @@ pub(super) fn resolve_checked(base: &str, given: &str) -> Result<String, String>
     check_length(&full).map(|()| full)
 }
 
-/// The same in the newer drafts: a URN is not resolved against, but extended.
+/// As [`resolve_checked`], for the newer drafts: if `base` is a URN, `given` is appended to it.
 pub(super) fn extend(base: &str, given: &str) -> Result<String, String> {
     if !matches!(scheme(base), Some("urn" | "tag")) {
         return resolve_checked(base, given);

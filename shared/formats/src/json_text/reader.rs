@@ -100,6 +100,7 @@ impl<'a> Reader<'a> {
         if u32::try_from(self.text.len()).is_err() {
             return Err(self.error("the text is longer than 4 GiB"));
         }
+
         let mut stack: Vec<OpenContainer> = Vec::new();
         loop {
             let mut done = match self.start(stack.len())? {
@@ -109,6 +110,8 @@ impl<'a> Reader<'a> {
                     continue;
                 }
             };
+
+            // Add the finished value to its container, and close each container that ends with it.
             loop {
                 let Some(top) = stack.last_mut() else {
                     self.json.set_root(done);
@@ -121,6 +124,7 @@ impl<'a> Reader<'a> {
                 if self.another(top)? {
                     break;
                 }
+
                 let closed = match stack.pop() {
                     Some(OpenContainer::Array(items)) => Node::Array(items),
                     Some(OpenContainer::Object { members, .. }) => Node::Object(merge_duplicates(members)),
@@ -207,13 +211,14 @@ impl<'a> Reader<'a> {
 
     fn string(&mut self) -> Result<Box<str>, JsonError> {
         self.position += 1;
-        let mut plain = self.position;
+        let mut plain_start = self.position;
         let mut decoded = String::new();
+
         loop {
             match self.peek() {
                 None => return Err(self.error("unexpected end of the text in a string")),
                 Some(b'"') => {
-                    let last = &self.text[plain..self.position];
+                    let last = &self.text[plain_start..self.position];
                     self.position += 1;
                     if decoded.is_empty() {
                         return Ok(last.into());
@@ -224,12 +229,12 @@ impl<'a> Reader<'a> {
                 Some(b'\\') => {
                     if decoded.is_empty() {
                         // A schema in a request has an escape every few bytes.
-                        decoded.reserve((self.text.len() - plain).min(1_024));
+                        decoded.reserve((self.text.len() - plain_start).min(1_024));
                     }
-                    decoded.push_str(&self.text[plain..self.position]);
+                    decoded.push_str(&self.text[plain_start..self.position]);
                     self.position += 1;
                     decoded.push(self.escape()?);
-                    plain = self.position;
+                    plain_start = self.position;
                 }
                 Some(control @ 0..0x20) => {
                     return Err(self.error(&format!("unescaped control character U+{control:04X} in a string")));
@@ -299,19 +304,22 @@ impl<'a> Reader<'a> {
                 return Ok("-Infinity".into());
             }
         }
-        let integer = self.digits();
-        if integer == 0 {
+
+        let integer_digits = self.digits();
+        if integer_digits == 0 {
             return Err(self.unexpected("expected a digit"));
         }
-        if integer > 1 && self.text.as_bytes()[self.position - integer] == b'0' {
+        if integer_digits > 1 && self.text.as_bytes()[self.position - integer_digits] == b'0' {
             return Err(self.error("leading zeros are not allowed in a number"));
         }
+
         if self.peek() == Some(b'.') {
             self.position += 1;
             if self.digits() == 0 {
                 return Err(self.unexpected("expected a digit after the decimal point"));
             }
         }
+
         if matches!(self.peek(), Some(b'e' | b'E')) {
             self.position += 1;
             if matches!(self.peek(), Some(b'+' | b'-')) {
@@ -321,6 +329,7 @@ impl<'a> Reader<'a> {
                 return Err(self.unexpected("expected a digit in the exponent"));
             }
         }
+
         if self.position - begin > MAX_NUMBER_LENGTH {
             return Err(self.error(&format!("a number of more than {MAX_NUMBER_LENGTH} characters")));
         }

@@ -36,6 +36,7 @@ impl Value<'_> {
 pub fn write(value: Value<'_>, order: KeyOrder, out: &mut String) {
     let mut stack: Vec<Pending<'_>> = Vec::new();
     open(value, order, out, &mut stack);
+
     while let Some(top) = stack.last_mut() {
         let child = match top {
             Pending::Items { array, next } => {

@@ -42,6 +42,7 @@ fn layout(scientific: &str) -> String {
     let digits: String = mantissa.chars().filter(|c| *c != '.').collect();
     let digits = digits.trim_end_matches('0');
     let digits = if digits.is_empty() { "0" } else { digits };
+
     let mut out = String::from(sign);
     match exponent {
         0..7 => {

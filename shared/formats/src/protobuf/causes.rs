@@ -100,10 +100,11 @@ pub(super) fn of(
 ) -> Vec<Cause> {
     let mut wanted = HashSet::new();
     for path in differences.iter().map(dotted_path) {
-        // It may end with a oneof and a number.
+        // A path may end with a oneof and a field number, so its message may be one or two steps up.
         wanted.extend(path.rmatch_indices('.').take(2).map(|(dot, _)| path[..dot].to_owned()));
         wanted.insert(path);
     }
+
     memo.read(new, old);
     let mut versions = memo.versions(new, old, direction, &|name| wanted.contains(name));
     let may_be_rename = |difference: &Difference| {
@@ -112,6 +113,7 @@ pub(super) fn of(
     if differences.iter().any(may_be_rename) {
         versions.renames = memo.find_renames(new, old);
     }
+
     let [new_file, old_file] = [new, old].map(|files| &memo.outlines[&files[0].1.address()]);
     let explained = |difference: &Difference| {
         let plain = Cause::plain(difference, direction);
@@ -124,6 +126,7 @@ pub(super) fn of(
             Kind::FieldNamedTypeChanged => Some(versions.at_member(kind, &path)?),
             _ => versions.at_member(kind, &path),
         };
+
         Some(match cause {
             Some(cause) => Cause { kind: plain.kind, difference: plain.difference, ..cause },
             None => plain,
@@ -250,10 +253,11 @@ impl Pair<'_> {
     fn field_change(self, kind: Kind, number: i32) -> Option<Cause> {
         let is_about_presence =
             matches!(kind, Kind::OneofFieldRemoved | Kind::RequiredFieldAdded | Kind::RequiredFieldRemoved);
-        let sort = if kind == Kind::OneofFieldRemoved { "oneof" } else { "required" };
+
         let (field, change, edit) = match (self.new.numbered.get(&number), self.old.numbered.get(&number)) {
             (Some(new), None) if is_about_presence => {
-                (new, "is new", (kind != Kind::OneofFieldRemoved).then_some(Edit::Optional))
+                let edit = if kind == Kind::OneofFieldRemoved { None } else { Some(Edit::Optional) };
+                (new, "is new", edit)
             }
             (None, Some(old)) if is_about_presence => (old, "is removed", None),
             (Some(new), Some(_)) if kind == Kind::FieldEncodingChanged => {
@@ -268,6 +272,7 @@ impl Pair<'_> {
                 {
                     return Some(Cause { probe: self.type_change(number, "").probe, ..rename.cause() });
                 }
+
                 // A new number would lose the old values, and the field would be required all the same.
                 let has_same_type = new.has_type_of(old, |_, _| false);
                 let (reader, writer) = self.direction.arrange(new.cardinality(), old.cardinality());
@@ -279,17 +284,23 @@ impl Pair<'_> {
                     cause.probe.route.clear();
                     return Some(cause);
                 }
+
                 let is_changed = kind == Kind::FieldNumericLabelChanged || !has_same_type;
-                return is_changed.then(|| Cause {
+                if !is_changed {
+                    return None;
+                }
+                return Some(Cause {
                     edit: self.free_number().map(|free| Edit::Renumber(number, free)),
                     ..self.type_change(number, "")
                 });
             }
             _ => return None,
         };
+
+        let label = if kind == Kind::OneofFieldRemoved { "oneof" } else { "required" };
         Some(Cause {
             edit,
-            ..self.cause(&field.name, &[number], |name| format!("The {sort} field {name} (number {number}) {change}."))
+            ..self.cause(&field.name, &[number], |name| format!("The {label} field {name} (number {number}) {change}."))
         })
     }
 

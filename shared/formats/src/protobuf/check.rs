@@ -46,6 +46,7 @@ fn imports_first(files: &[FileDescriptor], imports: &[Vec<usize>]) -> Result<Vec
     let mut done = vec![false; files.len()];
     let mut open = vec![false; files.len()];
     let mut stack = vec![(0, 0)];
+
     while let Some((file, next)) = stack.last_mut() {
         let file = *file;
         open[file] = true;
@@ -146,6 +147,7 @@ enum FieldType<'d> {
 fn link_field(around: &str, field: &FieldDescriptor, view: &View<'_, '_>) -> Result<(), SchemaError> {
     let full_name = join(around, &field.name);
     let wrong = |message: String| Err(problem(&full_name, message));
+
     if let Some(extendee) = &field.extendee {
         let (name, message) = message_of(extendee, &full_name, view)?;
         let declared = message.extension_ranges.iter().any(|range| (range.0..range.1).contains(&field.number));
@@ -153,6 +155,7 @@ fn link_field(around: &str, field: &FieldDescriptor, view: &View<'_, '_>) -> Res
             return wrong(format!("\"{name}\" does not declare {} as an extension number.", field.number));
         }
     }
+
     let kind = field_type(&full_name, field, view)?;
     let repeated = field.label == Some(3);
     let packable = repeated && !matches!(kind, FieldType::Message | FieldType::Scalar("string" | "bytes"));
@@ -162,6 +165,7 @@ fn link_field(around: &str, field: &FieldDescriptor, view: &View<'_, '_>) -> Res
     if field.packed && !packable {
         return wrong("[packed = true] can only be specified for repeated primitive fields.".to_owned());
     }
+
     let Some(default) = &field.default else { return Ok(()) };
     if repeated {
         return wrong("Repeated fields cannot have default values.".to_owned());

@@ -210,6 +210,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
         if !self.goes_on(old.len() + new.len()) {
             return;
         }
+
         let old_messages = messages(old);
         let new_messages = messages(new);
         for (name, (index, old_message)) in &old_messages {
@@ -230,6 +231,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
             }
             self.place.leave();
         }
+
         for name in new_messages.keys().filter(|name| !old_messages.contains_key(*name)) {
             self.place.enter(name);
             let found = self.new.linker.resolve_type(&self.place.new_scope, name);
@@ -238,6 +240,7 @@ impl<'c, 'a> Comparison<'c, 'a> {
             }
             self.place.leave();
         }
+
         self.enums(&enums(old), &enums(new));
     }
 
@@ -379,15 +382,18 @@ impl<'c, 'a> Comparison<'c, 'a> {
             }
             return;
         };
+
         let local_name = local_name(&old_name, old.package);
         if local_name != self::local_name(&new_name, new.package) {
             self.add_at(steps, ProtobufDifferenceKind::FieldNamedTypeChanged);
             return;
         }
+
         let sources = (self.old.source(old.origin), self.new.source(new.origin));
         if sources.0 == sources.1 && sources.0 != TypeSource::Unknown {
             return;
         }
+
         let pair = MessagePair { old, new, local_name: local_name.to_owned() };
         match self.visits {
             MessageVisits::EachPair => self.enqueue(pair),

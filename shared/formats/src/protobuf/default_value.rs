@@ -54,9 +54,13 @@ pub(super) fn parse_integer(text: &str) -> Option<i128> {
         (None, Some(_)) => (digits, 8),
         (None, None) => (digits, 10),
     };
-    let plain = !digits.starts_with(['+', '-']);
-    let value = i128::from_str_radix(digits, radix).ok().filter(|_| plain);
-    value.map(|value| if negative { -value } else { value })
+
+    // `from_str_radix` would accept a sign here.
+    if digits.starts_with(['+', '-']) {
+        return None;
+    }
+    let value = i128::from_str_radix(digits, radix).ok()?;
+    Some(if negative { -value } else { value })
 }
 
 fn floating(text: &str) -> bool {

@@ -29,33 +29,37 @@ pub fn text_without_features(descriptor: &str) -> Option<String> {
     if !file.option_lists().into_iter().flatten().any(was_dropped) {
         return None;
     }
-    let mut lists = vec![&mut file.options];
-    lists.extend(file.extends.items.iter_mut().flat_map(|extend| &mut extend.fields).map(|field| &mut field.options));
+
+    let mut option_lists = vec![&mut file.options];
+    option_lists
+        .extend(file.extends.items.iter_mut().flat_map(|extend| &mut extend.fields).map(|field| &mut field.options));
     for service in &mut file.services {
-        lists.push(&mut service.options);
-        lists.extend(service.rpcs.iter_mut().map(|rpc| &mut rpc.options));
+        option_lists.push(&mut service.options);
+        option_lists.extend(service.rpcs.iter_mut().map(|rpc| &mut rpc.options));
     }
+
     let mut waiting: Vec<&mut Type> = file.types.iter_mut().collect();
     while let Some(one) = waiting.pop() {
         match one {
             Type::Enum(one) => {
-                lists.push(&mut one.options.items);
-                lists.extend(one.constants.iter_mut().map(|constant| &mut constant.options));
+                option_lists.push(&mut one.options.items);
+                option_lists.extend(one.constants.iter_mut().map(|constant| &mut constant.options));
             }
             Type::Message(message) => {
-                lists.push(&mut message.options);
-                lists.extend(message.extensions.iter_mut().map(|range| &mut range.options));
+                option_lists.push(&mut message.options);
+                option_lists.extend(message.extensions.iter_mut().map(|range| &mut range.options));
                 let extended = message.extends.items.iter_mut().flat_map(|extend| &mut extend.fields);
-                lists.extend(message.fields.iter_mut().chain(extended).map(|field| &mut field.options));
+                option_lists.extend(message.fields.iter_mut().chain(extended).map(|field| &mut field.options));
                 for oneof in &mut message.oneofs.items {
-                    lists.push(&mut oneof.options);
-                    lists.extend(oneof.fields.iter_mut().map(|field| &mut field.options));
+                    option_lists.push(&mut oneof.options);
+                    option_lists.extend(oneof.fields.iter_mut().map(|field| &mut field.options));
                 }
                 waiting.extend(&mut message.types);
             }
         }
     }
-    for options in lists {
+
+    for options in option_lists {
         options.retain(|option| !was_dropped(option));
     }
     text::print(&file).ok()

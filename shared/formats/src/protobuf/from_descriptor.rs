@@ -38,6 +38,7 @@ fn file(record: &Record) -> Result<File, SchemaError> {
         Some("proto3") => Some(Syntax::Proto3),
         _ => None,
     };
+
     let mut types = Vec::new();
     for message in record.records(4)? {
         types.push(Type::Message(self::message(&message, syntax, 0)?));
@@ -45,6 +46,7 @@ fn file(record: &Record) -> Result<File, SchemaError> {
     for one in record.records(5)? {
         types.push(Type::Enum(enumeration(&one)?));
     }
+
     let public = record.ints(10)?;
     let is_public = |index: usize| i32::try_from(index).is_ok_and(|index| public.contains(&index));
     let mut imports = Vec::new();
@@ -52,6 +54,7 @@ fn file(record: &Record) -> Result<File, SchemaError> {
     for (index, path) in record.texts(3).into_iter().enumerate() {
         if is_public(index) { public_imports.push(path) } else { imports.push(path) }
     }
+
     Ok(File {
         syntax,
         package: record.text(2).filter(|package| !package.is_empty()),
@@ -87,11 +90,14 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
     if depth >= MAX_DEPTH {
         return Err(SchemaError::new(format!("messages nested more than {MAX_DEPTH} levels deep")));
     }
+
     let mut oneofs = record.records(8)?.iter().map(oneof).collect::<Result<Vec<_>, _>>()?;
     let mut fields = Vec::new();
     for one in record.records(2)? {
         // The oneof of a proto3 optional field only marks the field as optional.
-        match one.int(9).filter(|_| !one.flag(17).unwrap_or(false)) {
+        let is_proto3_optional = one.flag(17).unwrap_or(false);
+        let oneof_index = if is_proto3_optional { None } else { one.int(9) };
+        match oneof_index {
             Some(index) => {
                 let oneof = usize::try_from(index).ok().and_then(|index| oneofs.get_mut(index));
                 let oneof = oneof.ok_or_else(|| SchemaError::new(format!("there is no oneof {index}")))?;
@@ -101,6 +107,7 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
         }
     }
     oneofs.retain(|oneof| !oneof.fields.is_empty());
+
     let mut types = Vec::new();
     for nested in record.records(3)? {
         types.push(Type::Message(message(&nested, syntax, depth + 1)?));
@@ -108,11 +115,13 @@ fn message(record: &Record, syntax: Option<Syntax>, depth: usize) -> Result<Mess
     for nested in record.records(4)? {
         types.push(Type::Enum(enumeration(&nested)?));
     }
+
     let mut extensions = Vec::new();
     for range in record.records(5)? {
         let options = extension_range_options(&range.record(3)?.unwrap_or_default())?;
         extensions.push(Extensions { tags: vec![exclusive_range(&range)], options });
     }
+
     let ranges = record.records(9)?;
     let ranges = ranges.iter().map(|range| vec![Reserved::Tags(exclusive_range(range))]);
     let names = record.texts(10).into_iter().map(|name| vec![Reserved::Name(name)]);
@@ -178,12 +187,13 @@ fn field(record: &Record, syntax: Option<Syntax>, in_oneof: bool) -> Result<Fiel
         Some(2) => Some(Label::Required),
         _ => Some(Label::Optional),
     };
+
     Ok(Field {
-        label: label.filter(|_| !in_oneof),
+        label: if in_oneof { None } else { label },
         type_name: record.text(6).unwrap_or_else(|| scalar(record.int(5)).to_owned()),
         name: record.text(1).unwrap_or_default(),
         tag: record.int(3).unwrap_or(0),
-        default: record.text(7).filter(|_| !proto3),
+        default: if proto3 { None } else { record.text(7) },
         json_name: record.text(10),
         is_delimited: false,
         options: field_options(&record.record(8)?.unwrap_or_default())?,

@@ -82,7 +82,7 @@ impl<'a> ProtobufHarms<'a> {
         self.pair(&join(&self.new.package, name), &join(&self.old.package, name))
     }
 
-    /// The same for the lint rules, which follow a type to its new name.
+    /// As [`Self::own_pair`], for the lint rules, which follow a type to its new name.
     fn own_or_renamed_pair(&mut self, name: &str) -> Option<TypePair<'_, 'a>> {
         if self.own_pair(name).is_some() {
             return self.own_pair(name);

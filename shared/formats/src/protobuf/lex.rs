@@ -183,12 +183,14 @@ impl<'a> Reader<'a> {
         if !matches!(quote, '"' | '\'') {
             return Err(SchemaError::new("Check failed."));
         }
+
         let mut read = String::new();
         loop {
             let Some(mut next) = self.text[self.at..].chars().next() else {
                 return Err(self.error("unterminated string"));
             };
             self.at += next.len_utf8();
+
             if next == quote {
                 if !self.at_quote()? {
                     return Ok(read);
@@ -196,6 +198,7 @@ impl<'a> Reader<'a> {
                 quote = self.read_char()?;
                 continue;
             }
+
             if next == '\\' {
                 next = self.escaped()?;
             }
@@ -250,8 +253,7 @@ impl<'a> Reader<'a> {
 
     /// Like [`data_type`](Self::data_type), after its first word.
     pub(super) fn data_type_from(&mut self, word: &str) -> Result<String, SchemaError> {
-        // Maps of maps are refused later; here they only have to end. Each open one waits for the character after its
-        // key or its value.
+        // Nested maps are refused later, so here they only need balanced brackets. For each open map, `awaited` holds the character that must come next: `,` after its key, or `>` after its value.
         let mut text = String::new();
         let mut awaited = Vec::new();
         let mut word = word;
@@ -266,11 +268,13 @@ impl<'a> Reader<'a> {
                 word = self.word()?;
                 continue;
             }
+
             text.push_str(word);
             // After blanks, a dot continues a name.
             while self.peek()? == '.' {
                 text.push_str(self.word()?);
             }
+
             loop {
                 match awaited.pop() {
                     None => return Ok(text),

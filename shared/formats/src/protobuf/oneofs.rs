@@ -59,13 +59,15 @@ pub(super) fn compare<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Me
 fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Message, new: &'a Message) {
     let old_members = members(old);
     let new_members = members(new);
+
+    // A oneof must not join fields that an old record could set together.
     for oneof in &new.oneofs.items {
         let tags = oneof.fields.iter().map(|field| field.tag).collect::<BTreeSet<_>>();
         let before: Vec<Member<'_>> = tags.iter().filter_map(|tag| old_members.get(tag).copied()).collect();
-        let plain = before.iter().filter(|member| member.oneof.is_none()).count();
-        let oneofs = before.iter().filter_map(|member| member.oneof).collect::<HashSet<_>>().len();
-        if plain + oneofs > 1 {
-            let kind = if plain > 1 {
+        let plain_count = before.iter().filter(|member| member.oneof.is_none()).count();
+        let oneof_count = before.iter().filter_map(|member| member.oneof).collect::<HashSet<_>>().len();
+        if plain_count + oneof_count > 1 {
+            let kind = if plain_count > 1 {
                 ProtobufDifferenceKind::MultipleFieldsMovedToOneof
             } else {
                 ProtobufDifferenceKind::FieldMovedToExistingOneof
@@ -73,11 +75,13 @@ fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
             comparison.difference(&[&oneof.name], kind);
         }
     }
+
     let old_oneofs = oneofs_by_name(old);
     let new_oneofs = oneofs_by_name(new);
     compare_names(comparison, &old_oneofs, &new_oneofs);
+
     // A oneof that was removed with all its fields is one difference, not one for each field.
-    let survivors: HashSet<&str> = old_members
+    let oneofs_with_kept_field: HashSet<&str> = old_members
         .iter()
         .filter(|(tag, _)| new_members.contains_key(tag))
         .filter_map(|(_, member)| member.oneof)
@@ -86,7 +90,7 @@ fn compare_members<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
     for tag in tags {
         match (old_members.get(&tag), new_members.get(&tag)) {
             (Some(old), None) => {
-                let vanished = |name| !new_oneofs.contains_key(name) && !survivors.contains(name);
+                let vanished = |name| !new_oneofs.contains_key(name) && !oneofs_with_kept_field.contains(name);
                 match old.oneof {
                     Some(oneof) if vanished(oneof) => {}
                     Some(oneof) => {
@@ -147,6 +151,7 @@ fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
     let new_plain = by_tag(&new.fields);
     let in_old_oneofs: HashMap<i32, &Field> =
         old.oneofs.items.iter().flat_map(|oneof| &oneof.fields).map(|field| (field.tag, field)).collect();
+
     for oneof in &new.oneofs.items {
         let mut moved = 0;
         let mut existing = 0;
@@ -163,6 +168,7 @@ fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
             comparison.difference(&[&oneof.name], ProtobufDifferenceKind::FieldMovedToExistingOneof);
         }
     }
+
     let old_oneofs = oneofs_by_name(old);
     let new_oneofs = oneofs_by_name(new);
     compare_names(comparison, &old_oneofs, &new_oneofs);
@@ -171,6 +177,7 @@ fn compare_by_name<'a>(comparison: &mut impl FieldComparison<'a>, old: &'a Messa
             compare_same_oneof(comparison, old, new);
         }
     }
+
     let tags: BTreeSet<i32> = old_plain.keys().chain(new_plain.keys()).copied().collect();
     for tag in tags {
         match (old_plain.get(&tag), new_plain.get(&tag)) {

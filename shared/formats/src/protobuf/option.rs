@@ -44,7 +44,7 @@ impl Opt {
         !self.custom && self.name.strip_prefix("features").is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 
-    /// The same with a path of names turned into message literals.
+    /// Returns the option with a path of names turned into message literals.
     pub(super) fn with_literal(self) -> Self {
         match self.value {
             OptionValue::Nested(nested) => Self { value: nested.into_literal(), ..self },
@@ -127,7 +127,7 @@ impl<T> Entries<T> {
 
 /// What is known about the keys of a message literal: whether two values of a key are one message.
 pub(super) trait Keys: Clone {
-    /// The same for the message that `key` holds, if it holds a single message.
+    /// Returns what is known about the keys of the message that `key` holds, if it holds a single message.
     fn singular_message(&self, key: &str) -> Option<Self>;
 }
 

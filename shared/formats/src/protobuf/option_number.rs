@@ -16,10 +16,12 @@ pub(super) fn normalized(token: &str) -> Option<String> {
     if token.len() > MAX_DIGITS {
         return None;
     }
+
     let (negative, digits) = token.strip_prefix('-').map_or((false, token), |rest| (true, rest));
     if let Some(digits) = digits.strip_prefix("0x").or_else(|| digits.strip_prefix("0X")) {
         return in_radix(negative, digits, 16);
     }
+
     match digits.chars().last()? {
         'l' | 'L' => {
             let digits = &digits[..digits.len() - 1];

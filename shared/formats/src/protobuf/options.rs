@@ -29,10 +29,11 @@ pub(super) fn read_bracketed(reader: &mut Reader<'_>) -> Result<Vec<Opt>, Schema
 pub(super) fn read_option(reader: &mut Reader<'_>, separator: char, depth: usize) -> Result<Opt, SchemaError> {
     let first = reader.peek()?;
     let name = reader.name(true)?;
-    // The word takes the dot of `features.(pb.cpp).string_type` along.
+    // In `features.(pb.cpp).string_type`, the first dot is read as a part of the name.
     let is_extension = reader.is_edition && name == "features." && reader.peek()? == '(';
     let name = if is_extension { "features" } else { name };
     let name = if first == '[' { format!("[{name}]") } else { name.to_owned() };
+
     let mut path: Vec<Opt> = Vec::new();
     let mut next = if is_extension { '.' } else { reader.read_char()? };
     while next == '.' {
@@ -50,12 +51,14 @@ pub(super) fn read_option(reader: &mut Reader<'_>, separator: char, depth: usize
         }
         next = reader.read_char()?;
     }
+
     if separator == ':' && next == '{' {
         // The separator before a nested literal may be missing.
         reader.push_back();
     } else if next != separator {
         return Err(reader.error(format!("expected '{separator}' in option")));
     }
+
     let value = read_value(reader, depth + path.len())?;
     let value = path.into_iter().rev().fold(value, |value, part| OptionValue::Nested(Box::new(Opt { value, ..part })));
     Ok(Opt { name, custom: first == '(', value })
@@ -117,10 +120,12 @@ fn add(entries: &mut Entries<OptionValue>, option: Opt) -> Result<(), &'static s
         }
         return Ok(());
     }
+
     let Some(before) = entries.get(&name) else {
         entries.push(name, value);
         return Ok(());
     };
+
     if !matches!(before, OptionValue::List(_)) {
         let first = std::mem::replace(before, OptionValue::List(Vec::new()));
         *before = OptionValue::List(vec![first]);

@@ -62,12 +62,14 @@ impl<'a> Parser<'a> {
         let mut file = File::default();
         let mut types = HashMap::new();
         let mut services = HashMap::new();
+
         loop {
             self.reader.skip_documentation()?;
             if self.reader.exhausted() {
                 file.syntax = self.syntax;
                 return Ok(file);
             }
+
             let place = self.reader.place();
             match self.declaration(Context::File, 0)? {
                 Declared::Type(one) => {
@@ -108,12 +110,14 @@ impl<'a> Parser<'a> {
         if self.reader.take(';')? {
             return Ok(Declared::Nothing);
         }
+
         let place = self.reader.place();
         let word = match context {
             Context::Enum => self.reader.word_without_leading_digit()?,
             _ => self.reader.word()?,
         };
         let (visibility, word) = self.visibility(word, context)?;
+
         match (word, context) {
             ("package", Context::File) => self.package(),
             ("import", Context::File) => self.import(place),
@@ -283,6 +287,7 @@ impl<'a> Parser<'a> {
             "repeated" => Some(Label::Repeated),
             _ => None,
         };
+
         let type_name = if label.is_some() {
             self.reader.data_type()?
         } else {
@@ -297,6 +302,7 @@ impl<'a> Parser<'a> {
         if type_name.starts_with("map<") && label.is_some() {
             return Err(self.reader.error_at(place, "'map' type cannot have label"));
         }
+
         match type_name.as_str() {
             "group" => self.group(label).map(Declared::Group),
             _ => self.field(label, type_name).map(Declared::Field),

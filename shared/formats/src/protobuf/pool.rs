@@ -41,7 +41,7 @@ impl FilePool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
-    /// Returns a number for each import and then for the file. Two files have the same if their texts and all their imports do.
+    /// Returns a number for each import and then for the file. Two files get the same number if their texts and all their imports are equal.
     /// `None` unless each import follows its own imports.
     pub(super) fn identities(&self, own: &SharedFile, imports: &[Import]) -> Option<Vec<usize>> {
         let linked = &mut self.lock().linked;

@@ -414,7 +414,7 @@ impl ProtobufSchema {
         found.unwrap_or_else(|what| vec![Difference::exceeded(what)])
     }
 
-    /// The same within a budget.
+    /// As [`Self::differences_from`], within a budget.
     ///
     /// # Errors
     /// [`Exceeded`] if the check exceeds a limit.

@@ -12,8 +12,14 @@ impl Scope {
     /// The scope of a package.
     pub(super) fn of_package(package: &str) -> Self {
         let mut scope = Self::default();
+        if package.is_empty() {
+            return scope;
+        }
+
         // As with Java's `split`, empty parts at the end do not count.
-        package.trim_end_matches('.').split('.').filter(|_| !package.is_empty()).for_each(|part| scope.enter(part));
+        for part in package.trim_end_matches('.').split('.') {
+            scope.enter(part);
+        }
         scope
     }
 

@@ -49,16 +49,19 @@ impl Printer {
         if let Some(package) = &file.package {
             self.line(&format!("package {package};"));
         }
+
         if !file.imports.is_empty() || !file.public_imports.is_empty() || !file.option_imports.is_empty() {
             self.text.push('\n');
             file.imports.iter().for_each(|path| self.line(&format!("import \"{}\";", escaped(path))));
             file.public_imports.iter().for_each(|path| self.line(&format!("import public \"{}\";", escaped(path))));
             file.option_imports.iter().for_each(|path| self.line(&format!("import option \"{}\";", escaped(path))));
         }
+
         if !file.options.is_empty() {
             self.text.push('\n');
             file.options.iter().for_each(|option| self.option(option));
         }
+
         if !file.types.is_empty() {
             self.text.push('\n');
             self.types(&file.types);

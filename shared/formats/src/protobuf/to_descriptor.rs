@@ -38,6 +38,7 @@ pub(super) fn build(name: &str, file: &File, linker: &Linker<'_>, is_there: impl
         options: OptionsByName::new(&file.options).encode(FILE, Some("confluent.file_meta")),
         ..FileDescriptor::default()
     };
+
     let mut seen = std::collections::HashMap::new();
     let paths =
         file.imports.iter().map(|path| (path, false)).chain(file.public_imports.iter().map(|path| (path, true)));
@@ -72,6 +73,7 @@ impl Builder<'_, '_> {
             options,
             ..MessageDescriptor::default()
         };
+
         let mut in_oneofs = HashSet::new();
         for oneof in &message.oneofs.items {
             for field in &oneof.fields {
@@ -84,6 +86,7 @@ impl Builder<'_, '_> {
         for field in message.fields.iter().filter(|field| !in_oneofs.contains(field.name.as_str())) {
             self.add_field(&mut descriptor, field);
         }
+
         for extensions in &message.extensions {
             for tags in &extensions.tags {
                 let options = encode_extension_range(&extensions.options);
@@ -97,6 +100,7 @@ impl Builder<'_, '_> {
                 Reserved::Name(name) => descriptor.reserved_names.push(name.clone()),
             }
         }
+
         self.scope.leave();
         descriptor
     }
@@ -120,17 +124,20 @@ impl Builder<'_, '_> {
                 options: Some(vec![7 << 3, 1]),
                 ..MessageDescriptor::default()
             });
+
             let mut descriptor = self.field(field, &entry);
             descriptor.label = Some(3);
             message.fields.push(descriptor);
             return;
         }
+
         if field.label == Some(Label::Optional) && self.syntax == Some(Syntax::Proto3) {
             let descriptor = self.in_oneof(field, message.oneofs.len());
             message.oneofs.push((format!("_{}", field.name), None));
             message.fields.push(FieldDescriptor { proto3_optional: true, ..descriptor });
             return;
         }
+
         message.fields.push(self.field(field, &field.type_name));
     }
 

@@ -32,7 +32,7 @@ pub enum Checks {
     Lints,
     /// The lint rules and all losses.
     All,
-    /// The same, with the full names of Protobuf's types. Resolving them is not counted in steps, so servers do without.
+    /// As [`Self::All`], with the full names of Protobuf's types. Resolving them is not counted in steps, so servers do without.
     AllResolved,
 }
 
@@ -203,7 +203,7 @@ impl<'a> ChangeReview<'a> {
         self.finish_as_written(text, latest.as_ref().map(Schema::text))
     }
 
-    /// The same with the texts of files, which may have ineffective attributes that a stored text has dropped.
+    /// As [`Self::finish`], with the texts of files, which may have ineffective attributes that a stored text has dropped.
     pub fn finish_as_written(mut self, text: &str, latest_text: Option<&str>) -> ChangeFindings {
         let mut losses = self.losses.map_or_else(|| own_losses(self.new.0), |search| search.found);
 
@@ -262,8 +262,10 @@ fn join(lints: &LintSearch, losses: &mut Vec<Loss>) -> Vec<ChangeFinding> {
 
 fn find_ineffective(new: &str, latest: Option<&str>) -> Vec<ChangeFinding> {
     let lints = ineffective_attributes(new, MAX_DIFFERENCES);
-    let latest = latest.filter(|_| !lints.is_empty());
-    let mut known = latest.map(|old| ineffective_attributes(old, MAX_DIFFERENCES)).unwrap_or_default();
+    let mut known = match latest {
+        Some(old) if !lints.is_empty() => ineffective_attributes(old, MAX_DIFFERENCES),
+        _ => Vec::new(),
+    };
     let mut renamed: Vec<_> = known.extract_if(.., |old| !lints.contains(old)).collect();
 
     let mut findings = Vec::new();

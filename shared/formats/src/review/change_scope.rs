@@ -53,7 +53,7 @@ impl ChangeScope {
         )
     }
 
-    /// The same with the changes of imports.
+    /// As [`Self::of`], but includes the changes of imports.
     pub(super) fn with_imports(new: &Schema, latest: &Schema, budget: &mut Budget) -> Self {
         match (new, latest) {
             (Schema::Protobuf(new), Schema::Protobuf(latest)) => Self::of_files(&new.outlines(), &latest.outlines()),

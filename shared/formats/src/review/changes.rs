@@ -38,9 +38,11 @@ pub fn changes(old: &Outline, new: &Outline) -> Vec<Change> {
 pub fn first_changes(old: &Outline, new: &Outline, bytes: usize) -> FirstChanges {
     let types = pairing::types(old, new);
     let mut found = ChangeCollector { first: FirstChanges { changes: Vec::new(), count: 0 }, left: bytes };
+
     for (before, after) in types.kept {
         let name = || after.head.name.clone();
         found.aspects(&name, &before.head, &after.head);
+
         let fields = pairing::fields(before, after);
         for (old, new) in fields.kept {
             found.aspects(&|| after.path_of(new), old, new);
@@ -51,11 +53,13 @@ pub fn first_changes(old: &Outline, new: &Outline, bytes: usize) -> FirstChanges
         for field in fields.added {
             found.add(|| whole(after.path_of(field), None, Some(field)));
         }
+
         // Only Avro writes by position.
         if new.schema_type == SchemaType::Avro {
             found.aspect(&name, "order", Some(order(before, after)), Some(order(after, before)));
         }
     }
+
     for one in types.removed {
         found.add(|| whole(one.head.name.clone(), Some(&one.head), None));
     }

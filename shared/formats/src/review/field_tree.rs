@@ -110,10 +110,19 @@ impl<'a> Tree<'a, '_> {
                 if field.is_none() && !shown.insert(std::ptr::from_ref(owner)) {
                     continue;
                 }
-                let path = [types.package, &field.map_or_else(|| owner.head.name.clone(), |one| owner.path_of(one))];
-                let path = (declaration.kind != "symbol").then(|| path.join("."));
+
+                let local_path = match field {
+                    Some(field) => owner.path_of(field),
+                    None => owner.head.name.clone(),
+                };
+                let path = if declaration.kind == "symbol" {
+                    None
+                } else {
+                    Some([types.package, local_path.as_str()].join("."))
+                };
                 let path = path.as_deref().map(|path| path.trim_start_matches('.'));
                 self.add(depth, &declaration.name, declaration, path)?;
+
                 if field.is_none() && !owner.fields.is_empty() {
                     waiting.extend(owner.fields.iter().rev().map(|field| (depth + 1, owner, Some(field))));
                 } else {
@@ -141,7 +150,7 @@ impl<'a> NamedTypes<'a> {
         let named = outline.types.iter().filter(|one| one.category() != TypeCategory::Extend);
         Self {
             by_name: named.map(|one| (one.head.name.as_str(), one)).collect(),
-            package: outline.namespace.as_deref().filter(|_| has_scopes).unwrap_or_default(),
+            package: if has_scopes { outline.namespace.as_deref().unwrap_or_default() } else { "" },
             has_scopes,
         }
     }

@@ -82,27 +82,35 @@ pub fn document_paths(path: &str, text: &str, references: &[NamedText]) -> Resul
 fn placed(path: &str, text: &str, references: &[NamedText]) -> Result<Vec<PlacedDocument>, SchemaError> {
     let names: Vec<_> = references.iter().map(|one| one.name.split('#').next().unwrap_or_default()).collect();
     let places: HashMap<_, _> = names.iter().enumerate().rev().map(|(at, name)| (*name, at)).collect();
-    let inner = references.iter().map(|one| links(SchemaType::Json, &one.text)).collect::<Result<Vec<_>, _>>()?;
-    let top = links(SchemaType::Json, text)?;
+    let reference_links =
+        references.iter().map(|one| links(SchemaType::Json, &one.text)).collect::<Result<Vec<_>, _>>()?;
+    let root_links = links(SchemaType::Json, text)?;
+
     let mut all = vec![PlacedDocument { reference: None, path: path.to_owned(), url: None, is_found_by_id: false }];
     let mut copies = vec![HashSet::new(); references.len()];
     let mut next = 0;
-    while let Some(user) = all.get(next).cloned() {
+    while let Some(referrer) = all.get(next).cloned() {
         next += 1;
-        let own = user.reference.map_or(&top, |at| &inner[at]);
-        let id = own.defined.first().filter(|id| id.contains("://") || id.starts_with('/'));
-        let base =
-            id.or(user.url.as_ref()).map(String::as_str).or(user.reference.map(|at| names[at])).unwrap_or_default();
-        for written in &own.needed {
+        let referrer_links = referrer.reference.map_or(&root_links, |at| &reference_links[at]);
+        let id = referrer_links.defined.first().filter(|id| id.contains("://") || id.starts_with('/'));
+        let base = id
+            .or(referrer.url.as_ref())
+            .map(String::as_str)
+            .or(referrer.reference.map(|at| names[at]))
+            .unwrap_or_default();
+
+        for written in &referrer_links.needed {
             let resolved = relative_to(base, written);
             let spellings = [&*resolved, written, written.trim_start_matches("./")];
             let Some(&at) = spellings.iter().find_map(|name| places.get(name)) else { continue };
-            let document = user.beside(at, written, &resolved, inner[at].defined.contains(&resolved));
+            let document = referrer.beside(at, written, &resolved, reference_links[at].defined.contains(&resolved));
             if copies[at].len() < MAX_COPIES && copies[at].insert(document.path.clone()) {
                 all.push(document);
             }
         }
     }
+
+    // A reference that no document uses is placed beside the root, under its own name.
     let reached: HashSet<_> = all.iter().filter_map(|one| Some(&references[one.reference?].text)).collect();
     for at in (0..references.len()).filter(|&at| !reached.contains(&references[at].text)) {
         all.push(all[0].beside(at, names[at], names[at], false));

@@ -32,6 +32,7 @@ pub fn ineffective_attributes(text: &str, limit: usize) -> Vec<Lint> {
     let Ok((json, _)) = Json::parse_prefix(text, JsonSyntax { comments: true, non_finite: true }) else {
         return Vec::new();
     };
+
     let mut found = Vec::new();
     let mut waiting = vec![(Part { value: json.root(), owner: None, field: None }, None)];
     while found.len() < limit
@@ -43,6 +44,7 @@ pub fn ineffective_attributes(text: &str, limit: usize) -> Vec<Lint> {
             part.owner.clone_from(&own_name);
         }
         found.extend(mistakes(value, field).into_iter().map(|message| part.lint(message)));
+
         let first_child = waiting.len();
         for inner in value.items().chain(value.get("items")).chain(value.get("values")) {
             waiting.push((Part { value: inner, owner: part.owner.clone(), ..part }, None));
@@ -54,6 +56,7 @@ pub fn ineffective_attributes(text: &str, limit: usize) -> Vec<Lint> {
         }
         waiting[first_child..].reverse();
     }
+
     found.truncate(limit);
     found
 }

@@ -39,17 +39,23 @@ pub fn mismatch(
 ) -> Mismatch {
     let found = |distance, text: &str| Mismatch { distance, text: text.to_owned() };
     if sent.schema_type() != stored.schema_type() {
-        let own = stored.schema_type().name();
-        let other = sent.schema_type().name();
+        let stored_type = stored.schema_type().name();
+        let sent_type = sent.schema_type().name();
         return found(
             usize::MAX,
-            &format!("is {own} and the request is {other}; use the serializer for {own}, or send that schemaType"),
+            &format!(
+                "is {stored_type} and the request is {sent_type}; use the serializer for {stored_type}, or send that schemaType"
+            ),
         );
     }
+
     let is_equal = sent.equality_text() == stored.equality_text();
     let is_inlined = sent.schema_type() == SchemaType::Avro && sent_references.is_empty();
-    if (is_equal || sent.text() == stored.text()) && sent_references != references && !is_inlined {
-        if sent_references.len() == references.len() && sent_references.iter().all(|one| references.contains(one)) {
+    let has_same_text = is_equal || sent.text() == stored.text();
+    if has_same_text && sent_references != references && !is_inlined {
+        let is_reordered =
+            sent_references.len() == references.len() && sent_references.iter().all(|one| references.contains(one));
+        if is_reordered {
             return found(
                 1,
                 &format!(
@@ -74,25 +80,27 @@ pub fn mismatch(
             ),
         );
     }
+
     let sent_normal = sent.normalized();
-    let normal = stored.normalized();
+    let stored_normal = stored.normalized();
     let sent_normal = sent_normal.as_ref().unwrap_or(sent);
-    let normal = normal.as_ref().unwrap_or(stored);
+    let stored_normal = stored_normal.as_ref().unwrap_or(stored);
     if sent_normal.text() == stored.text() {
         return found(
             1,
             &format!("is the normalized form of this schema; {Normalize} in the producer, or give --normalize"),
         );
     }
+
     let (sent, stored) =
-        if sent.schema_type() == SchemaType::Protobuf { (sent_normal, normal) } else { (sent, stored) };
+        if sent.schema_type() == SchemaType::Protobuf { (sent_normal, stored_normal) } else { (sent, stored) };
     let (sent, sent_java_strings) = remove_java_strings(sent);
     let (stored, stored_java_strings) = remove_java_strings(stored);
     let (Ok(new), Ok(old)) = (outline(&sent), outline(&stored)) else {
         return found(usize::MAX, &format!("has another text; {REGISTER}"));
     };
     let changes = first_changes(&old, &new, CHANGE_BYTES);
-    if sent_normal.text() == normal.text() {
+    if sent_normal.text() == stored_normal.text() {
         return found(
             1,
             &format!(
@@ -100,6 +108,7 @@ pub fn mismatch(
             ),
         );
     }
+
     if changes.count == 0 && sent_java_strings != stored_java_strings {
         let text = if stored_java_strings == 0 {
             format!("lacks only {JAVA_STRING}; {RemoveJavaStrings} in the producer")
@@ -110,6 +119,7 @@ pub fn mismatch(
         };
         return Mismatch { distance: SAME_FIELDS, text };
     }
+
     by_changes(&changes.changes, changes.count, &new)
 }
 
@@ -119,6 +129,7 @@ fn by_changes(changes: &[Change], count: usize, sent: &Outline) -> Mismatch {
     let are_all = |aspects: &[&str]| {
         changes.iter().all(|one| one.aspect.as_deref().is_some_and(|aspect| aspects.contains(&aspect)))
     };
+
     let text = match changes.first().map(|first| brief(&first.path)) {
         None => format!("has the same fields in another text; {REGISTER}"),
         Some(path) if are_all(&["doc", "description"]) => {
@@ -136,7 +147,9 @@ fn by_changes(changes: &[Change], count: usize, sent: &Outline) -> Mismatch {
         }
         Some(_) => {
             let mut named: Vec<_> = changes.iter().take(NAMED_CHANGES).map(clause).collect();
-            named.extend((count > NAMED_CHANGES).then(|| format!("and makes {} more changes", count - NAMED_CHANGES)));
+            if count > NAMED_CHANGES {
+                named.push(format!("and makes {} more changes", count - NAMED_CHANGES));
+            }
             return Mismatch {
                 distance: SAME_FIELDS + count,
                 text: format!("is another schema, since the request {}; {REGISTER}", named.join(", ")),

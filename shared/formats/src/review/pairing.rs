@@ -88,52 +88,64 @@ fn are_alike(old: &Declaration, new: &Declaration) -> bool {
     long == short || (short.len() > 2 && long.starts_with(&short)) || long.ends_with(&format!("_{short}"))
 }
 
-/// Takes a new type with the fields of a removed one for a rename. Fields are paired by their letters, as `user_id` and `userId`
-/// are, then by `kind` and a part of the name, by `kind` and neighbours, by `kind` and position,
-/// by `kind` alone, and last by a part of the name alone.
+/// Guesses which types and fields are renamed. A new type with the fields of a removed one counts as renamed. Fields are paired by their letters, as `user_id` and `userId` are, then by `kind` and a part of the name, by `kind` and neighbours, by `kind` and position, by `kind` alone, and last by a part of the name alone.
 pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
     let letters = |one: &Declaration| Some(one.name.replace('_', "").to_lowercase());
     let shape = |one: &TypeOutline| {
         Some((one.head.kind.clone(), one.fields.iter().map(|field| field.name.clone()).collect::<Vec<_>>()))
     };
+
+    // Each round of pairing appends to `kept`, so the index of a pair tells which round found it.
     let types = types(old, new).by_only_match(|old, new| are_alike(&old.head, &new.head) && shape(old) == shape(new));
     let shared_shapes = types.shared_keys(shape, shape);
-    let named_types = types.kept.len();
+    let types_paired_by_name = types.kept.len();
     let types = types.by(shape, shape).kept;
+
     let own_kind = |one: &Declaration| Some(kind(one).to_owned());
     let new_names: HashMap<_, _> = types.iter().map(|(old, new)| (&*old.head.name, &*new.head.name)).collect();
-    let new_kind = |one: &Declaration| Some(new_names.get(kind(one)).copied().unwrap_or(kind(one)).to_owned());
+    let kind_after_renames =
+        |one: &Declaration| Some(new_names.get(kind(one)).copied().unwrap_or(kind(one)).to_owned());
     let lacks_alias = |old: &Declaration, new: &Declaration| old.name != new.name && !new.aliases.contains(&old.name);
+
     let mut found = Vec::new();
-    for (at, &(before, owner)) in
-        types.iter().enumerate().filter(|(_, (before, after))| before.head.kind == after.head.kind)
-    {
+    for (at, &(before, owner)) in types.iter().enumerate() {
+        if before.head.kind != owner.head.kind {
+            continue;
+        }
         if lacks_alias(&before.head, &owner.head) {
-            let is_clear = at < named_types || !shared_shapes.contains(&shape(owner));
+            let is_clear = at < types_paired_by_name || !shared_shapes.contains(&shape(owner));
             let likeness = if is_clear { RenameScore::Clear } else { RenameScore::Position };
             found.push(Rename { owner, field: None, old_name: &before.head.name, likeness });
         }
         if owner.category() != TypeCategory::Record {
             continue;
         }
+
+        // Names and neighbours are clear evidence of a rename.
         let positions: HashMap<_, usize> =
             [before, owner].into_iter().flat_map(|one| one.fields.iter().map(|field| &field.name).zip(0..)).collect();
         let fields = fields(before, owner)
             .by(letters, letters)
-            .by_only_match(|old, new| new_kind(old) == own_kind(new) && are_alike(old, new));
+            .by_only_match(|old, new| kind_after_renames(old) == own_kind(new) && are_alike(old, new));
         let gaps = gaps_between_kept(before, owner, &fields.kept);
-        let fields =
-            fields.by_only_match(|old, new| new_kind(old) == own_kind(new) && gaps[&*old.name] == gaps[&*new.name]);
-        let named = fields.kept.len();
-        let shared_kinds = fields.shared_keys(new_kind, own_kind);
         let fields = fields
-            .by(|one| Some((new_kind(one)?, positions[&one.name])), |one| Some((own_kind(one)?, positions[&one.name])))
-            .by(new_kind, own_kind);
-        let typed = fields.kept.len();
+            .by_only_match(|old, new| kind_after_renames(old) == own_kind(new) && gaps[&*old.name] == gaps[&*new.name]);
+        let clear_pairs_end = fields.kept.len();
+
+        // The kind is weaker evidence, if several unpaired fields share it.
+        let shared_kinds = fields.shared_keys(kind_after_renames, own_kind);
+        let fields = fields
+            .by(
+                |one| Some((kind_after_renames(one)?, positions[&one.name])),
+                |one| Some((own_kind(one)?, positions[&one.name])),
+            )
+            .by(kind_after_renames, own_kind);
+        let same_kind_pairs_end = fields.kept.len();
+
         for (at, (old, new)) in fields.by_only_match(are_alike).kept.into_iter().enumerate() {
-            let likeness = if at >= typed {
+            let likeness = if at >= same_kind_pairs_end {
                 RenameScore::PartOfName
-            } else if at >= named && shared_kinds.contains(&own_kind(new)) {
+            } else if at >= clear_pairs_end && shared_kinds.contains(&own_kind(new)) {
                 RenameScore::Position
             } else {
                 RenameScore::Clear

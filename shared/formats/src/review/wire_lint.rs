@@ -88,6 +88,7 @@ fn fields(
             }
             continue;
         };
+
         let old_cardinality = earlier.cardinality();
         let old_kind = earlier.unlabelled_type();
         if old_cardinality != cardinality {
@@ -99,6 +100,7 @@ fn fields(
         if !is_read_as(earlier, field) && !has_moved_enum(earlier, field) {
             report(LintRule::TypeChanged, format!("its type was {old_kind}; add a new field instead"));
         }
+
         let former =
             |name| format!("its {name} was {}; add a new field instead", attribute(earlier, name).unwrap_or("absent"));
         if !keeps_default(earlier, field) {
@@ -108,6 +110,7 @@ fn fields(
             report(LintRule::OneofChanged, former("oneof"));
         }
     }
+
     for removed in before.into_values().filter(|field| field.cardinality() == Cardinality::Required) {
         found.push(LintRule::CardinalityChanged.at(new.path_of(removed), "old readers require it; keep it".to_owned()));
     }

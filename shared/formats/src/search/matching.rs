@@ -17,7 +17,7 @@ const SHOWN_BYTES: usize = 16 << 10;
 /// What the terms found in a content.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Matches {
-    /// The first 20 entities: exact names, then in the order of the text. Empty if the terms hold of subject, owner or namespace alone.
+    /// The first 20 entities: exact names, then in the order of the text. Empty if the terms match only the subject, the owner or the namespace.
     pub shown: Vec<MatchedEntity>,
     /// How many entities there are, shown or not.
     pub count: usize,
@@ -56,7 +56,7 @@ impl SearchTerms {
     /// As [`SearchTerms::matches`], and counts the work on paths in `steps`.
     ///
     /// # Errors
-    /// The same.
+    /// The errors of [`SearchTerms::matches`].
     pub fn matches_counting(
         &self,
         subject: &str,
@@ -67,30 +67,41 @@ impl SearchTerms {
         if !self.of(TermKind::Subject).all(|term| term.names(subject)) || !self.of(TermKind::Owner).all(is_owner) {
             return Ok(None);
         }
+
         let tree = name_tree(content)?;
         let mut judge = EntityJudge { tree: &tree, content, steps };
         let Some(mut found) = judge.described(self)? else { return Ok(None) };
-        // Words only narrow a search that describes entities.
+
+        // If other terms have selected entities, words must match too, but add no entities to the result.
         let shows_words = found.is_empty();
         let words = self.of(TermKind::Word).collect::<Vec<_>>();
         let mut exact = BTreeSet::new();
-        for written in words.chunk_by(|one, other| one.group == other.group) {
-            let mut with_all: Option<Vec<usize>> = None;
-            for word in written {
+        for group in words.chunk_by(|one, other| one.group == other.group) {
+            let mut with_all_words: Option<Vec<usize>> = None;
+            for word in group {
                 let mut places = judge.with_word(word)?;
                 if places.is_empty() && !word.is_in(subject) && !owners(content).any(|owner| word.is_in(owner)) {
                     return Ok(None);
                 }
-                places.retain(|at| with_all.as_ref().is_none_or(|before| before.binary_search(at).is_ok()));
-                with_all = Some(places);
+                if let Some(before) = &with_all_words {
+                    places.retain(|at| before.binary_search(at).is_ok());
+                }
+                with_all_words = Some(places);
             }
-            for at in with_all.into_iter().flatten().filter(|&at| shows_words && tree.nodes[at].kind.is_some()) {
-                let letters =
-                    tree.nodes[at].name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase);
-                exact.extend(letters.eq(written.iter().flat_map(|word| word.text.chars())).then_some(at));
+
+            for at in with_all_words.into_iter().flatten() {
+                let node = &tree.nodes[at];
+                if !shows_words || node.kind.is_none() {
+                    continue;
+                }
+                let letters = node.name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase);
+                if letters.eq(group.iter().flat_map(|word| word.text.chars())) {
+                    exact.insert(at);
+                }
                 found.insert(at);
             }
         }
+
         let mut matches = Matches { count: found.len(), ..Matches::default() };
         for &at in exact.iter().chain(found.difference(&exact)).take(MAX_SHOWN) {
             if matches.bytes() <= SHOWN_BYTES {
@@ -109,13 +120,13 @@ struct EntityJudge<'a> {
 }
 
 impl<'a> EntityJudge<'a> {
-    /// Returns the entities that the terms `field`, `record`, `doc` and `tag` describe together; `None` if there is none. Each
-    /// `field` is a field of its own.
+    /// Returns the entities that the terms `field`, `record`, `doc` and `tag` describe together. The set is empty if the search has no such term. Returns `None` if nothing matches, or if one of the `field` terms matches no field.
     fn described(&mut self, terms: &SearchTerms) -> Result<Option<BTreeSet<usize>>, SchemaError> {
         let has = |kind| terms.of(kind).next().is_some();
         let nodes = &self.tree.nodes;
         let is_named =
             |field: &Term, at: usize| nodes[at].kind == Some(EntityKind::Field) && field.names(&nodes[at].name);
+
         let mut found: Vec<usize> = (0..nodes.len()).filter(|&at| nodes[at].kind.is_some()).collect();
         if has(TermKind::Field) {
             found.retain(|&at| terms.of(TermKind::Field).any(|field| is_named(field, at)));
@@ -125,7 +136,9 @@ impl<'a> EntityJudge<'a> {
             }
             found.retain(|&at| nodes[at].kind == Some(EntityKind::Record));
         }
-        found.retain(|&at| terms.of(TermKind::Doc).all(|word| nodes[at].docs.iter().any(|doc| word.is_in(doc))));
+
+        let has_doc_word = |at: usize, word: &Term| nodes[at].docs.iter().any(|doc| word.is_in(doc));
+        found.retain(|&at| terms.of(TermKind::Doc).all(|word| has_doc_word(at, word)));
         for record in terms.of(TermKind::Record) {
             found = retained(found, |at| self.is_within(at, record))?;
         }
@@ -134,8 +147,12 @@ impl<'a> EntityJudge<'a> {
             let is_inline = |at: usize| nodes[at].tags.iter().any(|tag| wanted.names(tag));
             found = retained(found, |at| Ok(is_inline(at) || !self.tags_at(at, &patterns)?.is_empty()))?;
         }
+
         let has_each_field = terms.of(TermKind::Field).all(|field| found.iter().any(|&at| is_named(field, at)));
-        Ok((has_each_field && !found.is_empty()).then(|| found.into_iter().collect()))
+        if found.is_empty() || !has_each_field {
+            return Ok(None);
+        }
+        Ok(Some(found.into_iter().collect()))
     }
 
     /// Returns the nodes that have a word in their name, documentation or tags.

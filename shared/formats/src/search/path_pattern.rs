@@ -31,11 +31,13 @@ impl PathSteps {
         if !path.ends_with(end) {
             return Ok(false);
         }
+
         self.take(pattern.len().saturating_mul(path.len()))?;
         let path: Vec<char> = path.chars().collect();
         // For each length, whether the pattern so far fits that much of the path.
         let mut reached = vec![false; path.len() + 1];
         reached[0] = true;
+
         let mut letters = pattern.chars().peekable();
         while let Some(wanted) = letters.next() {
             if wanted == '*' {

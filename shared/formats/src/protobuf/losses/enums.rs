@@ -12,18 +12,21 @@ impl TypePair<'_, '_> {
         self.spend(new.constants.len() + old.constants.len(), &new.reserved, budget)?;
         let direction = self.search.direction;
         let (reader, writer) = direction.arrange(new, old);
-        let numbers: HashMap<_, _> =
+        let reader_numbers: HashMap<_, _> =
             reader.constants.iter().map(|constant| (&*constant.name, constant.number)).collect();
-        let names: HashMap<_, _> =
+        let reader_names: HashMap<_, _> =
             reader.constants.iter().rev().map(|constant| (constant.number, &*constant.name)).collect();
+
         // With `allow_alias`, a number keeps its meaning as long as it keeps one of its names.
-        let kept = writer.constants.iter().filter(|constant| numbers.get(&*constant.name) == Some(&constant.number));
-        let mut settled: HashSet<_> = kept.map(|constant| constant.number).collect();
+        let kept =
+            writer.constants.iter().filter(|constant| reader_numbers.get(&*constant.name) == Some(&constant.number));
+        let mut handled_numbers: HashSet<_> = kept.map(|constant| constant.number).collect();
+
         let mut losses = Vec::new();
         for constant in &writer.constants {
             let written = constant.name.as_str();
             let number = constant.number;
-            match (numbers.get(written), names.get(&number).copied()) {
+            match (reader_numbers.get(written), reader_names.get(&number).copied()) {
                 (Some(&moved), read) if moved != number => {
                     let (after, before) = direction.arrange(moved, number);
                     losses.push(self.number_change(written, after, before, read));
@@ -31,7 +34,7 @@ impl TypePair<'_, '_> {
                         losses.push(self.number_reuse(read, written, number, "renumbered constant"));
                     }
                 }
-                _ if !settled.insert(number) => {}
+                _ if !handled_numbers.insert(number) => {}
                 (_, Some(read)) => {
                     let (after, before) = direction.arrange(read, written);
                     losses.push(self.loss(LossKind::SymbolChanged, after, &[written], |name| {

@@ -58,7 +58,7 @@ impl TypedField<'_> {
 }
 
 impl<'a> TypePair<'_, 'a> {
-    /// Adds the pairs of types that the fields lead to to `inner`.
+    /// Returns the losses between two versions of a message. The pairs of types that its fields use are added to `inner`.
     pub(super) fn compare_messages(
         self,
         new: &'a Message,
@@ -69,19 +69,25 @@ impl<'a> TypePair<'_, 'a> {
         let direction = self.search.direction;
         let [new_fields, old_fields] = [new, old].map(fields_by_number);
         self.spend(new_fields.len() + old_fields.len(), &new.reserved, budget)?;
+
         let [new_scope, old_scope] = [self.new, self.old].map(|named| Scope::of_package(&named.full_name));
-        let (read, written) = direction.arrange(&new_fields, &old_fields);
+        let (reader_fields, writer_fields) = direction.arrange(&new_fields, &old_fields);
         let new_numbers: HashMap<_, _> = new_fields.values().map(|field| (&field.name, field.tag)).collect();
+
         let mut losses = Vec::new();
         for (&number, &before) in &old_fields {
-            if let Some(&moved) = new_numbers.get(&before.name).filter(|moved| **moved != number) {
-                let read_as = read.get(&direction.arrange(moved, number).1).map(|field| &*field.name);
+            if let Some(&moved) = new_numbers.get(&before.name)
+                && moved != number
+            {
+                let (_, written_number) = direction.arrange(moved, number);
+                let read_as = reader_fields.get(&written_number).map(|field| &*field.name);
                 losses.push(self.number_change(&before.name, moved, number, read_as));
                 if let Some(after) = new_fields.get(&number) {
                     losses.push(self.number_reuse(&after.name, &before.name, number, "renumbered field"));
                 }
                 continue;
             }
+
             let Some(&after) = new_fields.get(&number) else {
                 losses.extend(self.missing_reservation(&before.name, number, &new.reserved));
                 continue;
@@ -89,26 +95,31 @@ impl<'a> TypePair<'_, 'a> {
             if after.name != before.name {
                 losses.push(self.number_reuse(&after.name, &before.name, number, "removed field"));
             }
+
             let Some(resolved) = self.search.new.field_type(&new_scope, &after.type_name) else { continue };
             let after = TypedField { field: after, resolved };
             let Some(resolved) = self.search.old.field_type(&old_scope, &before.type_name) else { continue };
             let before = TypedField { field: before, resolved };
+
             let (reader, writer) = direction.arrange(&after, &before);
             let loss = FieldPair { owners: self, reader, writer }.compare(inner, budget)?;
             // Many fields can repeat a long name of their enum.
             budget.spend_reading(loss.as_ref().map_or(0, |loss| loss.sentence.len()))?;
             losses.extend(loss);
         }
-        for field in
-            read.values().filter(|field| field.label == Some(Label::Required) && !written.contains_key(&field.tag))
-        {
+
+        for field in reader_fields.values() {
+            if field.label != Some(Label::Required) || writer_fields.contains_key(&field.tag) {
+                continue;
+            }
             let (reader, writer) = direction.arrange("new", "old");
             losses.push(self.loss(LossKind::RecordRefused, &field.name, &[], |name| {
                 format!("The {reader} version requires {name}, so it refuses {writer} records, which lack it.")
             }));
         }
+
         let (reader, writer) = direction.arrange(new, old);
-        losses.extend(self.merged_into_oneofs(reader, writer, written));
+        losses.extend(self.merged_into_oneofs(reader, writer, writer_fields));
         Ok(losses)
     }
 

@@ -153,8 +153,7 @@ pub(super) struct LossSearch<'a> {
 }
 
 impl<'a> LossSearch<'a> {
-    /// Adds the losses to `losses`. Each renamed field is among them as [`LossKind::NumberReused`], since only a third version tells
-    /// the two apart.
+    /// Adds the losses to `losses`. A renamed field is reported as [`LossKind::NumberReused`], since only a third version can tell a rename from a reused number.
     pub(super) fn run(
         &self,
         harmless: &mut HarmlessPairs,
@@ -170,8 +169,9 @@ impl<'a> LossSearch<'a> {
             names.filter_map(|name| self.name_pair(&self.new.find(&name)?, &self.old.find(&name)?)).collect();
         let renamed = self.renamed.into_iter().flatten();
         waiting.extend(renamed.filter_map(|[new, old]| self.name_pair(&self.new.find(new)?, &self.old.find(old)?)));
+
         let mut seen = HashSet::new();
-        let mut counts = HashMap::<_, usize>::new();
+        let mut counts_by_kind = HashMap::<_, usize>::new();
         while let Some(name) = waiting.pop_front() {
             budget.spend(1)?;
             if !seen.insert(name.keys) {
@@ -181,26 +181,28 @@ impl<'a> LossSearch<'a> {
                 waiting.extend(inner.iter().cloned());
                 continue;
             }
+
             let Some((new, old)) = self.new.find(&name.full_names[0]).zip(self.old.find(&name.full_names[1])) else {
                 continue;
             };
             let pair = TypePair { search: self, new: &new, old: &old };
             let mut inner = Vec::new();
-            let own = match (new.definition, old.definition) {
+            let pair_losses = match (new.definition, old.definition) {
                 (Type::Message(new), Type::Message(old)) => pair.compare_messages(new, old, &mut inner, budget)?,
                 (Type::Enum(new), Type::Enum(old)) => pair.compare_enums(new, old, budget)?,
                 _ => Vec::new(),
             };
             waiting.extend(inner.iter().cloned());
-            if own.is_empty() {
+            if pair_losses.is_empty() {
                 harmless.0.insert((name.keys, self.direction), inner);
             }
+
             if self.renamed.is_some() && new.full_name == old.full_name {
                 continue;
             }
             // Each kind has its own limit, so that hints cannot crowd out a loss.
-            for loss in own {
-                let count = counts.entry(loss.kind).or_default();
+            for loss in pair_losses {
+                let count = counts_by_kind.entry(loss.kind).or_default();
                 *count += 1;
                 if *count <= MAX_DIFFERENCES {
                     losses.push(loss);
