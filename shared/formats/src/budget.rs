@@ -1,8 +1,8 @@
 //! How much work a check of compatibility may take.
 //!
-//! The work is counted in steps and not in time, so that a verdict never depends on the machine or on its load. A step is
-//! a look at one field, property, constant or branch, or at the result of comparing two types; opening a pair of types
-//! costs one more for everything in it. Reading an old version costs one step for each [`BYTES_PER_STEP`].
+//! The work is counted in steps and not in time, so that a verdict never depends on the machine or on its load. A step
+//! is a look at one field, property, constant or branch, or at the result of comparing two types; opening a pair of
+//! types costs one more for everything in it. Reading an old version costs one step for each [`BYTES_PER_STEP`].
 
 use std::fmt;
 

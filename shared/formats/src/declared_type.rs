@@ -1,5 +1,5 @@
-//! The typed view of [`Declaration::kind`] and of the attributes that hold lists. They are released as text and a declaration can gain no
-//! other field, so this is the one place that knows how the text is put together.
+//! The typed view of [`Declaration::kind`] and of the attributes that hold lists. They are released as text and a
+//! declaration can gain no other field, so this is the one place that knows how the text is put together.
 
 use crate::outline::{Declaration, TypeOutline};
 use std::collections::BTreeSet;
@@ -114,7 +114,8 @@ impl Declaration {
         self.attributes.get("options")?.split(LIST_SEPARATOR).find(|option| option.starts_with("idempotency_level"))
     }
 
-    /// Whether two Protobuf types have the same names, one of which may be written with more of its package, or names that `also` accepts.
+    /// Whether two Protobuf types have the same names, one of which may be written with more of its package, or names
+    /// that `also` accepts.
     pub(crate) fn has_type_of(&self, other: &Self, also: fn(&str, &str) -> bool) -> bool {
         let shortens = |short: &str, long: &str| long.strip_suffix(short).is_some_and(|rest| rest.ends_with('.'));
         let agree = |(own, other)| own == other || shortens(own, other) || shortens(other, own) || also(own, other);

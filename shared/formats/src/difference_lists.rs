@@ -1,5 +1,5 @@
-//! The differences of pairs of types, in lists that are shared by all paths to a pair. So a schema with many paths to one
-//! pair does not multiply them. The text of a path is made only for a difference that is reported.
+//! The differences of pairs of types, in lists that are shared by all paths to a pair. So a schema with many paths to
+//! one pair does not multiply them. The text of a path is made only for a difference that is reported.
 
 /// The differences of one pair, in [`DifferenceLists`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -10,7 +10,8 @@ impl List {
     pub(crate) const EMPTY: Self = Self(None);
 }
 
-/// An entry of a list: a difference of the pair itself, or all those of a pair below it. `S` is the step of the path to it.
+/// An entry of a list: a difference of the pair itself, or all those of a pair below it. `S` is the step of the path to
+/// it.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum DifferenceEntry<D, S> {
     Own(D, S),

@@ -7,8 +7,8 @@ use registrar_model::SchemaType;
 pub struct Extent {
     /// How deeply brackets and braces nest.
     pub nesting: usize,
-    /// The objects, arrays and commas of JSON, the bodies, statements and commas of Protobuf: a little less than the number
-    /// of values. Memory grows with it.
+    /// The objects, arrays and commas of JSON, the bodies, statements and commas of Protobuf: a little less than the
+    /// number of values. Memory grows with it.
     pub values: usize,
 }
 

@@ -7,8 +7,8 @@ use registrar_model::{
 };
 use sha2::Sha256;
 
-/// Confluent's MD5 of a content, which is its guid (rest-api.md §6.0). The schema type is not part of it. The 16 bytes are
-/// kept as they are: they have no version and variant as a UUID of RFC 9562 has.
+/// Confluent's MD5 of a content, which is its guid (rest-api.md §6.0). The schema type is not part of it. The 16 bytes
+/// are kept as they are: they have no version and variant as a UUID of RFC 9562 has.
 pub fn guid(content: &SchemaContent) -> Guid {
     let mut hash = Md5::new();
     hash.update(&content.text);
@@ -82,7 +82,8 @@ fn content_fields(domain: &str, content: &SchemaContent) -> Fields {
 }
 
 /// The hash by which equal contents are found (rest-api.md §6.2), over a schema's equality text. It leaves out of
-/// metadata what [`Metadata::filed`] leaves out, so [`MetadataDiscriminator`](registrar_model::MetadataDiscriminator) has to agree as well.
+/// metadata what [`Metadata::filed`] leaves out, so [`MetadataDiscriminator`](registrar_model::MetadataDiscriminator)
+/// has to agree as well.
 pub fn equality_hash(
     schema_type: SchemaType,
     equality_text: &str,

@@ -1,7 +1,7 @@
 //! The schema languages: parse, stored text, normalize, equality, compatibility. Pure computation.
 //!
-//! No schema is deep enough to overflow the thread's stack: code that recurses over a schema has a stack of its own or a bound.
-//! The limits are [`MAX_NESTING`] levels of JSON, [`MAX_DIFFERENCES`] reported differences,
+//! No schema is deep enough to overflow the thread's stack: code that recurses over a schema has a stack of its own or
+//! a bound. The limits are [`MAX_NESTING`] levels of JSON, [`MAX_DIFFERENCES`] reported differences,
 //! [`MAX_STEPS`](avro::MAX_STEPS) to check the defaults of Avro, and a [`Budget`] for a comparison.
 //!
 //! ```
@@ -30,9 +30,9 @@
 //!
 //! # Where a change goes
 //!
-//! Each language is a folder of `src`, with its stages as files: `parse` makes the model of a text, `text` prints the stored
-//! text, `normalize` the normalized one, `compat` compares two models. `schema` puts the stages together; [`Schema`] is a
-//! schema of any language.
+//! Each language is a folder of `src`, with its stages as files: `parse` makes the model of a text, `text` prints the
+//! stored text, `normalize` the normalized one, `compat` compares two models. `schema` puts the stages together;
+//! [`Schema`] is a schema of any language.
 //!
 //! | to change | look in |
 //! |---|---|
@@ -52,9 +52,9 @@
 //!
 //! # Where its test goes
 //!
-//! A case is a row of a table in `tests/data`, whose first lines say what its columns are; no Rust is needed for one. The
-//! tables of a language begin with its name, and `tests/<language>/rows.rs` says what they mean. Hostile schemas are in
-//! `tests/<language>/limits.rs`, answers of the reference implementation in `tests/<language>/vectors.rs`.
+//! A case is a row of a table in `tests/data`, whose first lines say what its columns are; no Rust is needed for one.
+//! The tables of a language begin with its name, and `tests/<language>/rows.rs` says what they mean. Hostile schemas
+//! are in `tests/<language>/limits.rs`, answers of the reference implementation in `tests/<language>/vectors.rs`.
 //! `cargo test -p registrar-formats protobuf::rows` runs the rows of Protobuf.
 
 pub mod avro;

@@ -33,8 +33,8 @@ pub fn parse(
     }
 }
 
-/// As [`parse`] with [`Strictness::Existing`], for a text that may be needed as a new schema, too ([`Schema::as_new`]). A text
-/// that the strict rules refuse is read twice.
+/// As [`parse`] with [`Strictness::Existing`], for a text that may be needed as a new schema, too ([`Schema::as_new`]).
+/// A text that the strict rules refuse is read twice.
 ///
 /// # Errors
 /// Those of [`parse`].
@@ -86,8 +86,9 @@ impl Schema {
         }
     }
 
-    /// An estimate of the bytes of memory that the schema takes once it was compared. `source_bytes` is the length of its text and
-    /// those that it refers to. Names and texts that the model repeats are counted, since they can be far longer than the source.
+    /// An estimate of the bytes of memory that the schema takes once it was compared. `source_bytes` is the length of
+    /// its text and those that it refers to. Names and texts that the model repeats are counted, since they can be far
+    /// longer than the source.
     pub fn memory(&self, source_bytes: usize) -> usize {
         /// What a tree of ordinary fields takes for each byte of its source.
         const GROWTH: usize = 16;
@@ -114,8 +115,9 @@ impl Schema {
 
     /// Checks that a registration makes outside of IMPORT and that reading does not make (rest-api.md §7.5).
     ///
-    /// For Protobuf every type must be known and, if `strict` (`validateFields`), descriptors can be built. For JSON Schema
-    /// the model can be built and, if `strict`, no property at the top has a reserved name. Avro is checked when it is read.
+    /// For Protobuf every type must be known and, if `strict` (`validateFields`), descriptors can be built. For JSON
+    /// Schema the model can be built and, if `strict`, no property at the top has a reserved name. Avro is checked when
+    /// it is read.
     ///
     /// # Errors
     /// [`SchemaError`] with the first problem.
@@ -127,8 +129,8 @@ impl Schema {
         }
     }
 
-    /// Whether [`validate`](Self::validate) refuses the schema only by rules that an earlier release did not have. That release
-    /// may have stored it, so every other operation works with it (json-validity.md, Stored texts).
+    /// Whether [`validate`](Self::validate) refuses the schema only by rules that an earlier release did not have. That
+    /// release may have stored it, so every other operation works with it (json-validity.md, Stored texts).
     pub fn is_only_tolerated(&self, strict: bool) -> bool {
         match self {
             Self::Json(schema) => schema.is_only_tolerated(strict),
@@ -147,7 +149,8 @@ impl Schema {
         }
     }
 
-    /// The text in another format (`format=`, any case); the stored text if the format is not known (rest-api.md §6.11).
+    /// The text in another format (`format=`, any case); the stored text if the format is not known
+    /// (rest-api.md §6.11).
     pub fn formatted(&self, format: &str) -> String {
         match self {
             Self::Avro(schema) if format.eq_ignore_ascii_case("resolved") => schema.resolved(),
@@ -206,8 +209,8 @@ impl Schema {
     }
 
     /// One sentence about a schema that would be accepted instead of this one, which does not read what `writer` wrote
-    /// because of `differences`. `None` if there are no differences, and for Avro and Protobuf. Confluent has nothing like
-    /// it, so answers have it only on request.
+    /// because of `differences`. `None` if there are no differences, and for Avro and Protobuf. Confluent has nothing
+    /// like it, so answers have it only on request.
     pub fn advice_as_reader(&self, writer: &Self, policy: Policy, differences: &[Difference]) -> Option<String> {
         match (self, writer) {
             (Self::Json(new), Self::Json(old)) => new.advice_as_reader(old, policy, differences),

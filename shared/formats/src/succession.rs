@@ -1,4 +1,5 @@
-//! What a check regards besides the texts of two schemas: states, compatibility groups, reserved fields (rest-api.md §6.8).
+//! What a check regards besides the texts of two schemas: states, compatibility groups, reserved fields
+//! (rest-api.md §6.8).
 
 use crate::Schema;
 use registrar_model::{Level, Metadata};
@@ -130,8 +131,8 @@ pub fn is_same_group(group: &str, new: Option<&Metadata>, old: Option<&Metadata>
     new.and_then(|metadata| metadata.property(group)) == old.and_then(|metadata| metadata.property(group))
 }
 
-/// Returns the messages of `validateFields`: names in `confluent:reserved` must stay reserved, and free (§6.8.1). `old` is the
-/// metadata of the newest version that the check regards, whatever its group.
+/// Returns the messages of `validateFields`: names in `confluent:reserved` must stay reserved, and free (§6.8.1). `old`
+/// is the metadata of the newest version that the check regards, whatever its group.
 pub fn reserved_fields(schema: &Schema, new: Option<&Metadata>, old: Option<&Metadata>) -> Vec<String> {
     let new_names = reserved_names(new);
     let old_names = reserved_names(old);

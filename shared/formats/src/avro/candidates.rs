@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::model::{Graph, NodeId, SchemaKind};
 
-/// A union with more branches is searched by name. The differences of the skipped branches are not remembered then, which
-/// at most changes the path of a difference that is met again.
+/// A union with more branches is searched by name. The differences of the skipped branches are not remembered then,
+/// which at most changes the path of a difference that is met again.
 const WIDE: usize = 16;
 
 /// The names in the reader.
@@ -38,7 +38,8 @@ impl<'a> Candidates<'a> {
         Self { reader, aliased, wide: HashMap::new() }
     }
 
-    /// Named types match by their name without namespace, or by an alias of the reader; types without a name always match.
+    /// Named types match by their name without namespace, or by an alias of the reader; types without a name always
+    /// match.
     pub(super) fn names_match(&self, id: NodeId, writer: &Graph, writer_id: NodeId) -> bool {
         match (self.reader.named(id), writer.named(writer_id)) {
             (Some(reader), Some(writer)) => {

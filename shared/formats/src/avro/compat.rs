@@ -1,8 +1,8 @@
 //! Whether a reader can read what a writer wrote (avro-canonical.md, Avro compatibility).
 //!
-//! Pairs of types are compared once and remembered, as in Avro for Java 1.12. A pair that is met again while it is being
-//! compared counts as compatible. One that is met again later has the same differences, with the paths of the first time.
-//! The remembered lists are shared, not copied, so that types used in many places do not multiply the work.
+//! Pairs of types are compared once and remembered, as in Avro for Java 1.12. A pair that is met again while it is
+//! being compared counts as compatible. One that is met again later has the same differences, with the paths of the
+//! first time. The remembered lists are shared, not copied, so that types used in many places do not multiply the work.
 
 use std::collections::{HashMap, HashSet};
 

@@ -1,7 +1,7 @@
 //! Whether defaults fit the types of their fields.
 //!
-//! A default is compared with a type as in Avro for Java 1.12: any branch of a union may fit, a missing member of a record
-//! is filled from the default of its field, symbols of enums and sizes of fixed types are not compared.
+//! A default is compared with a type as in Avro for Java 1.12: any branch of a union may fit, a missing member of a
+//! record is filled from the default of its field, symbols of enums and sizes of fixed types are not compared.
 
 use std::collections::HashMap;
 

@@ -7,8 +7,8 @@
 //! 2. Report the difference where it is found, in `compat.rs`.
 //! 3. Add a row to `tests/data/avro_compat.tsv` and one to `avro_messages.tsv`.
 //! 4. Describe it in `tests/spec/avro-canonical.md`, Avro compatibility.
-//! 5. `cargo test -p registrar-formats avro::` compares with the reference, too. If Confluent lacks the kind, name the rows
-//!    that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
+//! 5. `cargo test -p registrar-formats avro::` compares with the reference, too. If Confluent lacks the kind, name the
+//!    rows that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
 
 /// The kind of a difference between two Avro schemas. Its name on the wire is that of the variant, in capitals.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr, strum::VariantArray)]

@@ -233,8 +233,8 @@ pub(super) fn find_misreading(reader: AnnotatedType<'_>, writer: AnnotatedType<'
     find_lossy_conversion(reader, writer)
 }
 
-/// Java reads a `long` with the second branch of `["double", "long"]`, and fastavro with the first. `written` is the type `writer`,
-/// or one of its branches.
+/// Java reads a `long` with the second branch of `["double", "long"]`, and fastavro with the first. `written` is the
+/// type `writer`, or one of its branches.
 pub(super) fn find_shadowed_branch(
     reader: AnnotatedType<'_>,
     writer: AnnotatedType<'_>,

@@ -48,8 +48,8 @@ impl Name {
         if same && !word { self.simple() } else { self.full() }
     }
 
-    /// The name as it is stored among the aliases of `owner`. Java prints one without namespace like one in the namespace
-    /// of its type; with its dot it is read back as the same.
+    /// The name as it is stored among the aliases of `owner`. Java prints one without namespace like one in the
+    /// namespace of its type; with its dot it is read back as the same.
     pub(super) fn as_stored_alias_of(&self, owner: &Self) -> Cow<'_, str> {
         match (self.space(), owner.space()) {
             (None, Some(_)) => Cow::Owned(self.as_alias_of(owner)),
@@ -76,9 +76,9 @@ pub(super) fn qualify(name: &str, space: Option<&str>) -> String {
 
 /// Checks a name without dots: of a type, a field or a symbol.
 ///
-/// New schemas have ASCII names; stored schemas may have hyphens, and letters and digits of any script (avro-canonical.md,
-/// validity). What the standard library calls alphanumeric is a little more than what Java calls letter or digit
-/// (combining marks, letter-like and fractional numbers), which only matters for stored schemas.
+/// New schemas have ASCII names; stored schemas may have hyphens, and letters and digits of any script
+/// (avro-canonical.md, validity). What the standard library calls alphanumeric is a little more than what Java calls
+/// letter or digit (combining marks, letter-like and fractional numbers), which only matters for stored schemas.
 pub(super) fn check(name: &str, strictness: Strictness) -> Result<(), String> {
     let letter = |c: char| match strictness {
         Strictness::New => c.is_ascii_alphabetic() || c == '_',

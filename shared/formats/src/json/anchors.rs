@@ -41,7 +41,8 @@ pub(super) struct Anchors {
     places: HashMap<String, SchemaLocation>,
     /// Those that are not known to be read.
     unread: Vec<SchemaLocation>,
-    /// Dynamic anchors of the document that is searched. They are added last, so that the order of members has no effect.
+    /// Dynamic anchors of the document that is searched. They are added last, so that the order of members has no
+    /// effect.
     dynamic: Vec<(String, SchemaLocation)>,
 }
 
@@ -101,8 +102,8 @@ impl Anchors {
         Ok(())
     }
 
-    /// As [`Self::read`], but only schemas are searched, and of several with one URI the first counts. `name` is that of the
-    /// reference to the document.
+    /// As [`Self::read`], but only schemas are searched, and of several with one URI the first counts. `name` is that
+    /// of the reference to the document.
     pub(super) fn read_tolerantly(&mut self, top: &SchemaLocation, root: Value<'_>, name: &str) {
         let mut add = |uri: &str, location: &SchemaLocation| {
             self.places.entry(without_empty_fragment(uri).to_owned()).or_insert_with(|| location.clone());

@@ -1,4 +1,5 @@
-//! Which of the changes below a combination is to blame. The check says only that the combination as a whole does not fit.
+//! Which of the changes below a combination is to blame. The check says only that the combination as a whole does not
+//! fit.
 
 use crate::json_text::{KeyOrder, Value};
 use std::collections::HashSet;

@@ -3,11 +3,12 @@
 //! To add a kind:
 //!
 //! 1. Add a variant, and name it in [`JsonDifferenceKind::rule`] beside its verdict and its sentence.
-//! 2. Report the difference where it is found: in `compat.rs`, `objects.rs`, `arrays.rs`, `combined.rs` or `scalars.rs`.
+//! 2. Report the difference where it is found: in `compat.rs`, `objects.rs`, `arrays.rs`, `combined.rs` or
+//!    `scalars.rs`.
 //! 3. Add a row to `tests/data/json_compat.tsv`, and for a new sentence one to `json_messages.tsv`.
 //! 4. Add a row to `tests/spec/json-diff-rules.md`.
-//! 5. `cargo test -p registrar-formats json::` compares with the reference, too. If Confluent lacks the kind, name the rows
-//!    that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
+//! 5. `cargo test -p registrar-formats json::` compares with the reference, too. If Confluent lacks the kind, name the
+//!    rows that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
 
 use registrar_model::Policy;
 

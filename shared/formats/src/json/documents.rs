@@ -1,4 +1,5 @@
-//! The documents of a schema: the schema itself and those that it refers to. Finds places in them by name and by pointer.
+//! The documents of a schema: the schema itself and those that it refers to. Finds places in them by name and by
+//! pointer.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -177,7 +178,8 @@ impl<'a> Documents<'a> {
         self.anchors.get(uri).cloned()
     }
 
-    /// Newer drafts: a schema with a URI, each once. All of them have to be readable, also those that nothing refers to.
+    /// Newer drafts: a schema with a URI, each once. All of them have to be readable, also those that nothing refers
+    /// to.
     pub(super) fn next_unread(&mut self) -> Option<SchemaLocation> {
         self.anchors.next_unread()
     }

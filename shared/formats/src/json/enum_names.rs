@@ -1,4 +1,5 @@
-//! Enums that are written as numbers, as those of C# are. Their schema states the names, so a name that gets another number shows.
+//! Enums that are written as numbers, as those of C# are. Their schema states the names, so a name that gets another
+//! number shows.
 
 use super::changes::{Place, dotted};
 use super::losses::subject_named;

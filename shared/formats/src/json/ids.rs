@@ -13,11 +13,11 @@ use crate::json_text::{JsonKind, Value};
 /// Places by the text of their ids, with their base URIs.
 pub(super) type LocationsById = HashMap<String, (u32, Arc<str>)>;
 
-/// All places in a part of a document that have an id, also in values that are no schemas; the first one of several with one id.
-/// The part has the base URI `around`.
+/// All places in a part of a document that have an id, also in values that are no schemas; the first one of several
+/// with one id. The part has the base URI `around`.
 ///
-/// An id that is no URI is an error wherever it is, but only if there is a reference in the schema: without one, nothing
-/// looks for ids.
+/// An id that is no URI is an error wherever it is, but only if there is a reference in the schema: without one,
+/// nothing looks for ids.
 pub(super) fn within(
     draft: Draft,
     tolerance: Tolerance,

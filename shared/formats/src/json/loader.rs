@@ -29,9 +29,11 @@ pub(super) struct Loader<'a> {
     copied_bytes: usize,
 }
 
-/// The most nodes of a schema in which each reference gets a copy of its target. Later references share one node for each target.
+/// The most nodes of a schema in which each reference gets a copy of its target. Later references share one node for
+/// each target.
 const MAX_COPIED: usize = 20_000;
-/// The most text of targets that is copied. One node may hold a long `enum` or description, and targets may contain each other.
+/// The most text of targets that is copied. One node may hold a long `enum` or description, and targets may contain
+/// each other.
 const MAX_COPIED_BYTES: usize = 1_000_000;
 
 /// The owner of a node.
@@ -78,8 +80,8 @@ impl NodePlace {
         self.owner != Owner::Nobody
     }
 
-    /// Members in the order of the reference implementation, which is that of a Java hash map. Only in documents that the
-    /// newer drafts refer to it is the order of the text.
+    /// Members in the order of the reference implementation, which is that of a Java hash map. Only in documents that
+    /// the newer drafts refer to it is the order of the text.
     pub(super) fn in_order<'m>(&self, mut members: Vec<Member<'m>>) -> Vec<Member<'m>> {
         if self.draft != Draft::Draft2019On || self.location.document == 0 {
             let buckets = (members.len() * 4).div_ceil(3).next_power_of_two().max(16);

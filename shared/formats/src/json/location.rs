@@ -15,7 +15,8 @@ pub(super) struct SchemaLocation {
     pub(super) base: Arc<str>,
 }
 
-/// The base URI of references within `value`; the error is the problem with its id. An id that is no text changes nothing.
+/// The base URI of references within `value`; the error is the problem with its id. An id that is no text changes
+/// nothing.
 pub(super) fn base_within(
     draft: Draft,
     tolerance: Tolerance,

@@ -38,7 +38,8 @@ fn levels(edges: &[Vec<usize>], of_left: &[Option<usize>], of_right: &[Option<us
     reached.then_some(levels)
 }
 
-/// Looks for an augmenting path, from an unmatched left vertex to an unmatched right one, and swaps the partners along it.
+/// Looks for an augmenting path, from an unmatched left vertex to an unmatched right one, and swaps the partners along
+/// it.
 fn augment(
     start: usize,
     edges: &[Vec<usize>],

@@ -1,7 +1,7 @@
 //! The [`NameTree`] of a JSON Schema, as it is written: each subschema once, at its place.
 //!
-//! Properties are fields. The root, definitions, and objects with a `title` are named types. Any other subschema, such as a branch
-//! of `oneOf`, describes the node around it.
+//! Properties are fields. The root, definitions, and objects with a `title` are named types. Any other subschema, such
+//! as a branch of `oneOf`, describes the node around it.
 
 use std::collections::HashSet;
 use std::sync::Arc;

@@ -90,7 +90,8 @@ fn find_classic(
     Ok(ResolvedReference { place: Some(place), uri: full })
 }
 
-/// Older drafts: the document `from`, or the schema itself, if its own id is `name`. The reference implementation would fetch it.
+/// Older drafts: the document `from`, or the schema itself, if its own id is `name`. The reference implementation would
+/// fetch it.
 fn by_own_id(documents: &Documents<'_>, from: usize, name: &str) -> Result<Option<usize>, SchemaError> {
     for document in [from, 0] {
         let is_own = uri::split_fragment(&documents.top(document)?.base).0 == name;

@@ -126,8 +126,8 @@ pub(super) struct SubschemaGraph<'j> {
 }
 
 impl<'j> SubschemaGraph<'j> {
-    /// Visits each subschema once. References are resolved as for the model, but not into other documents. A stored text need not
-    /// be valid, and then has only the references that can be resolved.
+    /// Visits each subschema once. References are resolved as for the model, but not into other documents. A stored
+    /// text need not be valid, and then has only the references that can be resolved.
     pub(super) fn of(json: &'j Arc<Json>) -> Result<Self, SchemaError> {
         let draft = Draft::of(json.root(), Tolerance::Strict).unwrap_or(Draft::Draft2019On);
         let read = |tolerance| Documents::new(draft, tolerance, Arc::clone(json), &[]).ok();

@@ -227,7 +227,8 @@ impl<'a> TagWalker<'a> {
         }
     }
 
-    /// Older drafts: definitions are not part of the model. Each is read as a schema of its own; an invalid one has no tags.
+    /// Older drafts: definitions are not part of the model. Each is read as a schema of its own; an invalid one has no
+    /// tags.
     fn visit_definitions(&mut self, object: usize, value: u32) {
         let json = self.json;
         for (name, definition) in json.value(value).get("definitions").into_iter().flat_map(Value::members) {

@@ -2,7 +2,8 @@
 //!
 //! Each old branch is first compared only with the new branch that has its constants. A branch that stays unmatched is
 //! then compared with all new ones, and so is each branch whose partner it could take. Once there is no further such
-//! branch, no exchange of partners can enlarge the matching. The guess thus decides only the cost, and never the result.
+//! branch, no exchange of partners can enlarge the matching. The guess thus decides only the cost, and never the
+//! result.
 
 use super::checker::Checker;
 use super::matching;

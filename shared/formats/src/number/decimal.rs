@@ -13,8 +13,8 @@ pub(crate) struct Decimal {
 }
 
 impl Decimal {
-    /// Reads `-12.34e5`; either side of the point may be empty. `None` if the text is no such number, or if its exponent is
-    /// not in the range.
+    /// Reads `-12.34e5`; either side of the point may be empty. `None` if the text is no such number, or if its
+    /// exponent is not in the range.
     pub(crate) fn parse(text: &str, exponents: RangeInclusive<i64>) -> Option<Self> {
         let (negative, text) = text.strip_prefix('-').map_or((false, text), |rest| (true, rest));
         let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));

@@ -2,8 +2,8 @@
 //!
 //! A message that is the type of fields is compared at each of these fields, as in the reference implementation, and a
 //! message that is being compared is not compared within itself. Where that would take too long or nest too deep, the
-//! schemas are compared again in another way: each pair of messages once. The verdict is the same, with fewer repetitions
-//! in the list.
+//! schemas are compared again in another way: each pair of messages once. The verdict is the same, with fewer
+//! repetitions in the list.
 
 use std::collections::{BTreeMap, HashSet, VecDeque};
 
@@ -91,7 +91,8 @@ pub(super) fn compare<'a>(
     }
 }
 
-/// Compares a pair of messages, or else the files. Returns their own incompatibilities, and the pairs that their fields refer to.
+/// Compares a pair of messages, or else the files. Returns their own incompatibilities, and the pairs that their fields
+/// refer to.
 pub(super) fn compare_one<'a>(
     old: &Side<'a>,
     new: &Side<'a>,

@@ -4,14 +4,14 @@
 //! To add a kind:
 //!
 //! 1. Add a variant, and an arm in [`ProtobufDifferenceKind::template`]. A compatible kind has no message: `None`.
-//! 2. Report the difference where it is found: in `compat.rs`, or, if it is about the fields of a message, in `oneofs.rs`. That
-//!    file has a function for each of the two [`Rules`](super::Rules): `compare_members` and `compare_by_name`. Functions in both
-//!    files take the old schema before the new one.
-//! 3. Add a row to `tests/data/protobuf_compat.tsv`, and for an incompatible kind one to `protobuf_messages.tsv`. In both tables
-//!    the new schema (`reader`) comes before the old one (`writer`).
+//! 2. Report the difference where it is found: in `compat.rs`, or, if it is about the fields of a message, in
+//!    `oneofs.rs`. That file has a function for each of the two [`Rules`](super::Rules): `compare_members` and
+//!    `compare_by_name`. Functions in both files take the old schema before the new one.
+//! 3. Add a row to `tests/data/protobuf_compat.tsv`, and for an incompatible kind one to `protobuf_messages.tsv`. In
+//!    both tables the new schema (`reader`) comes before the old one (`writer`).
 //! 4. Add a row to `tests/spec/protobuf-diff-rules.md`.
-//! 5. `cargo test -p registrar-formats protobuf::` compares with the reference, too. If Confluent lacks the kind, name the
-//!    rows that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
+//! 5. `cargo test -p registrar-formats protobuf::` compares with the reference, too. If Confluent lacks the kind, name
+//!    the rows that differ in `tests/exceptions.tsv`, and the difference in `docs/reference/compatibility.md`.
 
 use crate::message_template;
 

@@ -22,8 +22,8 @@ pub fn refuse_edition(text: &str) -> Result<(), SchemaError> {
     Err(SchemaError::new(format!("Could not parse Protobuf - {}", reader.error("edition is not currently supported"))))
 }
 
-/// Returns the text that 0.1.0 and 0.2.0 stored for the base64 of a descriptor. `None` if they lost nothing, or if it is no
-/// descriptor.
+/// Returns the text that 0.1.0 and 0.2.0 stored for the base64 of a descriptor. `None` if they lost nothing, or if it
+/// is no descriptor.
 pub fn text_without_features(descriptor: &str) -> Option<String> {
     let mut file = from_descriptor::read(descriptor).ok()?;
     if !file.option_lists().into_iter().flatten().any(was_dropped) {

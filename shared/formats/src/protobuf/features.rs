@@ -1,6 +1,7 @@
 //! The features of editions, resolved for each field (protobuf-diff-rules.md).
 //!
-//! A stored descriptor has no `edition` line, so a file without a syntax line that has features is read as the edition 2023.
+//! A stored descriptor has no `edition` line, so a file without a syntax line that has features is read as the
+//! edition 2023.
 
 use super::link::Linker;
 use super::model::{Extend, Field, File, Label, Message, Syntax, Type};

@@ -1,4 +1,5 @@
-//! The groups of proto2 as a runtime has them. Confluent's descriptors leave them out, but their data is in the messages.
+//! The groups of proto2 as a runtime has them. Confluent's descriptors leave them out, but their data is in the
+//! messages.
 
 use super::model::{Field, File, Group, Message, Type};
 

@@ -1,4 +1,5 @@
-//! The [`Harm`]s behind the findings of Protobuf. They are the same for a file and for its normalized form, and in each importer.
+//! The [`Harm`]s behind the findings of Protobuf. They are the same for a file and for its normalized form, and in each
+//! importer.
 
 use super::difference_kind::ProtobufDifferenceKind as Difference;
 use super::link::Linker;

@@ -1,7 +1,7 @@
 //! The first stage: characters to words, numbers, quoted strings and places in the text.
 //!
-//! The rules are those of the parser of Square's Wire: comments, words and strings depend on their place, a word may have
-//! dots and hyphens, and only a comment that ends its line may follow a field.
+//! The rules are those of the parser of Square's Wire: comments, words and strings depend on their place, a word may
+//! have dots and hyphens, and only a comment that ends its line may follow a field.
 
 use super::limits::MAX_DEPTH;
 use crate::SchemaError;
@@ -253,7 +253,8 @@ impl<'a> Reader<'a> {
 
     /// Like [`data_type`](Self::data_type), after its first word.
     pub(super) fn data_type_from(&mut self, word: &str) -> Result<String, SchemaError> {
-        // Nested maps are refused later, so here they only need balanced brackets. For each open map, `awaited` holds the character that must come next: `,` after its key, or `>` after its value.
+        // Nested maps are refused later, so here they only need balanced brackets. For each open map, `awaited` holds
+        // the character that must come next: `,` after its key, or `>` after its value.
         let mut text = String::new();
         let mut awaited = Vec::new();
         let mut word = word;

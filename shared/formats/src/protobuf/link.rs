@@ -18,7 +18,8 @@ pub(super) struct Linker<'a> {
     replaced: HashSet<usize>,
 }
 
-/// The files of one package. Their names are collected at the first need, since a file uses few of the packages that it reaches.
+/// The files of one package. Their names are collected at the first need, since a file uses few of the packages that it
+/// reaches.
 #[derive(Debug, Default)]
 struct Package<'a> {
     files: Vec<(&'a File, Origin)>,

@@ -11,8 +11,8 @@ pub enum Rules {
     /// The rules of the newest source of the reference implementation: fields are followed into and out of oneofs.
     #[default]
     Newest,
-    /// The rules of releases up to 8.3.1: oneofs are compared by name. The expected values are answers of release 8.1.1, so
-    /// the setting is `8.1.1`.
+    /// The rules of releases up to 8.3.1: oneofs are compared by name. The expected values are answers of release
+    /// 8.1.1, so the setting is `8.1.1`.
     UpTo8_3_1,
 }
 

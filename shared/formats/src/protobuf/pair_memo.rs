@@ -1,4 +1,5 @@
-//! The pairs of messages that earlier comparisons have seen, as a graph. A file that reaches a pair has its differences.
+//! The pairs of messages that earlier comparisons have seen, as a graph. A file that reaches a pair has its
+//! differences.
 
 use super::names::Origin;
 use super::oneofs::Rules;

@@ -1,5 +1,5 @@
-//! The second stage: statements. It accepts and refuses the same texts as Wire's `ProtoParser`, with its messages. Beyond
-//! those it reads editions.
+//! The second stage: statements. It accepts and refuses the same texts as Wire's `ProtoParser`, with its messages.
+//! Beyond those it reads editions.
 
 use std::collections::HashMap;
 

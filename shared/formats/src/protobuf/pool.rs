@@ -1,4 +1,5 @@
-//! What the schemas of a tree of files have in common, so that each file is parsed once and each pair of types is compared once.
+//! What the schemas of a tree of files have in common, so that each file is parsed once and each pair of types is
+//! compared once.
 
 use super::causes::OutlineCache;
 use super::losses::HarmlessPairs;
@@ -8,7 +9,8 @@ use crate::SchemaError;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-/// Parsed files and the results of their comparisons. It only grows, so it is for a command and not for a server. Clones share it.
+/// Parsed files and the results of their comparisons. It only grows, so it is for a command and not for a server.
+/// Clones share it.
 #[derive(Clone, Debug, Default)]
 pub struct FilePool(Arc<Mutex<Pooled>>);
 
@@ -41,8 +43,8 @@ impl FilePool {
         Arc::ptr_eq(&self.0, &other.0)
     }
 
-    /// Returns a number for each import and then for the file. Two files get the same number if their texts and all their imports are equal.
-    /// `None` unless each import follows its own imports.
+    /// Returns a number for each import and then for the file. Two files get the same number if their texts and all
+    /// their imports are equal. `None` unless each import follows its own imports.
     pub(super) fn identities(&self, own: &SharedFile, imports: &[Import]) -> Option<Vec<usize>> {
         let linked = &mut self.lock().linked;
         let places: HashMap<_, _> = imports.iter().map(|import| &import.name).zip(0_usize..).collect();

@@ -70,8 +70,8 @@ impl ProtobufSchema {
         Self::of_file(SharedFile::new(file), references.collect::<Result<_, _>>()?, None)
     }
 
-    /// Links files that `pool` has read; the imports come with their paths, dependencies first. Comparisons of schemas of one pool share
-    /// their work, and list a difference once however many fields lead to it.
+    /// Links files that `pool` has read; the imports come with their paths, dependencies first. Comparisons of schemas
+    /// of one pool share their work, and list a difference once however many fields lead to it.
     pub fn pooled<'a>(
         pool: &FilePool,
         file: ProtobufFile,
@@ -131,7 +131,8 @@ impl ProtobufSchema {
         self.inner.references.iter().map(|import| import.file.name_bytes()).sum()
     }
 
-    /// The messages and enums of the file alone, with a scalar in place of each imported type. It shows the faults of the file itself.
+    /// The messages and enums of the file alone, with a scalar in place of each imported type. It shows the faults of
+    /// the file itself.
     #[must_use]
     pub fn stand_alone(&self) -> Self {
         let file = SharedFile::new(stand_alone::of(&self.inner.file, &self.linker()));
@@ -147,7 +148,8 @@ impl ProtobufSchema {
         }
     }
 
-    /// Compares a client's schema with a file, and each import with that of the file. Built-in files differ by the client's release.
+    /// Compares a client's schema with a file, and each import with that of the file. Built-in files differ by the
+    /// client's release.
     pub(crate) fn likeness(&self, file: &Self) -> Likeness {
         let (sent_linker, linker) = (self.linker(), file.linker());
         let mut least = spelling::likeness(&self.inner.file, &file.inner.file, &sent_linker, &linker);
@@ -172,7 +174,8 @@ impl ProtobufSchema {
         identities.get_or_init(|| pool.as_ref()?.identities(file, references)).as_deref()
     }
 
-    /// Returns the file and those imports that `other` lacks. Without a common pool, only the texts of the references tell which.
+    /// Returns the file and those imports that `other` lacks. Without a common pool, only the texts of the references
+    /// tell which.
     fn changed_files(&self, other: &Self, texts: &[NamedText], others: &[NamedText]) -> causes::Files<'_> {
         let theirs: HashSet<_> = other.inner.references.iter().map(|import| import.file.address()).collect();
         let is_changed = |import: &&Import| match self.pool_with(other) {
@@ -257,7 +260,8 @@ impl ProtobufSchema {
         matches!(self.inner.file.syntax, None | Some(Syntax::Proto2))
     }
 
-    /// The text with the zero first in each enum, as `protoc` demands since proto3. Normalizing sorts negative values before it.
+    /// The text with the zero first in each enum, as `protoc` demands since proto3. Normalizing sorts negative values
+    /// before it.
     pub fn text_with_zeros_first(&self) -> Result<String, SchemaError> {
         let mut file = File::clone(&self.inner.file);
         let mut waiting: Vec<_> = if self.is_proto2() { Vec::new() } else { file.types.iter_mut().collect() };
@@ -318,8 +322,8 @@ impl ProtobufSchema {
         base64::engine::general_purpose::STANDARD.encode(descriptor.encode())
     }
 
-    /// Returns the bytes of a `FileDescriptorProto` for the file, which comes first, and for everything that it imports.
-    /// The features of editions are expressed in the terms of proto2 and proto3: groups, labels and `packed`.
+    /// Returns the bytes of a `FileDescriptorProto` for the file, which comes first, and for everything that it
+    /// imports. The features of editions are expressed in the terms of proto2 and proto3: groups, labels and `packed`.
     pub fn file_descriptors(&self) -> Vec<Vec<u8>> {
         let schema = self.with_features_applied(Purpose::Wire).with_groups_expanded();
         schema.descriptors().iter().map(FileDescriptor::encode).collect()

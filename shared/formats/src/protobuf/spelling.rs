@@ -1,4 +1,5 @@
-//! A file as serializers send it. They have only its descriptor, which keeps neither the order nor the names as they were written.
+//! A file as serializers send it. They have only its descriptor, which keeps neither the order nor the names as they
+//! were written.
 
 use super::link::Linker;
 use super::model::{Field, File, Type};
@@ -36,7 +37,8 @@ fn lines_of(file: &File) -> Option<Vec<String>> {
     Some(text::print(file).ok()?.lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect())
 }
 
-/// Normalizes, and removes the differences that normalizing keeps. The order of messages stays, since records name them by it.
+/// Normalizes, and removes the differences that normalizing keeps. The order of messages stays, since records name them
+/// by it.
 fn plain(file: &File, linker: &Linker<'_>) -> Option<File> {
     // Reading the text puts defaults and JSON names back into their own members.
     let mut file = super::parse::read(&text::print(&normalize::normalize(file, linker).ok()?).ok()?).ok()?;

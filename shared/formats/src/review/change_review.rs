@@ -1,11 +1,11 @@
 //! The one list of what a change does wrong. The commands, the content rules and the web UI only select from it.
 //!
 //! A caller shows a [`ChangeReview`] the versions that `succession` has chosen: first the newest one that decides the
-//! verdict, which is called the latest, and then the others from new to old for as long as the review needs more. No more
-//! than three parsed versions are held at a time.
+//! verdict, which is called the latest, and then the others from new to old for as long as the review needs more. No
+//! more than three parsed versions are held at a time.
 //!
-//! A change answers only for the harm that it adds to what the latest version does. If that comparison fails, nothing is
-//! known about the change. If the budget ends at an older version, the findings so far stand, and the rest is named.
+//! A change answers only for the harm that it adds to what the latest version does. If that comparison fails, nothing
+//! is known about the change. If the budget ends at an older version, the findings so far stand, and the rest is named.
 
 use super::causes::Version;
 use super::change_scope::ChangeScope;
@@ -32,7 +32,8 @@ pub enum Checks {
     Lints,
     /// The lint rules and all losses.
     All,
-    /// As [`Self::All`], with the full names of Protobuf's types. Resolving them is not counted in steps, so servers do without.
+    /// As [`Self::All`], with the full names of Protobuf's types. Resolving them is not counted in steps, so servers do
+    /// without.
     AllResolved,
 }
 
@@ -47,7 +48,8 @@ pub struct ChangeFinding {
     pub is_new: bool,
     /// Whether a field without a default is in a new record, or has only been renamed.
     pub needs_no_default: bool,
-    /// Whether a field takes a number that records may still have, although no loss says so: it was reserved, or its type is renamed.
+    /// Whether a field takes a number that records may still have, although no loss says so: it was reserved, or its
+    /// type is renamed.
     pub takes_retired_number: bool,
 }
 
@@ -101,7 +103,8 @@ impl<'a> ChangeReview<'a> {
         Self { new, level, policy, checks, budget, lints, losses: None, parsed: None, result }
     }
 
-    /// Makes it compare every older version, which shows that the scope leaves out no finding. Call it after the latest is added.
+    /// Makes it compare every older version, which shows that the scope leaves out no finding. Call it after the latest
+    /// is added.
     pub fn ignore_scope(&mut self) {
         if let Some(search) = &mut self.losses {
             *search.scope(&mut self.budget) = ChangeScope::ALL;
@@ -203,7 +206,8 @@ impl<'a> ChangeReview<'a> {
         self.finish_as_written(text, latest.as_ref().map(Schema::text))
     }
 
-    /// As [`Self::finish`], with the texts of files, which may have ineffective attributes that a stored text has dropped.
+    /// As [`Self::finish`], with the texts of files, which may have ineffective attributes that a stored text has
+    /// dropped.
     pub fn finish_as_written(mut self, text: &str, latest_text: Option<&str>) -> ChangeFindings {
         let mut losses = self.losses.map_or_else(|| own_losses(self.new.0), |search| search.found);
 

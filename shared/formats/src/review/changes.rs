@@ -29,7 +29,8 @@ pub struct FirstChanges {
     pub count: usize,
 }
 
-/// Returns the changes from `old` to `new`. Each repeats its path, so together they can be far longer than both schemas.
+/// Returns the changes from `old` to `new`. Each repeats its path, so together they can be far longer than both
+/// schemas.
 pub fn changes(old: &Outline, new: &Outline) -> Vec<Change> {
     first_changes(old, new, usize::MAX).changes
 }

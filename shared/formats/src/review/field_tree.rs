@@ -10,7 +10,8 @@ use crate::declared_type::TypeCategory;
 use crate::outline::{Declaration, Outline, SubschemaRole, TypeOutline};
 use crate::search::PathSteps;
 
-/// Most tags in all rows together, where 64 bytes of a tag count as one more. One pattern can give many tags to many fields.
+/// Most tags in all rows together, where 64 bytes of a tag count as one more. One pattern can give many tags to many
+/// fields.
 const MAX_TAGS: usize = 5_000;
 
 /// A type, a field or a symbol in the tree. A list of rows needs no recursion, however deep the schema is.
@@ -28,8 +29,8 @@ pub struct TreeRow<'a> {
     pub tags: BTreeSet<&'a str>,
 }
 
-/// Returns the rows of the tree, in order. The fields of a named type follow its first use. `tags_by_path` has the tags of the
-/// metadata, each after the pattern of the paths that it is for.
+/// Returns the rows of the tree, in order. The fields of a named type follow its first use. `tags_by_path` has the tags
+/// of the metadata, each after the pattern of the paths that it is for.
 ///
 /// # Errors
 /// [`SchemaError`] if the paths take too long to compare with the patterns, or if the rows have more than 5,000 tags.

@@ -1,4 +1,5 @@
-//! An Avro `default` or `logicalType` in a place where every library ignores it. The text is read as JSON, which needs no references.
+//! An Avro `default` or `logicalType` in a place where every library ignores it. The text is read as JSON, which needs
+//! no references.
 
 use super::lint_rule::{Lint, LintRule};
 use crate::Strictness;

@@ -72,7 +72,8 @@ impl LintSearch {
         add_moved_types(&mut old, latest, &self.new, self.outline_of)?;
         budget.spend(weight(&old) + weight(&self.new))?;
 
-        // The other rules would report each field whose type is renamed too. `hidden_losses` has the real harm of those.
+        // The other rules would report each field whose type is renamed too. `hidden_losses` has the real harm of
+        // those.
         let of_step = step_lints(&old, &self.new);
         if matches!(new, Schema::Protobuf(_)) {
             let renames = find_renames(&self.new, &old, budget)?.into_iter();

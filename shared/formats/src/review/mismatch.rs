@@ -30,8 +30,8 @@ impl Mismatch {
     }
 }
 
-/// Compares the schema of a failed lookup with a version, each with its references. The id of that version is ignored, because
-/// a producer with a fixed id writes wrong records once it is upgraded.
+/// Compares the schema of a failed lookup with a version, each with its references. The id of that version is ignored,
+/// because a producer with a fixed id writes wrong records once it is upgraded.
 pub fn mismatch(
     (sent, sent_references): (&Schema, &[Reference]),
     (stored, references): (&Schema, &[Reference]),

@@ -18,7 +18,8 @@ pub fn comparable(old: &Schema, new: &Schema) -> [Schema; 2] {
     }
 }
 
-/// As [`outline`], with the full names of the types of Protobuf's fields and calls, and with the constants of each field's enum.
+/// As [`outline`], with the full names of the types of Protobuf's fields and calls, and with the constants of each
+/// field's enum.
 pub fn resolved_outline(schema: &Schema) -> Result<Outline, SchemaError> {
     let mut written = outline(schema)?;
     let Schema::Protobuf(file) = schema else { return Ok(written) };

@@ -88,7 +88,9 @@ fn are_alike(old: &Declaration, new: &Declaration) -> bool {
     long == short || (short.len() > 2 && long.starts_with(&short)) || long.ends_with(&format!("_{short}"))
 }
 
-/// Guesses which types and fields are renamed. A new type with the fields of a removed one counts as renamed. Fields are paired by their letters, as `user_id` and `userId` are, then by `kind` and a part of the name, by `kind` and neighbours, by `kind` and position, by `kind` alone, and last by a part of the name alone.
+/// Guesses which types and fields are renamed. A new type with the fields of a removed one counts as renamed. Fields
+/// are paired by their letters, as `user_id` and `userId` are, then by `kind` and a part of the name, by `kind` and
+/// neighbours, by `kind` and position, by `kind` alone, and last by a part of the name alone.
 pub(super) fn renames<'a>(old: &'a Outline, new: &'a Outline, kind: fn(&Declaration) -> &str) -> Vec<Rename<'a>> {
     let letters = |one: &Declaration| Some(one.name.replace('_', "").to_lowercase());
     let shape = |one: &TypeOutline| {

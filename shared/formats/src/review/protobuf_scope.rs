@@ -1,8 +1,8 @@
 //! Which old Protobuf texts a change can harm, be it in a file or in its imports.
 //!
-//! A new field `weight = 7` of the imported `Parcel` can misread only a `Parcel` that has had this name or number. So each
-//! changed type is *watched*: its definition is cut out of an old text and parsed alone, and that once for all the texts
-//! which share it. The versions of an importer are compared only if they contain such a definition.
+//! A new field `weight = 7` of the imported `Parcel` can misread only a `Parcel` that has had this name or number. So
+//! each changed type is *watched*: its definition is cut out of an old text and parsed alone, and that once for all the
+//! texts which share it. The versions of an importer are compared only if they contain such a definition.
 
 use super::pairing::{self, reads_alike};
 use crate::declared_type::TypeCategory;

@@ -7,7 +7,8 @@ use crate::likeness::Likeness;
 /// Java's code generator adds this property to each string and map.
 pub const JAVA_STRING: &str = "avro.java.string";
 
-/// Compares a client's schema with a file. Avro and Protobuf are compared with all that they refer to, and JSON Schema alone.
+/// Compares a client's schema with a file. Avro and Protobuf are compared with all that they refer to, and JSON Schema
+/// alone.
 pub fn likeness(sent: &Schema, file: &Schema) -> Likeness {
     match (sent, file) {
         (Schema::Protobuf(sent), Schema::Protobuf(file)) => sent.likeness(file),
@@ -28,7 +29,8 @@ fn plain_text(schema: &Schema) -> Option<String> {
     Some(plain.normalized().unwrap_or(plain).text().to_owned())
 }
 
-/// Returns a schema without [`JAVA_STRING`], and the number of places that had it. A schema that cannot be resolved stays as it is.
+/// Returns a schema without [`JAVA_STRING`], and the number of places that had it. A schema that cannot be resolved
+/// stays as it is.
 #[doc(hidden)]
 pub fn remove_java_strings(schema: &Schema) -> (Schema, usize) {
     if let Schema::Avro(avro) = schema
@@ -39,8 +41,8 @@ pub fn remove_java_strings(schema: &Schema) -> (Schema, usize) {
     (schema.clone(), 0)
 }
 
-/// Whether a change only adds or removes [`JAVA_STRING`]. It has only the printed types to go by, so prefer [`likeness`], which
-/// compares the schemas.
+/// Whether a change only adds or removes [`JAVA_STRING`]. It has only the printed types to go by, so prefer
+/// [`likeness`], which compares the schemas.
 pub fn is_of_java(change: &Change) -> bool {
     let property = format!("{JAVA_STRING}=\"String\"");
     let bare = |kind: &String| kind.replace(&format!("({property})"), "").replace(&format!("{property}, "), "");

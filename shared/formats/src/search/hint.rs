@@ -1,7 +1,8 @@
-//! The hint of a content: a Bloom filter of its tokens. It may say that a token is there which is not, and never the opposite.
+//! The hint of a content: a Bloom filter of its tokens. It may say that a token is there which is not, and never the
+//! opposite.
 //!
-//! A token is a word, or a whole name with its kind; each also counts with its first three letters, for prefixes. Hints are stored,
-//! so a change of tokens or hashes needs another [`FORMAT`]. A hint of another format rules nothing out.
+//! A token is a word, or a whole name with its kind; each also counts with its first three letters, for prefixes. Hints
+//! are stored, so a change of tokens or hashes needs another [`FORMAT`]. A hint of another format rules nothing out.
 
 use std::collections::BTreeSet;
 
@@ -23,7 +24,8 @@ const PROBES: u64 = 4;
 const MAX_TOKENS: usize = 4_096;
 const PREFIX_LETTERS: usize = 3;
 
-/// Returns the hint of a content. It is empty, and rules nothing out, if the content has too many tokens or cannot be read.
+/// Returns the hint of a content. It is empty, and rules nothing out, if the content has too many tokens or cannot be
+/// read.
 pub fn hint_of(content: &SchemaContent) -> Vec<u8> {
     let Some(tokens) = tokens_of(content) else { return Vec::new() };
     let length = (tokens.len() * BITS_PER_TOKEN).div_ceil(8).clamp(MIN_FILTER_BYTES, MAX_HINT_BYTES - 1);
@@ -86,7 +88,8 @@ fn places(token: u64, length: usize) -> impl Iterator<Item = (usize, u8)> {
 }
 
 impl SearchTerms {
-    /// Whether a content with this hint may match in a subject of this name. If not, [`SearchTerms::matches`] finds nothing.
+    /// Whether a content with this hint may match in a subject of this name. If not, [`SearchTerms::matches`] finds
+    /// nothing.
     pub fn may_match(&self, subject: &str, hint: &[u8]) -> bool {
         self.0.iter().all(|term| match term.kind {
             TermKind::Subject => term.names(subject),

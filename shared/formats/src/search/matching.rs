@@ -17,7 +17,8 @@ const SHOWN_BYTES: usize = 16 << 10;
 /// What the terms found in a content.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Matches {
-    /// The first 20 entities: exact names, then in the order of the text. Empty if the terms match only the subject, the owner or the namespace.
+    /// The first 20 entities: exact names, then in the order of the text. Empty if the terms match only the subject,
+    /// the owner or the namespace.
     pub shown: Vec<MatchedEntity>,
     /// How many entities there are, shown or not.
     pub count: usize,
@@ -120,7 +121,8 @@ struct EntityJudge<'a> {
 }
 
 impl<'a> EntityJudge<'a> {
-    /// Returns the entities that the terms `field`, `record`, `doc` and `tag` describe together. The set is empty if the search has no such term. Returns `None` if nothing matches, or if one of the `field` terms matches no field.
+    /// Returns the entities that the terms `field`, `record`, `doc` and `tag` describe together. The set is empty if
+    /// the search has no such term. Returns `None` if nothing matches, or if one of the `field` terms matches no field.
     fn described(&mut self, terms: &SearchTerms) -> Result<Option<BTreeSet<usize>>, SchemaError> {
         let has = |kind| terms.of(kind).next().is_some();
         let nodes = &self.tree.nodes;

@@ -1,7 +1,7 @@
 //! Finding schemas by names, documentation, tags and owners (`docs/guides/search.md`).
 //!
-//! [`hint_of`] makes a few bytes from a content. [`SearchTerms::may_match`] tells from them which contents cannot match, and
-//! [`SearchTerms::matches`] judges the others by their text.
+//! [`hint_of`] makes a few bytes from a content. [`SearchTerms::may_match`] tells from them which contents cannot
+//! match, and [`SearchTerms::matches`] judges the others by their text.
 //!
 //! ```
 //! use registrar_formats::SchemaType;

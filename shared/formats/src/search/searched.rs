@@ -13,7 +13,8 @@ pub(super) fn name_tree(content: &SchemaContent) -> Result<NameTree, SchemaError
     }
 }
 
-/// Returns the values of the properties `owner` and `owner_…`, unless they are sensitive. No other property is searched.
+/// Returns the values of the properties `owner` and `owner_…`, unless they are sensitive. No other property is
+/// searched.
 pub(super) fn owners(content: &SchemaContent) -> impl Iterator<Item = &str> {
     content.metadata.iter().flat_map(|metadata| {
         let names_owner = |name: &str| name.split('_').next() == Some("owner");

@@ -58,7 +58,8 @@ impl TypedField<'_> {
 }
 
 impl<'a> TypePair<'_, 'a> {
-    /// Returns the losses between two versions of a message. The pairs of types that its fields use are added to `inner`.
+    /// Returns the losses between two versions of a message. The pairs of types that its fields use are added to
+    /// `inner`.
     pub(super) fn compare_messages(
         self,
         new: &'a Message,

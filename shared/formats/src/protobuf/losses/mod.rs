@@ -1,5 +1,6 @@
-//! The losses of Protobuf. The types of a file are paired by their full names, wherever the other version defines them, and their
-//! fields lead to further pairs. So a moved type is compared, and an imported type only if a record can contain it.
+//! The losses of Protobuf. The types of a file are paired by their full names, wherever the other version defines them,
+//! and their fields lead to further pairs. So a moved type is compared, and an imported type only if a record can
+//! contain it.
 
 mod enums;
 mod messages;
@@ -147,13 +148,14 @@ pub(super) struct LossSearch<'a> {
     pub(super) direction: Direction,
     /// Whether both versions have the very same imports.
     pub(super) shares_imports: bool,
-    /// The new and the old full name of further types to pair. With these, the search also pairs the types of a field whatever
-    /// their names, and reports only the pairs whose names differ.
+    /// The new and the old full name of further types to pair. With these, the search also pairs the types of a field
+    /// whatever their names, and reports only the pairs whose names differ.
     pub(super) renamed: Option<&'a BTreeSet<[String; 2]>>,
 }
 
 impl<'a> LossSearch<'a> {
-    /// Adds the losses to `losses`. A renamed field is reported as [`LossKind::NumberReused`], since only a third version can tell a rename from a reused number.
+    /// Adds the losses to `losses`. A renamed field is reported as [`LossKind::NumberReused`], since only a third
+    /// version can tell a rename from a reused number.
     pub(super) fn run(
         &self,
         harmless: &mut HarmlessPairs,
@@ -231,7 +233,8 @@ struct TypePair<'p, 'a> {
 }
 
 impl TypePair<'_, '_> {
-    /// Each member may be resolved in its scope, get a sentence with its full name, and be looked up in the reservations.
+    /// Each member may be resolved in its scope, get a sentence with its full name, and be looked up in the
+    /// reservations.
     fn spend(self, members: usize, reserved: &[Vec<Reserved>], budget: &mut Budget) -> Result<(), Exceeded> {
         let reservations: usize = reserved.iter().map(Vec::len).sum();
         budget.spend(members.saturating_mul(2 + (self.new.full_name.len() + reservations) / 16))

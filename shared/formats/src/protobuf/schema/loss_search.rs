@@ -22,7 +22,8 @@ impl ProtobufSchema {
         self.search_losses(old, None, direction, budget, losses)
     }
 
-    /// Returns what happens to records within the types that have got another name or package, or have replaced a field's type.
+    /// Returns what happens to records within the types that have got another name or package, or have replaced a
+    /// field's type.
     pub(crate) fn find_losses_in_renamed(
         &self,
         old: &Self,
