@@ -49,7 +49,8 @@ pub(crate) fn print_date_time(nanos: i128) -> String {
 }
 
 pub(crate) fn number(text: &str, lengths: std::ops::RangeInclusive<usize>) -> Option<i128> {
-    text.parse().ok().filter(|_| lengths.contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit()))
+    let is_valid = lengths.contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit());
+    if is_valid { text.parse().ok() } else { None }
 }
 
 pub(crate) fn parse_date(text: &str) -> Option<i128> {
@@ -67,7 +68,10 @@ pub(crate) fn parse_date(text: &str) -> Option<i128> {
 
 /// Reads the digits after a point as nanoseconds; `None` if they are finer.
 pub(crate) fn parse_fraction(digits: &str) -> Option<i128> {
-    number(&format!("{:0<9}", digits.trim_end_matches('0')), 9..=9).filter(|_| !digits.is_empty())
+    if digits.is_empty() {
+        return None;
+    }
+    number(&format!("{:0<9}", digits.trim_end_matches('0')), 9..=9)
 }
 
 pub(crate) fn parse_time(text: &str) -> Option<i128> {
@@ -91,9 +95,14 @@ pub(crate) fn parse_instant(text: &str) -> Option<i128> {
     if let Some(local) = text.strip_suffix(['Z', 'z']) {
         return parse_date_time(local);
     }
+
     let (local, offset) = text.split_at(text.rfind(['+', '-'])?);
     let (hours, minutes) = offset[1..].split_at_checked(2)?;
     let minutes = if minutes.is_empty() { "00" } else { minutes.strip_prefix(':').unwrap_or(minutes) };
-    let ahead = parse_time(&format!("{hours}:{minutes}")).filter(|_| minutes.len() == 2)?;
+    if minutes.len() != 2 {
+        return None;
+    }
+
+    let ahead = parse_time(&format!("{hours}:{minutes}"))?;
     Some(parse_date_time(local)? + if offset.starts_with('-') { ahead } else { -ahead })
 }

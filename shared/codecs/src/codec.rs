@@ -54,7 +54,8 @@ pub struct Printed<'a> {
     pub message_type: Option<&'a str>,
     /// How many Protobuf fields are left out because the schema does not have them.
     pub unknown_fields: usize,
-    /// The other type that the message has if its producer counts [the entries of maps](JsonOptions::map_entries) differently.
+    /// The other type that the message has if its producer counts [the entries of maps](JsonOptions::map_entries)
+    /// differently.
     pub other_type: Option<&'a str>,
 }
 
@@ -88,8 +89,8 @@ impl Codec {
         if let Language::Protobuf(codec) = &self.0 { Some(codec) } else { None }
     }
 
-    /// Encodes a value that fits the schema. `message_type` names a Protobuf message, with or without its package; if it is
-    /// `None`, the first of the file is meant.
+    /// Encodes a value that fits the schema. `message_type` names a Protobuf message, with or without its package; if
+    /// it is `None`, the first of the file is meant.
     pub fn encode(&self, value: &Value, message_type: Option<&str>) -> Result<Encoded> {
         with_stack(VALUE_STACK_BYTES, || {
             ValueCounter::default().count_all(value, 0)?;
@@ -130,8 +131,8 @@ impl Codec {
         Ok(encoded)
     }
 
-    /// Decodes a message that was written with the schema. Bytes after its end are an error, and so is a number of a JSON
-    /// message that a `Value` would round.
+    /// Decodes a message that was written with the schema. Bytes after its end are an error, and so is a number of a
+    /// JSON message that a `Value` would round.
     pub fn decode(&self, frame: Frame<'_>) -> Result<Decoded> {
         let mut json = Vec::new();
         let message_type =
@@ -143,10 +144,11 @@ impl Codec {
         Ok(Decoded { value, message_type })
     }
 
-    /// Appends a message to `out` as one line of JSON in UTF-8, without control characters. After an error `out` is as before.
+    /// Appends a message to `out` as one line of JSON in UTF-8, without control characters. After an error `out` is as
+    /// before.
     ///
-    /// With a `reader`, the value is the one that a consumer with that schema gets: Avro is resolved, Protobuf is read as the
-    /// reader's message of the same name, and JSON must fit both schemas.
+    /// With a `reader`, the value is the one that a consumer with that schema gets: Avro is resolved, Protobuf is read
+    /// as the reader's message of the same name, and JSON must fit both schemas.
     pub fn decode_text<'a>(
         &'a self,
         frame: Frame<'_>,
@@ -177,9 +179,9 @@ impl Codec {
         printed.inspect_err(|_| out.truncate(start))
     }
 
-    /// Finds the end of the message with which `frame` begins, without checking its content. A Protobuf message ends only before
-    /// a line feed, as `kcat` prints it. `is_all` says that no more bytes will come; if they are needed, the error
-    /// [is cut off](CodecError::is_cut_off).
+    /// Finds the end of the message with which `frame` begins, without checking its content. A Protobuf message ends
+    /// only before a line feed, as `kcat` prints it. `is_all` says that no more bytes will come; if they are needed,
+    /// the error [is cut off](CodecError::is_cut_off).
     pub fn extent(&self, frame: Frame<'_>, is_all: bool) -> Result<Extent> {
         with_stack(VALUE_STACK_BYTES, || match &self.0 {
             Language::Avro(codec) => codec.extent(frame),
@@ -200,7 +202,8 @@ impl Codec {
         }
     }
 
-    /// Returns an Avro message as the bytes of a value of `reader`. They are within the limits, so that another library can read them.
+    /// Returns an Avro message as the bytes of a value of `reader`. They are within the limits, so that another library
+    /// can read them.
     pub fn avro_datum<'a>(&self, frame: Frame<'a>, reader: &Self) -> Result<std::borrow::Cow<'a, [u8]>> {
         let (Language::Avro(codec), Language::Avro(reader)) = (&self.0, &reader.0) else {
             return Err(CodecError::new("both schemas must be Avro"));
@@ -208,7 +211,8 @@ impl Codec {
         with_stack(VALUE_STACK_BYTES, || codec.checked_datum(frame, reader))
     }
 
-    /// Returns the full name of the type of a Protobuf message, and its bytes, unchecked. An index with two meanings is refused.
+    /// Returns the full name of the type of a Protobuf message, and its bytes, unchecked. An index with two meanings is
+    /// refused.
     pub fn protobuf_payload<'a>(
         &self,
         frame: Frame<'a>,
@@ -217,7 +221,8 @@ impl Codec {
         self.as_protobuf().ok_or_else(|| CodecError::new("the schema is not Protobuf"))?.payload(frame, map_entries)
     }
 
-    /// The full names of the fields that may be proto2 groups. A text that was stored from a descriptor has them as plain messages.
+    /// The full names of the fields that may be proto2 groups. A text that was stored from a descriptor has them as
+    /// plain messages.
     pub fn possible_groups(&self) -> Vec<&str> {
         self.as_protobuf().into_iter().flat_map(|codec| codec.possible_groups.keys().map(String::as_str)).collect()
     }
@@ -232,8 +237,8 @@ impl Codec {
         }
     }
 
-    /// Returns a plausible value that [`encode`](Self::encode) accepts, always the same for one schema. For Protobuf it is of
-    /// the first message of the file. The error says why none was found; the schema may still have values.
+    /// Returns a plausible value that [`encode`](Self::encode) accepts, always the same for one schema. For Protobuf it
+    /// is of the first message of the file. The error says why none was found; the schema may still have values.
     ///
     /// ```
     /// use registrar_codecs::{Codec, SchemaType};
@@ -251,8 +256,8 @@ impl Codec {
         })
     }
 
-    /// Searches for a small message of this schema that shows a cause to `reader`. Both codecs have read what it returns. `None`
-    /// does not mean that there is none.
+    /// Searches for a small message of this schema that shows a cause to `reader`. Both codecs have read what it
+    /// returns. `None` does not mean that there is none.
     pub fn counterexample(&self, reader: &Self, cause: &Cause, budget: &mut Budget) -> Option<Counterexample> {
         on_deep_stack(|| match (&self.0, &reader.0) {
             (Language::Avro(codec), Language::Avro(reader)) => codec.counterexample(reader, cause, budget),
@@ -279,7 +284,8 @@ fn check_size(text: &str, references: &[NamedText]) -> Result<()> {
     Ok(())
 }
 
-/// Python writes a default of `NaN` or `Infinity` without quotes, also into container files. Returns `None` for a schema without one.
+/// Python writes a default of `NaN` or `Infinity` without quotes, also into container files. Returns `None` for a
+/// schema without one.
 fn with_quoted_non_finite(schema: &str) -> Option<String> {
     let read = |non_finite| json_text::Json::parse(schema, JsonSyntax { comments: true, non_finite }).ok();
     let has_token = (schema.contains("NaN") || schema.contains("Infinity")) && read(false).is_none();

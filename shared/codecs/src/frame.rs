@@ -75,7 +75,8 @@ pub fn after_tombstone(bytes: &[u8]) -> Option<&[u8]> {
 }
 
 impl<'a> Frame<'a> {
-    /// Reads the key from `header`, the value of the record's header; from the prefix of `message` if there is no header.
+    /// Reads the key from `header`, the value of the record's header; from the prefix of `message` if there is no
+    /// header.
     pub fn read(message: &'a [u8], header: Option<&'a [u8]>) -> Result<(SchemaKey, Self)> {
         if let Some(header) = header {
             let (key, indexes) = SchemaKey::split(header, "header")?;
@@ -85,7 +86,8 @@ impl<'a> Frame<'a> {
         Ok((key, Self { body, message_type: MessageType::IndexesInBody }))
     }
 
-    /// Takes a message that has neither prefix nor header. `message_type` is as for [`Codec::encode`](crate::Codec::encode).
+    /// Takes a message that has neither prefix nor header. `message_type` is as for
+    /// [`Codec::encode`](crate::Codec::encode).
     pub fn bare(payload: &'a [u8], message_type: Option<&'a str>) -> Self {
         Self { body: payload, message_type: MessageType::Named(message_type) }
     }

@@ -43,7 +43,8 @@ pub fn guess(bytes: &[u8]) -> Option<String> {
     Guess::of(bytes).map(|guess| guess.to_string())
 }
 
-/// Whether bytes may have been read as UTF-8 text and written again, which puts U+FFFD in place of all that is not UTF-8.
+/// Whether bytes may have been read as UTF-8 text and written again, which puts U+FFFD in place of all that is not
+/// UTF-8.
 pub fn has_replaced_bytes(bytes: &[u8]) -> bool {
     bytes.contains(&0xef) && str::from_utf8(bytes).is_ok_and(|text| text.contains(char::REPLACEMENT_CHARACTER))
 }

@@ -1,5 +1,5 @@
-//! Kafka messages between JSON and Confluent's wire format, and schemas from samples. Pure computation: the caller fetches the
-//! schemas. `docs/guides/codecs.md` says what the JSON of each language looks like.
+//! Kafka messages between JSON and Confluent's wire format, and schemas from samples. Pure computation: the caller
+//! fetches the schemas. `docs/guides/codecs.md` says what the JSON of each language looks like.
 //!
 //! ```
 //! use registrar_codecs::{Codec, Frame, SchemaId, SchemaKey, SchemaType};
@@ -17,7 +17,8 @@
 //! # Ok::<(), registrar_codecs::CodecError>(())
 //! ```
 //!
-//! A `serde_json::Value` rounds long numbers, so [`Codec::encode_text`] and [`Codec::decode_text`] work on JSON as text.
+//! A `serde_json::Value` rounds long numbers, so [`Codec::encode_text`] and [`Codec::decode_text`] work on JSON as
+//! text.
 //!
 //! Messages may be hostile: see [`limits`].
 //! A check by a JSON Schema ends at its limit by unwinding, so do not build with `panic = "abort"`.

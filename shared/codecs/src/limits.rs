@@ -7,7 +7,8 @@ use serde_json::Value;
 pub const MAX_MESSAGE_BYTES: usize = 4 << 20;
 /// Most levels of a value.
 pub const MAX_DEPTH: usize = 64;
-/// Most values of a message. Every 64 bytes of texts and names count as one more, and so does each tried branch of a union.
+/// Most values of a message. Every 64 bytes of texts and names count as one more, and so does each tried branch of a
+/// union.
 pub const MAX_VALUES: usize = 250_000;
 /// Most bytes of a schema with all that it refers to.
 pub const MAX_SCHEMA_BYTES: usize = 1 << 20;
@@ -15,7 +16,8 @@ pub const MAX_SCHEMA_BYTES: usize = 1 << 20;
 pub const MAX_NAME_BYTES: usize = 1000;
 /// Most values of an example. Every 64 bytes of texts and names count as one more.
 pub const MAX_EXAMPLE_VALUES: usize = 5000;
-/// Most memory of a compiled JSON Schema with its references, without its patterns. It is estimated before the schema is compiled.
+/// Most memory of a compiled JSON Schema with its references, without its patterns. It is estimated before the schema
+/// is compiled.
 pub const MAX_COMPILED_BYTES: usize = 64 << 20;
 /// Most memory of the compiled patterns of a JSON Schema with its references, all together.
 pub const MAX_PATTERN_BYTES: usize = 64 << 20;
@@ -30,8 +32,8 @@ const MAX_SCHEMA_VALUES_TIMES_LEVELS: usize = 2_000_000;
 
 /// Runs `work` on a stack of its own, which is deep enough for any schema.
 ///
-/// A codec maps such a stack itself whenever that of its caller is too small. That takes longer than a small message does, so
-/// run a loop over many messages within this function.
+/// A codec maps such a stack itself whenever that of its caller is too small. That takes longer than a small message
+/// does, so run a loop over many messages within this function.
 pub fn on_deep_stack<T>(work: impl FnOnce() -> T) -> T {
     stacker::grow(STACK_BYTES, work)
 }

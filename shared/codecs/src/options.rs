@@ -5,7 +5,8 @@
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "the choices are independent")]
 pub struct JsonOptions {
-    /// Without a choice the plain form is used, and a union wrapper that means something else in the standard form is refused.
+    /// Without a choice the plain form is used, and a union wrapper that means something else in the standard form is
+    /// refused.
     pub avro_json: Option<AvroJson>,
     /// Whether Avro's dates, times and timestamps are printed as ISO 8601. They are always read that way, too.
     pub iso_times: bool,
@@ -13,7 +14,8 @@ pub struct JsonOptions {
     pub zero_values: bool,
     /// Whether Protobuf fields are printed under their JSON names, such as `orderId`. Both names are always read.
     pub json_names: bool,
-    /// How the producer has counted nested Protobuf messages. Without a choice, they are counted as the stored text lists them.
+    /// How the producer has counted nested Protobuf messages. Without a choice, they are counted as the stored text
+    /// lists them.
     pub map_entries: Option<MapEntries>,
     /// Whether a JSON message is printed although it violates its schema.
     pub skips_validation: bool,

@@ -58,7 +58,8 @@ impl Decoder<'_> {
     }
 
     fn whole(&mut self, number: i64, time: Option<Time>) {
-        match time.filter(|_| self.options.iso_times).and_then(|time| time.print(number)) {
+        let iso_text = if self.options.iso_times { time.and_then(|time| time.print(number)) } else { None };
+        match iso_text {
             Some(text) => print::string(self.out, &text),
             None => print::signed(self.out, number),
         }
@@ -71,7 +72,9 @@ impl Decoder<'_> {
     }
 
     fn bytes(&mut self, bytes: &[u8], decimal: Option<Decimal>) -> Result<()> {
-        if let Some(decimal) = decimal.filter(|_| !self.is_standard()) {
+        if let Some(decimal) = decimal
+            && !self.is_standard()
+        {
             return self.string(&decimal.print(bytes)?);
         }
         self.tally.text(bytes.len())?;

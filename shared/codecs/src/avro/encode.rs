@@ -33,7 +33,8 @@ pub(super) struct Encoder<'a> {
     other_tally: ValueCounter,
     /// What rounding has cost the branch that is being weighed; `None` while none is.
     loss: Option<usize>,
-    /// The winners of [`Self::closest`] by the addresses of union and value. Without them each level would double the work.
+    /// The winners of [`Self::closest`] by the addresses of union and value. Without them each level would double the
+    /// work.
     winners: BTreeMap<(usize, usize), usize>,
     /// Whether a decimal was taken from the bytes of a text that [`is_typed`].
     has_typed_bytes: bool,
@@ -103,7 +104,10 @@ impl<'a> Encoder<'a> {
 
     fn bytes(&mut self, of: &Type, size: Option<usize>, decimal: Option<Decimal>, value: &Json<'_>) -> Result<()> {
         self.tally.text(decimal.map_or(0, |decimal| size.unwrap_or(decimal.precision)))?;
-        let bytes = match (decimal.filter(|_| matches!(self.form, JsonForm::Unchosen | JsonForm::Plain)), value) {
+
+        // Only the plain form writes a decimal as digits. The other forms give its bytes.
+        let plain_decimal = if matches!(self.form, JsonForm::Unchosen | JsonForm::Plain) { decimal } else { None };
+        let bytes = match (plain_decimal, value) {
             (Some(_), Json::Number(number)) if number.is_rounded => {
                 return Err(CodecError::new("a decimal of more than 15 digits must be a string, or be given as text"));
             }
@@ -120,14 +124,17 @@ impl<'a> Encoder<'a> {
                 bytes.resize(size.unwrap_or(0), 0);
                 bytes
             }
-            _ => (value.as_str().and_then(latin1))
-                .filter(|bytes| size.is_none_or(|size| size == bytes.len()))
-                .ok_or_else(|| value.is_not(&of.name))?,
+            _ => match value.as_str().and_then(latin1) {
+                Some(bytes) if size.is_none_or(|size| size == bytes.len()) => bytes,
+                _ => return Err(value.is_not(&of.name)),
+            },
         };
+
         if let (Some(decimal), JsonForm::Standard) = (decimal, self.form) {
             decimal.check(&bytes)?;
             self.has_typed_bytes |= value.as_str().is_some_and(is_typed);
         }
+
         if size.is_none() {
             put_size(&mut self.out, bytes.len());
         }
@@ -209,51 +216,68 @@ impl<'a> Encoder<'a> {
         result
     }
 
-    /// Takes the first reading that fits. If none does, the error is that of the reading that came furthest.
+    /// Writes the value in the first branch that fits. An object such as `{"int": 1}` has two readings: as a wrapper
+    /// that names its branch, and as a plain value. If no reading fits, returns the error from deepest in the value.
     fn union(&mut self, union: &Union, value: &Json<'_>, depth: usize) -> Result<()> {
         self.tally.add(union.branches.len() / BRANCHES_PER_VALUE)?;
         let plan = self.plan;
         let form = self.form;
         let start = self.out.len();
-        let loss = self.loss;
+        let loss_at_start = self.loss;
+
         let wrapped = wrapped(plan, union, value);
         let is_wrapper_first = union.is_choice && form != JsonForm::Default;
+        let (before_plain, after_plain) = if is_wrapper_first { (wrapped, None) } else { (None, wrapped) };
         let plain = plain_branches(plan, union, value, form).map(|index| (index, value));
-        let readings = wrapped.filter(|_| is_wrapper_first).into_iter().chain(plain);
-        let mut furthest: Option<CodecError> = None;
-        for (index, content) in readings.chain(wrapped.filter(|_| !is_wrapper_first)) {
-            let is_open = is_wrapper_first && std::ptr::eq(content, value) && !value.members().is_empty();
-            let written = if is_open {
+        let readings = before_plain.into_iter().chain(plain).chain(after_plain);
+
+        let mut deepest_error: Option<CodecError> = None;
+        for (index, content) in readings {
+            let is_plain = std::ptr::eq(content, value);
+            let may_fit_several = is_wrapper_first && is_plain && !value.members().is_empty();
+            let written = if may_fit_several {
                 self.closest(union, index, value, depth)
             } else {
                 self.branch(union, (index, content), depth)
             };
+
             match written {
                 Ok(()) => {
-                    let may_differ = form == JsonForm::Unchosen && (plan.has_decimals || std::ptr::eq(content, value));
-                    return wrapped
-                        .filter(|_| may_differ)
-                        .map_or(Ok(()), |other| self.compare(union, other, start, depth));
+                    let forms_may_differ = form == JsonForm::Unchosen && (plan.has_decimals || is_plain);
+                    if forms_may_differ && let Some(reading) = wrapped {
+                        return self.compare(union, reading, start, depth);
+                    }
+                    return Ok(());
                 }
                 Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
                 Err(error) => {
-                    // Of two errors that came equally far, that of the wrapper says more.
-                    let reach = error.depth() + usize::from(!std::ptr::eq(content, value));
-                    furthest = furthest.filter(|known| known.depth() >= reach).or(Some(error));
+                    // Of two equally deep errors, the wrapper's error says more.
+                    let reach = error.depth() + usize::from(!is_plain);
+                    if deepest_error.as_ref().is_none_or(|known| known.depth() < reach) {
+                        deepest_error = Some(error);
+                    }
                 }
             }
+
             self.out.truncate(start);
-            self.loss = loss;
+            self.loss = loss_at_start;
         }
-        if let Some(reading) = wrapped.filter(|_| form == JsonForm::Unchosen)
+
+        if form == JsonForm::Unchosen
+            && let Some(reading) = wrapped
             && self.in_standard_form(union, reading, depth)?.is_some_and(|other| !other.has_typed_bytes)
         {
             return Err(CodecError::new("the value fits only in Avro's standard JSON form").caused(Cause::AvroJson));
         }
-        Err(furthest.filter(|error| error.depth() > 0 || !union.is_choice || wrapped.is_some()).unwrap_or_else(|| {
-            let names = union.branches.iter().map(|id| &*plan.types[*id].name).collect::<Vec<_>>().join(" or ");
-            value.is_not(&if form == JsonForm::Standard { format!("an object that names {names}") } else { names })
-        }))
+        if let Some(error) = deepest_error
+            && (error.depth() > 0 || !union.is_choice || wrapped.is_some())
+        {
+            return Err(error);
+        }
+
+        let names = union.branches.iter().map(|id| &*plan.types[*id].name).collect::<Vec<_>>().join(" or ");
+        let expected = if form == JsonForm::Standard { format!("an object that names {names}") } else { names };
+        Err(value.is_not(&expected))
     }
 
     fn branch(&mut self, union: &Union, (index, content): BranchValue<'_, '_>, depth: usize) -> Result<()> {
@@ -261,7 +285,8 @@ impl<'a> Encoder<'a> {
         self.value(union.branches[index], content, depth)
     }
 
-    /// Writes an object in the branch `first`. If that rounds numbers, a later record or map that rounds less is taken instead.
+    /// Writes an object in the branch `first`. If that rounds numbers, a later record or map that rounds less is taken
+    /// instead.
     fn closest(&mut self, union: &Union, first: usize, value: &Json<'_>, depth: usize) -> Result<()> {
         let plan = self.plan;
         let start = self.out.len();
@@ -270,32 +295,39 @@ impl<'a> Encoder<'a> {
         if !takes_objects(&first) {
             return self.branch(union, (first, value), depth);
         }
+
         let mut rivals = (first + 1..union.branches.len()).filter(takes_objects).peekable();
         let key = (std::ptr::from_ref(union).addr(), std::ptr::from_ref(value).addr());
-        if let Some(index) = self.winners.get(&key).copied().or(rivals.peek().is_none().then_some(first)) {
+        if let Some(index) = self.winners.get(&key).copied() {
             return self.branch(union, (index, value), depth);
         }
+        if rivals.peek().is_none() {
+            return self.branch(union, (first, value), depth);
+        }
+
         let mut winner = first;
-        let mut least = self.weighed(union, (first, value), depth)?;
-        if least == 0 {
+        let mut least_loss = self.weighed(union, (first, value), depth)?;
+        if least_loss == 0 {
             return Ok(());
         }
+
         for index in rivals {
             let end = self.out.len();
             match self.weighed(union, (index, value), depth) {
-                Ok(loss) if loss < least => {
+                Ok(loss) if loss < least_loss => {
                     self.out.drain(start..end);
-                    (winner, least) = (index, loss);
+                    (winner, least_loss) = (index, loss);
                 }
                 Err(error) if self.tally.is_over() || error.is_undecided() => return Err(error),
                 _ => self.out.truncate(end),
             }
-            if least == 0 {
+            if least_loss == 0 {
                 break;
             }
         }
+
         self.winners.insert(key, winner);
-        self.loss = self.loss.map(|outer| outer + least);
+        self.loss = self.loss.map(|outer| outer + least_loss);
         Ok(())
     }
 
@@ -331,7 +363,8 @@ impl<'a> Encoder<'a> {
     }
 }
 
-/// Whether a person has probably typed a text, as in `12,50`, `$5` or `n/a`. As the bytes of a decimal it would be another amount.
+/// Whether a person has probably typed a text, as in `12,50`, `$5` or `n/a`. As the bytes of a decimal it would be
+/// another amount.
 fn is_typed(text: &str) -> bool {
     let text = if text.chars().count() > 3 { text.trim_ascii() } else { text };
     !text.contains(char::is_control)
@@ -374,7 +407,8 @@ fn plain_branches(
     })
 }
 
-/// Returns what it costs to store a value in this type: nothing if it keeps its digits, and more in a float than in a double.
+/// Returns what it costs to store a value in this type: nothing if it keeps its digits, and more in a float than in a
+/// double.
 fn rounding(shape: &TypeKind, value: &Json<'_>) -> usize {
     match (shape, value) {
         (TypeKind::Float, Json::Number(number)) if !is_kept::<f32>(&number.text, f32::DIGITS) => 2,
@@ -383,7 +417,8 @@ fn rounding(shape: &TypeKind, value: &Json<'_>) -> usize {
     }
 }
 
-/// Whether a number is printed with the same digits after it was stored in this type, which always keeps `digits` of them.
+/// Whether a number is printed with the same digits after it was stored in this type, which always keeps `digits` of
+/// them.
 fn is_kept<F: std::str::FromStr + std::fmt::LowerExp>(text: &str, digits: u32) -> bool {
     (text.len() <= digits as usize && !text.contains(['e', 'E']))
         || text.parse::<F>().is_ok_and(|number| Digits::parse(&format!("{number:e}")) == Digits::parse(text))

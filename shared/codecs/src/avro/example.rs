@@ -33,7 +33,10 @@ impl<'a> Type<'a> {
 
     /// Returns the name of the type as a branch of a union.
     fn name(self) -> &'a str {
-        self.json["name"].as_str().filter(|_| is_named(self.json)).unwrap_or(self.kind())
+        match self.json["name"].as_str() {
+            Some(name) if is_named(self.json) => name,
+            _ => self.kind(),
+        }
     }
 }
 
@@ -231,20 +234,24 @@ impl<'a> ExampleBuilder<'a> {
     }
 
     fn scalar(&mut self, of: Type<'a>, field: Field<'a>) -> Result<Value> {
-        let size = number(&of.json["size"]).filter(|_| of.kind() == "fixed");
+        let size = if of.kind() == "fixed" { number(&of.json["size"]) } else { None };
         self.budget.text(size.unwrap_or(0))?;
         let given = field.default.as_str().map_or(0, str::len);
         self.budget.steps(given / BYTES_PER_VALUE + if given > 0 { of.list("symbols").len() } else { 0 })?;
         if of.kind() == "enum" && of.list("symbols").is_empty() {
             return Err(CodecError::new("an enum has no symbol"));
         }
+
         let value = match decimal(of) {
             Some(text) if self.has_numbers => text.parse().map_err(CodecError::new)?,
             Some(text) => text.into(),
             None if fits(of, size, field.default) => field.default.clone(),
             None => logical(of, size).unwrap_or_else(|| plain(of, size, field.name)),
         };
-        self.budget.text(value.as_str().filter(|_| size.is_none()).map_or(0, str::len))?;
+
+        // The size of a fixed was charged above.
+        let uncharged_bytes = if size.is_none() { value.as_str().map_or(0, str::len) } else { 0 };
+        self.budget.text(uncharged_bytes)?;
         Ok(value)
     }
 }
@@ -271,7 +278,11 @@ fn fits(of: Type<'_>, size: Option<usize>, default: &Value) -> bool {
 
 /// Returns as much of 12.5 as the type holds; `None` if the type is no valid decimal.
 fn decimal(of: Type<'_>) -> Option<String> {
-    let (precision, scale) = precision_and_scale(of.json).filter(|_| matches!(of.kind(), "bytes" | "fixed"))?;
+    let (precision, scale) = precision_and_scale(of.json)?;
+    if !matches!(of.kind(), "bytes" | "fixed") {
+        return None;
+    }
+
     let whole = ["0", "1", "12"][(precision.get() - scale).min(2)];
     Some(if scale == 0 { whole.to_owned() } else { format!("{whole}.{:0<scale$}", 5) })
 }

@@ -97,6 +97,7 @@ impl<'a> Builder<'a> {
             let is_choice = branches.iter().filter(|id| self.plan.types[**id].name != "null").count() > 1;
             return Ok(self.push("union", TypeKind::Union(Union { branches, is_choice })));
         }
+
         let kind = text(json.get("type").unwrap_or(json))?;
         let time = || Time::of(kind, json["logicalType"].as_str()?);
         let shape = match kind {

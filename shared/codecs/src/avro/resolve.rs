@@ -99,6 +99,7 @@ impl<'a> Resolver<'a> {
                 targets[*source] = Some(at);
             }
         }
+
         let mut parts = vec![None; wanted.fields.len()];
         for (field, target) in written.fields.iter().zip(targets) {
             let read = match target {
@@ -111,6 +112,7 @@ impl<'a> Resolver<'a> {
             };
             read.map_err(|error| error.within(&field.name))?;
         }
+
         for (field, mut part) in wanted.fields.iter().zip(parts) {
             if part.is_none() {
                 self.defaults.default(field, depth).map_err(|error| error.within(&field.name))?;
@@ -121,7 +123,8 @@ impl<'a> Resolver<'a> {
     }
 }
 
-/// Chooses as Java's reader does: by alias, by full name, and then by promotion. A name without its namespace must fit only one branch.
+/// Chooses as Java's reader does: by alias, by full name, and then by promotion. A name without its namespace must fit
+/// only one branch.
 fn branch_for<'a>(written: &Type, branches: &(impl Iterator<Item = &'a Type> + Clone)) -> Option<usize> {
     let by_alias = branches.clone().position(|branch| branch.aliases.contains(&written.name));
     if let Some(exact) = by_alias.or_else(|| branches.clone().position(|branch| branch.name == written.name)) {
@@ -140,8 +143,8 @@ fn short(name: &str) -> Option<&str> {
     name.rsplit('.').next()
 }
 
-/// Whether a value of one type can be read as the other, apart from what it contains. Where both have a logical type it must
-/// mean the same, since another scale or unit would change the value.
+/// Whether a value of one type can be read as the other, apart from what it contains. Where both have a logical type it
+/// must mean the same, since another scale or unit would change the value.
 fn matches(written: &Type, wanted: &Type) -> bool {
     let is_named =
         || std::iter::once(&wanted.name).chain(&wanted.aliases).any(|name| short(name) == short(&written.name));

@@ -53,8 +53,12 @@ impl Time {
             TimeKind::Instant => calendar::parse_instant(text)?,
             TimeKind::Local => calendar::parse_date_time(text)?,
         };
+
         let unit = i128::from(self.unit_nanos);
-        (nanos / unit).try_into().ok().filter(|_| nanos % unit == 0)
+        if nanos % unit != 0 {
+            return None;
+        }
+        (nanos / unit).try_into().ok()
     }
 
     /// Says what [`parse`](Self::parse) takes.

@@ -65,6 +65,7 @@ pub(super) fn skip(
     if !matches!(shape, TypeKind::Union(_)) {
         tally.count(0, depth)?;
     }
+
     match shape {
         TypeKind::Null => Ok(()),
         TypeKind::Boolean => array::<1>(bytes).map(drop),

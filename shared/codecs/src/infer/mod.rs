@@ -1,6 +1,7 @@
 //! Schemas from samples, and from the description of a table.
 //!
-//! A schema from samples depends only on their structure: not on their values, their order, or the order of their members.
+//! A schema from samples depends only on their structure: not on their values, their order, or the order of their
+//! members.
 //!
 //! ```
 //! use registrar_codecs::{SchemaType, infer};
@@ -48,8 +49,8 @@ pub struct Inferred {
     pub notes: Vec<String>,
 }
 
-/// Returns an Avro or JSON Schema that every sample fits. `name` is the full name of the record, or the title. [`Samples`] also
-/// gives the notes, and reads streams.
+/// Returns an Avro or JSON Schema that every sample fits. `name` is the full name of the record, or the title.
+/// [`Samples`] also gives the notes, and reads streams.
 pub fn from_samples(schema_type: SchemaType, name: &str, samples: &[Value]) -> Result<Value> {
     let mut seen = Samples::new(schema_type)?;
     samples.iter().try_for_each(|sample| seen.add(sample))?;

@@ -40,17 +40,17 @@ impl Samples {
         self.observer(&RefCell::default()).deserialize(sample).map_err(CodecError::new)
     }
 
-    /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no JSON, or a
-    /// sample exceeds a limit.
+    /// Adds the JSON values that follow each other in a text. The error tells whether reading failed, the text is no
+    /// JSON, or a sample exceeds a limit.
     pub fn read(&mut self, text: impl BufRead, top_array: TopArray) -> serde_json::Result<()> {
         let written = &RefCell::default();
-        let is_between = &Cell::new(true);
+        let is_between_samples = &Cell::new(true);
         let mut parser =
-            serde_json::Deserializer::from_reader(NumberTap { text, written, is_in_number: false, is_between });
+            serde_json::Deserializer::from_reader(NumberTap { text, written, is_in_number: false, is_between_samples });
         loop {
-            is_between.set(true);
+            is_between_samples.set(true);
             let end = parser.end();
-            is_between.set(false);
+            is_between_samples.set(false);
             match (end, top_array) {
                 (Err(more), TopArray::Sample) if more.is_syntax() => self.observer(written).deserialize(&mut parser)?,
                 (Err(more), TopArray::Items) if more.is_syntax() => parser.deserialize_seq(Items(self, written))?,
@@ -78,14 +78,14 @@ impl Samples {
     }
 }
 
-/// Hands a text to the parser byte by byte, and keeps the last run of the characters of a number. The parser looks one byte ahead,
-/// so that run is the number which it has just read.
+/// Hands a text to the parser byte by byte, and keeps the last run of the characters of a number. The parser looks one
+/// byte ahead, so that run is the number which it has just read.
 struct NumberTap<'a, R> {
     text: R,
     written: &'a RefCell<String>,
     is_in_number: bool,
     /// Whether the parser is between two samples, where files that were joined have a byte order mark.
-    is_between: &'a Cell<bool>,
+    is_between_samples: &'a Cell<bool>,
 }
 
 impl<R: BufRead> NumberTap<'_, R> {
@@ -103,7 +103,7 @@ impl<R: BufRead> Read for NumberTap<'_, R> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let (Some(place), Some(&byte)) = (out.first_mut(), self.text.fill_buf()?.first()) else { return Ok(0) };
         self.text.consume(1);
-        *place = if byte == 0xef && self.is_between.get() && self.ends_mark()? { b' ' } else { byte };
+        *place = if byte == 0xef && self.is_between_samples.get() && self.ends_mark()? { b' ' } else { byte };
         let is_of_number = matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
         if is_of_number {
             let mut written = self.written.borrow_mut();

@@ -40,6 +40,7 @@ pub(super) fn take_over(schema: &mut Value, has_const: bool) {
             return;
         }
     };
+
     for (keyword, value) in &mut *keywords {
         match (keyword.as_str(), value) {
             (keyword, _) if DATA.contains(&keyword) => {}
@@ -50,6 +51,7 @@ pub(super) fn take_over(schema: &mut Value, has_const: bool) {
             (_, value) => take_over(value, has_const),
         }
     }
+
     if has_const
         && keywords.get("const").is_some_and(has_number)
         && let Some(value) = keywords.remove("const")
@@ -63,16 +65,17 @@ pub(super) fn take_over(schema: &mut Value, has_const: bool) {
     }
 }
 
-/// Returns a value that is equal to that of another one if JSON Schema calls the two equal.
+/// Returns a form for comparing: two values have equal forms if JSON Schema calls them equal.
 pub(super) fn comparable(value: &Json<'_>, is_of_schema: bool) -> Value {
     let number = |text: &str| Value::String(format!("n{}", Digits::parse(text).unwrap_or_default()));
     match value {
         Json::Null => Value::Null,
         Json::Bool(flag) => Value::Bool(*flag),
         Json::Number(written) => number(&written.text),
-        Json::String(text) => {
-            numbers::carried(text).filter(|_| is_of_schema).map_or_else(|| Value::String(format!("s{text}")), number)
-        }
+        Json::String(text) => match numbers::carried(text) {
+            Some(digits) if is_of_schema => number(digits),
+            _ => Value::String(format!("s{text}")),
+        },
         Json::Array(items) => items.iter().map(|item| comparable(item, is_of_schema)).collect(),
         Json::Object(members) => {
             members.iter().map(|(name, member)| (name.to_string(), comparable(member, is_of_schema))).collect()

@@ -1,7 +1,8 @@
 //! The memory that `jsonschema` will take to compile a schema, which that library does not limit.
 //!
-//! It compiles a subschema once for each chain of documents that leads to it, and keeps the address of each keyword. So documents
-//! that refer to each other in a diamond double the memory at each level, and a long name counts for all that is below it.
+//! It compiles a subschema once for each chain of documents that leads to it, and keeps the address of each keyword. So
+//! documents that refer to each other in a diamond double the memory at each level, and a long name counts for all that
+//! is below it.
 
 use crate::error::{CodecError, Result};
 use crate::limits::{MAX_COMPILED_BYTES, children, own_bytes};

@@ -1,6 +1,7 @@
 //! A view of a value that counts how often the validator looks at it.
 //!
-//! `jsonschema` has no way to end a check early. So the view unwinds when the steps are used up. That runs no panic hook.
+//! `jsonschema` has no way to end a check early. So the view unwinds when the steps are used up. That runs no panic
+//! hook.
 
 use super::exact;
 use crate::limits::BYTES_PER_VALUE;
@@ -15,7 +16,8 @@ use std::iter::Map;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::slice::Iter;
 
-/// Most stack of a check. At each `$ref` the library looks through all that are open, so this bounds the time of a step, too.
+/// Most stack of a check. At each `$ref` the library looks through all that are open, so this bounds the time of a
+/// step, too.
 pub(super) const CHECK_STACK_BYTES: usize = 2 << 20;
 /// In a scan of an object, a look at one member counts as so many bytes of text.
 const BYTES_PER_MEMBER: usize = 2;

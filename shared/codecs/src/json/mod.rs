@@ -54,12 +54,15 @@ impl JsonCodec {
         if values > MAX_SCHEMA_VALUES {
             return Err(CodecError::of_schema(format_args!("it has more than {MAX_SCHEMA_VALUES} values")));
         }
+
         let schema = exact_document(text)?;
         expansion::check(&registry(&schema, references, exact_document)?, BASE)?;
+
         let mut patterns = patterns(&schema, references).map_err(CodecError::of_schema)?;
         let name_weight = 1 + patterns.name_states / 2;
         let name_patterns = std::mem::take(&mut patterns.backtracking_names);
         let patterns = Mutex::new(patterns);
+
         let entry = NamedText { name: BASE.to_owned(), text: text.to_owned() };
         let options = jsonschema::options_for::<MeteredJson>()
             .with_draft(Draft::Draft7.detect(&schema))
@@ -76,22 +79,27 @@ impl JsonCodec {
         let options = exact::BOUNDS.into_iter().fold(options, |options, keyword| {
             options.with_keyword(keyword, move |parent, limit, _| exact::bound(keyword, parent, limit))
         });
-        // In draft 7 the library checks what Java's and Python's validators let through, so their messages could not be read.
+
+        // In draft 7 the library checks media types and encodings, which Java's and Python's validators ignore. With
+        // those checks, their producers' messages could not be read.
         let options = options.without_content_media_type_support("application/json");
         let options = ["base64", "base64url", "base32", "base32hex", "base16"]
             .into_iter()
             .fold(options, jsonschema::ValidationOptions::without_content_encoding_support);
-        // The second engine backtracks without counting steps, so `check` tries its searches first.
+
+        // `fancy_regex` backtracks without counting steps, so `check` tries its searches first.
         let options = if name_patterns.is_empty() {
             options.with_pattern_options(PatternOptions::regex().dfa_size_limit(pattern::DFA_BYTES))
         } else {
             options.with_pattern_options(PatternOptions::fancy_regex().dfa_size_limit(pattern::DFA_BYTES))
         };
-        // The library holds only the first document to the meta-schema. Behind a reference, a schema is refused only for a
-        // keyword that has no meaning, as other validators do.
+
+        // The library validates only the root document against the meta-schema, so the second attempt puts the schema
+        // behind a reference. There it is refused only for a keyword that has no meaning, as in other validators.
         let validator = (options.build(&schema))
             .or_else(|_| options.with_base_uri(ENTRY).build(&serde_json::json!({ "$ref": BASE })))
             .map_err(CodecError::of_schema)?;
+
         Ok(Self {
             validator: Some(validator.into()),
             schema_bytes: values * size_of::<Value>() + texts.map(str::len).sum::<usize>(),
@@ -130,7 +138,8 @@ impl JsonCodec {
         Ok(())
     }
 
-    /// Searches each name of a value for the patterns that need backtracking, which ends the check if that takes too long.
+    /// Searches each name of a value for the patterns that need backtracking, which ends the check if that takes too
+    /// long.
     fn try_names(&self, value: &Json<'_>) {
         for (name, _) in value.members() {
             self.name_patterns.iter().for_each(|pattern| _ = pattern.is_in(name));
@@ -228,7 +237,8 @@ struct References {
 }
 
 impl Retrieve for References {
-    /// The library has resolved the name against the referrer's `$id`, so the longest name at the end of `uri` is meant.
+    /// The library has resolved the name against the referrer's `$id`, so the longest name at the end of `uri` is
+    /// meant.
     fn retrieve(&self, uri: &Uri<String>) -> std::result::Result<Value, Box<dyn std::error::Error + Send + Sync>> {
         // The library has only the meta-schema of the schema's own draft at hand.
         match uri.as_str().split_once("://json-schema.org/").map(|(_, path)| path) {

@@ -1,4 +1,5 @@
-//! Spellings that the registry has stored and the library refuses, rewritten to mean the same (json-validity.md, Stored texts).
+//! Spellings that the registry has stored and the library refuses, rewritten to mean the same (json-validity.md, Stored
+//! texts).
 
 use super::BASE;
 use super::pattern::with_plain_escapes;
@@ -40,13 +41,19 @@ fn after_scheme(uri: &str) -> Option<&str> {
 
 fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -> Result<()> {
     keywords.retain(|keyword, value| !is_ignored(keyword, value));
+
     let id =
         keywords.get("$id").or_else(|| keywords.get("id")).and_then(Value::as_str).filter(|id| !id.starts_with('#'));
-    let is_in_urn = id.map_or(outer_is_urn, |id| after_scheme(id).is_some_and(|rest| !rest.starts_with('/')));
+    let is_in_urn = match id {
+        Some(id) => after_scheme(id).is_some_and(|rest| !rest.starts_with('/')),
+        None => outer_is_urn,
+    };
+
     if let Some(Value::Object(schemas)) = keywords.get_mut("patternProperties") {
         *schemas =
             std::mem::take(schemas).into_iter().map(|(name, schema)| (with_plain_escapes(&name), schema)).collect();
     }
+
     for (keyword, value) in keywords.iter_mut().filter(|(keyword, _)| !DATA.contains(&keyword.as_str())) {
         match (keyword.as_str(), value) {
             ("$id" | "id" | "$ref", Value::String(uri)) => {
@@ -59,14 +66,18 @@ fn standardize_keywords(keywords: &mut Map<String, Value>, outer_is_urn: bool) -
             }
             (keyword, Value::Object(schemas)) if NAMED.contains(&keyword) => {
                 for schema in schemas.values_mut() {
-                    match schema.as_bool().filter(|_| keyword == "dependencies") {
+                    if keyword == "dependencies"
+                        && let Some(holds) = schema.as_bool()
+                    {
                         // Draft-04 has no booleans as schemas.
-                        Some(holds) => *schema = if holds { json!({}) } else { json!({ "not": {} }) },
-                        None => standardize(schema, is_in_urn)?,
+                        *schema = if holds { json!({}) } else { json!({ "not": {} }) };
+                    } else {
+                        standardize(schema, is_in_urn)?;
                     }
                 }
             }
-            // The library relies on the meta-schema for these two: it counts the names that it finds, and it divides.
+            // The library assumes what the meta-schema demands: that `required` repeats no name, because it counts the
+            // names that it finds, and that `multipleOf` is above zero, because it divides by it.
             ("required", Value::Array(names)) => {
                 let mut seen = HashSet::new();
                 names.retain(|name| seen.insert(name.to_string()));

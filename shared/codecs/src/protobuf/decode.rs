@@ -18,7 +18,8 @@ pub(super) struct Decoder<'a> {
     pub(super) plan: &'a CompiledSchema,
     pub(super) prints_zeros: bool,
     pub(super) json_names: bool,
-    /// Whether it reads as other libraries do, which skip a field of another wire type and drop the bits that do not fit.
+    /// Whether it reads as other libraries do, which skip a field of another wire type and drop the bits that do not
+    /// fit.
     pub(super) is_lossy: bool,
     pub(super) out: &'a mut Vec<u8>,
     pub(super) tally: ValueCounter,
@@ -52,7 +53,7 @@ impl Decoder<'_> {
     /// Returns the values that count, in the order of their fields. Packed lists are taken apart.
     fn scan<'b>(&mut self, message: &Message, mut bytes: &'b [u8], depth: usize) -> Result<Vec<FieldOccurrence<'b>>> {
         let mut found = Vec::new();
-        let mut in_oneofs = 0_usize;
+        let mut oneof_value_count = 0_usize;
         while !bytes.is_empty() {
             let written = wire::next(&mut bytes, depth)?;
             let Some(at) = message.position(written.number) else {
@@ -60,9 +61,11 @@ impl Decoder<'_> {
                 self.tally.add(1)?;
                 continue;
             };
+
             let field = &message.fields[at];
             let expected = field.kind.wire_type();
-            in_oneofs += usize::from(field.oneof.is_some());
+            oneof_value_count += usize::from(field.oneof.is_some());
+
             // Versions that were stored from descriptors do not say which messages are groups, so both forms are read.
             if written.wire_type == expected
                 || (written.wire_type == START_GROUP && matches!(field.kind, FieldKind::Message(_)))
@@ -80,7 +83,8 @@ impl Decoder<'_> {
                 return Err(CodecError::new(problem).within(&field.name));
             }
         }
-        if in_oneofs > 1 {
+
+        if oneof_value_count > 1 {
             drop_replaced(message, &mut found);
         }
         if !found.is_sorted_by_key(|(at, _)| *at) {
@@ -204,6 +208,7 @@ impl Decoder<'_> {
                 self.unknown_fields += 1;
                 continue;
             }
+
             let number =
                 if let FieldKind::Integer(of) = key_kind { integer(of, key.bits)? } else { (key.bits != 0).into() };
             let start = self.out.len();
@@ -217,6 +222,7 @@ impl Decoder<'_> {
             self.out.push(b',');
             members.push(((number, key.bytes), start..self.out.len()));
         }
+
         print::sort_members(self.out, members);
         print::close(self.out, b'}');
         Ok(())

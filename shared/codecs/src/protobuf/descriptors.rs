@@ -12,6 +12,23 @@ use std::collections::HashMap;
 const MAX_NAME_WORK: usize = 64 << 20;
 const TYPE_GROUP: u64 = 10;
 const CLOSED: u64 = 2;
+const LABEL_REQUIRED: u64 = 2;
+const LABEL_REPEATED: u64 = 3;
+
+/// The field numbers of `FieldDescriptorProto`.
+mod field_proto {
+    pub(super) const NAME: u64 = 1;
+    pub(super) const EXTENDEE: u64 = 2;
+    pub(super) const NUMBER: u64 = 3;
+    pub(super) const LABEL: u64 = 4;
+    pub(super) const TYPE: u64 = 5;
+    pub(super) const TYPE_NAME: u64 = 6;
+    pub(super) const DEFAULT_VALUE: u64 = 7;
+    pub(super) const OPTIONS: u64 = 8;
+    pub(super) const ONEOF_INDEX: u64 = 9;
+    pub(super) const JSON_NAME: u64 = 10;
+    pub(super) const PROTO3_OPTIONAL: u64 = 17;
+}
 
 /// A file, as far as message indexes need it.
 pub(super) struct File {
@@ -69,7 +86,8 @@ impl<'a> Reader<'a> {
     fn file(&mut self, file: &Fields<'a>) -> Result<File> {
         let package = file.text(2).unwrap_or_default();
         let syntax = file.text(12);
-        // A text without a syntax line may come from an edition, whose enums are open. Printing their numbers loses nothing.
+        // A text without a syntax line may come from an edition, whose enums are open. Printing their numbers loses
+        // nothing.
         let inherited = Inherited { is_proto3: syntax == Some("proto3"), has_closed_enums: syntax == Some("proto2") };
         let messages = self.types(file, [4, 5, 7], package, inherited.with(&file.message(8)?, 50)?)?;
         let imports: Vec<_> = file.all(3).map(|path| path.bytes).collect();
@@ -158,40 +176,45 @@ impl<'a> Reader<'a> {
     }
 
     fn add_field(&mut self, place: &UnresolvedFields<'_>, field: &Fields<'_>) -> Result<()> {
-        let kind = match field.number(5).and_then(scalar) {
+        let kind = match field.number(field_proto::TYPE).and_then(scalar) {
             Some(scalar) => scalar,
-            None => self.resolve(&place.scope, field.text(6).unwrap_or_default())?,
+            None => self.resolve(&place.scope, field.text(field_proto::TYPE_NAME).unwrap_or_default())?,
         };
-        let written = field.text(1).unwrap_or_default();
+
+        let written = field.text(field_proto::NAME).unwrap_or_default();
         let (owner, name, json_name) = if let Some(owner) = place.owner {
-            (owner, written.to_owned(), field.text(10).map_or_else(|| camel_case(written), str::to_owned))
+            let json_name = field.text(field_proto::JSON_NAME).map_or_else(|| camel_case(written), str::to_owned);
+            (owner, written.to_owned(), json_name)
         } else {
             // Options extend messages that a file need not import here, and no record can hold those.
-            let Ok(FieldKind::Message(owner)) = self.resolve(&place.scope, field.text(2).unwrap_or_default()) else {
+            let extendee = field.text(field_proto::EXTENDEE).unwrap_or_default();
+            let Ok(FieldKind::Message(owner)) = self.resolve(&place.scope, extendee) else {
                 return Ok(());
             };
             let name = format!("[{}]", self.full_name(&place.scope, written)?);
             (owner, name.clone(), name)
         };
-        let oneof = field.number(9);
-        let is_packed = field.message(8)?.number(2).map_or(place.is_proto3, |flag| flag == 1);
+
+        let oneof = field.number(field_proto::ONEOF_INDEX);
+        let is_packed = field.message(field_proto::OPTIONS)?.number(2).map_or(place.is_proto3, |flag| flag == 1);
         let is_plain = place.is_proto3 && place.owner.is_some() && oneof.is_none();
-        let count = match (field.number(4), kind) {
-            (Some(3), FieldKind::Message(entry)) if self.plan.messages[entry].is_map_entry => {
+        let count = match (field.number(field_proto::LABEL), kind) {
+            (Some(LABEL_REPEATED), FieldKind::Message(entry)) if self.plan.messages[entry].is_map_entry => {
                 FieldCardinality::Map(entry)
             }
-            (Some(3), _) if is_packed && kind.wire_type() != SIZED => FieldCardinality::PackedList,
-            (Some(3), _) => FieldCardinality::List,
-            (Some(2), _) => FieldCardinality::Required,
+            (Some(LABEL_REPEATED), _) if is_packed && kind.wire_type() != SIZED => FieldCardinality::PackedList,
+            (Some(LABEL_REPEATED), _) => FieldCardinality::List,
+            (Some(LABEL_REQUIRED), _) => FieldCardinality::Required,
             _ if is_plain && !matches!(kind, FieldKind::Message(_)) => FieldCardinality::Implicit,
             _ => FieldCardinality::Optional,
         };
+
         // The oneof of an optional field has no other field.
-        let oneof = oneof.filter(|_| field.number(17) != Some(1));
-        let number = field.number(3).unwrap_or(0);
-        let is_group = field.number(5) == Some(TYPE_GROUP);
+        let oneof = if field.number(field_proto::PROTO3_OPTIONAL) == Some(1) { None } else { oneof };
+        let number = field.number(field_proto::NUMBER).unwrap_or(0);
+        let is_group = field.number(field_proto::TYPE) == Some(TYPE_GROUP);
         let label = print::label(&name);
-        let default = field.text(7).map(str::to_owned);
+        let default = field.text(field_proto::DEFAULT_VALUE).map(str::to_owned);
         self.plan.messages[owner].fields.push(Field {
             name,
             json_name,
@@ -244,6 +267,7 @@ pub(super) fn camel_case(name: &str) -> String {
 fn index(message: &mut Message) -> Result<()> {
     let refuse = |problem: String| Err(CodecError::of_schema(format_args!("{} {problem}", message.name)));
     message.fields.sort_by_key(|field| field.number);
+
     let mut positions = HashMap::new();
     for (at, field) in message.fields.iter().enumerate() {
         if !(1..=MAX_NUMBER).contains(&field.number) {
@@ -256,15 +280,19 @@ fn index(message: &mut Message) -> Result<()> {
             return refuse(format!("has two fields named {}", field.name));
         }
     }
+
     let is_key = |key: &Field| matches!(key.kind, FieldKind::Integer(_) | FieldKind::Bool | FieldKind::String);
     let is_entry =
         matches!(&message.fields[..], [key, value] if is_key(key) && value.number == 2 && !value.is_repeated());
     if message.is_map_entry && !is_entry {
         return refuse("is not a valid map entry".to_owned());
     }
+
     for (at, field) in message.fields.iter().enumerate() {
         positions.entry(field.json_name.clone()).or_insert(at);
-        message.required.extend((field.count == FieldCardinality::Required).then_some(at));
+        if field.count == FieldCardinality::Required {
+            message.required.push(at);
+        }
     }
     message.positions = positions;
     Ok(())
@@ -281,6 +309,7 @@ fn special(plan: &CompiledSchema, message: &Message) -> Option<WellKnownType> {
         .map(|(field, at)| (field.number == at).then_some(field.kind))
         .collect::<Option<_>>()?;
     let is_repeated = message.fields.iter().any(Field::is_repeated);
+
     Some(match (name, &kinds[..], is_repeated) {
         ("Any", [FieldKind::String, FieldKind::Bytes], false) => WellKnownType::Any,
         ("Timestamp", [FieldKind::Integer(_), FieldKind::Integer(_)], false) => WellKnownType::Timestamp,

@@ -34,12 +34,11 @@ impl Encoder<'_> {
             (Some(WellKnownType::Duration), Json::String(text)) => {
                 well_known::parse_duration(text).map(|parts| self.seconds(parts)).ok_or_else(unfit)
             }
-            (Some(WellKnownType::FieldMask), Json::String(text)) => {
-                text.split(',').filter(|_| !text.is_empty()).try_for_each(|path| {
-                    put_key(&mut self.out, 1, SIZED);
-                    well_known::parse_path(path).map(|path| put_sized(&mut self.out, path.as_bytes())).ok_or_else(unfit)
-                })
-            }
+            (Some(WellKnownType::FieldMask), Json::String(text)) if text.is_empty() => Ok(()),
+            (Some(WellKnownType::FieldMask), Json::String(text)) => text.split(',').try_for_each(|path| {
+                put_key(&mut self.out, 1, SIZED);
+                well_known::parse_path(path).map(|path| put_sized(&mut self.out, path.as_bytes())).ok_or_else(unfit)
+            }),
             (Some(WellKnownType::Transparent), _) => self.field(&message.fields[0], value),
             (Some(WellKnownType::Value), _) => {
                 let at = match value {
@@ -60,28 +59,34 @@ impl Encoder<'_> {
         let mut given = Vec::new();
         let mut oneofs = Vec::new();
         for (name, value) in members {
+            // Members usually come in the order of the fields, which saves the lookup by name.
             let is_next = message.fields.get(given.len()).is_some_and(|field| field.name == *name);
             let at = if is_next { Some(given.len()) } else { message.positions.get(&**name).copied() };
             let at =
                 at.ok_or_else(|| CodecError::new(format_args!("{} has no such field", message.name)).within(name))?;
             if !value.is_null() || self.takes_null(&message.fields[at]) {
                 given.push((at, name, value));
-                oneofs.extend(message.fields[at].oneof.map(|oneof| (oneof, name)));
+                if let Some(oneof) = message.fields[at].oneof {
+                    oneofs.push((oneof, name));
+                }
             }
         }
+
         given.sort_by_key(|(at, ..)| *at);
         oneofs.sort_unstable();
-        let twice = given.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
-        let rivals = || oneofs.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
-        if let Some((one, other)) = twice.or_else(rivals) {
+        let same_field = given.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
+        let same_oneof = || oneofs.windows(2).find(|pair| pair[0].0 == pair[1].0).map(|pair| (pair[0].1, pair[1].1));
+        if let Some((one, other)) = same_field.or_else(same_oneof) {
             return Err(CodecError::new(format_args!("only one of {one} and {other} can be set")));
         }
+
         self.tally.text(message.required.len())?;
         if let Some(missing) =
             message.required.iter().find(|at| given.binary_search_by_key(*at, |(at, ..)| *at).is_err())
         {
             return Err(CodecError::new("a required field is missing").within(&message.fields[*missing].name));
         }
+
         given.iter().try_for_each(|(at, name, value)| {
             self.field(&message.fields[*at], value).map_err(|error| error.within(name))
         })
@@ -219,10 +224,15 @@ impl Encoder<'_> {
             (FieldKind::Enum(id), _) => {
                 let known = &self.plan.enums[id];
                 let named = value.as_str().and_then(|name| known.numbers.get(name).copied());
-                let named = named.or((value.is_null() && known.is_null()).then_some(0));
-                let number = named.or_else(|| whole(Integer::named("int32"), value)?.try_into().ok())?;
-                (!known.is_closed || known.names.contains_key(&number))
-                    .then(|| put_varint(out, low_bits(number.into())))?;
+                let number = match named {
+                    Some(number) => number,
+                    None if value.is_null() && known.is_null() => 0,
+                    None => whole(Integer::named("int32"), value)?.try_into().ok()?,
+                };
+                if known.is_closed && !known.names.contains_key(&number) {
+                    return None;
+                }
+                put_varint(out, low_bits(number.into()));
             }
             _ => return None,
         }
@@ -240,24 +250,32 @@ impl Encoder<'_> {
         if members.is_empty() {
             return Ok(());
         }
+
         let url = members.iter().find(|(name, _)| name == "@type").and_then(|(_, url)| url.as_str());
         let url = url.ok_or_else(|| CodecError::new("an Any needs the URL of its type in \"@type\""))?;
         if !url.is_empty() {
             put_key(&mut self.out, 1, SIZED);
             put_sized(&mut self.out, url.as_bytes());
         }
+
         let start = self.out.len();
         put_key(&mut self.out, 2, SIZED);
-        let content = self.out.len();
+        let content_start = self.out.len();
+
         let packed = self.plan.packed(url);
         let others = || members.iter().filter(|(name, _)| name != "@type");
         let value = others().next().filter(|(name, _)| name == "value" && members.len() == 2).map(|(_, value)| value);
         // Go and earlier releases write `Empty` with a value.
-        let is_usual = |message: &&Message| {
+        let has_inline_fields = |message: &&Message| {
             message.special.is_none() && !(value.is_some() && message.name == "google.protobuf.Empty")
         };
-        match (packed.map(|id| &self.plan.messages[id]).filter(is_usual), packed, value) {
-            (Some(message), ..) => self.members(message, others()).map(|()| insert_length(&mut self.out, content))?,
+        let inline_message = packed.map(|id| &self.plan.messages[id]).filter(has_inline_fields);
+
+        match (inline_message, packed, value) {
+            (Some(message), ..) => {
+                self.members(message, others())?;
+                insert_length(&mut self.out, content_start);
+            }
             (_, Some(id), Some(value)) => {
                 self.single(FieldKind::Message(id), value).map_err(|error| error.within("value"))?;
             }
@@ -270,7 +288,9 @@ impl Encoder<'_> {
                 ))
             })?,
         }
-        if self.out[content..] == [0] {
+
+        // A value of length zero is the default, so its field is left out.
+        if self.out[content_start..] == [0] {
             self.out.truncate(start);
         }
         Ok(())

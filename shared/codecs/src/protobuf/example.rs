@@ -13,7 +13,8 @@ pub(super) fn of(plan: &CompiledSchema, message: MessageId, budget: &mut Budget)
     ExampleBuilder { plan, budget, open: Vec::new() }.message(message, "", 0)
 }
 
-/// Returns a value of one field. A message has its first field besides the required ones, so that it shows how it is read.
+/// Returns a value of one field. A message has its first field besides the required ones, so that it shows how it is
+/// read.
 pub(super) fn of_field(plan: &CompiledSchema, field: &Field, budget: &mut Budget) -> Result<Value> {
     let mut walk = ExampleBuilder { plan, budget, open: Vec::new() };
     let mut value = walk.field(field, 1)?;

@@ -35,7 +35,8 @@ fn written(positions: &[u64]) -> Vec<u8> {
     bytes
 }
 
-/// Takes the indexes off `bytes`. Returns their message, and the other one that they may mean if `entries` is not chosen.
+/// Takes the indexes off `bytes`. Returns their message, and the other one that they may mean if `entries` is not
+/// chosen.
 pub(super) fn read(
     plan: &CompiledSchema,
     messages: &[MessageId],
@@ -87,8 +88,8 @@ fn nth_by(plan: &CompiledSchema, nested: &[MessageId], index: usize, entries: Ma
     }
 }
 
-/// Java's clients count only the messages of the text, and others also the entries of its maps. No record is such an entry, so
-/// an index that leads to one was counted the other way. It is followed if only one message can be meant.
+/// Java's clients count only the messages of the text, and others also the entries of its maps. No record is such an
+/// entry, so an index that leads to one was counted the other way. It is followed if only one message can be meant.
 fn nth(plan: &CompiledSchema, messages: &[MessageId], index: usize, parent: &str) -> Result<MessageId> {
     let missing = |why| CodecError::new(format_args!("{parent} has no message with the index {index}{why}"));
     let id = *messages.get(index).ok_or_else(|| missing(""))?;
@@ -103,8 +104,8 @@ fn nth(plan: &CompiledSchema, messages: &[MessageId], index: usize, parent: &str
 
 fn number(bytes: &mut &[u8]) -> Result<usize> {
     let zigzag = varint(bytes).map_err(|_| CodecError::new("the message indexes are cut off").caused(Cause::CutOff))?;
-    usize::try_from(zigzag / 2)
-        .ok()
-        .filter(|_| zigzag % 2 == 0)
-        .ok_or_else(|| CodecError::new("a message index is negative"))
+    match usize::try_from(zigzag / 2) {
+        Ok(index) if zigzag % 2 == 0 => Ok(index),
+        _ => Err(CodecError::new("a message index is negative")),
+    }
 }

@@ -118,7 +118,7 @@ impl ProtobufCodec {
         self.open(frame, None).map(|((id, _), payload)| self.with_indexes(id, payload.to_vec()))
     }
 
-    pub(crate) fn extent(&self, frame: Frame<'_>, is_all: bool) -> Result<Extent> {
+    pub(crate) fn extent(&self, frame: Frame<'_>, is_at_end: bool) -> Result<Extent> {
         let other_way = |error| {
             [MapEntries::Skipped, MapEntries::Counted]
                 .into_iter()
@@ -127,7 +127,7 @@ impl ProtobufCodec {
         };
         let ((id, _), payload) = self.open(frame, None).or_else(other_way)?;
         let is_glue = matches!(frame.message_type, MessageType::SortedPosition);
-        delimiter::extent(&self.plan.messages[id], payload, is_glue, is_all)
+        delimiter::extent(&self.plan.messages[id], payload, is_glue, is_at_end)
     }
 
     pub(crate) fn decode<'a>(
@@ -139,11 +139,13 @@ impl ProtobufCodec {
     ) -> Result<Printed<'a>> {
         let ((mut id, other), payload) = self.open(frame, options.map_entries)?;
         check_length(payload)?;
+
         let name = &self.plan.messages[id].name;
         if let Some(reader) = reader {
             let missing = || CodecError::new(format_args!("the reader's schema has no message {name}"));
             id = reader.plan.message(name).ok_or_else(missing)?;
         }
+
         let plan = &reader.unwrap_or(self).plan;
         let prints_zeros = options.zero_values;
         let mut decoder = Decoder {
@@ -157,6 +159,7 @@ impl ProtobufCodec {
         };
         let read = decoder.message(id, payload, 0);
         read.map_err(|error| if other.is_some() { error.caused(crate::error::Cause::MapEntries) } else { error })?;
+
         Ok(Printed {
             other_type: other.map(|other| &*self.plan.messages[other].name),
             message_type: Some(name),
@@ -195,7 +198,8 @@ fn mark_unplaced(plan: &mut CompiledSchema, text: &str) {
     }
 }
 
-/// A group is a nested message with a field of its name in small letters. A text from a descriptor names each type with a leading dot.
+/// A group is a nested message with a field of its name in small letters. A text from a descriptor names each type with
+/// a leading dot.
 fn possible_groups(plan: &CompiledSchema, messages: &[MessageId], text: &str) -> BTreeMap<String, (MessageId, usize)> {
     let mut groups = BTreeMap::new();
     if text.starts_with("syntax = \"proto3\"") || text.starts_with("edition") {
@@ -253,7 +257,9 @@ fn effective(mut files: Vec<File>) -> Result<File> {
 fn name_by_protoc(message: &plan::Message) -> String {
     let mut name = message.name.clone();
     let start = message.name.rfind('.').map_or(0, |dot| dot + 1);
-    if let Some(first) = name.get_mut(start..=start).filter(|_| message.is_map_entry) {
+    if message.is_map_entry
+        && let Some(first) = name.get_mut(start..=start)
+    {
         first.make_ascii_uppercase();
     }
     name

@@ -23,7 +23,8 @@ pub(crate) struct Message {
     pub(crate) positions: HashMap<String, usize>,
     pub(crate) nested: Vec<MessageId>,
     pub(crate) is_map_entry: bool,
-    /// Whether it is the entry of a map that the text writes as `map<…>`, so that it has no place among the nested messages.
+    /// Whether it is the entry of a map that the text writes as `map<…>`, so that it has no place among the nested
+    /// messages.
     pub(crate) is_unplaced: bool,
     pub(crate) required: Vec<usize>,
     pub(crate) special: Option<WellKnownType>,

@@ -48,7 +48,8 @@ impl Digits {
         self.exponent >= 0
     }
 
-    /// Returns the digits of the number times ten to the `scale`; `None` if that has a fraction or more than `most` digits.
+    /// Returns the digits of the number times ten to the `scale`; `None` if that has a fraction or more than `most`
+    /// digits.
     pub(crate) fn scaled(&self, scale: usize, most: usize) -> Option<String> {
         if self.significant.is_empty() {
             return Some("0".to_owned());

@@ -1,4 +1,5 @@
-//! JSON whose numbers keep their digits. `serde_json` rounds them to doubles, unless a feature changes it for the whole program.
+//! JSON whose numbers keep their digits. `serde_json` rounds them to doubles, unless a feature changes it for the whole
+//! program.
 
 mod digits;
 pub(crate) mod numbers;

@@ -18,6 +18,7 @@ pub(crate) fn quoted(json: &str, is_wanted: fn(&str) -> bool) -> String {
     while let Some(start) = rest.find(|first: char| matches!(first, '"' | '-' | '0'..='9')) {
         text.push_str(&rest[..start]);
         rest = &rest[start..];
+
         let length = if rest.starts_with('"') {
             let mut is_escaped = true;
             let end = rest.find(|next| {

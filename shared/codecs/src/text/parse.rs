@@ -20,16 +20,17 @@ pub(crate) fn parse(text: &[u8]) -> Result<Json<'_>> {
     if parser.peek().is_some() { Err(parser.expected("the end")) } else { Ok(value) }
 }
 
-/// Returns where the first JSON value of `text` ends; `None` if it may go on. It checks nothing, and ends a damaged value at
-/// the end of its line where it can, so that the next one is found.
+/// Returns where the first JSON value of `text` ends; `None` if it may go on. It checks nothing, and ends a damaged
+/// value at the end of its line where it can, so that the next one is found.
 pub fn json_length(text: &[u8]) -> Option<usize> {
     let mut at = text.iter().position(|byte| !byte.is_ascii_whitespace())?;
-    let mut depth = 0_usize;
-    let mut last = b'[';
     if !matches!(text[at], b'{' | b'[' | b'"') {
         let ends = |byte: &u8| byte.is_ascii_whitespace() || matches!(byte, b'{' | b'[' | b'"');
         return text[at..].iter().position(ends).map(|length| at + length);
     }
+
+    let mut depth = 0_usize;
+    let mut last = b'[';
     loop {
         let byte = *text.get(at)?;
         match byte {
@@ -49,6 +50,7 @@ pub fn json_length(text: &[u8]) -> Option<usize> {
             b'}' | b']' => depth -= 1,
             _ => {}
         }
+
         at += 1;
         if depth == 0 {
             return Some(at);

@@ -1,4 +1,5 @@
-//! The codecs through their public interface. `tests/clients/python/messages.py` compares them with the official client.
+//! The codecs through their public interface. `tests/clients/python/messages.py` compares them with the official
+//! client.
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 mod examples;

@@ -71,7 +71,8 @@ fn all_patterns_share_one_budget() {
 #[test]
 fn a_search_counts_its_steps() {
     let (slow, text) = ("a[ab]{2000}c", "a".repeat(1_000_000));
-    // Each of these takes a step for every 64 bytes at once, which leaves the search few steps and keeps the test short.
+    // Each of these takes a step for every 64 bytes at once, which leaves the search few steps and keeps the test
+    // short.
     let all: Vec<_> = std::iter::repeat_n("^a", 630).chain([slow]).map(|pattern| json!({"pattern": pattern})).collect();
     for (schema, value) in
         [(json!({"allOf": all}), json!(text)), (json!({"patternProperties": {slow: false}}), json!({&text: 1}))]

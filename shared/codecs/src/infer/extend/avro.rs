@@ -73,8 +73,10 @@ impl<'a> Node<'a> {
     }
 
     fn full_name(&self) -> Option<String> {
-        let name =
-            self.schema["name"].as_str().filter(|_| matches!(self.kind(), "record" | "error" | "enum" | "fixed"))?;
+        let name = self.schema["name"].as_str()?;
+        if !matches!(self.kind(), "record" | "error" | "enum" | "fixed") {
+            return None;
+        }
         Some(qualified(self.schema["namespace"].as_str().unwrap_or(&self.namespace), name))
     }
 
@@ -181,22 +183,27 @@ impl<'a> SchemaExtender<'a> {
             let mut values = observed.members.values().chain(observed.map.iter().map(|(_, values)| &**values));
             return values.try_for_each(|value| self.compare_inner(node.child("/values"), path, Some(value)));
         }
+
         let fields: HashMap<_, _> =
             node.fields().filter_map(|(field, of)| Some((field["name"].as_str()?, of))).collect();
         let is_wrapper =
             |name: &String| is_in_union && observed.members.contains_key(name) && !fields.contains_key(&**name);
-        if let Some(key) = observed.map.as_ref().map(|(key, _)| key.clone()).or(node.full_name().filter(is_wrapper)) {
+        let map_key = observed.map.as_ref().map(|(key, _)| key.clone());
+        let wrapper_key = node.full_name().filter(is_wrapper);
+        if let Some(key) = map_key.or(wrapper_key) {
             let place = shown(path);
             return Err(CodecError::new(format_args!(
                 "{place} is a record, and {key:?} cannot be the name of a new field"
             )));
         }
+
         for (field, _) in node.fields().filter(|(field, _)| field.get("default").is_none()) {
             let name = field["name"].as_str().unwrap_or_default();
             if !observed.members.get(name).is_some_and(|member| observed.always_has(member)) {
                 self.notes.push(missing(&format!("{path}/{name}")));
             }
         }
+
         for (name, member) in &observed.members {
             let path = format!("{path}/{name}");
             match fields.get(name.as_str()) {

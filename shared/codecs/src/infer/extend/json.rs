@@ -44,7 +44,8 @@ fn allows(schema: &Value, kind: JsonKind) -> bool {
 }
 
 impl<'a> SchemaExtender<'a> {
-    /// Follows `$ref`, `allOf`, and the one branch of `oneOf` or `anyOf` that is for this kind. The error says what is in the way.
+    /// Follows `$ref`, `allOf`, and the one branch of `oneOf` or `anyOf` that is for this kind. The error says what is
+    /// in the way.
     fn parts(&self, pointer: &str, kind: JsonKind) -> std::result::Result<AppliedSchemas<'a>, &'static str> {
         let mut parts = AppliedSchemas::new();
         let mut waiting = vec![pointer.to_owned()];
@@ -98,10 +99,13 @@ impl<'a> SchemaExtender<'a> {
                 self.notes.push(missing(&format!("{path}/{name}")));
             }
         }
+
         let find = |has: &dyn Fn(&Value) -> bool| parts.iter().find(|(_, part)| has(part)).map(|(pointer, _)| pointer);
         let closed = find(&|part| part["additionalProperties"] == false || part["unevaluatedProperties"] == false);
         let holder = closed.or(find(&|part| part["properties"].is_object())).or(find(&|part| part["type"] == "object"));
-        let of_others = find(&|part| part["additionalProperties"].as_object().is_some_and(|schema| !schema.is_empty()));
+        let with_additional_schema =
+            find(&|part| part["additionalProperties"].as_object().is_some_and(|schema| !schema.is_empty()));
+
         for (name, member) in &observed.members {
             let member_path = format!("{path}/{name}");
             if let Some(pointer) = find(&|part| part["properties"].get(name).is_some()) {
@@ -109,13 +113,13 @@ impl<'a> SchemaExtender<'a> {
                 self.compare(&format!("{pointer}/properties/{step}"), &member_path, member)?;
             } else if find(&|part| part["patternProperties"].is_object()).is_some() {
                 self.notes.push(not_compared(&member_path, "patternProperties may describe it"));
-            } else if let Some(pointer) = of_others {
+            } else if let Some(pointer) = with_additional_schema {
                 self.compare(&format!("{pointer}/additionalProperties"), &member_path, member)?;
             } else if let Some(pointer) = holder {
-                let open =
+                let note =
                     format!("{} allows any property, so the registry may call a new one incompatible", shown(path));
-                if closed.is_none() && !self.notes.contains(&open) {
-                    self.notes.push(open);
+                if closed.is_none() && !self.notes.contains(&note) {
+                    self.notes.push(note);
                 }
                 self.additions.add(pointer, name, member_path, member);
             }

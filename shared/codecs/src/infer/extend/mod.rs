@@ -44,8 +44,9 @@ impl LatestSchema<'_> {
         self.changed(|schema| extend(schema, samples.top()?))
     }
 
-    /// Does that for Protobuf, with samples that were read for Avro, which has the same names. `references` and `message_type` are
-    /// as for a [`Codec`]. New fields get numbers above those in `versions`, the texts of the subject's versions.
+    /// Does that for Protobuf, with samples that were read for Avro, which has the same names. `references` and
+    /// `message_type` are as for a [`Codec`]. New fields get numbers above those in `versions`, the texts of the
+    /// subject's versions.
     pub fn with_messages(
         self,
         samples: &Samples,
@@ -77,8 +78,8 @@ impl LatestSchema<'_> {
     }
 }
 
-/// The new members, by the JSON pointer or full name of the type that gets them and by name, each with its first path in the samples. Several
-/// places of the samples may have one type.
+/// The new members, by the JSON pointer or full name of the type that gets them and by name, each with its first path
+/// in the samples. Several places of the samples may have one type.
 #[derive(Default)]
 struct Additions(BTreeMap<(String, String), (String, ObservedType)>);
 

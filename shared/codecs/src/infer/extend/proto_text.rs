@@ -1,4 +1,5 @@
-//! Where the messages of a `.proto` text end. New fields are put into the text, so that all else stays as it is written.
+//! Where the messages of a `.proto` text end. New fields are put into the text, so that all else stays as it is
+//! written.
 
 use std::collections::{HashMap, HashSet};
 use std::ops::RangeInclusive;
@@ -32,32 +33,40 @@ impl<'a> ProtoText<'a> {
         let mut found = Self::default();
         let mut package = String::new();
         let mut closed = Vec::new();
-        // Braces that are not those of a message are `None`.
+        // One entry for each open brace, which is `None` unless the brace begins a message.
         let mut open: Vec<Option<(String, Body<'a>)>> = Vec::new();
-        // How many braces are open directly inside the last `oneof`.
         let mut statement = Vec::new();
-        let mut in_oneof = None;
+        // While a `oneof` is open, the number of open braces including its own.
+        let mut oneof_depth = None;
+
         for (at, token) in tokens(text) {
             if !matches!(token, "{" | "}" | ";" | "[") {
                 found.words.insert(token);
                 statement.push(token);
                 continue;
             }
+
             match (open.last_mut(), &statement[..]) {
                 (None, ["package", name @ ..]) => package = name.concat() + ".",
                 (None, ["edition", ..]) => found.is_edition = true,
                 (Some(Some((_, body))), words) => body.note(words),
                 _ => {}
             }
-            let owner = open.iter_mut().rev().enumerate().find_map(|(up, one)| Some((up, &mut one.as_mut()?.1)));
-            if let (Some((up, body)), [first, .., "=", last]) = (owner, &statement[..])
+
+            // A field's number counts for the nearest message, if the field is directly in it or in one of its oneofs.
+            let owner =
+                open.iter_mut().rev().enumerate().find_map(|(levels_up, one)| Some((levels_up, &mut one.as_mut()?.1)));
+            if let (Some((levels_up, body)), [first, .., "=", last]) = (owner, &statement[..])
                 && *first != "option"
-                && (up == 0 || in_oneof == Some(body.depth + up + 1))
+                && (levels_up == 0 || oneof_depth == Some(body.depth + levels_up + 1))
             {
                 body.highest = body.highest.max(number(last).unwrap_or(0));
             }
+
             if token == "{" {
-                in_oneof = matches!(statement[..], ["oneof", _]).then_some(open.len() + 1).or(in_oneof);
+                if matches!(statement[..], ["oneof", _]) {
+                    oneof_depth = Some(open.len() + 1);
+                }
                 let name = match (open.last(), &statement[..]) {
                     (None, ["message", name]) => Some((*name).to_owned()),
                     (Some(Some((outer, _))), ["message", name]) => Some(format!("{outer}.{name}")),
@@ -65,16 +74,18 @@ impl<'a> ProtoText<'a> {
                 };
                 open.push(name.map(|name| (name, Body { depth: open.len(), ..Body::default() })));
             } else if token == "}" {
-                in_oneof = in_oneof.filter(|&braces| braces < open.len());
+                oneof_depth = oneof_depth.filter(|&braces| braces < open.len());
                 closed.extend(open.pop().flatten().map(|(name, body)| (name, Body { end: at, ..body })));
             }
             statement.clear();
         }
+
         found.bodies = closed.into_iter().map(|(name, body)| (format!("{package}{name}"), body)).collect();
         found
     }
 
-    /// Keeps new fields and messages from the numbers and type names of an earlier version, whose records may still be read.
+    /// Keeps new fields and messages from the numbers and type names of an earlier version, whose records may still be
+    /// read.
     pub(super) fn remember(&mut self, earlier: &'a str) {
         let Self { bodies, words, .. } = Self::read(earlier);
         self.words.extend(words);

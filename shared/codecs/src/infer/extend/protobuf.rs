@@ -27,27 +27,33 @@ pub(super) fn with_samples(
     for version in versions {
         source.remember(version);
     }
+
     let mut walk = SchemaExtender { plan, source: &source, additions: Additions::default(), notes: Vec::new() };
     if message_type.is_none() && source.bodies.values().filter(|body| body.depth == 0).count() > 1 {
         walk.notes.push(format!("the samples are taken as {}, the first message", plan.messages[root].name));
     }
     walk.compare(FieldKind::Message(root), "", top)?;
     let SchemaExtender { additions, notes, .. } = walk;
+
     let mut by_message = BTreeMap::<_, Vec<_>>::new();
     for ((message, name), (path, observed)) in &additions.0 {
         by_message.entry(message).or_default().push(Member { name, path: path.clone(), observed });
     }
+
     let mut writer = Writer { source: &source, notes, names: HashSet::new(), types: 0 };
     let mut edits = Vec::new();
     for (name, members) in by_message {
         let Some((id, body)) = plan.message(name).zip(source.bodies.get(name)) else { continue };
         edits.push((body, writer.added(&plan.messages[id], body, &members)?));
     }
+
+    // Editing from the end of the text keeps the offsets of the remaining edits valid.
     edits.sort_by_key(|(body, _)| std::cmp::Reverse(body.end));
     let mut text = text.to_owned();
     for (body, lines) in &edits {
         body.append(&mut text, lines);
     }
+
     if !edits.is_empty() && versions.is_empty() {
         writer.notes.push("an earlier version may have used a new number without reserving it; lint finds that".into());
     }

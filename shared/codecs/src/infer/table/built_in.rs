@@ -57,6 +57,7 @@ impl Scalar<'_> {
     pub(super) fn in_avro(&self, dialect: Option<Dialect>) -> Option<Translated> {
         let is_among = |names: &str| names.split(' ').any(|name| name == self.name);
         let is_unsigned = self.has("unsigned") || self.has("zerofill");
+
         let primitive = match (self.name, dialect) {
             (_, Some(Dialect::Snowflake)) if is_among(INTEGERS) => return decimal("38"),
             (_, Some(Dialect::BigQuery)) if is_among(INTEGERS) => "long",
@@ -104,7 +105,8 @@ impl Scalar<'_> {
     }
 
     fn number(&self, dialect: Option<Dialect>) -> Option<Translated> {
-        // A listing such as `information_schema.columns` has the digits in other cells, which a query may have left out.
+        // A listing such as `information_schema.columns` has the digits in other cells, which a query may have left
+        // out.
         let by_default = |digits| {
             decimal(digits).map(|(of, _)| (of, Some("has no precision and scale, so it holds only whole numbers")))
         };
@@ -130,6 +132,7 @@ impl Scalar<'_> {
             }
             _ => return None,
         };
+
         // Without digits in the type, Snowflake keeps nine and SQL Server seven.
         let is_fine_by_default = dialect == Some(Dialect::Snowflake)
             || self.name.ends_with("ntz")
@@ -137,6 +140,7 @@ impl Scalar<'_> {
         let is_cut =
             self.arguments.and_then(|digits| digits.parse::<u8>().ok()).map_or(is_fine_by_default, |digits| digits > 6);
         let is_unclear = self.name == "timestamp" && !is_local && !self.has("with") && dialect.is_none();
+
         let doubt = match (is_cut, is_unclear) {
             (true, true) => {
                 Some("keeps only microseconds, and is an instant although it may have no time zone; --dialect decides")

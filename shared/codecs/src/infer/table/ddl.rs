@@ -24,9 +24,10 @@ const OF_SQLITE: [(&str, &str); 5] = [
 pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
     let (tokens, lines) = with_lines(sql);
     let mut description = Description::default();
-    let mut problem = None;
-    let mut statements = 0;
+    let mut first_problem = None;
+    let mut table_count = 0;
     let mut names = HashSet::new();
+
     for at in 0..tokens.len() {
         match &tokens[at..] {
             [create, kind, rest @ ..] if create.is("create") && kind.is("type") => {
@@ -42,24 +43,27 @@ pub(super) fn read(sql: &str) -> Option<Result<Description, String>> {
                 let modifiers =
                     rest.iter().take_while(|token| BEFORE_TABLE.split(' ').any(|word| token.is(word))).count();
                 if matches!(&rest[modifiers..], [table, name, ..] if table.is("table") && name.name().is_some()) {
-                    statements += 1;
+                    table_count += 1;
                     description.may_be_snowflake |=
                         rest[..modifiers].iter().any(|word| word.is("replace") || word.is("transient"));
                     let start = at + modifiers + 2;
-                    problem = problem.or(table(&tokens[start..], &lines[start..], &mut names, &mut description).err());
+                    let outcome = table(&tokens[start..], &lines[start..], &mut names, &mut description);
+                    first_problem = first_problem.or(outcome.err());
                 }
             }
             _ => {}
         }
     }
+
     if !description.may_be_snowflake && is_of_sqlite(&tokens) {
         description.dialect = Some(Dialect::Sqlite);
     }
-    match problem {
+
+    match first_problem {
         Some(problem) if description.columns.is_empty() => Some(Err(problem)),
-        _ if statements == 0 => None,
+        _ if table_count == 0 => None,
         _ => {
-            description.notes.extend(problem);
+            description.notes.extend(first_problem);
             Some(Ok(description))
         }
     }
@@ -91,71 +95,81 @@ fn qualified_name(tokens: &[Token]) -> (String, usize) {
     (text(&tokens[..length]), length)
 }
 
-/// Adds the columns of the statement, which is given from the name on. `names` has those of the tables that were read.
+/// Adds the columns of one CREATE TABLE statement. `tokens` begin after the word TABLE, and `lines` has the line of
+/// each token. `names` has the names of the tables that were already read.
 fn table(
     tokens: &[Token],
     lines: &[usize],
     names: &mut HashSet<String>,
     description: &mut Description,
 ) -> Result<(), String> {
+    // The three tokens are IF NOT EXISTS.
     let start = if matches!(tokens, [first, second, _, ..] if first.is("if") && second.is("not")) { 3 } else { 0 };
     let (table, length) = qualified_name(&tokens[start..]);
-    let mut open = start + length;
+    let mut open_bracket = start + length;
     // Snowflake names the clustering key before the columns.
-    if matches!(&tokens[open..], [cluster, _, Token::Mark('('), ..] if cluster.is("cluster")) {
-        open += enclosed(tokens, open + 2).map_or(0, |key| key.len() + 4);
+    if matches!(&tokens[open_bracket..], [cluster, _, Token::Mark('('), ..] if cluster.is("cluster")) {
+        open_bracket += enclosed(tokens, open_bracket + 2).map_or(0, |key| key.len() + 4);
     }
+
     let line = lines.first().copied().unwrap_or(1);
-    if tokens.get(open) != Some(&Token::Mark('(')) {
+    if tokens.get(open_bracket) != Some(&Token::Mark('(')) {
         return Err(format!("line {line}: CREATE TABLE {table} does not list its columns"));
     }
-    let body =
-        enclosed(tokens, open).ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
+    let body = enclosed(tokens, open_bracket)
+        .ok_or_else(|| format!("line {line}: the columns of {table} do not end with )"))?;
     // PostgreSQL nests comments and MySQL does not, so it is unknown what was meant to be left out.
     if let Some(at) = body.windows(2).position(|pair| pair == [Token::Mark('*'), Token::Mark('/')]) {
-        return Err(format!("line {}: */ ends no comment; remove comments within comments", lines[open + 1 + at]));
+        return Err(format!(
+            "line {}: */ ends no comment; remove comments within comments",
+            lines[open_bracket + 1 + at]
+        ));
     }
     if !names.insert(table.clone()) {
         return Err(format!("line {line}: {table} is defined again, and only its first definition is read"));
     }
+
     let mut columns = Vec::new();
-    let mut keys = Vec::new();
-    let end = open + body.len() + 2;
+    let mut primary_keys = Vec::new();
+    let end = open_bracket + body.len() + 2;
     let clauses = rest_of_statement(&tokens[end..]);
-    let mut borrows = clauses.first().is_some_and(|next| next.is("inherits"));
+    let mut inherits_columns = clauses.first().is_some_and(|next| next.is("inherits"));
     let definitions = items(body);
     let defined = definitions.iter().filter_map(|(_, item)| Some(item.first()?.name()?.to_lowercase())).collect();
+
     for (at, item) in definitions {
-        let place = format!("line {}", lines[open + 1 + at]);
-        description.notes.extend(missing_comma(item, &lines[open + 1 + at..]));
+        let place = format!("line {}", lines[open_bracket + 1 + at]);
+        description.notes.extend(missing_comma(item, &lines[open_bracket + 1 + at..]));
         match item {
-            [like, ..] if like.is("like") => borrows = true,
+            [like, ..] if like.is("like") => inherits_columns = true,
             [period, of, ..] if period.is("period") && of.is("for") => {}
             [name, computed, ..] if computed.is("as") => {
                 let name = text(std::slice::from_ref(name));
                 description.notes.push(format!("{place}: {name} is left out, because it is computed and has no type"));
             }
-            _ if is_constraint(item) && !is_column_like_index(item, &defined) => keys.extend(primary_key(item)),
+            _ if is_constraint(item) && !is_column_like_index(item, &defined) => primary_keys.extend(primary_key(item)),
             [name, definition @ ..] => {
                 columns.push(Column::defined(place, text(std::slice::from_ref(name)), definition));
             }
             [] => {}
         }
     }
+
     columns.extend(partition_columns(clauses, &lines[end..]));
     if clauses.iter().any(|token| token.is("select")) {
         description
             .notes
             .push(format!("line {line}: any further columns that {table} takes from its SELECT are left out"));
     }
-    if borrows {
+    if inherits_columns {
         description.notes.push(format!("line {line}: the columns that {table} takes from another table are left out"));
     }
+
     for mut column in columns {
         let type_name = text(&column.sql_type).to_lowercase();
         column.is_required |=
             matches!(type_name.trim_end_matches(['2', '4', '8']), "serial" | "smallserial" | "bigserial");
-        column.is_required |= keys.iter().any(|key| key.eq_ignore_ascii_case(&column.name));
+        column.is_required |= primary_keys.iter().any(|key| key.eq_ignore_ascii_case(&column.name));
         description.columns.push(Column { table: table.clone(), ..column });
     }
     Ok(())
@@ -168,7 +182,8 @@ fn rest_of_statement(tokens: &[Token]) -> &[Token] {
     &tokens[..tokens.iter().position(ends).unwrap_or(tokens.len())]
 }
 
-/// Returns the columns that Hive defines in `PARTITIONED BY`. An item without a type, such as `day` or `days(at)`, defines none.
+/// Returns the columns that Hive defines in `PARTITIONED BY`. An item without a type, such as `day` or `days(at)`,
+/// defines none.
 fn partition_columns(clauses: &[Token], lines: &[usize]) -> Vec<Column> {
     let begins = |three: &[Token]| three[0].is("partitioned") && three[1].is("by") && three[2] == Token::Mark('(');
     let Some(open) = clauses.windows(3).position(begins).map(|at| at + 2) else { return Vec::new() };
@@ -185,7 +200,10 @@ fn missing_comma(item: &[Token], lines: &[usize]) -> Option<String> {
         let [(at, name), (_, Token::Word(of))] = pair else { return None };
         let begins_line = *at > 1 && lines[*at] > lines[at - 1];
         let is_keyword = || begins_constraint(name) || BEFORE_TYPES.split(' ').any(|word| name.is(word));
-        let name = name.name().filter(|_| begins_line && !is_keyword() && is_built_in(of))?;
+        let name = name.name()?;
+        if !begins_line || is_keyword() || !is_built_in(of) {
+            return None;
+        }
         Some(format!("line {}: {name} is not read as a column, because no comma stands before it", lines[*at]))
     })
 }
@@ -194,7 +212,8 @@ fn is_built_in(name: &str) -> bool {
     Scalar { name: &name.to_lowercase(), arguments: None, words: "" }.in_avro(None).is_some()
 }
 
-/// Whether this is a column such as `spatial geometry(point)`. An index would have one of the `defined` names in its brackets.
+/// Whether this is a column such as `spatial geometry(point)`. An index would have one of the `defined` names in its
+/// brackets.
 fn is_column_like_index(item: &[Token], defined: &HashSet<String>) -> bool {
     let [name, Token::Word(of), Token::Mark('('), Token::Word(inside), ..] = item else { return false };
     !begins_table_constraint(name) && is_built_in(of) && !defined.contains(&inside.to_lowercase())

@@ -49,7 +49,8 @@ pub fn with_headings(text: &str, are_headings: fn(&[String]) -> bool) -> Option<
     None
 }
 
-/// After `CREATE TABLE`, a list such as `(id, name, type, size)` belongs to a key or to `INSERT`, although it looks like headings.
+/// After `CREATE TABLE`, a list such as `(id, name, type, size)` belongs to a key or to `INSERT`, although it looks
+/// like headings.
 fn creates_table(text: &str) -> bool {
     text.contains('(') && super::ddl::read(text).is_some()
 }
@@ -70,11 +71,13 @@ fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, 
         .delimiter(delimiter)
         .trim(Trim::All)
         .from_reader(text.as_bytes());
+
     let mut rows = Vec::new();
     for record in reader.into_records() {
         let record = record.map_err(|error| error.to_string())?;
         let line = record.position().map_or(Ok(1), |place| usize::try_from(place.line())).unwrap_or_default();
         let cells: Vec<String> = record.iter().map(str::to_owned).collect();
+
         let start = record.position().and_then(|place| usize::try_from(place.byte()).ok());
         let written = start.and_then(|start| text.get(start..)).unwrap_or(text);
         if cells.iter().any(|cell| cell.contains('\n') && !is_quoted_in(written, cell)) {
@@ -83,6 +86,7 @@ fn separated(text: &str, delimiter: u8, lines_above: usize) -> Result<Vec<Row>, 
                 lines_above + line
             ));
         }
+
         if cells.iter().any(|cell| !cell.is_empty())
             && !is_comment(&cells)
             && !cells[0].starts_with("```")

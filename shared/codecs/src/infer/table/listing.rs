@@ -148,6 +148,7 @@ impl Cells {
                 other => other.to_owned(),
             });
         }
+
         let number = |at| match cell(row, at) {
             "" | "NULL" | "null" | "[NULL]" | "\\N" => Ok(None),
             text => text
@@ -157,6 +158,7 @@ impl Cells {
                 .map(Some)
                 .map_err(|_| format!("{text:?} is not a whole number")),
         };
+
         let (name, rest) = written.split_at(written.find([' ', '[']).unwrap_or(written.len()));
         Ok(match name.to_lowercase().as_str() {
             "array" | "user-defined" if rest.is_empty() && self.inner_type.is_some() => {
@@ -176,8 +178,10 @@ impl Cells {
             "bit" if rest.is_empty() => {
                 format!("bit({})", number(self.length)?.or(number(self.precision)?).unwrap_or(1))
             }
-            time if has_seconds(time) && !written.contains('(') => number(self.time_precision)?
-                .map_or_else(|| written.to_owned(), |digits| format!("{name}({digits}){rest}")),
+            time if has_seconds(time) && !written.contains('(') => match number(self.time_precision)? {
+                Some(digits) => format!("{name}({digits}){rest}"),
+                None => written.to_owned(),
+            },
             _ => written.to_owned(),
         })
     }
@@ -212,9 +216,10 @@ pub(super) fn of_json(text: &str) -> Option<Result<Description, String>> {
 
 /// Returns the name of a field, and its definition in SQL.
 fn json_column(field: &Value, depth: usize) -> Result<(&str, String), String> {
-    let named = field["name"].as_str().zip(field["type"].as_str()).filter(|_| depth <= MAX_SAMPLE_DEPTH);
+    let named = if depth <= MAX_SAMPLE_DEPTH { field["name"].as_str().zip(field["type"].as_str()) } else { None };
     let (name, kind) =
         named.ok_or("a description in JSON must be a schema of BigQuery: fields with name, type and mode")?;
+
     let kind = match field["fields"].as_array() {
         Some(fields) => {
             let inner =
@@ -223,6 +228,7 @@ fn json_column(field: &Value, depth: usize) -> Result<(&str, String), String> {
         }
         None => with_digits(kind, field),
     };
+
     let without_mode = match &field["nullable"] {
         Value::Null | Value::Bool(true) => "NULLABLE",
         Value::Bool(false) => "REQUIRED",

@@ -1,7 +1,7 @@
 //! An Avro schema from the description of a table.
 //!
-//! `grid` finds rows and cells, `listing` reads them by their headings, and `ddl` reads `CREATE TABLE`. Both give columns, whose
-//! types `sql_type` translates.
+//! `grid` finds rows and cells, `listing` reads them by their headings, and `ddl` reads `CREATE TABLE`. Both give
+//! columns, whose types `sql_type` translates.
 
 mod built_in;
 mod column;
@@ -37,8 +37,9 @@ pub struct TableOptions {
 
 /// Returns an Avro record with one field for each column in `description`, in their order.
 ///
-/// The description is `CREATE TABLE`, a schema of `BigQuery` in JSON, or a row for each column, as CSV or as `psql` and `mysql` print
-/// it. Without headings, its cells are name, type and nullable. If it does not say whether a column is nullable, the column is.
+/// The description is `CREATE TABLE`, a schema of `BigQuery` in JSON, or a row for each column, as CSV or as `psql` and
+/// `mysql` print it. Without headings, its cells are name, type and nullable. If it does not say whether a column is
+/// nullable, the column is.
 pub fn from_table(name: &str, description: &str) -> Result<Value> {
     Ok(from_table_with(name, description, &TableOptions::default())?.schema)
 }

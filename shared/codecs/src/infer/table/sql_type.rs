@@ -87,6 +87,7 @@ impl Translator {
         if within.depth > MAX_SAMPLE_DEPTH {
             return Err(format!("the type is nested more than {MAX_SAMPLE_DEPTH} levels deep"));
         }
+
         let inner = ColumnContext { depth: within.depth + 1, ..within };
         let written = text(sql).to_lowercase();
         let unknown =
@@ -94,45 +95,56 @@ impl Translator {
         if let Some(of) = self.mapped.get_mut(&written) {
             return Ok(defined_once(of));
         }
+
         match sql {
             [] => return Err("the column has no type".to_owned()),
             [item @ .., Token::Mark('['), Token::Mark(']')] | [item @ .., Token::Mark('['), _, Token::Mark(']')] => {
                 // `ARRAY[3]` is one dimension.
-                let item = item.split_last().filter(|(last, _)| last.is("array")).map_or(item, |(_, item)| item);
+                let item = match item {
+                    [element @ .., last] if last.is("array") => element,
+                    _ => item,
+                };
                 return self.of(item, inner).map(|items| array(&items));
             }
             [item @ .., last] if last.is("array") && !item.is_empty() => {
                 return self.of(item, inner).map(|items| array(&items));
             }
             [_, Token::Mark('.'), unqualified @ ..] => return self.of(unqualified, inner),
-            // In its catalog, PostgreSQL names an array so.
+            // PostgreSQL's catalog names an array by its item type with a leading underscore.
             [Token::Word(name)] if name.starts_with('_') => {
                 return self.of(&tokens(&name[1..]), inner).map(|items| array(&items));
             }
             _ => {}
         }
+
         let name = sql.first().and_then(Token::name).ok_or_else(unknown)?.to_lowercase();
         let top = top_level(sql);
         let open = top.iter().find(|(_, token)| matches!(token, Token::Mark('(' | '<')));
-        let arguments = open.map(|&(at, _)| enclosed(sql, at).ok_or_else(unknown)).transpose()?;
+        let arguments = match open {
+            Some(&(at, _)) => Some(enclosed(sql, at).ok_or_else(unknown)?),
+            None => None,
+        };
         let words: Vec<_> = top.iter().filter_map(|(_, token)| token.name()).map(str::to_lowercase).collect();
         let words = words.join(" ");
-        // A mapping without digits holds for any, such as those that a listing has in another cell.
+
+        // A mapping that names no precision applies to every precision, including one from another cell of a listing.
         for key in [&words, &name] {
             if let Some(of) = self.mapped.get_mut(key) {
                 return Ok(defined_once(of));
             }
         }
+
         if let Some(of) = self.composite(&name, &items(arguments.unwrap_or_default()), inner) {
             return of;
         }
+
         let arguments = arguments.map(text);
         let scalar = Scalar { name: &name, arguments: arguments.as_deref(), words: &words };
-        let (of, doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown)?;
-        let is_narrow = self.may_be_snowflake && scalar.is_integer();
-        if let Some(doubt) =
-            doubt.or(is_narrow.then_some("keeps its usual size, but has 38 digits in Snowflake; --dialect decides"))
-        {
+        let (of, mut doubt) = scalar.in_avro(self.dialect).ok_or_else(unknown)?;
+        if doubt.is_none() && self.may_be_snowflake && scalar.is_integer() {
+            doubt = Some("keeps its usual size, but has 38 digits in Snowflake; --dialect decides");
+        }
+        if let Some(doubt) = doubt {
             self.doubts.entry(format!("{written} {doubt}")).or_default().push(within.column.name.clone());
         }
         Ok(of)

@@ -50,13 +50,14 @@ pub(super) fn with_lines(sql: &str) -> (Vec<Token>, Vec<usize>) {
 fn next(first: char, rest: &str) -> (Option<Token>, usize) {
     let through = |skip: usize, end: &str| rest[skip..].find(end).map_or(rest.len(), |at| skip + at + end.len());
     let is_of_word = |letter: char| letter.is_alphanumeric() || matches!(letter, '_' | '$');
+
     match first {
         _ if first.is_whitespace() => (None, first.len_utf8()),
         // These operators of PostgreSQL begin like a comment of MySQL.
         '#' if rest.starts_with("#>") || rest.starts_with("#- '") => (Some(Token::Mark(first)), 1),
         _ if rest.starts_with("--") || rest.starts_with("//") || first == '#' => (None, through(1, "\n")),
         _ if rest.starts_with("/*") => (None, through(2, "*/")),
-        // In batch mode, `mysql` prints the line ends of SHOW CREATE TABLE so.
+        // In batch mode, `mysql` prints each line end of SHOW CREATE TABLE as a backslash and an `n`.
         _ if rest.starts_with("\\n") => (None, 2),
         '\'' => (Some(Token::Text), quoted_length(rest, first)),
         '"' | '`' => {
@@ -83,7 +84,8 @@ fn bracketed(text: &str) -> Option<&str> {
     (after.starts_with(']') && name.contains(char::is_alphabetic)).then_some(name)
 }
 
-/// A doubled quote stands for itself. So does `\'` for `mysql`, whereas Postgres ends a string there; what follows tells which it is.
+/// A doubled quote stands for itself. So does `\'` for `mysql`, whereas Postgres ends a string there; what follows
+/// tells which it is.
 fn quoted_length(text: &str, quote: char) -> usize {
     let mut letters = text.char_indices().skip(1);
     while let Some((at, letter)) = letters.next() {

@@ -55,11 +55,13 @@ impl JsonCodec {
         let references = self.references.iter().chain(&reader.references).map(|one| one.text.len());
         budget.spend_reading(references.sum::<usize>() + self.text.len() + reader.text.len()).ok()?;
         metered::take_count();
+
         let written = document(&self.text).ok()?;
         let read = document(&reader.text).ok()?;
         let written = registry(&written, &self.references, document).ok()?;
         let read = registry(&read, &reader.references, document).ok()?;
         let roots = ([Subschema::root(&written).ok()?], [Subschema::root(&read).ok()?]);
+
         let route = &cause.probe.route;
         let reason = Reason::of(cause);
         let mut found = None;
@@ -75,13 +77,15 @@ impl JsonCodec {
             {
                 found = Some(Counterexample { message, payload: None, message_type: None, reading: Err(error) });
             }
+
             if !pay(budget, copying + metered::take_count()) || found.is_some() || tried >= MAX_CANDIDATES {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
             }
         };
-        // The validator has corrected this one, so it also fits where a required member has a pattern.
+
+        // The seed has passed the validator, so it fits even where a required member has a pattern.
         let mut seeding = Budget::smallest();
         let seed = self.search(&roots.0[0], &mut seeding).ok();
         let mut variants = Variants { budget: Budget::smallest() };
@@ -90,6 +94,7 @@ impl JsonCodec {
                 break;
             }
         }
+
         pay(budget, STEPS_PER_VALUE * (seeding.spent() + variants.budget.spent()) + metered::take_count());
         found
     }

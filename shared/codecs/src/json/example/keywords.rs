@@ -53,7 +53,9 @@ impl<'a> Subschema<'a> {
     }
 
     fn enter(&mut self, budget: &mut Budget) -> Result<()> {
-        if let Some(id) = self.draft.create_resource_ref(self.json).id().filter(|_| !self.is_entered) {
+        if !self.is_entered
+            && let Some(id) = self.draft.create_resource_ref(self.json).id()
+        {
             budget.steps((self.base.as_str().len() + id.len()) / BYTES_PER_VALUE)?;
             self.base = self.registry.resolve_uri(&self.base.borrow(), id).map_err(CodecError::of_schema)?;
         }
@@ -132,7 +134,8 @@ impl<'a> Keywords<'a> {
     pub(super) fn of_member(&self, name: &str) -> Vec<Subschema<'a>> {
         let own = |part: &Subschema<'a>| {
             // The validator decides whether a pattern matches the name.
-            let other = part.json.get("additionalProperties").filter(|_| part.json.get("patternProperties").is_none());
+            let has_patterns = part.json.get("patternProperties").is_some();
+            let other = if has_patterns { None } else { part.json.get("additionalProperties") };
             Some(part.part(part.json["properties"].get(name).or(other)?))
         };
         self.parts.iter().filter_map(own).collect()
@@ -146,7 +149,10 @@ impl<'a> Keywords<'a> {
                 Some(Value::Array(tuple)) => tuple.get(index).or(part.json.get("additionalItems")),
                 items => part.json["prefixItems"].get(index).or(items),
             };
-            let contained = part.json.get("contains").filter(|_| index < least_contained(part.json));
+            let contained = match part.json.get("contains") {
+                Some(schema) if index < least_contained(part.json) => Some(schema),
+                _ => None,
+            };
             found.extend(own.into_iter().chain(contained).map(|json| part.part(json)));
         }
         found

@@ -1,5 +1,5 @@
-//! An example of a JSON Schema. The walk proposes a value, and the validator rejects parts of it. The next walk avoids these
-//! parts. So keywords that the walk does not know, such as `pattern` and `not`, are respected, too.
+//! An example of a JSON Schema. The walk proposes a value, and the validator rejects parts of it. The next walk avoids
+//! these parts. So keywords that the walk does not know, such as `pattern` and `not`, are respected, too.
 
 mod counterexample;
 mod keywords;

@@ -25,7 +25,8 @@ pub(super) struct Variants {
 }
 
 impl Variants {
-    /// Hands values for a member of this name to `sink`, until that or the budget ends the search. `seed` is one that fits.
+    /// Hands values for a member of this name to `sink`, until that or the budget ends the search. `seed` is one that
+    /// fits.
     pub(super) fn each(
         &mut self,
         (writer, reader): Sides<'_, '_>,
@@ -37,11 +38,13 @@ impl Variants {
         if self.budget.steps(1).is_err() || reach.0.len() > MAX_DEPTH / 2 {
             return Break(());
         }
+
         let read = self.mentioned(reader);
         for written in self.alternatives(writer) {
             let mut bases: Vec<_> = smallest(&written, name, &mut self.budget);
             bases.extend(seed.filter(|seed| !bases.contains(seed)).cloned());
             let both = Keywords { parts: [&read.parts[..], &written.parts].concat(), ..Keywords::default() };
+
             if matches!(reach, ([], 0)) {
                 // A text that only grows is likelier to keep its format.
                 let grown = counts(&both, "minLength", "maxLength")
@@ -50,6 +53,7 @@ impl Variants {
                 bases.iter().cloned().chain(grown).chain(scalars(&both)).try_for_each(&mut *sink)?;
                 continue;
             }
+
             for base in bases {
                 match base {
                     Value::Object(_) => self.objects([&written, &read, &both], &base, reach, sink)?,
@@ -73,6 +77,7 @@ impl Variants {
             ([], levels) => (names(both), (reach.0, levels - 1)),
             _ => return Continue(()),
         };
+
         if matches!(inner, ([], 0)) {
             sink(base.clone())?;
         }
@@ -92,6 +97,7 @@ impl Variants {
         if !matches!(reach, ([], 1)) {
             return Continue(());
         }
+
         // Members are added one by one, for the keywords that count them or tie them together.
         let mut grown = base.clone();
         let most = counts(both, "minProperties", "maxProperties").last().copied().unwrap_or(0);
@@ -111,7 +117,7 @@ impl Variants {
         reach: Reach<'_>,
         sink: Sink<'_>,
     ) -> ControlFlow<()> {
-        let tuple = both
+        let tuple_length = both
             .all("items")
             .chain(both.all("prefixItems"))
             .filter_map(Value::as_array)
@@ -120,9 +126,10 @@ impl Variants {
             .unwrap_or(0);
         let (places, inner) = match reach {
             ([Step::Item(at), rest @ ..], levels) => (*at..=*at, (rest, levels)),
-            ([], levels) => (0..=tuple, (reach.0, levels - 1)),
+            ([], levels) => (0..=tuple_length, (reach.0, levels - 1)),
             _ => return Continue(()),
         };
+
         for at in places {
             let Some(items) = self.lengthened(written, base, at + 1) else { break };
             self.each((&written.of_item(at), &read.of_item(at)), "", items.get(at), inner, &mut |item| {
@@ -131,6 +138,7 @@ impl Variants {
                 sink(varied.into())
             })?;
         }
+
         if matches!(reach, ([], 1)) {
             for length in counts(both, "minItems", "maxItems").into_iter().chain([2]) {
                 self.lengthened(written, base, length).into_iter().try_for_each(|items| sink(items.into()))?;
@@ -155,7 +163,9 @@ impl Variants {
     fn alternatives<'a>(&mut self, subschemas: &[Subschema<'a>]) -> Vec<Keywords<'a>> {
         let mut open = Vec::from_iter(Keywords::default().with(subschemas.to_vec(), &mut self.budget));
         let mut done = Vec::new();
-        while let Some(mut keywords) = open.pop().filter(|_| done.len() < MAX_ALTERNATIVES) {
+        while let Some(mut keywords) = open.pop()
+            && done.len() < MAX_ALTERNATIVES
+        {
             let Some(choice) = keywords.choices.pop() else {
                 done.push(keywords);
                 continue;
@@ -172,7 +182,9 @@ impl Variants {
     fn mentioned<'a>(&mut self, subschemas: &[Subschema<'a>]) -> Keywords<'a> {
         let mut all = Keywords::default();
         let mut unseen = subschemas.to_vec();
-        while let Some(next) = unseen.pop().filter(|_| all.parts.len() < 4 * MAX_ALTERNATIVES) {
+        while let Some(next) = unseen.pop()
+            && all.parts.len() < 4 * MAX_ALTERNATIVES
+        {
             let Ok(more) = all.clone().with(vec![next], &mut self.budget) else { continue };
             for part in &more.parts[all.parts.len()..] {
                 let listed = ["anyOf", "oneOf", "dependencies", "dependentSchemas"]

@@ -17,7 +17,8 @@ pub(super) fn propose(root: &Subschema<'_>, rejected: &Rejected, budget: &mut Bu
     ExampleBuilder { rejected, budget, open: Vec::new() }.value(vec![root.clone()], &slot)
 }
 
-/// Returns the smallest values of each type that the keywords allow, after the one that they suggest. They are not checked.
+/// Returns the smallest values of each type that the keywords allow, after the one that they suggest. They are not
+/// checked.
 pub(super) fn smallest(keywords: &Keywords<'_>, name: &str, budget: &mut Budget) -> Vec<Value> {
     budget.restart();
     let slot = Slot { pointer: String::new(), name, depth: 1, ordinal: 0 };
@@ -106,10 +107,12 @@ impl ExampleBuilder<'_> {
 
     /// Ignores an `if` until the validator has rejected the values without it. Then tries `then`, and `else`.
     fn conditional(&mut self, mut keywords: Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
-        let is_in_doubt = self.rejected.contains_key(&slot.pointer);
-        let Some(condition) = keywords.conditions.pop().filter(|_| is_in_doubt) else {
+        let has_rejections = self.rejected.contains_key(&slot.pointer);
+        let Some(condition) = keywords.conditions.pop() else { return self.given_or_made(&keywords, slot) };
+        if !has_rejections {
             return self.given_or_made(&keywords, slot);
-        };
+        }
+
         self.first([&["if", "then"][..], &["else"]], |walk, outcome| {
             walk.budget.steps(keywords.parts.len())?;
             let parts = outcome.iter().filter_map(|key| condition.json.get(key)).map(|json| condition.part(json));
@@ -121,14 +124,15 @@ impl ExampleBuilder<'_> {
     fn given_or_made(&mut self, keywords: &Keywords<'_>, slot: &Slot<'_>) -> Result<Value> {
         self.budget
             .steps(keywords.all("enum").filter_map(Value::as_array).map(|all| all.len() / SYMBOLS_PER_STEP).sum())?;
+
         let listed = |keyword| keywords.all(keyword).filter_map(Value::as_array).flatten();
-        let is_telling = |value: &&Value| match value {
+        let is_informative = |value: &&Value| match value {
             Value::String(_) | Value::Array(_) | Value::Object(_) => {
                 own_bytes(value) > 0 || children(value).next().is_some()
             }
             other => !other.is_null(),
         };
-        let suggested = listed("examples").chain(keywords.all("default").filter(is_telling));
+        let suggested = listed("examples").chain(keywords.all("default").filter(is_informative));
         let symbols = listed("enum").filter(|symbol| !symbol.is_null()).skip(slot.ordinal);
         let null = listed("enum").filter(|symbol| symbol.is_null());
         let given = keywords
@@ -136,6 +140,7 @@ impl ExampleBuilder<'_> {
             .chain((slot.ordinal == 0).then_some(suggested).into_iter().flatten())
             .chain(symbols)
             .chain(null);
+
         let copied = self.first(given, |walk, value| {
             walk.count(value, slot.depth)?;
             walk.unless_rejected(value.clone(), slot)
@@ -146,6 +151,7 @@ impl ExampleBuilder<'_> {
         if let Some(value) = self.budget.optional(copied)? {
             return Ok(value);
         }
+
         self.first(keywords.types(), |walk, name| {
             let made = walk.made(name, keywords, slot)?;
             walk.first(made, |walk, value| walk.unless_rejected(value, slot))
@@ -184,6 +190,7 @@ impl ExampleBuilder<'_> {
         let demanded = self.names(demanded)?;
         let declared = keywords.all("properties").filter_map(Value::as_object).flat_map(Map::keys);
         let mut names = self.names(declared.map(String::as_str).chain(demanded.iter().copied()))?;
+
         let is_map = names.is_empty() && keywords.all("additionalProperties").any(Value::is_object);
         let further = least.saturating_sub(names.len()).max(is_map.into());
         self.budget.steps(further)?;
@@ -202,12 +209,16 @@ impl ExampleBuilder<'_> {
             if !is_needed && (count >= most || !self.budget.fills(slot.depth + 1)) {
                 continue;
             }
+
             self.budget.steps(keywords.parts.len() * (1 + name.len() / BYTES_PER_VALUE))?;
             let inner = slot.inner(name, if is_map { slot.name } else { name });
             let made = self.value(keywords.of_member(name), &inner).map_err(|error| error.within(name));
             let Some(value) = (if is_required { Some(made?) } else { self.budget.optional(made)? }) else { continue };
+
             optional += usize::from(!is_required);
-            small.extend(is_needed.then(|| (name.to_owned(), value.clone())));
+            if is_needed {
+                small.insert(name.to_owned(), value.clone());
+            }
             full.insert(name.to_owned(), value);
         }
         Ok(vec![full.into(), small.into()])

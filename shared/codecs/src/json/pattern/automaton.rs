@@ -1,7 +1,7 @@
 //! A pattern as an automaton over characters, whose search counts its steps.
 //!
-//! The `regex` crate works on bytes, so each repetition of a class such as `\p{L}` takes 60 KB there, and it cannot end a search
-//! early. Here a class is kept once, and a repetition takes two states.
+//! The `regex` crate works on bytes, so each repetition of a class such as `\p{L}` takes 60 KB there, and it cannot end
+//! a search early. Here a class is kept once, and a repetition takes two states.
 
 use crate::json::metered::step;
 use regex_automata::util::look::{Look, LookMatcher};
@@ -52,13 +52,17 @@ impl Automaton {
         let mut following = Vec::new();
         let mut visits = 0;
         let looks = LookMatcher::new();
+
         let letters = text.char_indices().map(|(at, letter)| (at, Some(letter)));
         for (at, letter) in letters.chain([(text.len(), None)]) {
             std::mem::swap(&mut open, &mut following);
-            open.extend((at == 0 || !self.is_anchored).then_some(self.start));
+            if at == 0 || !self.is_anchored {
+                open.push(self.start);
+            }
             if open.is_empty() {
                 break;
             }
+
             while let Some(state) = open.pop() {
                 visits += 1;
                 if visits == 256 {
@@ -67,6 +71,7 @@ impl Automaton {
                 if std::mem::replace(&mut visited[state], at + 1) == at + 1 {
                     continue;
                 }
+
                 match &self.states[state] {
                     State::Match => return true,
                     State::Letter(own, next) if letter == Some(*own) => following.push(*next),

@@ -1,7 +1,7 @@
 //! The patterns of a schema and its references, which share one budget of memory.
 //!
-//! The keyword `pattern` is checked here. `patternProperties` is left to `jsonschema`, since other keywords depend on its
-//! matches, so its patterns pay in advance for what that library may take.
+//! The keyword `pattern` is checked here. `patternProperties` is left to `jsonschema`, since other keywords depend on
+//! its matches, so its patterns pay in advance for what that library may take.
 
 mod automaton;
 mod backtracking;
@@ -122,7 +122,8 @@ impl Patterns {
     fn in_library(&mut self, parsed: &Hir) -> Result<()> {
         let limit = NFA::config().nfa_size_limit(Some(self.left / COPIES_OF_NFA));
         let nfa = NFA::compiler().configure(limit).build_from_hir(parsed).map_err(|_| too_large())?;
-        // A search has a place for both ends of each group in each state, twice. With groups there may be a one-pass DFA.
+        // A search has a place for both ends of each group in each state, twice. With groups there may be a one-pass
+        // DFA.
         let groups = nfa.group_info().all_group_len();
         let per_state = 4 * size_of::<usize>() * groups + if groups > 1 { 512 } else { 0 };
         let searching = nfa.states().len().saturating_mul(per_state);

@@ -13,13 +13,19 @@ pub(super) fn rewritten(mut rest: &str) -> String {
         let is_lone = SURROGATES.contains(&low);
         let is_range = is_in_class && written != "]" && rest.starts_with('-') && !rest.starts_with("-]");
         let mut after = rest.get(1..).unwrap_or_default();
+
         if is_range
             && let Some((mut high, _)) = next(&mut after, !is_lone)
             && (is_lone || SURROGATES.contains(&high))
         {
             rest = after;
-            low = if is_lone { SURROGATES.end() + 1 } else { low };
-            high = if SURROGATES.contains(&high) { SURROGATES.start() - 1 } else { high };
+            if is_lone {
+                low = SURROGATES.end() + 1;
+            }
+            if SURROGATES.contains(&high) {
+                high = SURROGATES.start() - 1;
+            }
+
             let start = if is_lone { r"\uE000" } else { written };
             // Writing to a text cannot fail.
             let _ = if low > high {
@@ -39,7 +45,8 @@ pub(super) fn rewritten(mut rest: &str) -> String {
     out
 }
 
-/// Takes a character or an escape off a pattern, and returns its code and its text. Other escapes than `\u` have the code 0.
+/// Takes a character or an escape off a pattern, and returns its code and its text. Other escapes than `\u` have the
+/// code 0.
 fn next<'a>(rest: &mut &'a str, joins_pairs: bool) -> Option<(u32, &'a str)> {
     let unit = |at: usize| u32::from_str_radix(rest.get(at..at + 6)?.strip_prefix(r"\u")?, 16).ok();
     let mut letters = rest.chars();
