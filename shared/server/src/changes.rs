@@ -1,4 +1,5 @@
-//! What `serve` does for the feed of changes beside requests: it numbers changes and runs their consumers (`docs/guides/changes.md`).
+//! What `serve` does for the feed of changes beside requests: it numbers changes and runs their consumers
+//! (`docs/guides/changes.md`).
 
 use registrar_delivery::{Consumer, Receiver, Sequencer, Webhook, keep_running};
 use registrar_http::HttpService;
@@ -9,7 +10,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How often the outbox of a shared table is read. Each writer numbers its own changes at once, so this finds those of a dead one.
+/// How often the outbox of a shared table is read. Each writer numbers its own changes at once, so this finds those of
+/// a dead one.
 const OUTBOX_POLL: Duration = Duration::from_secs(1);
 /// How often a consumer looks for changes that other processes have numbered.
 const CONSUMER_POLL: Duration = Duration::from_secs(5);
@@ -29,7 +31,8 @@ pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
     }
 }
 
-/// Turns the feed on if the settings ask for it, and starts its tasks. `is_alone` says that no other process has the data.
+/// Turns the feed on if the settings ask for it, and starts its tasks. `is_alone` says that no other process has the
+/// data.
 pub(crate) async fn start(
     service: &HttpService,
     store: &Store,
@@ -43,6 +46,7 @@ pub(crate) async fn start(
     if store.expects_feed() {
         registrar_delivery::note_unconfigured(&store.for_step(), &receivers).await;
     }
+
     let source = values.get(&declared::REGISTRAR_CHANGES_SOURCE);
     let mut consumers: Vec<Arc<dyn Consumer>> = Vec::new();
     for receiver in receivers {
@@ -51,11 +55,14 @@ pub(crate) async fn start(
     if let Some(exporters) = registrar_exporters::Exporters::new(service.registry(), values, is_alone)? {
         consumers.push(Arc::new(exporters));
     }
+
     for consumer in &consumers {
         let begun = consumer.begin(&store.for_request(&Deadline::new(START_TIME))).await;
         begun.map_err(|why| format!("{}: {why}", consumer.name()))?;
     }
-    let poll = |time| (!is_alone).then_some(time);
+
+    // Only the changes of other processes have to be polled for.
+    let poll = |interval| if is_alone { None } else { Some(interval) };
     let numbering = Sequencer { days: values.get(&declared::REGISTRAR_CHANGES_DAYS) };
     tokio::spawn(keep_running(store.clone(), Arc::new(numbering), poll(OUTBOX_POLL)));
     for consumer in consumers {

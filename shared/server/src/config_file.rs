@@ -1,4 +1,5 @@
-//! The configuration file of `serve`, in TOML. Each value becomes the text that its variable would have, so there is one parser.
+//! The configuration file of `serve`, in TOML. Each value becomes the text that its variable would have, so there is
+//! one parser.
 //!
 //! No message quotes a line of the file, which may hold a secret.
 

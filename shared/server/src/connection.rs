@@ -77,11 +77,12 @@ impl Acceptor {
         Ok(Client { stream: Box::new(stream), peer, place })
     }
 
-    /// Returns the client behind TLS, with its verified certificate. The handshake has as much time as the head of a request.
+    /// Returns the client behind TLS, with its verified certificate. The handshake has as much time as the head of a
+    /// request.
     pub(crate) async fn handshake(self, client: Client, tls: Arc<Tls>) -> io::Result<Client> {
         let Client { stream, mut peer, place } = client;
-        let patience = Duration::from_secs(self.transport.header_seconds);
-        let stream = tokio::time::timeout(patience, tls.acceptor().accept(stream)).await??;
+        let timeout = Duration::from_secs(self.transport.header_seconds);
+        let stream = tokio::time::timeout(timeout, tls.acceptor().accept(stream)).await??;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         peer.certificate = chain.first().map(|own| own.as_ref().into());
         Ok(Client { stream: Box::new(stream), peer, place })
@@ -93,25 +94,29 @@ impl Acceptor {
         let service = self.service.clone();
         let refuse =
             move |status, message: &str| service.error_response(status, message, &Method::GET, &HeaderMap::new());
-        let instead = Box::new(move |written: &[u8]| with_body(written, &refuse));
-        let stream = ClientStream::new(stream, Duration::from_secs(self.transport.write_seconds), instead);
+        let response_rewriter = Box::new(move |written: &[u8]| with_body(written, &refuse));
+        let stream = ClientStream::new(stream, Duration::from_secs(self.transport.write_seconds), response_rewriter);
+
         let acceptor = self.clone();
         let answer = service_fn(move |request: Request<Incoming>| {
-            let is_plain =
+            let may_use_cache =
                 request.body().is_end_stream() && head_bytes(&request) <= acceptor.transport.max_header_bytes;
             let (mut parts, body) = request.into_parts();
-            if is_plain && let Some(cached) = acceptor.service.respond_from_cache(&parts) {
+            if may_use_cache && let Some(cached) = acceptor.service.respond_from_cache(&parts) {
                 return Either::Left(ready(Ok(cached.map(Full::new))));
             }
+
             parts.extensions.insert(peer.clone());
-            // On the heap, so that a cached response does not move the state of the long way.
+            // This large future is boxed, so that a cached response does not pay for moving a value of its size.
             Either::Right(Box::pin(acceptor.clone().respond(Request::from_parts(parts, body))))
         });
+
         let connection = http1::Builder::new()
             .timer(TokioTimer::new())
             .header_read_timeout(Duration::from_secs(self.transport.header_seconds))
             .max_buf_size(self.transport.max_header_bytes)
             .serve_connection(TokioIo::new(stream), answer);
+
         let watched = connections.watch(connection);
         tokio::spawn(async move {
             if let Err(error) = watched.await {
@@ -157,8 +162,8 @@ async fn delayed<B>(response: Response<B>) -> Response<B> {
     response
 }
 
-/// How long the first line and the headers are, in bytes, without what separates them. What hyper reads at a time may be
-/// more than its limit, and it refuses only what is not complete by then.
+/// How long the first line and the headers are, in bytes, without what separates them. What hyper reads at a time may
+/// be more than its limit, and it refuses only what is not complete by then.
 fn head_bytes(request: &Request<Incoming>) -> usize {
     let uri = request.uri().path_and_query().map_or(0, |path| path.as_str().len());
     request.headers().iter().fold(uri, |bytes, (name, value)| bytes + name.as_str().len() + value.len())
@@ -168,8 +173,8 @@ fn answered(service: HttpService, received: BufferedRequest) -> Work {
     Box::pin(async move { service.respond_to_received(received).await.map(Full::new) })
 }
 
-/// The response that replaces an empty one of hyper, which it gives to a request that is invalid or too long. All other answers
-/// have a body, or are to HEAD and have the length of one. `refuse` makes a response of a status and a message.
+/// The response that replaces an empty one of hyper, which it gives to a request that is invalid or too long. All other
+/// answers have a body, or are to HEAD and have the length of one. `refuse` makes a response of a status and a message.
 fn with_body(written: &[u8], refuse: impl Fn(StatusCode, &str) -> Response<Bytes>) -> Option<Bytes> {
     const EMPTY: &[u8] = b"\r\ncontent-length: 0\r\n";
     let (status, message) = match written.strip_prefix(b"HTTP/1.")?.get(2..5)? {

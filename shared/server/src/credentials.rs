@@ -1,7 +1,7 @@
 //! AWS credentials that a task renews, so that no call waits for their source or can cancel it.
 //!
-//! Each call is signed with the last credentials, also after their expiry, because AWS may still accept them while their source is
-//! down. If the table refuses them, the task renews them ahead of its schedule.
+//! Each call is signed with the last credentials, also after their expiry, because AWS may still accept them while
+//! their source is down. If the table refuses them, the task renews them ahead of its schedule.
 
 use aws_credential_types::Credentials;
 use aws_credential_types::provider::error::CredentialsError;
@@ -30,16 +30,16 @@ const OTHER_SOURCE: &str = "the credentials file is missing or empty, or the pro
 
 /// Clones share the credentials. The task ends when the last is dropped.
 #[derive(Clone, Debug)]
-pub(crate) struct RenewedCredentials(Arc<Mutex<Loaded>>);
+pub(crate) struct RenewedCredentials(Arc<Mutex<CachedCredentials>>);
 
 #[derive(Debug)]
-struct Loaded {
+struct CachedCredentials {
     credentials: Credentials,
     at: SystemTime,
     is_refused: bool,
 }
 
-impl Loaded {
+impl CachedCredentials {
     fn new(credentials: Credentials) -> Self {
         Self { credentials, at: SystemTime::now(), is_refused: false }
     }
@@ -58,7 +58,7 @@ impl Loaded {
 impl RenewedCredentials {
     /// Loads the first credentials.
     pub(crate) async fn start(source: SharedCredentialsProvider) -> Result<Self, CredentialsError> {
-        let loaded = Arc::new(Mutex::new(Loaded::new(source.provide_credentials().await?)));
+        let loaded = Arc::new(Mutex::new(CachedCredentials::new(source.provide_credentials().await?)));
         tokio::spawn(keep_renewing(source, Arc::downgrade(&loaded)));
         Ok(Self(loaded))
     }
@@ -67,7 +67,7 @@ impl RenewedCredentials {
         self.loaded().credentials.clone()
     }
 
-    fn loaded(&self) -> MutexGuard<'_, Loaded> {
+    fn loaded(&self) -> MutexGuard<'_, CachedCredentials> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -75,11 +75,12 @@ impl RenewedCredentials {
         let renewed = timeout(SOURCE_TIMEOUT, source.provide_credentials()).await;
         let renewed = renewed.map_err(|_| CredentialsError::provider_timed_out(SOURCE_TIMEOUT))??;
 
-        // While a file is empty or missing, the chain goes on to the role of the container or instance, which is another identity.
+        // While a file is empty or missing, the chain goes on to the role of the container or instance, which is
+        // another identity.
         if self.current().expiry().is_none() && renewed.expiry().is_some() {
             return Err(CredentialsError::provider_error(OTHER_SOURCE));
         }
-        *self.loaded() = Loaded::new(renewed);
+        *self.loaded() = CachedCredentials::new(renewed);
         Ok(())
     }
 }
@@ -108,7 +109,7 @@ fn refuses_credentials(error: &AttemptError) -> bool {
     matches!(cause, RefusalCause::ExpiredCredentials | RefusalCause::InvalidCredentials)
 }
 
-async fn keep_renewing(source: SharedCredentialsProvider, shared: Weak<Mutex<Loaded>>) {
+async fn keep_renewing(source: SharedCredentialsProvider, shared: Weak<Mutex<CachedCredentials>>) {
     let mut failures = 0_u64;
     loop {
         sleep(POLL_INTERVAL).await;
@@ -154,7 +155,10 @@ mod tests {
             })
         });
 
-        let old = Arc::new(Mutex::new(Loaded { at: SystemTime::UNIX_EPOCH, ..Loaded::new(credentials("old")) }));
+        let old = Arc::new(Mutex::new(CachedCredentials {
+            at: SystemTime::UNIX_EPOCH,
+            ..CachedCredentials::new(credentials("old"))
+        }));
         tokio::spawn(keep_renewing(SharedCredentialsProvider::new(source), Arc::downgrade(&old)));
         sleep(outage + Duration::from_secs(12)).await;
 

@@ -1,4 +1,5 @@
-//! The log of failed TLS handshakes. A client sees only an alert, so the cause of a refused certificate belongs in the default log.
+//! The log of failed TLS handshakes. A client sees only an alert, so the cause of a refused certificate belongs in the
+//! default log.
 
 use std::io;
 use std::time::{Duration, Instant};

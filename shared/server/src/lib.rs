@@ -1,7 +1,7 @@
 //! The registry as a process on any machine: all of `registrar serve` but its command line.
 //!
-//! [`Configuration`] gathers the settings from flags, variables and files, [`ServeOptions`] checks them, and [`serve`] listens until a
-//! signal comes. Commands that work on the data itself open it as a [`DataLocation`].
+//! [`Configuration`] gathers the settings from flags, variables and files, [`ServeOptions`] checks them, and [`serve`]
+//! listens until a signal comes. Commands that work on the data itself open it as a [`DataLocation`].
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

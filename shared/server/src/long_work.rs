@@ -1,23 +1,24 @@
 //! Threads for requests that compute for long, a few at a time, so that they do not hold up the others.
 //!
-//! A server cannot recognise such a request before it begins: it shows while a schema is parsed or compared. So every request
-//! begins on the thread that it arrives on. When it is about to compute for long ([`Scheduler::admit`]), its future moves:
-//! it stops there, waits for a place, and goes on in another runtime. Before a request waits for another request
-//! ([`Scheduler::leave`]), it gives up its place and moves back: the other request may need the place.
+//! A server cannot recognise such a request before it begins: it shows while a schema is parsed or compared. So every
+//! request begins on the thread that it arrives on. When it is about to compute for long ([`Scheduler::admit`]), its
+//! future moves: it stops there, waits for a place, and goes on in another runtime. Before a request waits for another
+//! request ([`Scheduler::leave`]), it gives up its place and moves back: the other request may need the place.
 //!
-//! A place bounds memory, and reserves no thread: while its request waits for the table, the threads work for the others. Each
-//! [`Lane`] has places of its own. For example, while one list waits for the table and seven more queue behind it, a consumer's
-//! fetch of a schema of 45 KB takes a free place of another lane and is answered at once.
+//! A place bounds memory, and reserves no thread: while its request waits for the table, the threads work for the
+//! others. Each [`Lane`] has places of its own. For example, while one list waits for the table and seven more queue
+//! behind it, a consumer's fetch of a schema of 45 KB takes a free place of another lane and is answered at once.
 //!
-//! A request only moves to a higher lane, or gives up all its places. So no two requests can wait for each other's place.
+//! A request only moves to a higher lane, or gives up all its places. So no two requests can wait for each other's
+//! place.
 //!
-//! Every connection may have a read in the queue, so the bytes that these reads hold are bounded. A read for which there is no
-//! room drops what it has read, and is restarted when it has a place.
+//! Every connection may have a read in the queue, so the bytes that these reads hold are bounded. A read for which
+//! there is no room drops what it has read, and is restarted when it has a place.
 //!
-//! Why the future moves, and not only the computation: a parsed schema takes many times the memory of its text, and a check
-//! holds two parsed schemas. In a queue of computations, each waiting request would hold all that it has read and parsed.
-//! Here a request has a place before it parses, and keeps the place until it is answered or leaves. So at most as many large
-//! trees exist as there are places (`docs/internals/verification.md` has the bound that is tested).
+//! Why the future moves, and not only the computation: a parsed schema takes many times the memory of its text, and a
+//! check holds two parsed schemas. In a queue of computations, each waiting request would hold all that it has read and
+//! parsed. Here a request has a place before it parses, and keeps the place until it is answered or leaves. So at most
+//! as many large trees exist as there are places (`docs/internals/verification.md` has the bound that is tested).
 
 use http_body_util::Full;
 use hyper::Response;
@@ -61,7 +62,7 @@ impl Lane {
 struct LaneChange {
     to: Lane,
     /// The bytes that the request holds while it waits.
-    held: usize,
+    held_bytes: usize,
 }
 
 /// What the parts of a request ask for during one poll.
@@ -83,8 +84,8 @@ thread_local! {
 pub(crate) struct ThreadScheduler;
 
 impl Scheduler for ThreadScheduler {
-    fn admit(&self, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
-        on(if held <= MODERATE_BYTES { Lane::Moderate } else { Lane::Large }, held)
+    fn admit(&self, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+        on(if held_bytes <= MODERATE_BYTES { Lane::Moderate } else { Lane::Large }, held_bytes)
     }
 
     fn admit_browsing(&self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
@@ -96,15 +97,15 @@ impl Scheduler for ThreadScheduler {
     }
 }
 
-/// Completes in a lane that satisfies the wanted one. Elsewhere it leaves its waker for [`stay`], which moves the request.
-/// Outside of a request it completes at once, since nothing would move it.
-fn on(wanted: Lane, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
+/// Completes in a lane that satisfies the wanted one. Elsewhere it leaves its waker for [`stay`], which moves the
+/// request. Outside of a request it completes at once, since nothing would move it.
+fn on(wanted: Lane, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     Box::pin(poll_fn(move |context| {
         POLLED.with_borrow_mut(|polled| match polled {
             Some(polled) if !polled.here.satisfies(wanted) => {
                 polled.movers.push(context.waker().clone());
                 polled.change.to = polled.change.to.max(wanted);
-                polled.change.held = polled.change.held.saturating_add(held);
+                polled.change.held_bytes = polled.change.held_bytes.saturating_add(held_bytes);
                 Poll::Pending
             }
             _ => Poll::Ready(()),
@@ -129,8 +130,8 @@ pub(crate) struct LongWork {
     large: Arc<Semaphore>,
     /// Permits of the requests with a body that run on the light threads.
     running: Semaphore,
-    /// Permits of those that wait for their first place. While no `waiting` permit is free, a request keeps its `running` permit,
-    /// so that no new one begins.
+    /// Permits of those that wait for their first place. While no `waiting` permit is free, a request keeps its
+    /// `running` permit, so that no new one begins.
     waiting: Semaphore,
     /// A permit for each byte that reads may hold while they wait for a place.
     read_bytes: Semaphore,
@@ -159,8 +160,10 @@ impl LongWork {
         })
     }
 
-    /// Returns the response of a request; `None` if the process ends first. `restarted` is the same request from its start. It
-    /// replaces a request that has to wait, if there is no room for what that one holds.
+    /// Returns the response of a request; `None` if the process ends first.
+    ///
+    /// `restarted` is a copy of the request that has not begun. If the request has to queue and the bytes that it holds
+    /// exceed the free `read_bytes`, it is dropped and the copy queues in its place.
     pub(crate) async fn run(
         &self,
         mut work: Work,
@@ -179,24 +182,28 @@ impl LongWork {
                 let task = self.heavy.as_ref()?.spawn(async move { (stay(work, lane).await, places) });
                 (end, places) = AbortOnDrop(task).await?;
             }
+
             let change;
             (work, change) = match end {
                 StayEnd::Answered(response) => return Some(response),
                 StayEnd::Left(work, change) => (work, change),
             };
             lane = change.to;
-            // On the way to the large lane, the old place covers what the request has parsed. A page parses nothing large before
-            // it is in the browsing lane, and must not keep a serializer's place while it queues.
+
+            // On the way to the large lane, the old place covers what the request has parsed. A page parses nothing
+            // large before it is in the browsing lane, and must not keep a serializer's place while it queues.
             if lane != Lane::Large {
                 places.clear();
             }
+
             let Some(free) = self.places_of(lane, has_body) else { continue };
             if let Ok(place) = Arc::clone(free).try_acquire_owned() {
                 places.push(place);
                 continue;
             }
+
             let may_restart = places.is_empty() && restarted.is_some();
-            let room = if may_restart { self.room_for(change.held) } else { None };
+            let room = if may_restart { self.room_for(change.held_bytes) } else { None };
             if may_restart && room.is_none() {
                 work = restarted.take().unwrap_or(work);
             }
@@ -238,7 +245,11 @@ enum StayEnd {
 /// Polls a request in this lane until it is answered or asks to move.
 async fn stay(mut work: Work, here: Lane) -> StayEnd {
     let end = poll_fn(|context| {
-        POLLED.set(Some(PollRequests { here, movers: Vec::new(), change: LaneChange { to: Lane::Light, held: 0 } }));
+        POLLED.set(Some(PollRequests {
+            here,
+            movers: Vec::new(),
+            change: LaneChange { to: Lane::Light, held_bytes: 0 },
+        }));
         let response = work.as_mut().poll(context);
         match (response, POLLED.take()) {
             (Poll::Ready(response), _) => Poll::Ready(Ok(response)),

@@ -1,6 +1,7 @@
 //! Makes the connections of clients fit the process's limit of open files.
 //!
-//! If idle clients took all descriptors, no connection to the table could be opened, and a healthy table would seem down.
+//! If idle clients took all descriptors, no connection to the table could be opened, and a healthy table would seem
+//! down.
 
 use rlimit::Resource;
 

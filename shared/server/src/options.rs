@@ -30,8 +30,8 @@ pub struct ServeOptions {
 }
 
 impl ServeOptions {
-    /// Adds the settings under Confluent's names, which are the weakest, and checks all. An error also has the warnings, because a
-    /// mistyped name may be its cause.
+    /// Adds the settings under Confluent's names, which are the weakest, and checks all. An error also has the
+    /// warnings, because a mistyped name may be its cause.
     pub fn read(Configuration { values, warnings }: Configuration) -> Result<Self, String> {
         match Self::check(values) {
             Ok(mut options) => {
@@ -61,13 +61,16 @@ impl ServeOptions {
     fn check(mut values: Values) -> Result<Self, String> {
         let confluent = ConfluentSettings::read(values.get(&declared::REGISTRAR_PROPERTIES).as_deref())?;
         values.fill_from(confluent.values.clone());
+
         let tls = tls_files(&values)?;
         let rules = &declared::REGISTRAR_CERTIFICATE_RULES;
         if tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()) && values.origin(rules).is_none() {
             values.set(rules, "DEFAULT", Origin::Variable).map_err(|error| error.to_string())?;
         }
+
         let settings = ServerSettings::read(&values).map_err(|error| error.to_string())?;
         crate::access::check_settings(&settings.http.auth)?;
+
         let audit_file = values.get(&declared::REGISTRAR_AUDIT_FILE).map(std::path::absolute).transpose();
         let listen = values.get(&declared::REGISTRAR_LISTEN);
         let own_listen = values.origin(&declared::REGISTRAR_LISTEN).map(|_| listen.clone());

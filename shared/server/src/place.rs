@@ -104,7 +104,8 @@ impl DataLocation {
         Ok(opened)
     }
 
-    /// As [`DataLocation::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of its contents.
+    /// As [`DataLocation::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of
+    /// its contents.
     pub(crate) async fn open_to_serve(
         &self,
         settings: &ServerSettings,

@@ -1,4 +1,5 @@
-//! `registrar serve --probe`: the health check of an image without a shell. It finds the server by the settings of `serve`.
+//! `registrar serve --probe`: the health check of an image without a shell. It finds the server by the settings of
+//! `serve`.
 
 use crate::options::ServeOptions;
 use std::io::{self, BufRead, BufReader, Read, Write};

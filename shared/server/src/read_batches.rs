@@ -1,4 +1,5 @@
-//! A busy process sends the small reads that are ready together as one call (`docs/internals/storage.md#calls-of-the-table`).
+//! A busy process sends the small reads that are ready together as one call
+//! (`docs/internals/storage.md#calls-of-the-table`).
 //!
 //! A batch is closed before it is sent, so each read still sees every write that ended before it began. A batch shares
 //! only success: a read that it does not serve soon is sent by itself, and no request gets another's error.

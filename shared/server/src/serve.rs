@@ -47,29 +47,35 @@ async fn run(options: ServeOptions) -> Result<(), String> {
             "the local key provider is for development and tests: REGISTRAR_LOCAL_KMS_SECRET opens every DEK"
         );
     }
+
     settings.http.auth.check_policy_file()?;
     settings.http.codecs.built_in = registrar_http_codecs::BUILT_IN;
     let tls = tls.map(Tls::open).transpose()?.map(Arc::new);
     let keys = key_file.map(|file| read_keys(&file)).transpose()?.unwrap_or_default();
     let receivers = changes::receivers(&settings.http.values)?;
+
     let listener = TcpListener::bind(&listen).await.map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let address = listener.local_addr().map_err(|error| format!("cannot listen on {listen}: {error}"))?;
     let metrics = telemetry::listen(&settings.http.values).await?;
     let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
+
     let opened = tokio::select! {
         opened = place.open_to_serve(&settings, keys) => opened?,
         // The creation of a table may take any time.
         () = signals.wait() => return Ok(()),
     };
+
     access::warn_of_ignored_keys(&settings.http.auth, &opened.store).await;
     settings.http.auth.mode = Some(access::mode(&settings.http.auth, &opened.store, address).await?);
     settings.http.pages.served = pages(&settings.http.values, &place, opened.is_read_only, tls.is_some());
     let may_write = !opened.is_read_only && !settings.http.replica;
     settings.http.is_alone = !matches!(place, DataLocation::Table { .. });
     settings.http.feed = FeedOptions { holds_requests: true, is_read_only: !may_write };
+
     if !may_write && !receivers.is_empty() {
         return Err("webhooks store their progress in the data, which this server may not write".to_owned());
     }
+
     if opened.store.has_outage_watch() {
         tokio::spawn(crate::dynamodb::keep_probing(opened.store.clone()));
     }
@@ -82,6 +88,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         }
         tokio::spawn(audit::keep_copying(opened.store.clone(), file, settings.http.audit.copy_delay_seconds));
     }
+
     let registry = Registry::new(opened.store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
     // A second read of an embedded table costs little; one of DynamoDB costs time and money.
     let read_bytes =
@@ -94,8 +101,10 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     if may_write {
         changes::start(&service, &store, &settings.http.values, receivers, settings.http.is_alone).await?;
     }
-    let noting = ((settings.http.records_usage || settings.http.stores_refusals) && may_write).then(|| service.clone());
-    if let Some(service) = noting.clone() {
+
+    let stores_usage = may_write && (settings.http.records_usage || settings.http.stores_refusals);
+    let usage_service = stores_usage.then(|| service.clone());
+    if let Some(service) = usage_service.clone() {
         tokio::spawn(crate::usage::keep_storing(service));
     }
     if may_write && !settings.http.records_usage {
@@ -104,21 +113,25 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         }
         tokio::spawn(crate::usage::keep_ending(service.clone()));
     }
+
     let acceptor = Acceptor::new(service, &settings.http, long_work);
     if let Some(metrics) = metrics {
         tokio::spawn(metrics.serve(store.clone(), acceptor.clone(), may_write));
     }
     let background = Background::start(settings.http.telemetry.traces);
+
     let scheme = if tls.is_some() { "https" } else { "http" };
     let note = if opened.is_read_only { " (read-only)" } else { "" };
     print_ready(&format!("{scheme}://{address}, data {place}{note}"), replaces_confluent);
-    let end = async {
+
+    let shutdown = async {
         signals.wait().await;
-        // Requests that wait for a change would otherwise hold up the end.
+        // Requests that wait for a change would otherwise delay the shutdown.
         store.notifier().close();
     };
-    accept(listener, acceptor, tls, end).await;
-    if let Some(service) = &noting {
+    accept(listener, acceptor, tls, shutdown).await;
+
+    if let Some(service) = &usage_service {
         crate::usage::finish(service).await;
     }
     background.finish().await;
@@ -159,6 +172,7 @@ pub(crate) async fn accept(
     let connections = GracefulShutdown::new();
     let mut handshakes = JoinSet::new();
     let mut failures = crate::handshakes::Failures::default();
+
     loop {
         tokio::select! {
             accepted = acceptor.next(&listener) => match (accepted, &tls) {
@@ -178,6 +192,7 @@ pub(crate) async fn accept(
             () = &mut end => break,
         }
     }
+
     drop((listener, handshakes));
     if tokio::time::timeout(STOP_TIMEOUT, connections.shutdown()).await.is_err() {
         tracing::warn!("some requests were still running at the end");

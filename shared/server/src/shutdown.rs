@@ -10,8 +10,8 @@ const FILE_TOO_LARGE: i32 = 25;
 pub struct Signals {
     interrupt: Signal,
     terminate: Signal,
-    /// A write beyond the limit on file sizes (`ulimit -f`) raises this signal, which by default ends the process. While it
-    /// is watched, the write fails as on a full disk.
+    /// A write beyond the limit on file sizes (`ulimit -f`) raises this signal, which by default ends the process.
+    /// While it is watched, the write fails as on a full disk.
     _file_too_large: Signal,
 }
 

@@ -79,7 +79,8 @@ fn in_memory(is_table_shared: bool) -> Read {
     generated().map(|key| key.as_bytes().into()).map_err(|error| error.to_string())
 }
 
-/// Kubernetes lets the pod's group write each file of a volume. A key that all users could read stays refused, since it may be known.
+/// Kubernetes lets the pod's group write each file of a volume. A key that all users could read stays refused, since it
+/// may be known.
 fn reset_mode(file: &Path) -> Result<(), String> {
     if !fs::symlink_metadata(file).is_ok_and(|found| found.permissions().mode() & 0o027 == 0o020) {
         return Ok(());

@@ -1,5 +1,5 @@
-//! A client's stream. It closes the connection of a client that reads nothing for too long, and replaces the responses without a
-//! body that hyper makes itself.
+//! A client's stream. It closes the connection of a client that reads nothing for too long, and replaces the responses
+//! without a body that hyper makes itself.
 
 use hyper::body::Bytes;
 use std::io::{self, ErrorKind, IoSlice};
@@ -19,10 +19,10 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Socket for T {}
 
 pub(crate) struct ClientStream {
     socket: Box<dyn Socket>,
-    patience: Duration,
+    write_timeout: Duration,
     /// The time-out; it runs while the client reads nothing.
     waiting: Option<Pin<Box<Sleep>>>,
-    instead: ResponseRewriter,
+    response_rewriter: ResponseRewriter,
     /// The rest of the replacement answer.
     rest: Bytes,
     /// The length of hyper's response in bytes, while its replacement is written.
@@ -30,19 +30,20 @@ pub(crate) struct ClientStream {
 }
 
 impl ClientStream {
-    /// `instead` sees everything that is written in one piece.
-    pub(crate) fn new(socket: Box<dyn Socket>, patience: Duration, instead: ResponseRewriter) -> Self {
-        Self { socket, patience, waiting: None, instead, rest: Bytes::new(), replaced: 0 }
+    /// `response_rewriter` sees everything that is written in one piece.
+    pub(crate) fn new(socket: Box<dyn Socket>, write_timeout: Duration, response_rewriter: ResponseRewriter) -> Self {
+        Self { socket, write_timeout, waiting: None, response_rewriter, rest: Bytes::new(), replaced: 0 }
     }
 
-    /// Fails if nothing could be written for `patience`. TLS has a buffer, so it also writes in a flush and a shutdown.
+    /// Fails if nothing could be written for `write_timeout`. TLS has a buffer, so it also writes in a flush and a
+    /// shutdown.
     fn in_time<T>(&mut self, context: &mut Context<'_>, written: Poll<io::Result<T>>) -> Poll<io::Result<T>> {
         if written.is_ready() {
             self.waiting = None;
             return written;
         }
-        let patience = self.patience;
-        let waiting = self.waiting.get_or_insert_with(|| Box::pin(sleep(patience)));
+        let write_timeout = self.write_timeout;
+        let waiting = self.waiting.get_or_insert_with(|| Box::pin(sleep(write_timeout)));
         ready!(waiting.as_mut().poll(context));
         Poll::Ready(Err(io::Error::new(ErrorKind::TimedOut, "the client does not read the response")))
     }
@@ -66,9 +67,9 @@ impl AsyncRead for ClientStream {
 impl AsyncWrite for ClientStream {
     fn poll_write(mut self: Pin<&mut Self>, context: &mut Context<'_>, from: &[u8]) -> Poll<io::Result<usize>> {
         if self.replaced == 0
-            && let Some(instead) = (self.instead)(from)
+            && let Some(replacement) = (self.response_rewriter)(from)
         {
-            self.rest = instead;
+            self.rest = replacement;
             self.replaced = from.len();
         }
         if self.replaced > 0 {

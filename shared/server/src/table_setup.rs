@@ -42,8 +42,8 @@ impl TableSetup {
         })
     }
 
-    /// Creates the table as `template.yaml` does, and returns whether it was missing. A table that exists gets the protections that it
-    /// lacks, so a run that was interrupted can be repeated.
+    /// Creates the table as `template.yaml` does, and returns whether it was missing. A table that exists gets the
+    /// protections that it lacks, so a run that was interrupted can be repeated.
     pub fn create(&self) -> LocalBoxFuture<'_, Result<bool, String>> {
         Box::pin(async move { self.try_create().await.map_err(|error| self.worded(&error)) })
     }

@@ -41,7 +41,8 @@ impl Tls {
         Ok(Self { last_good: Mutex::new(files.load()?), files })
     }
 
-    /// Returns the acceptor for a new connection. Files that are broken, or only half replaced, leave the last good ones in use.
+    /// Returns the acceptor for a new connection. Files that are broken, or only half replaced, leave the last good
+    /// ones in use.
     pub(crate) fn acceptor(&self) -> TlsAcceptor {
         let mut last_good = self.last_good.lock().unwrap_or_else(PoisonError::into_inner);
         if self.files.stamps() != last_good.stamps {

@@ -10,12 +10,13 @@ const PART: usize = 1_000;
 /// Items between two lines of the log.
 const LOGGED: usize = 50_000;
 
-/// Upgrades the data, clears what dead processes have left, and rebuilds the indexes and counts. `report` gets a line after
-/// each of the two parts. An error is one line.
+/// Upgrades the data, clears what dead processes have left, and rebuilds the indexes and counts. `report` gets a line
+/// after each of the two parts. An error is one line.
 pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataLocation::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is not a folder"));
     }
+
     let store = place.connect(0).await?.store;
     let failed = |error| format!("{place}: {error}");
     if matches!(place, DataLocation::Table { .. }) && store.is_empty().await.map_err(failed)? {
@@ -24,15 +25,18 @@ pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), 
         ));
         return Ok(());
     }
+
     if_outdated(&store).await.map_err(failed)?;
     let when = if store.switch_layout().await.map_err(failed)? { "now" } else { "already" };
     let cleared = store.clear_intents(INTENT_LIFETIME).await.map_err(failed)?;
     report(&format!("{place} has layout {LAYOUT} {when}; {cleared} abandoned intents cleared"));
+
     let hints = store.complete_hints(hint_of).await.map_err(failed)?;
     store.index_drafts().await.map_err(failed)?;
     let counts = match store.recount().await {
         Ok(()) => "the counts are exact",
-        // Writers keep counts exact that are so already.
+        // Concurrent writers prevented the recount. That is harmless if the counts were exact, because writers keep
+        // them exact.
         Err(StoreError::Exhausted(_)) if !needs_recount(&store).await.map_err(failed)? => "the counts needed no repair",
         Err(error) => return Err(failed(error)),
     };
@@ -41,8 +45,8 @@ pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), 
     Ok(())
 }
 
-/// Gives a folder the current layout, rebuilds what it lacks after an upgrade, or after another program has written to it, and ends the permanent deletes that a
-/// crash has cut off. Otherwise it reads a few items.
+/// Gives a folder the current layout, rebuilds what it lacks after an upgrade, or after another program has written to
+/// it, and ends the permanent deletes that a crash has cut off. Otherwise it reads a few items.
 pub(crate) async fn heal_folder(store: &Store, searches: bool) -> Result<(), String> {
     rebuild_folder(store, searches).await.map_err(|error| error.to_string())?;
     finish_sweeps(store).await

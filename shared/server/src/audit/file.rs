@@ -38,7 +38,8 @@ fn append(path: &Path, events: &[(EventId, String)]) -> io::Result<()> {
     path.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
 }
 
-/// What a file that ends in `tail` lacks of a batch. A crash or a full disk may have left any beginning of the batch in it.
+/// What a file that ends in `tail` lacks of a batch. A crash or a full disk may have left any beginning of the batch in
+/// it.
 fn missing(tail: &[u8], events: &[(EventId, String)]) -> Vec<u8> {
     let mut lines = tail.rsplit(|&byte| byte == b'\n');
     let begun = lines.next().unwrap_or_default();

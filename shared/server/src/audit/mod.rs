@@ -1,4 +1,5 @@
-//! What `serve` does for the audit beside requests: it copies events to a file, and removes expired ones (`docs/security/audit.md`).
+//! What `serve` does for the audit beside requests: it copies events to a file, and removes expired ones
+//! (`docs/security/audit.md`).
 
 mod file;
 
@@ -26,7 +27,8 @@ pub(crate) async fn keep_copying(store: Store, path: PathBuf, delay_seconds: u64
     }
 }
 
-/// Removes expired events, and expired changes of the feed, for ever. A folder has no other expiry, and a table may lack DynamoDB's.
+/// Removes expired events, and expired changes of the feed, for ever. A folder has no other expiry, and a table may
+/// lack DynamoDB's.
 pub(crate) async fn keep_expiring(store: Store) {
     // The start stays quick, and a process that lives for one test makes no calls of its own.
     sleep(Duration::from_mins(10)).await;

@@ -1,6 +1,7 @@
 //! Settings of `serve` under Confluent's names, from `SCHEMA_REGISTRY_*` and `--properties` (`docs/guides/migrate.md`).
 //!
-//! Each one is followed, named as ignored, or refused. Only the values of followed settings are printed: others may be secret.
+//! Each one is followed, named as ignored, or refused. Only the values of followed settings are printed: others may be
+//! secret.
 
 mod properties;
 mod protection;
@@ -65,18 +66,21 @@ impl ConfluentSettings {
         let mut settings = Self { listeners: pending.remove("listeners"), are_given, ..Self::default() };
         check_methods(&mut pending)?;
         settings.ignored.extend(settle_body_limit(&mut pending));
-        // The name in other registries.
+
+        // Other registries call the setting `compatibility.level`. Confluent's name wins if both are given.
         if let Some(alias) = pending.remove("compatibility.level") {
             match pending.entry("schema.compatibility.level".to_owned()) {
                 Entry::Occupied(_) => settings.ignored.push(alias.origin),
                 Entry::Vacant(place) => _ = place.insert(alias),
             }
         }
+
         // Confluent's server prefers the older name, too.
         if let Some(older) = pending.remove("avro.compatibility.level") {
             let newer = pending.insert("schema.compatibility.level".to_owned(), older);
             settings.ignored.extend(newer.map(|given| given.origin));
         }
+
         let mut refusals = Vec::new();
         for (property, GivenValue { origin, value }) in pending {
             if let Some(setting) = declared::all().find(|setting| setting.about().confluent == Some(&property)) {
@@ -90,6 +94,7 @@ impl ConfluentSettings {
                 settings.ignored.push(origin);
             }
         }
+
         if refusals.is_empty() {
             return Ok(settings);
         }

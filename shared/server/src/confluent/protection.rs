@@ -1,4 +1,5 @@
-//! Confluent's settings that protect a registry. `serve` must not start without a protection that its operator asked for.
+//! Confluent's settings that protect a registry. `serve` must not start without a protection that its operator asked
+//! for.
 
 /// Beginnings of the settings for Kafka and the JVM. What they protect does not exist here.
 const OF_ABSENT_PARTS: &[&str] =
@@ -65,8 +66,8 @@ const OF_SERVER: &[&str] = &[
     "websocket.servlet.",
 ];
 
-/// Whether a setting would protect Confluent's server. Clients have the same names for TLS as the server, where they count only
-/// for an HTTPS listener, and the trust store only with `ssl.client.auth`.
+/// Whether a setting would protect Confluent's server. Clients have the same names for TLS as the server, where they
+/// count only for an HTTPS listener, and the trust store only with `ssl.client.auth`.
 pub(super) fn is_of_server(property: &str, has_https: bool) -> bool {
     let is_of_listener = has_https && property.starts_with("ssl.") && !property.starts_with("ssl.truststore.");
     is_of_listener || OF_SERVER.iter().any(|start| property.starts_with(start))

@@ -53,7 +53,9 @@ fn address(pk: &str) -> PrimaryKey {
 async fn client(table: &BatchingTable, calls: &NumberedCalls, bad: Option<&str>, seed: u64) {
     let mut rng = fastrand::Rng::with_seed(seed);
     sleep(Duration::from_millis(rng.u64(..20))).await;
-    if let Some(pk) = bad.filter(|_| rng.u8(..20) == 0) {
+    if let Some(pk) = bad
+        && rng.u8(..20) == 0
+    {
         let outcome = table.read(&[address(pk)], Consistency::Strong).await;
         assert_eq!(outcome.is_err(), pk == "failing", "seed {seed}");
         return;

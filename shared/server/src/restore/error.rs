@@ -6,7 +6,8 @@ use registrar_model::SchemaId;
 use registrar_registry::RegistryError;
 use registrar_store::{LineageError, StoreError};
 
-/// Why a restore is refused, or has not ended. Each is one line, to which the caller adds the place of the restored data and the command to run next.
+/// Why a restore is refused, or has not ended. Each is one line, to which the caller adds the place of the restored
+/// data and the command to run next.
 #[derive(Debug, thiserror::Error)]
 #[expect(missing_docs, reason = "each has its sentence")]
 pub enum RestoreError {

@@ -1,4 +1,5 @@
-//! Chooses the floor of a restore: the lowest id that a new schema may get. [`StoredIds`] shows how a writer applies it.
+//! Chooses the floor of a restore: the lowest id that a new schema may get. [`StoredIds`] shows how a writer applies
+//! it.
 //!
 //! Suppose that a backup has the ids up to 100, and the registry had reached 120 when it was lost:
 //!
@@ -30,7 +31,8 @@ impl IdFloor {
     /// The floor that the operator names. It is refused if the next schema would not get that id.
     pub(super) fn from_first_id(id: SchemaId, restored: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
         let stored = restored.ids.unwrap_or_default();
-        // In a table, a range above the one that contains `id` belongs to another region. Its ids do not make `id` too low.
+        // In a table, a range above the one that contains `id` belongs to another region. Its ids do not make `id` too
+        // low.
         let has_regions = !is_folder && range_counters(restored).any(|counter| counter.first <= id);
         let mut warnings = BTreeSet::from([VERSIONS_UNKNOWN.to_owned()]);
         let mut assigned = restored.highest_uncounted_id().map(|id| u64::from(id.get()));
@@ -44,20 +46,22 @@ impl IdFloor {
                 assigned = assigned.max(Some(counter.last));
             }
         }
+
         if let Some(last) = assigned.filter(|&last| last >= id.get().into()) {
             return Err(RestoreError::FirstIdAssigned { id, last });
         }
         if let Some(least) = stored.floor.max(stored.range.map(IdRange::first)).filter(|&least| least > id) {
             return Err(RestoreError::FirstIdBelowRange { id, least });
         }
+
         // A range that ends below the first id has no id left.
         let range = stored.range.filter(|range| range.contains(id));
         let ids = StoredIds { floor: Some(id), floor_of_all: Some(id), range, ..stored };
         Ok(Self { ids, first_id: Some(id), warnings: warnings.into_iter().collect() })
     }
 
-    /// The floor above the ids of the old data. A table with several ranges gets none, which would lead one region into the range of
-    /// another. Its counters are enough.
+    /// The floor above the ids of the old data. A table with several ranges gets none, which would lead one region into
+    /// the range of another. Its counters are enough.
     pub(super) fn from_old_data(old: &Lineage, restored: &Lineage, checksum: u64, is_folder: bool) -> Self {
         let mut ids = StoredIds { restored_after: Some(checksum), ..old.ids.unwrap_or_default() };
         let range = ids.applied_to(IdRange::ALL);

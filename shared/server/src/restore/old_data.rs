@@ -40,7 +40,8 @@ impl OldData {
         Ok((data, verification.violations.into_iter().next()))
     }
 
-    /// Checks that these data went on after the restored ones, and returns the checksum by which a repeated restore knows that.
+    /// Checks that these data went on after the restored ones, and returns the checksum by which a repeated restore
+    /// knows that.
     pub(super) fn accept(&self, own: &Lineage, restore: &Restore) -> Result<u64, RestoreError> {
         let checksum = self.lineage.checksum(&restore.place.to_string());
         // The first run has changed the restored data, so they are no longer an earlier state of the old ones.

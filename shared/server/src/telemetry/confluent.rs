@@ -70,10 +70,12 @@ impl TrafficWindow {
         if now.at.duration_since(self.newer.at) >= SAMPLE_TIME {
             *self = Self { older: self.newer, newer: now };
         }
+
         let seconds = now.at.duration_since(self.older.at).as_secs_f64().max(1.0);
         #[expect(clippy::cast_precision_loss, reason = "exact up to 2^53")]
         let rate = |count: u64| count as f64 / seconds;
         let failures = now.failures - self.older.failures;
+
         gauge(out, "api_success_count", "Requests with a status below 400.", now.successes)?;
         gauge(out, "api_failure_count", "Requests with a status of 400 or more.", now.failures)?;
         gauge(
@@ -83,6 +85,7 @@ impl TrafficWindow {
             rate(now.successes - self.older.successes + failures),
         )?;
         gauge(out, "jersey_metrics_request_error_rate", "Recent failed requests a second.", rate(failures))?;
+
         let durations: Vec<u64> =
             now.durations.iter().zip(self.older.durations).map(|(now, then)| now - then).collect();
         gauge(

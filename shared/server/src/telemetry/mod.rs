@@ -21,7 +21,8 @@ pub(crate) async fn listen(values: &Values) -> Result<Option<MetricsEndpoint>, S
 pub fn start_log(values: &Values) {
     let lines = tracing_subscriber::fmt::layer().with_writer(|| stderr::PrintableStderr);
     let mut levels = values.get(&declared::RUST_LOG);
-    // The SDK describes the profile at each renewal of the credentials, and complains that it cannot close our client's connections.
+    // The SDK describes the profile at each renewal of the credentials, and complains that it cannot close our client's
+    // connections.
     if levels == declared::RUST_LOG.kind.default {
         levels.push_str(",aws_config=warn,aws_smithy_runtime::client::http::connection_poisoning=off");
         // These dump the structure of an error whose cause we print in a sentence.
