@@ -33,7 +33,8 @@ struct SubjectRule {
 }
 
 impl CertificateRules {
-    /// Reads a list of `RULE:pattern/replacement/`, each with an optional `L` or `U`, and `DEFAULT`, separated by commas.
+    /// Reads a list of `RULE:pattern/replacement/`, each with an optional `L` or `U`, and `DEFAULT`, separated by
+    /// commas.
     pub fn parse(text: &str) -> Result<Self, String> {
         let syntax = compile(RULE_SYNTAX)?;
         let mut rest = text.trim();
@@ -48,8 +49,8 @@ impl CertificateRules {
         Ok(Self { rules, remembered: Mutex::default() })
     }
 
-    /// Returns the principal by the first rule that matches the whole subject, which is written as in RFC 4514. If the subject is
-    /// empty or no rule names it, the rules are applied to the URI of the certificate.
+    /// Returns the principal by the first rule that matches the whole subject, which is written as in RFC 4514. If the
+    /// subject is empty or no rule names it, the rules are applied to the URI of the certificate.
     pub fn principal(&self, der: &[u8]) -> Result<Principal, AuthenticationError> {
         if let Some(principal) = lock(&self.remembered).get(der) {
             return Ok(principal.clone());
@@ -108,7 +109,8 @@ fn only_uri(certificate: &Certificate) -> Option<String> {
     (is_uri && uris.next().is_none()).then_some(first)
 }
 
-/// Rewrites Java's `$1_a` as `${1}_a`. The regex crate would read the group `1_a` as empty, and give many subjects one name.
+/// Rewrites Java's `$1_a` as `${1}_a`. The regex crate would read the group `1_a` as empty, and give many subjects one
+/// name.
 fn replacement(java: &str, groups: usize) -> Result<String, String> {
     let mut chars = java.chars();
     let mut text = String::new();

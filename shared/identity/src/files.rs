@@ -24,8 +24,8 @@ fn text_of(path: &Path, bytes: &[u8]) -> Result<String, String> {
     registrar_text::decode(bytes, Comments::Hash).map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
-/// Reads keys that encrypt data and let nobody in, unless the group or others may write the file. If others may read it, as
-/// Kubernetes mounts a secret by default, the log gets a warning.
+/// Reads keys that encrypt data and let nobody in, unless the group or others may write the file. If others may read
+/// it, as Kubernetes mounts a secret by default, the log gets a warning.
 pub fn read_key_file(path: &Path) -> Result<String, String> {
     let (bytes, metadata) = read_unless(path, WRITABLE_BY_GROUP_OR_OTHERS)?;
     let mode = mode_of(&metadata);

@@ -1,7 +1,8 @@
 //! The right password and the recent guesses of each pair of network and user, as keyed hashes.
 //!
-//! A password is remembered only for the network that sent it, so every other network needs bcrypt for each guess. The guesses
-//! of a pair are never forgotten before its password, so the remembered hash answers no more than the limit allows.
+//! A password is remembered only for the network that sent it, so every other network needs bcrypt for each guess. The
+//! guesses of a pair are never forgotten before its password, so the remembered hash answers no more than the limit
+//! allows.
 
 use crate::{AuthenticationError, age, lock};
 use ring::hmac::{self, Tag};
@@ -49,8 +50,8 @@ impl Logins {
         }
     }
 
-    /// Returns whether the password is remembered as right, and otherwise counts a guess. Over the limit the right password is
-    /// `Busy` as well, since a different answer would confirm it.
+    /// Returns whether the password is remembered as right, and otherwise counts a guess. Over the limit the right
+    /// password is `Busy` as well, since a different answer would confirm it.
     pub(super) fn is_known(&self, attempt: &LoginAttempt, now: SystemTime) -> Result<bool, AuthenticationError> {
         let mut pairs = lock(&self.pairs);
         make_room(&mut pairs);

@@ -31,7 +31,8 @@ struct LastRead {
     version: Result<Arc<FileVersion>, String>,
 }
 
-/// One text of the file with the logins that it has seen. A check that outlasts a change writes only to the old version.
+/// One text of the file with the logins that it has seen. A check that outlasts a change writes only to the old
+/// version.
 struct FileVersion {
     users: Users,
     logins: Logins,
@@ -52,19 +53,25 @@ impl Htpasswd {
         source: Option<IpAddr>,
         now: SystemTime,
     ) -> Result<Principal, AuthenticationError> {
-        // bcrypt repeats a password with a zero between, so `a\0a` would pass for `a`.
-        let is_checkable = password.len() <= MAX_PASSWORD_BYTES && !password.contains(&0);
-        let principal = Principal::new(AuthMethod::User, user).filter(|_| is_checkable).ok_or(WRONG)?;
+        // bcrypt repeats a password with a zero byte between the copies, so `a\0a` would pass for `a`.
+        if password.len() > MAX_PASSWORD_BYTES || password.contains(&0) {
+            return Err(WRONG);
+        }
+        let principal = Principal::new(AuthMethod::User, user).ok_or(WRONG)?;
+
         let file = self.current()?;
         let network = network(source);
         let attempt = file.logins.attempt(network, user, password);
         if file.logins.is_known(&attempt, now)? {
             return Ok(principal);
         }
+
         let turn = self.queue.turn_of(network).await?;
+        // Another request may have verified the same password while this one waited.
         if file.logins.is_known(&attempt, now)? {
             return Ok(principal);
         }
+
         let user = user.to_owned();
         let password = password.to_owned();
         let check = move || file.users.has(&user, &password).then(|| file.logins.remember(attempt));

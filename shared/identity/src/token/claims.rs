@@ -13,8 +13,8 @@ const NO_EXPIRY: &str = "the token has no expiry";
 const OTHER_AUDIENCE: &str = "the token is for another audience";
 const NO_SUBJECT: &str = "the token has no valid subject";
 
-/// Whether the cause of a refusal is about the claims of a correctly signed token. Its sender is no stranger, and may
-/// learn it.
+/// Whether the cause of a refusal is about the claims of a correctly signed token. Such a cause may be told to the
+/// caller, because a trusted issuer has signed the token.
 pub fn is_about_claims(cause: &str) -> bool {
     [EXPIRED, NOT_YET_VALID, MALFORMED_TIME, NO_EXPIRY, OTHER_AUDIENCE, NO_SUBJECT].contains(&cause)
 }

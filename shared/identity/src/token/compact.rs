@@ -36,13 +36,18 @@ pub(super) struct Token<'a> {
 
 impl<'a> Token<'a> {
     pub(super) fn parse(text: &'a str) -> Result<Self, AuthenticationError> {
-        let (signed, signature) = text.rsplit_once('.').filter(|_| text.len() <= MAX_TOKEN_BYTES).ok_or(MALFORMED)?;
+        if text.len() > MAX_TOKEN_BYTES {
+            return Err(MALFORMED);
+        }
+
+        let (signed, signature) = text.rsplit_once('.').ok_or(MALFORMED)?;
         let (header, claims) = signed.split_once('.').ok_or(MALFORMED)?;
         let (header, claims) = object(header).zip(object(claims)).ok_or(MALFORMED)?;
         if header.get("crit").is_some() {
             return Err(AuthenticationError::Invalid("the token demands an extension"));
         }
-        let algorithm = Algorithm::deserialize(&header["alg"]).ok().filter(|_| header["alg"].is_string());
+
+        let algorithm = if header["alg"].is_string() { Algorithm::deserialize(&header["alg"]).ok() } else { None };
         Ok(Self {
             algorithm: algorithm.ok_or(AuthenticationError::Invalid(
                 "the algorithm of the token is not HS256, RS256/384/512, PS256/384/512, ES256/384 or EdDSA",

@@ -1,7 +1,7 @@
 //! JSON Web Tokens (RFC 7519, RFC 8725).
 //!
-//! ring checks the signatures. The crate `jsonwebtoken` would only split the token: it has no backend for ring, and its check
-//! of claims reads the system's clock and knows only `aud` as the audience.
+//! ring checks the signatures. The crate `jsonwebtoken` would only split the token: it has no backend for ring, and its
+//! check of claims reads the system's clock and knows only `aud` as the audience.
 
 mod cache;
 mod claims;

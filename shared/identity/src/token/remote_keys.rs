@@ -44,18 +44,21 @@ impl RemoteKeys {
 
     /// Returns the keys, or the cause of the last failure.
     ///
-    /// The request that starts a refresh waits for it, since Lambda stops a task after the response. Other requests wait only if
-    /// they lack their key.
+    /// The request that starts a refresh waits for it, since Lambda stops a task after the response. Other requests
+    /// wait only if they lack their key.
     pub(super) async fn keys(self: &Arc<Self>, kid: Option<&str>, now: SystemTime) -> Result<KeySet, String> {
         let fitting = |max_age| self.younger_than(max_age, now).filter(|keys| keys.iter().any(|key| key.fits(kid)));
         if let Some(keys) = fitting(REFRESH_AGE) {
             return Ok(keys);
         }
+
         let flight = Arc::clone(&self.flight);
         let has_key = fitting(self.max_age).is_some();
         let flight = if has_key { flight.try_lock_owned().ok() } else { Some(flight.lock_owned().await) };
-        if let Some(flight) = flight.filter(|_| self.is_pause_over(has_key, now)) {
-            // A task of its own: a sender that hangs up must not cancel the fetch and start the pause.
+        if let Some(flight) = flight
+            && self.is_pause_over(has_key, now)
+        {
+            // The fetch has its own task, so that a caller who hangs up cannot cancel it and start the pause.
             let this = Arc::clone(self);
             let task = tokio::spawn(async move {
                 this.refresh(now).await;
@@ -63,6 +66,7 @@ impl RemoteKeys {
             });
             task.await.map_err(|error| error.to_string())?;
         }
+
         self.younger_than(self.max_age, now).ok_or_else(|| lock(&self.history).failure.clone())
     }
 
