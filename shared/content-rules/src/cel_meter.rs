@@ -1,7 +1,7 @@
 //! The cost of CEL. The interpreter has no limit of its own, so each value passes a function that counts it.
 //!
-//! No operator takes more time or memory than its operands have paid for. A loop pays in advance for every node of its body,
-//! since a node that fails passes no value.
+//! No operator takes more time or memory than its operands have paid for. A loop pays in advance for every node of its
+//! body, since a node that fails passes no value.
 
 use crate::pattern::Pattern;
 use crate::violation::Undecided;

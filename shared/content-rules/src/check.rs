@@ -39,6 +39,7 @@ impl CompiledRule {
     pub(crate) fn of(rule: &ContentRule, budget: &mut Budget) -> Result<Self, Undecided> {
         budget.spend_reading(rule.config.len())?;
         let mut config = RuleConfig::parse(&rule.config)?;
+
         let check = match rule.rule_type {
             ContentRuleType::MaxSize => {
                 Self::MaxSize(config.required("max_bytes", "a whole number from 0", |value| value.as_u64())?)
@@ -75,6 +76,7 @@ impl CompiledRule {
             }
             ContentRuleType::Lint => Self::Lint(LintSelection::read(&mut config)?),
         };
+
         config.finish()?;
         Ok(check)
     }

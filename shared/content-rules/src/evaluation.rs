@@ -50,8 +50,9 @@ pub fn verify(rule: &ContentRule) -> Result<(), String> {
     })
 }
 
-/// Applies rules within `steps` for all of them. A rule without a verdict counts as broken: otherwise a schema could evade a
-/// rule by its size. Rules of severity ERROR come first, so that a warning never takes the steps that they need.
+/// Applies rules within `steps` for all of them. A rule without a verdict counts as broken: otherwise a schema could
+/// evade a rule by its size. Rules of severity ERROR come first, so that a warning never takes the steps that they
+/// need.
 pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> RuleResults {
     let mut rules: Vec<_> = rules.iter().collect();
     rules.sort_by_key(|rule| rule.severity);
@@ -128,6 +129,7 @@ impl SchemaViews<'_> {
     fn apply(&mut self, check: &CompiledRule, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
         let RuleInput { subject, content, change, .. } = self.trial;
         let whole = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));
+
         Ok(match check {
             CompiledRule::MaxSize(most) => {
                 let size = content.text.len();

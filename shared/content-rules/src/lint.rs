@@ -88,7 +88,7 @@ impl LintSelection {
     fn chosen_loss<'f>(&self, finding: &'f ChangeFinding) -> Option<&'f Loss> {
         // That lint reports the same loss, and names the alias that fixes it.
         let is_rename = self.chosen_lint(finding).is_some_and(|lint| lint.rule == LintRule::RenameWithoutAlias);
-        finding.loss.as_ref().filter(|_| self.has(DATA_LOSS_RULE) && !is_rename)
+        if self.has(DATA_LOSS_RULE) && !is_rename { finding.loss.as_ref() } else { None }
     }
 }
 

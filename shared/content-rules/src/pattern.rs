@@ -4,8 +4,8 @@ use crate::violation::{Undecided, shortened};
 use regex_lite::{Regex, RegexBuilder};
 use registrar_formats::Budget;
 
-/// The sizes that a compiled expression is tried in. The library does not tell the size, and a search takes time in proportion
-/// to it.
+/// The sizes that a compiled expression is tried in. The library does not tell the size, and a search takes time in
+/// proportion to it.
 const SIZES: [usize; 8] = [512, 1 << 10, 2 << 10, 4 << 10, 8 << 10, 16 << 10, 32 << 10, 64 << 10];
 /// So many bytes of a compiled expression cost a step for each byte of a text.
 const BYTES_PER_STEP: usize = 256;

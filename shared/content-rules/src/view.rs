@@ -100,11 +100,14 @@ impl Entries<'_> {
 
     /// A property is a field, and a definition is a type.
     fn add_subschema(&mut self, one: &Declaration) -> Result<(), Undecided> {
-        let named = one.name.rsplit_once('/').filter(|_| one.facts.role != SubschemaRole::Part);
-        let Some((around, name)) = named else { return Ok(()) };
+        if one.facts.role == SubschemaRole::Part {
+            return Ok(());
+        }
+        let Some((parent, name)) = one.name.rsplit_once('/') else { return Ok(()) };
+
         let entry = self.entry(&unescape_pointer_step(name), format!("#{}", one.name), one)?;
         if one.facts.role == SubschemaRole::Property {
-            self.fields.push(Entry { is_top_level: around == "/properties", ..entry });
+            self.fields.push(Entry { is_top_level: parent == "/properties", ..entry });
         } else {
             self.types.push(entry);
         }

@@ -147,8 +147,10 @@ impl<'a> Checker<'a, '_> {
             "oneOf" => return Ok(self.count(listed, 2, |checker, one| checker.fits(one, value))? == 1),
             "allOf" => listed.iter().try_for_each(|one| self.check(one, value))?,
             "if" => {
-                let branch = all.get(if self.fits(argument, value)? { "then" } else { "else" });
-                branch.into_iter().try_for_each(|branch| self.check(branch, value))?;
+                let branch_keyword = if self.fits(argument, value)? { "then" } else { "else" };
+                if let Some(branch) = all.get(branch_keyword) {
+                    self.check(branch, value)?;
+                }
             }
             "$ref" => {
                 let pointer = argument.as_str().unwrap_or_default().trim_start_matches('#');
@@ -197,9 +199,10 @@ impl<'a> Checker<'a, '_> {
                         "additionalProperties" if !is_named() && self.matching(all, name)?.is_empty() => vec![argument],
                         _ => Vec::new(),
                     };
-                    schemas
-                        .into_iter()
-                        .try_for_each(|schema| self.check_at(PathSegment::Member(name), schema, member))?;
+
+                    for schema in schemas {
+                        self.check_at(PathSegment::Member(name), schema, member)?;
+                    }
                 }
             }
             _ => {}
@@ -217,7 +220,8 @@ impl<'a> Checker<'a, '_> {
     where
         'a: 'v,
     {
-        let tuple = |keyword| all.get(keyword).and_then(Value::as_array).map(Vec::len);
+        let tuple_length = |keyword| all.get(keyword).and_then(Value::as_array).map(Vec::len);
+        // The index from which `argument` is the schema of every item, if the keyword has one.
         let rest_from = match (keyword, argument) {
             ("minItems" | "maxItems", _) => return Ok(is_within(keyword, argument, items.len())),
             ("uniqueItems", Value::Bool(true)) => {
@@ -238,10 +242,11 @@ impl<'a> Checker<'a, '_> {
                 pairs.try_for_each(|(index, (schema, item))| self.check_at(PathSegment::Item(index), schema, item))?;
                 None
             }
-            ("items", _) => Some(tuple("prefixItems").unwrap_or(0)),
-            ("additionalItems", _) => tuple("items"),
+            ("items", _) => Some(tuple_length("prefixItems").unwrap_or(0)),
+            ("additionalItems", _) => tuple_length("items"),
             _ => None,
         };
+
         let mut rest = items.iter().enumerate().skip(rest_from.unwrap_or(items.len()));
         rest.try_for_each(|(index, item)| self.check_at(PathSegment::Item(index), argument, item))?;
         Ok(true)

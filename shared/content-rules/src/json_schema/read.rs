@@ -52,6 +52,7 @@ impl<'s> Reader<'_, 's> {
     fn keyword(&mut self, keyword: &str, value: &'s Value, at: &str) -> Result<bool, Undecided> {
         let is_type = |value: &Value| value.as_str().is_some_and(|name| TYPES.contains(&name));
         let are_names = |value: &Value| value.as_array().is_some_and(|names| names.iter().all(Value::is_string));
+
         match (keyword, value) {
             ("allOf" | "anyOf" | "oneOf" | "prefixItems" | "items", Value::Array(schemas)) => {
                 for (index, schema) in schemas.iter().enumerate() {
