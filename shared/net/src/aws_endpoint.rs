@@ -20,7 +20,8 @@ pub struct AwsEndpoint {
     pub use_fips: bool,
     /// Whether the endpoint must have IPv6 beside IPv4.
     pub use_dual_stack: bool,
-    /// Whether the endpoints of the caller's account are `preferred`, `required` or `disabled`. Only DynamoDB has such endpoints.
+    /// Whether the endpoints of the caller's account are `preferred`, `required` or `disabled`. Only DynamoDB has such
+    /// endpoints.
     pub account_id_mode: Option<String>,
 }
 
@@ -34,10 +35,12 @@ impl AwsEndpoint {
             Some(text) => text.to_ascii_lowercase().parse().map_err(|_| format!("{name} is not true or false")),
             None => Ok(false),
         };
-        let own = format!("AWS_ENDPOINT_URL_{}", service_id(service).to_uppercase().replace(' ', "_"));
+
+        let service_variable = format!("AWS_ENDPOINT_URL_{}", service_id(service).to_uppercase().replace(' ', "_"));
         let is_ignored = flag("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")?;
+        let url = lookup(&service_variable).or_else(|| lookup("AWS_ENDPOINT_URL"));
         Ok(Self {
-            url: lookup(&own).or_else(|| lookup("AWS_ENDPOINT_URL")).filter(|_| !is_ignored),
+            url: if is_ignored { None } else { url },
             use_fips: flag("AWS_USE_FIPS_ENDPOINT")?,
             use_dual_stack: flag("AWS_USE_DUALSTACK_ENDPOINT")?,
             account_id_mode: lookup("AWS_ACCOUNT_ID_ENDPOINT_MODE"),

@@ -33,14 +33,16 @@ pub struct ClientOptions {
     pub proxies: Proxies,
     /// The time for one attempt, with the whole body of its response.
     pub timeout: Duration,
-    /// The time for a connection. If it is the shorter one, a request that was not sent can be told from a lost response.
+    /// The time for a connection. If it is the shorter one, a request that was not sent can be told from a lost
+    /// response.
     pub connect_timeout: Duration,
     /// The most bytes in the body of a response.
     pub max_bytes: usize,
 }
 
 impl ClientOptions {
-    /// Returns the settings for an attempt of at most `timeout`, half of it to connect, through the proxies of the environment.
+    /// Returns the settings for an attempt of at most `timeout`, half of it to connect, through the proxies of the
+    /// environment.
     pub fn new(trust: Trust, timeout: Duration) -> Self {
         let proxies = Proxies::from_environment();
         let connect_timeout = timeout / 2;
@@ -48,11 +50,13 @@ impl ClientOptions {
     }
 }
 
-/// The extension of a response that a proxy has forwarded, and so may have made itself. It has the words that name the proxy.
+/// The extension of a response that a proxy has forwarded, and so may have made itself. It has the words that name the
+/// proxy.
 #[derive(Clone, Debug)]
 pub struct ViaProxy(pub String);
 
-/// A client for `http` and `https` URLs. Its clones share its connections, which it keeps until one fails or all are idle for 30 seconds.
+/// A client for `http` and `https` URLs. Its clones share its connections, which it keeps until one fails or all are
+/// idle for 30 seconds.
 #[derive(Clone, Debug)]
 pub struct HttpsClient {
     pool: Arc<RenewablePool<HyperClient>>,

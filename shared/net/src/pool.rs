@@ -1,7 +1,8 @@
 //! A connection pool that is replaced as a whole when its connections may be dead.
 //!
-//! Lambda, NAT gateways and load balancers drop idle connections without telling the process. They drop them all at once, so after one
-//! has failed, trying the others only costs time. hyper cannot empty a pool, and its idle timer may stand still in a frozen process.
+//! Lambda, NAT gateways and load balancers drop idle connections without telling the process. They drop them all at
+//! once, so after one has failed, trying the others only costs time. hyper cannot empty a pool, and its idle timer may
+//! stand still in a frozen process.
 
 use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

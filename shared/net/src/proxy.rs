@@ -8,7 +8,8 @@ use std::net::IpAddr;
 
 /// The proxies of the environment. The default is none.
 ///
-/// A name in lower case comes before the one in upper case, and an empty value counts as absent. Loopback is no exception.
+/// A name in lower case comes before the one in upper case, and an empty value counts as absent. Loopback is no
+/// exception.
 #[derive(Clone, Debug, Default)]
 pub struct Proxies {
     /// A wrong value fails only the requests that it is meant for.
@@ -72,9 +73,12 @@ impl Proxies {
         if has_unreadable_port(url) {
             return Err("the port of the URL is not a number up to 65535");
         }
+
         let proxy = if is_https(url) { &self.https } else { &self.http };
-        let proxy = proxy.as_ref().filter(|_| !self.is_exception(url));
-        proxy.map(|proxy| proxy.as_ref().map_err(String::as_str)).transpose()
+        match proxy {
+            Some(proxy) if !self.is_exception(url) => proxy.as_ref().map(Some).map_err(String::as_str),
+            _ => Ok(None),
+        }
     }
 
     /// The matcher lacks three usual forms: `*` for addresses, `*.example.com`, and `example.com:8081`.

@@ -23,8 +23,8 @@ pub enum Trust {
     System,
     /// Only these.
     Only(Arc<RootCertStore>),
-    /// Those of Amazon, and those of the system after a certificate that Amazon's do not certify. Reading the system's would be
-    /// the largest part of the start of a function.
+    /// Those of Amazon, and those of the system after a certificate that Amazon's do not certify. Reading the system's
+    /// would be the largest part of the start of a function.
     AmazonFirst,
 }
 

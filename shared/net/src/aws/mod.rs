@@ -21,7 +21,8 @@ use std::time::SystemTime;
 
 const TARGET: &str = "x-amz-target";
 
-/// Follows each error about missing credentials, because `aws-config` ignores these two settings of a profile in silence.
+/// Follows each error about missing credentials, because `aws-config` ignores these two settings of a profile in
+/// silence.
 #[doc(hidden)]
 pub const PROFILE_ADVICE: &str = "If the profile has mfa_serial, first run: eval \"$(aws configure export-credentials --format env)\". \
      If it has ca_bundle, set AWS_CA_BUNDLE to that file";
@@ -109,12 +110,15 @@ impl Signing<'_> {
             .time(self.time)
             .settings(SigningSettings::default())
             .build()?;
-        // AWS asks for both headers of a JSON call to be signed. A request for a gateway has none signed: a CDN may change them.
-        let names = ["content-type", TARGET].into_iter().filter(|_| request.headers().contains_key(TARGET));
-        let headers = names.filter_map(|name| Some((name, request.headers().get(name)?.to_str().ok()?)));
+
+        // AWS requires both headers of a JSON request to be signed. A request for a gateway signs neither, because a
+        // CDN may change them.
+        let names: &[&str] = if request.headers().contains_key(TARGET) { &["content-type", TARGET] } else { &[] };
+        let headers = names.iter().filter_map(|&name| Some((name, request.headers().get(name)?.to_str().ok()?)));
         let url = request.uri().to_string();
         let body = SignableBody::Bytes(request.body());
         let signable = SignableRequest::new(request.method().as_str(), url, headers, body)?;
+
         let (instructions, _) = sign(signable, &parameters.into())?.into_parts();
         instructions.apply_to_request_http1x(request);
         Ok(())

@@ -16,8 +16,8 @@ use std::fmt;
 #[derive(Debug)]
 pub struct SdkConnector(pub HttpsClient);
 
-/// Returns a client for the sources of credentials. The endpoints of an instance or a container have plain HTTP, answer only
-/// their own machine and answer with secrets, so they never get a proxy.
+/// Returns a client for the sources of credentials. The endpoints of an instance or a container have plain HTTP, answer
+/// only their own machine and answer with secrets, so they never get a proxy.
 pub fn sdk_client(options: ClientOptions) -> SharedHttpClient {
     http_client_fn(move |settings, _| {
         SharedHttpConnector::new(SdkConnector(HttpsClient::new(ClientOptions {
