@@ -24,7 +24,8 @@ pub fn unknown_variables(environment: impl IntoIterator<Item = (OsString, OsStri
     warnings
 }
 
-/// Kubernetes gives every pod variables for each service of its namespace, and a service may be called `registrar` or `registrar-ui`.
+/// Kubernetes gives every pod variables for each service of its namespace, and a service may be called `registrar` or
+/// `registrar-ui`.
 fn is_of_kubernetes(name: &str, value: &str) -> bool {
     let words: Vec<_> = name.split('_').collect();
     let is_port =

@@ -21,7 +21,10 @@ fn is_scheme(text: &str) -> bool {
 
 fn is_authority(text: &str) -> bool {
     let (user, address) = text.split_once('@').unwrap_or(("", text));
-    let (host, port) = address.rsplit_once(':').filter(|_| !address.ends_with(']')).unwrap_or((address, ""));
+    let (host, port) = match address.rsplit_once(':') {
+        Some(host_and_port) if !address.ends_with(']') => host_and_port,
+        _ => (address, ""),
+    };
     let ipv6 = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
     is_component(user, ":")
         && ipv6.map_or_else(|| is_component(host, ""), |ipv6| ipv6.parse::<Ipv6Addr>().is_ok())

@@ -105,7 +105,8 @@ impl Values {
         Ok(values)
     }
 
-    /// Sets a value. An empty one is ignored, because environments are often filled from templates, which leave empty values.
+    /// Sets a value. An empty one is ignored, because environments are often filled from templates, which leave empty
+    /// values.
     pub fn set(&mut self, setting: &dyn AnySetting, text: &str, origin: Origin) -> Result<(), SettingError> {
         if text.is_empty() {
             return Ok(());

@@ -1,7 +1,7 @@
 //! The log, metrics and traces (`docs/operate/monitoring.md`).
 //!
-//! The variables of OpenTelemetry are often set for all programs of a host. So they are plain texts here, and only the exporter of
-//! traces judges them.
+//! The variables of OpenTelemetry are often set for all programs of a host. So they are plain texts here, and only the
+//! exporter of traces judges them.
 
 use crate::kinds::{Boolean, Choice, CommaEscape, Parsed, Text, TextOr, TomlForm};
 use crate::setting::Readers::Serve;

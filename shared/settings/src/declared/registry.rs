@@ -100,5 +100,6 @@ fn schema_types(text: &str) -> Option<Vec<SchemaType>> {
 }
 
 fn contexts(text: &str) -> Option<NamePattern> {
-    NamePattern::parse(text.trim()).filter(|_| text.trim().starts_with(['.', '*']))
+    let text = text.trim();
+    if text.starts_with(['.', '*']) { NamePattern::parse(text) } else { None }
 }
