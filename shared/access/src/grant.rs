@@ -28,7 +28,8 @@ impl Grant {
         Self { role: action.role(), contexts, subjects: NamePattern::Exactly(subject.name().to_owned()) }
     }
 
-    /// Whether it permits the action. What lies above its subjects can be read, and changed only if it covers all of that.
+    /// Whether it permits the action. What lies above its subjects can be read, and changed only if it covers all of
+    /// that.
     pub fn permits(&self, action: Action, resource: Resource<'_>) -> bool {
         let covers = |pattern: &NamePattern| action.role() == Role::Viewer || *pattern == NamePattern::ALL;
         self.role >= action.role()
@@ -59,10 +60,17 @@ impl FromStr for Grant {
 }
 
 fn patterns(text: &str) -> Option<(NamePattern, NamePattern)> {
-    let (contexts, subjects) = text.strip_prefix(':').map_or(Some((".", text)), |rest| rest.split_once(':'))?;
+    let (contexts, subjects) = match text.strip_prefix(':') {
+        Some(qualified) => qualified.split_once(':')?,
+        None => (".", text),
+    };
+
     let is_valid =
         (contexts == "*" || contexts.starts_with('.')) && !subjects.is_empty() && !text.contains(char::is_control);
-    NamePattern::parse(contexts).zip(NamePattern::parse(subjects)).filter(|_| is_valid)
+    if !is_valid {
+        return None;
+    }
+    NamePattern::parse(contexts).zip(NamePattern::parse(subjects))
 }
 
 impl fmt::Display for Grant {
@@ -119,7 +127,11 @@ impl Grantee {
         let group = text.strip_prefix("group:");
         let name = group.unwrap_or(text);
         let has_method = name.contains(':') && AuthMethod::of(name).is_some();
-        let pattern = NamePattern::parse(name).filter(|_| has_method || name == "*")?;
+        if !has_method && name != "*" {
+            return None;
+        }
+
+        let pattern = NamePattern::parse(name)?;
         Some(if group.is_some() { Self::Groups(pattern) } else { Self::Principals(pattern) })
     }
 

@@ -67,7 +67,8 @@ impl EffectivePermissions {
         reasons
     }
 
-    /// The names in a context that may be readable, ordered and without overlap. Without custom policies all of them are.
+    /// The names in a context that may be readable, ordered and without overlap. Without custom policies all of them
+    /// are.
     pub fn candidates(&self, context: &ContextName) -> Vec<NamePattern> {
         if self.own.is_some() {
             return vec![NamePattern::ALL];
@@ -80,10 +81,15 @@ impl EffectivePermissions {
         self.principal.grants.iter().filter(move |grant| grant.permits(action, resource))
     }
 
-    /// No policy can lock the administrators out, make one, or give more to a request without credentials.
+    /// Returns the verdict of the custom policy. It has no say on the actions of administrators, so it can neither lock
+    /// them out nor make anyone an administrator. Nor can it permit anything to a request without credentials.
     fn own_verdict(&self, action: Action, resource: Resource<'_>) -> CustomVerdict {
-        let own = self.own.as_ref().filter(|_| action.role() != Role::Administrator);
-        match own.map_or(CustomVerdict::Silent, |own| own.evaluate(action, resource)) {
+        let Some(policy) = &self.own else { return CustomVerdict::Silent };
+        if action.role() == Role::Administrator {
+            return CustomVerdict::Silent;
+        }
+
+        match policy.evaluate(action, resource) {
             CustomVerdict::Permit(_) if self.principal.method() == AuthMethod::Anonymous => CustomVerdict::Silent,
             verdict => verdict,
         }

@@ -15,8 +15,8 @@ pub enum Resource<'a> {
 }
 
 impl<'a> Resource<'a> {
-    /// The scope of a setting or an event. Settings of the default context and of `.__GLOBAL` act on other contexts, so they
-    /// belong to the registry.
+    /// The scope of a setting or an event. Settings of the default context and of `.__GLOBAL` act on other contexts, so
+    /// they belong to the registry.
     pub fn of_scope(scope: &'a Subject) -> Self {
         match scope.context() {
             _ if !scope.is_context() => Self::Subject(scope),
