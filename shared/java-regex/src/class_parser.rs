@@ -17,6 +17,7 @@ fn members(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
     let negative = cursor.skip('^');
     let mut left: Option<Set> = None;
     let mut parts: Vec<Set> = Vec::new();
+
     loop {
         let next = cursor.peek();
         match next {

@@ -21,6 +21,7 @@ pub(crate) fn read(cursor: &mut Cursor, in_class: bool) -> Result<Escaped, Synta
     let Some(c) = cursor.take() else {
         return Err(cursor.error("Unexpected internal error"));
     };
+
     let set = |named| Ok(Escaped::Set(Set::Named(named)));
     let no_set = |named| Ok(Escaped::Set(Set::Named(named).not()));
     match c {

@@ -10,10 +10,11 @@ pub(crate) enum CaseFolding {
 
 /// The other cases of a character.
 pub(crate) fn other_cases(c: char, fold: CaseFolding) -> Vec<char> {
-    let one = |mut cases: Box<dyn Iterator<Item = char>>| {
-        let first = cases.next();
-        first.filter(|_| cases.next().is_none())
+    let single = |mut cases: Box<dyn Iterator<Item = char>>| {
+        let first = cases.next()?;
+        if cases.next().is_none() { Some(first) } else { None }
     };
+
     match fold {
         CaseFolding::None => Vec::new(),
         CaseFolding::Ascii if !c.is_ascii_alphabetic() => Vec::new(),
@@ -21,8 +22,8 @@ pub(crate) fn other_cases(c: char, fold: CaseFolding) -> Vec<char> {
             vec![if c.is_ascii_lowercase() { c.to_ascii_uppercase() } else { c.to_ascii_lowercase() }]
         }
         CaseFolding::Unicode => {
-            let upper = one(Box::new(c.to_uppercase()));
-            let lower = one(Box::new(upper.unwrap_or(c).to_lowercase()));
+            let upper = single(Box::new(c.to_uppercase()));
+            let lower = single(Box::new(upper.unwrap_or(c).to_lowercase()));
             upper.into_iter().chain(lower).filter(|other| *other != c).collect()
         }
     }

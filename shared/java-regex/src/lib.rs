@@ -3,8 +3,8 @@
 //! Syntax that only Java has (`a++`, `(?i)`, `\Z`, a plain `]`) is accepted, syntax that Java refuses is refused with
 //! Java's words. A search ends after [`MAX_STEPS`] steps, so that no expression takes time without bound.
 //!
-//! The way of an expression: [`parser`] makes a syntax tree ([`ast`]) of it, [`compiler`] a [`program`] of the tree, and
-//! [`matcher`] runs the program over a text.
+//! An expression passes through three private modules: `parser` makes a syntax tree (`ast`) of it, `compiler` turns the
+//! tree into a `program`, and `matcher` runs the program over a text.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

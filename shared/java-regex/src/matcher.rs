@@ -50,56 +50,62 @@ impl Matcher<'_> {
         let program = self.program;
         let steps = program.blocks.get(block)?;
         let mut choices: Vec<BacktrackPoint> = Vec::new();
-        let mut at = 0;
-        let mut place = start;
+        let mut step_index = 0;
+        let mut position = start;
+
         loop {
             self.steps += 1;
             if self.steps >= self.most_steps {
                 return None;
             }
-            let next = match &steps[at] {
-                MatchStep::Done if end.is_none_or(|end| end == place) => return Some(place),
+
+            // The next step and position in the text, or `None` if this step fails and the matcher must backtrack.
+            let next = match &steps[step_index] {
+                MatchStep::Done if end.is_none_or(|end| end == position) => return Some(position),
                 MatchStep::Done => None,
-                MatchStep::Jump(to) => Some((*to, place)),
+                MatchStep::Jump(to) => Some((*to, position)),
                 MatchStep::Split(first, second) => {
-                    choices.push(BacktrackPoint::Way(*second, place));
-                    Some((*first, place))
+                    choices.push(BacktrackPoint::Way(*second, position));
+                    Some((*first, position))
                 }
                 MatchStep::Save(slot) => {
-                    self.set(*slot, place, &mut choices);
-                    Some((at + 1, place))
+                    self.set(*slot, position, &mut choices);
+                    Some((step_index + 1, position))
                 }
                 MatchStep::Clear(slot) => {
                     self.set(*slot, 0, &mut choices);
-                    Some((at + 1, place))
+                    Some((step_index + 1, position))
                 }
                 MatchStep::Enter { counter, mark } => {
                     self.set(*counter, self.slots[*counter] + 1, &mut choices);
-                    self.set(*mark, place, &mut choices);
-                    Some((at + 1, place))
+                    self.set(*mark, position, &mut choices);
+                    Some((step_index + 1, position))
                 }
-                MatchStep::Loop(around) => Some((self.next_round(around, place, &mut choices), place)),
+                MatchStep::Loop(around) => Some((self.next_round(around, position, &mut choices), position)),
                 MatchStep::Look { block, negative, behind } => {
-                    let found = self.look(*block, place, *behind, &mut choices, *negative);
-                    (found != *negative).then_some((at + 1, place))
+                    let found = self.look(*block, position, *behind, &mut choices, *negative);
+                    (found != *negative).then_some((step_index + 1, position))
                 }
                 MatchStep::Atomic(block) => {
                     let before = self.copy_slots();
-                    let end = self.run(*block, place, None);
+                    let end = self.run(*block, position, None);
                     self.keep_undo(&before, &mut choices);
-                    end.map(|end| (at + 1, end))
+                    end.map(|end| (step_index + 1, end))
                 }
                 MatchStep::Char(c, fold) => {
-                    self.text.get(place).filter(|other| same(*c, **other, *fold)).map(|_| (at + 1, place + 1))
+                    let is_match = self.text.get(position).is_some_and(|other| same(*c, *other, *fold));
+                    is_match.then_some((step_index + 1, position + 1))
                 }
                 MatchStep::Set(set, cost) => {
                     self.steps += cost;
-                    self.text.get(place).filter(|c| set.contains(**c)).map(|_| (at + 1, place + 1))
+                    let is_match = self.text.get(position).is_some_and(|c| set.contains(*c));
+                    is_match.then_some((step_index + 1, position + 1))
                 }
-                MatchStep::Assert(assert) => self.holds(*assert, place).then_some((at + 1, place)),
-                MatchStep::Back(group, fold) => self.repeats(*group, *fold, place).map(|end| (at + 1, end)),
+                MatchStep::Assert(assert) => self.holds(*assert, position).then_some((step_index + 1, position)),
+                MatchStep::Back(group, fold) => self.repeats(*group, *fold, position).map(|end| (step_index + 1, end)),
             };
-            (at, place) = match next {
+
+            (step_index, position) = match next {
                 Some(next) => next,
                 None => self.go_back(&mut choices)?,
             };

@@ -67,6 +67,7 @@ impl Parser {
             let c = self.cursor.take().unwrap_or_default();
             return Ok(self.cursor.literal(c));
         };
+
         self.cursor.advance();
         match c {
             '(' => self.group(),
@@ -151,6 +152,7 @@ impl Parser {
             let node = self.rest_of_group(flags)?;
             return Ok(Node::Group(Box::new(node), number));
         }
+
         if self.cursor.skip_text("<=") || self.cursor.skip_text("<!") {
             let negative = self.cursor.previous() == Some('!');
             let node = self.rest_of_group(flags)?;
@@ -160,6 +162,7 @@ impl Parser {
             }
             return Ok(Node::Look(Box::new(Look { node, negative, behind })));
         }
+
         match self.cursor.take() {
             Some(':') => self.rest_of_group(flags),
             Some(c @ ('=' | '!')) => {
