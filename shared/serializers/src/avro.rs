@@ -1,6 +1,7 @@
 //! Avro, for types with `serde` and `AvroSchema`, and for the generic `Value` of `apache-avro`.
 //!
-//! The codecs check each message and resolve it into the reader's schema, and `apache-avro` converts between bytes and Rust values.
+//! The codecs check each message and resolve it into the reader's schema, and `apache-avro` converts between bytes and
+//! Rust values.
 
 use crate::error::guarded;
 use crate::producer::{Destination, Producer, Slot};
@@ -38,7 +39,8 @@ struct LoadedSchema {
     prepared: Prepared,
 }
 
-/// The library's reader and writer borrow their schema, and walk all of it when they are built, so they are kept beside it.
+/// The library's reader and writer borrow their schema, and walk all of it when they are built, so they are kept beside
+/// it.
 #[ouroboros::self_referencing]
 struct Prepared {
     schema: Schema,

@@ -1,4 +1,5 @@
-//! The descriptors of registered files, as `protoc` would give them. They are edited as dynamic messages, which keep custom options.
+//! The descriptors of registered files, as `protoc` would give them. They are edited as dynamic messages, which keep
+//! custom options.
 
 use crate::Error;
 use crate::error::guarded;
@@ -9,7 +10,8 @@ use prost_reflect::{DescriptorPool, DynamicMessage, ReflectMessage, Value};
 use registrar_formats::Schema;
 use std::collections::BTreeMap;
 
-/// Loads schemas, each under a file name, into `prost-reflect` with all their imports. The pool has each file after its imports.
+/// Loads schemas, each under a file name, into `prost-reflect` with all their imports. The pool has each file after its
+/// imports.
 pub fn load(schemas: &[(String, Schema)]) -> Result<DescriptorPool, Error> {
     guarded(Error::Schema, || pool_of(files_of(schemas)?))
 }
@@ -67,7 +69,8 @@ fn pool_of(mut files: BTreeMap<String, DynamicMessage>) -> Result<DescriptorPool
     Ok(pool)
 }
 
-/// Confluent's descriptors begin the name of a map's entries with a small letter, which the runtimes of Go and C++ refuse.
+/// Confluent's descriptors begin the name of a map's entries with a small letter, which the runtimes of Go and C++
+/// refuse.
 fn name_map_entries(message: &mut DynamicMessage) {
     let is_entry = |nested: &DynamicMessage| {
         nested.get_field_by_name("options")?.as_message()?.get_field_by_name("map_entry")?.as_bool()
@@ -93,7 +96,8 @@ fn name_map_entries(message: &mut DynamicMessage) {
     }
 }
 
-/// Confluent's descriptors have the fields of a oneof first, which would reorder a table's columns, and keep a default in its base.
+/// Confluent's descriptors have the fields of a oneof first, which would reorder a table's columns, and keep a default
+/// in its base.
 fn mend_fields(message: &mut DynamicMessage) {
     children(message, "nested_type").for_each(mend_fields);
     for field in children(message, "field") {

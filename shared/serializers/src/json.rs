@@ -49,7 +49,8 @@ impl JsonDeserializer {
         Self { registry: registry.clone(), cache: registry.cache() }
     }
 
-    /// Reads a key or value that fits its schema. `header` is that of [`Role::header`](crate::Role::header), if the record has it.
+    /// Reads a key or value that fits its schema. `header` is that of [`Role::header`](crate::Role::header), if the
+    /// record has it.
     pub async fn deserialize<T: DeserializeOwned>(&self, bytes: &[u8], header: Option<&[u8]>) -> Result<T, Error> {
         let (key, frame) = Frame::read(bytes, header).map_err(Error::Frame)?;
         let fetch =

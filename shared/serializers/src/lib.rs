@@ -1,7 +1,8 @@
 //! Serializers for Kafka records in Confluent's wire format (`docs/guides/serializers.md`).
 //!
-//! A [`Registry`] is the connection to any Confluent-compatible registry. Each format has a serializer and a deserializer, behind the
-//! features `avro`, `protobuf` and `json`. They cache schemas, so keep them for all records, and share them between tasks. A producer:
+//! A [`Registry`] is the connection to any Confluent-compatible registry. Each format has a serializer and a
+//! deserializer, behind the features `avro`, `protobuf` and `json`. They cache schemas, so keep them for all records,
+//! and share them between tasks. A producer:
 //!
 //! ```no_run
 #![doc = include_str!("../example/src/bin/producer.rs")]
@@ -19,8 +20,8 @@
 #![doc = include_str!("../example/src/bin/function.rs")]
 //! ```
 //!
-//! Avro and JSON messages are held to [the codecs' limits](registrar_codecs::limits). A panic in a library becomes an error, so do not
-//! build with `panic = "abort"`.
+//! Avro and JSON messages are held to [the codecs' limits](registrar_codecs::limits). A panic in a library becomes an
+//! error, so do not build with `panic = "abort"`.
 
 #[cfg(feature = "avro")]
 pub mod avro;

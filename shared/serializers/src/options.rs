@@ -16,7 +16,8 @@ pub struct Options {
     pub framing: Framing,
     /// Whether the registry normalizes the schema.
     pub normalize: bool,
-    /// The registered versions that the text of an Avro or JSON schema refers to. A Protobuf file brings its imports itself.
+    /// The registered versions that the text of an Avro or JSON schema refers to. A Protobuf file brings its imports
+    /// itself.
     pub references: Vec<Reference>,
 }
 
@@ -60,7 +61,8 @@ pub enum VersionChoice {
     Register,
     /// The serializer's schema, which must be registered.
     LookUp,
-    /// The latest version, which is read again every five minutes. Avro is resolved into it, and other values must fit it.
+    /// The latest version, which is read again every five minutes. Avro is resolved into it, and other values must fit
+    /// it.
     Latest,
 }
 

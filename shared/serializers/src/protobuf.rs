@@ -22,7 +22,8 @@ pub use registrar_codecs::MapEntries;
 /// Writes messages of any file.
 pub struct ProtobufSerializer {
     producer: Producer,
-    /// Two pools may have different files of one name, so the key has the address of the file, which the entry keeps in use.
+    /// Two pools may have different files of one name, so the key has the address of the file, which the entry keeps in
+    /// use.
     cache: Cache<(Slot, usize), Arc<(Destination, FileDescriptor)>>,
 }
 
@@ -32,7 +33,8 @@ impl ProtobufSerializer {
         Self { producer: Producer::new(registry, options, SchemaType::Protobuf), cache: registry.cache() }
     }
 
-    /// Returns a message as the key or value of a record of this topic. Each import of its file has its path as its subject.
+    /// Returns a message as the key or value of a record of this topic. Each import of its file has its path as its
+    /// subject.
     pub async fn serialize<M: ReflectMessage>(&self, topic: &str, message: &M) -> Result<Serialized, Error> {
         let descriptor = message.descriptor();
         let name = Some(descriptor.full_name());
@@ -130,7 +132,8 @@ impl ProtobufDeserializer {
         Self { registry: registry.clone(), map_entries: None, cache: registry.cache() }
     }
 
-    /// The same deserializer for producers that count nested messages so. Without it, an index with two meanings is refused.
+    /// The same deserializer for producers that count nested messages so. Without it, an index with two meanings is
+    /// refused.
     #[must_use]
     pub fn with_map_entries(self, map_entries: MapEntries) -> Self {
         Self { map_entries: Some(map_entries), ..self }

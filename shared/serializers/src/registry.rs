@@ -121,7 +121,8 @@ impl FetchedSchema {
     }
 }
 
-/// Refuses each rule that is neither disabled nor only for the `other` direction, also one of a kind that is unknown here.
+/// Refuses each rule that is neither disabled nor only for the `other` direction, also one of a kind that is unknown
+/// here.
 pub(crate) fn refuse_rules(rule_set: &Value, other: RuleMode) -> Result<(), Error> {
     let rules = rule_set.as_object().into_iter().flat_map(|lists| lists.values()).filter_map(Value::as_array).flatten();
     let active = rules.filter(|rule| rule["disabled"] != true && rule["mode"] != other.name());

@@ -1,4 +1,5 @@
-//! Whatever a library writes for a random schema and value, the codecs print as JSON that they encode to the same value.
+//! Whatever a library writes for a random schema and value, the codecs print as JSON that they encode to the same
+//! value.
 
 use apache_avro::reader::datum::GenericDatumReader;
 use apache_avro::types::Value as Avro;
