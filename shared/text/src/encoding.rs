@@ -48,7 +48,8 @@ pub fn secret(text: &str) -> &str {
     text.trim_start_matches(MARK).trim_end_matches(['\n', '\r'])
 }
 
-/// Like [`secret`], for the bytes of a key. Those that are no text only lose one final line feed, since any byte may be a part of them.
+/// Like [`secret`], for the bytes of a key. Those that are no text only lose one final line feed, since any byte may be
+/// a part of them.
 pub fn secret_bytes(bytes: &[u8]) -> Vec<u8> {
     let converted =
         || unmarked(bytes).ok().filter(|plain| plain.is_ascii()).and_then(|plain| String::from_utf8(plain).ok());
@@ -65,7 +66,8 @@ fn unmarked(bytes: &[u8]) -> io::Result<Vec<u8>> {
     Ok(plain)
 }
 
-/// Refuses, by its first bytes, what is taken for text by mistake. Parsers would report a wrong first character, which nobody can see.
+/// Refuses, by its first bytes, what is taken for text by mistake. Parsers would report a wrong first character, which
+/// nobody can see.
 pub fn check_start(bytes: &[u8]) -> io::Result<()> {
     let problem = match bytes {
         [0, 1..=127, 0, 1..=127, ..] | [1..=127, 0, 1..=127, 0, ..] => "it looks like UTF-16 without a byte order mark",

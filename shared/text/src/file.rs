@@ -6,7 +6,8 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-/// A limit for files that people write. It stops a wrong path, such as that of a device or a backup, before memory runs out.
+/// A limit for files that people write. It stops a wrong path, such as that of a device or a backup, before memory runs
+/// out.
 pub const MAX_BYTES: u64 = 32 << 20;
 
 /// Reads a file of at most `max_bytes`, and returns what [`decode`] makes of it.

@@ -1,8 +1,8 @@
 //! Text as people save it, and text that is safe for a terminal.
 //!
-//! Editors and shells add byte order marks, write UTF-16 and end lines with CRLF. Every file that a person may have saved is read
-//! here, so that all of these give what the clean file gives. An error names cause and line, but neither the path, which the caller
-//! adds, nor the content, which may be a secret.
+//! Editors and shells add byte order marks, write UTF-16 and end lines with CRLF. Every file that a person may have
+//! saved is read here, so that all of these give what the clean file gives. An error names cause and line, but neither
+//! the path, which the caller adds, nor the content, which may be a secret.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

@@ -13,7 +13,8 @@ pub enum LineEdit<'a> {
     Add(&'a str),
 }
 
-/// Returns the bytes of a file after edits of the text that [`decode`](crate::decode) has made of it. Lines that stay keep their bytes.
+/// Returns the bytes of a file after edits of the text that [`decode`](crate::decode) has made of it. Lines that stay
+/// keep their bytes.
 pub fn rewritten(file: &[u8], edits: &[LineEdit<'_>]) -> Vec<u8> {
     match file {
         [0xff, 0xfe, ..] => in_utf16(file, edits, u16::from_le_bytes, u16::to_le_bytes),

@@ -13,7 +13,8 @@ enum Encoding {
     Utf16(fn([u8; 2]) -> u16),
 }
 
-/// Drops a byte order mark, and turns UTF-16 that has one into UTF-8. Input without a mark passes unchanged, so it may be binary.
+/// Drops a byte order mark, and turns UTF-16 that has one into UTF-8. Input without a mark passes unchanged, so it may
+/// be binary.
 pub struct TextStream<R> {
     reader: R,
     encoding: Encoding,
