@@ -17,8 +17,8 @@ pub struct ErrorBody {
     pub message: String,
 }
 
-/// The errors that share their released code with others. Their messages are therefore part of the API: servers take them from here,
-/// and [`ErrorBody::detail`] is their only reader.
+/// The errors that share their released code with others. Their messages are therefore part of the API: servers take
+/// them from here, and [`ErrorBody::detail`] is their only reader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ErrorDetail<'a> {
     /// The API key does not exist.

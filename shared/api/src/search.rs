@@ -53,7 +53,8 @@ pub struct SearchMatch<'a> {
 }
 
 impl FoundVersion<'_> {
-    /// Returns a key that sorts the exact names of a query first, and last the versions in which no entity has a whole term.
+    /// Returns a key that sorts the exact names of a query first, and last the versions in which no entity has a whole
+    /// term.
     pub fn rank(&self, query: &str) -> (bool, bool) {
         let is_asked = |name: &str| query.split([' ', ':']).any(|word| word.eq_ignore_ascii_case(name));
         let is_exact =

@@ -28,7 +28,8 @@ impl<'a> SubjectUsage<'a> {
         day > now.saturating_sub((Self::RECENT_DAYS + 1) * 86_400_000)
     }
 
-    /// The versions that were fetched within [`Self::RECENT_DAYS`] before a time in milliseconds, the last fetched first.
+    /// The versions that were fetched within [`Self::RECENT_DAYS`] before a time in milliseconds, the last fetched
+    /// first.
     pub fn recently_fetched(&self, now: u64) -> Vec<&VersionUsage<'a>> {
         let mut recent: Vec<_> = self
             .versions

@@ -1,7 +1,8 @@
 //! Writing an answer as JSON, once and without a tree.
 //!
-//! Most of an answer is a schema text, which has a quote every few bytes. `serde_json` copies the pieces between them one by one,
-//! and that was a sixth of the instructions of a read. Its formatter gets only bytes in one piece, so such texts travel as bytes.
+//! Most of an answer is a schema text, which has a quote every few bytes. `serde_json` copies the pieces between them
+//! one by one, and that was a sixth of the instructions of a read. Its formatter gets only bytes in one piece, so such
+//! texts travel as bytes.
 
 use serde::{Serialize, Serializer};
 use serde_json::ser::Formatter;
@@ -9,7 +10,8 @@ use std::cell::Cell;
 use std::io::{self, Write};
 
 thread_local! {
-    /// Whether the serializer is that of [`to_json`]. Serde has no way to ask it, and any other would write bytes as numbers.
+    /// Whether the serializer is that of [`to_json`]. Serde has no way to ask it, and any other would write bytes as
+    /// numbers.
     static TAKES_BYTES: Cell<bool> = const { Cell::new(false) };
 }
 
