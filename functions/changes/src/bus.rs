@@ -29,7 +29,8 @@ impl Bus {
         Self { name, source, lease: Lease::new(KIND, NAME, false).lasting(LEASE), seen_at: Mutex::default() }
     }
 
-    /// EventBridge accepts events for a missing bus, and drops them. This is not part of `begin`, whose failure stops all consumers.
+    /// EventBridge accepts events for a missing bus, and drops them. This is not part of `begin`, whose failure stops
+    /// all consumers.
     async fn check_exists(&self) -> Result<(), DeliveryError> {
         let mut seen_at = self.seen_at.lock().await;
         if !seen_at.is_some_and(|time| time.elapsed().is_ok_and(|age| age < MAX_AGE)) {

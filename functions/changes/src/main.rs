@@ -1,7 +1,8 @@
-//! The function on the table's stream: it numbers changes and delivers them. A schedule invokes it for what had to wait.
+//! The function on the table's stream: it numbers changes and delivers them. A schedule invokes it for what had to
+//! wait.
 //!
-//! A record of the stream only says that there is work. The changes and each consumer's cursor are in the table, so a record that is
-//! repeated, or ends in the dead-letter queue, loses nothing.
+//! A record of the stream only says that there is work. The changes and each consumer's cursor are in the table, so a
+//! record that is repeated, or ends in the dead-letter queue, loses nothing.
 
 mod bus;
 mod webhooks;
@@ -61,7 +62,8 @@ async fn deliver(worker: &Worker, others: &[Arc<dyn Consumer>], webhooks: &Webho
     errors
 }
 
-/// Lambda repeats a batch from the record that is named as failed. Any record starts all the work, so that is the last one.
+/// Lambda repeats a batch from the record that is named as failed. Any record starts all the work, so that is the last
+/// one.
 fn respond(event: &Value, errors: &[String]) -> Result<Value, Diagnostic> {
     let last = event["Records"].as_array().and_then(|records| records.last()?["dynamodb"].get("SequenceNumber"));
     match last {
