@@ -1,4 +1,5 @@
-//! The last steps of an invocation. Lambda freezes an instance after its response, so nothing can wait for the background.
+//! The last steps of an invocation. Lambda freezes an instance after its response, so nothing can wait for the
+//! background.
 
 use crate::embedded_metrics::EmbeddedMetrics;
 use registrar_http::{HttpService, Traces};
@@ -15,7 +16,8 @@ pub(crate) struct AfterInvocation {
 }
 
 impl AfterInvocation {
-    /// Notes fetches, reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes the response.
+    /// Notes fetches, reads the gauges if a commit has changed them, and sends metrics and spans. No failure changes
+    /// the response.
     pub(crate) async fn run(&self, store: &Store, service: &HttpService) {
         if tokio::time::timeout(PATIENCE, service.store_notes()).await.is_err() {
             tracing::warn!("fetches were not recorded in time; the next invocation repeats them");

@@ -16,7 +16,8 @@ pub struct AwsIdentity {
 }
 
 impl AwsIdentity {
-    /// Asks only the providers that Lambda supplies. The default chain would go on to a metadata service, which Lambda lacks.
+    /// Asks only the providers that Lambda supplies. The default chain would go on to a metadata service, which Lambda
+    /// lacks.
     pub(crate) async fn of_function() -> Result<Self, String> {
         let credentials = EnvironmentVariableCredentialsProvider::new().provide_credentials().await;
         let credentials = credentials.map_err(|error| {

@@ -1,7 +1,7 @@
 //! The headers that carry credentials, with every value that an event has for them.
 //!
-//! Another header is left out if HTTP does not allow it, and two spellings of its name may become one. A request that lost its
-//! credentials in that way would count as anonymous, or as its certificate.
+//! Another header is left out if HTTP does not allow it, and two spellings of its name may become one. A request that
+//! lost its credentials in that way would count as anonymous, or as its certificate.
 
 use http::header::AUTHORIZATION;
 use http::{HeaderMap, HeaderName, HeaderValue};

@@ -39,7 +39,8 @@ impl EmbeddedMetrics {
         Ok(Some(metrics))
     }
 
-    /// Prints and forgets the measurements. They bypass the logger, whose level and envelope would hide them from CloudWatch.
+    /// Prints and forgets the measurements. They bypass the logger, whose level and envelope would hide them from
+    /// CloudWatch.
     pub(crate) fn print(&self, now_millis: u64) {
         let mut measured = self.measured.lock().unwrap_or_else(PoisonError::into_inner);
         let lines: String =

@@ -1,7 +1,8 @@
 //! Events as they arrive: which source sent one, and the parts of it that make a request.
 //!
-//! The types of `lambda_http` read an event. Null members and headers that HTTP does not allow are left out first, since either
-//! would fail the whole event. Three members are read beside the types, which do not keep them as sent ([`Beside`]).
+//! The types of `lambda_http` read an event. Null members and headers that HTTP does not allow are left out first,
+//! since either would fail the whole event. Three members are read beside the types, which do not keep them as sent
+//! ([`Beside`]).
 
 use crate::credential_headers;
 use http::header::COOKIE;
@@ -78,8 +79,9 @@ pub(crate) enum Query {
 type Single = BTreeMap<String, Option<String>>;
 type Multi = BTreeMap<String, Option<Vec<String>>>;
 
-/// The members that the types of `lambda_http` do not keep. Without the version an HTTP API's event of format 1.0 is that of a
-/// REST API. Their map of query parameters forgets the order of names, takes no null and panics on an empty list.
+/// The members that the types of `lambda_http` do not keep. Without the version an HTTP API's event of format 1.0 is
+/// that of a REST API. Their map of query parameters forgets the order of names, takes no null and panics on an empty
+/// list.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Beside {
@@ -167,7 +169,8 @@ impl Event {
 }
 
 impl Beside {
-    /// Reads the multi-value form, which has all values. If it is switched off, only the single form exists, with the last value.
+    /// Reads the multi-value form, which has all values. If it is switched off, only the single form exists, with the
+    /// last value.
     fn parameters(self) -> Query {
         let Some(multi) = self.multi_value_query_string_parameters else {
             let single = self.query_string_parameters.into_iter().flatten();
@@ -218,7 +221,8 @@ fn keep_allowed(headers: &mut Map<String, Value>) {
     }
 }
 
-/// Repeats the method in the context, where the type demands it. A REST API sends it there; an event made by hand may lack it.
+/// Repeats the method in the context, where the type demands it. A REST API sends it there; an event made by hand may
+/// lack it.
 fn repeat_method(event: &mut Map<String, Value>) {
     let Some(method) = event.get("httpMethod").cloned() else { return };
     let context = event.entry("requestContext").or_insert_with(|| Value::Object(Map::new()));

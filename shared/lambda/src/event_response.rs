@@ -28,42 +28,44 @@ pub(crate) fn write(source: EventSource, response: Response<Bytes>) -> EventResp
     let status_code = i64::from(status.as_u16());
     let body = body(bytes, headers.contains_key(CONTENT_ENCODING));
     let is_base64_encoded = matches!(body, Body::Binary(_));
+
     match source {
         EventSource::FunctionUrl => {
-            let mut answer = ApiGatewayV2httpResponse::default();
-            answer.status_code = status_code;
-            // This format has one value for each header, and the cookies apart.
+            let mut response = ApiGatewayV2httpResponse::default();
+            response.status_code = status_code;
+            // This format has one value for each header, and a separate member for cookies.
             let cookies = headers.get_all(SET_COOKIE).iter().filter_map(|cookie| cookie.to_str().ok());
-            answer.cookies = cookies.map(str::to_owned).collect();
+            response.cookies = cookies.map(str::to_owned).collect();
             headers.remove(SET_COOKIE);
-            answer.headers = headers;
-            answer.body = Some(body);
-            answer.is_base64_encoded = is_base64_encoded;
-            EventResponse::FunctionUrl(answer)
+            response.headers = headers;
+            response.body = Some(body);
+            response.is_base64_encoded = is_base64_encoded;
+            EventResponse::FunctionUrl(response)
         }
         EventSource::Rest | EventSource::HttpApi => {
-            let mut answer = ApiGatewayProxyResponse::default();
-            answer.status_code = status_code;
-            // A gateway may send a header twice if it is in both members. Format 2.0 of an HTTP API reads only `headers`.
+            let mut response = ApiGatewayProxyResponse::default();
+            response.status_code = status_code;
+            // A gateway may send a header twice if it is in both members. Format 2.0 of an HTTP API reads only
+            // `headers`.
             if source == EventSource::Rest {
-                answer.multi_value_headers = headers;
+                response.multi_value_headers = headers;
             } else {
-                answer.headers = headers;
+                response.headers = headers;
             }
-            answer.body = Some(body);
-            answer.is_base64_encoded = is_base64_encoded;
-            EventResponse::Api(answer)
+            response.body = Some(body);
+            response.is_base64_encoded = is_base64_encoded;
+            EventResponse::Api(response)
         }
         EventSource::Alb => {
-            let mut answer = AlbTargetGroupResponse::default();
-            answer.status_code = status_code;
-            answer.status_description = Some(status.to_string());
-            answer.headers = headers.clone();
+            let mut response = AlbTargetGroupResponse::default();
+            response.status_code = status_code;
+            response.status_description = Some(status.to_string());
+            response.headers = headers.clone();
             // With multi-value headers switched on a load balancer reads only these.
-            answer.multi_value_headers = headers;
-            answer.body = Some(body);
-            answer.is_base64_encoded = is_base64_encoded;
-            EventResponse::Alb(answer)
+            response.multi_value_headers = headers;
+            response.body = Some(body);
+            response.is_base64_encoded = is_base64_encoded;
+            EventResponse::Alb(response)
         }
     }
 }

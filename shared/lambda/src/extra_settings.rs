@@ -1,6 +1,7 @@
 //! Several settings in one variable, as in `REGISTRAR_SETTINGS=REGISTRAR_OUTAGE_SECONDS=0;REGISTRAR_GZIP=false`.
 //!
-//! A template cannot make variables from a parameter, so this is how a stack passes the settings that have no parameter.
+//! A template cannot make variables from a parameter, so this is how a stack passes the settings that have no
+//! parameter.
 
 use registrar_settings::{SettingInfo, declared, nearest};
 use std::collections::BTreeSet;

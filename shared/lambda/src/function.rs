@@ -1,4 +1,4 @@
-//! A function after its init, which gives each event to the part that its front has.
+//! An initialized function, which dispatches each event by its source: a log subscription, the audit schedule or HTTP.
 
 use crate::after_invocation::AfterInvocation;
 use crate::audit_log::AuditLog;
@@ -26,8 +26,9 @@ impl Function {
     /// Handles an event. Only a request has a response.
     pub(crate) async fn invoke(&self, event: Value, limit: TimeLimit) -> Result<Option<EventResponse>, Error> {
         let store = || self.store.for_request(&Deadline::new(limit));
-        let marks: Vec<_> = AcceptedSource::marked_in(&event).collect();
-        let done = match (&*marks, &self.audit_log) {
+        let sources: Vec<_> = AcceptedSource::marked_in(&event).collect();
+
+        let outcome = match (&*sources, &self.audit_log) {
             ([front @ AcceptedSource::KeyUseLog], _) if self.config.fronts.contains(front) => {
                 key_use::note(&store(), &event).await
             }
@@ -41,6 +42,6 @@ impl Function {
                     .map(Some);
             }
         };
-        done.map(|()| None).map_err(Error)
+        outcome.map(|()| None).map_err(Error)
     }
 }

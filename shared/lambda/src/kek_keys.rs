@@ -33,8 +33,8 @@ impl<'a> KeyArn<'a> {
 }
 
 impl KekKeys {
-    /// Reads the list; `None` if it is empty. `metadata_keys` are the ARNs of the keys that have decrypted the data keys of
-    /// sensitive metadata. The error names an invalid ARN, or one of those keys.
+    /// Reads the list; `None` if it is empty. `metadata_keys` are the ARNs of the keys that have decrypted the data
+    /// keys of sensitive metadata. The error names an invalid ARN, or one of those keys.
     pub(crate) fn read(
         value: Option<&str>,
         metadata_keys: &[String],

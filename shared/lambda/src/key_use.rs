@@ -1,4 +1,5 @@
-//! The last use of keys and schemas, and refused lookups, from the lines that the read function logs and a subscription delivers.
+//! The last use of keys and schemas, and refused lookups, from the lines that the read function logs and a subscription
+//! delivers.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -49,7 +50,7 @@ fn lines(event: &Value) -> Option<Vec<Value>> {
     let data: Value = serde_json::from_reader(BufReader::new(GzDecoder::new(&*packed).take(MAX_BYTES))).ok()?;
     let fields = |logged: &Value| {
         let line: Value = serde_json::from_str(logged["message"].as_str()?).ok()?;
-        line.get("fields").filter(|_| line["target"] == KEY_USE).cloned()
+        if line["target"] == KEY_USE { line.get("fields").cloned() } else { None }
     };
     Some(data["logEvents"].as_array()?.iter().filter_map(fields).collect())
 }

@@ -1,4 +1,5 @@
-//! The calls of AWS KMS: Decrypt for the data keys that a function is given, Encrypt and Decrypt for the DEKs of shared KEKs.
+//! The calls of AWS KMS: Decrypt for the data keys that a function is given, Encrypt and Decrypt for the DEKs of shared
+//! KEKs.
 
 use crate::aws::{AwsClient, AwsError, AwsService};
 use base64::Engine;
@@ -9,8 +10,8 @@ use serde_json::{Value, json};
 pub(crate) const SERVICE: AwsService =
     AwsService { name: "kms", target: "TrentService", endpoint_variable: declared::REGISTRAR_KMS_ENDPOINT.name() };
 
-/// The encryption context of a data key (`--encryption-context registrar=metadata`). KMS decrypts no ciphertext that was
-/// made with another context, and a policy can require this one.
+/// The encryption context of a data key (`--encryption-context registrar=metadata`). KMS decrypts no ciphertext that
+/// was made with another context, and a policy can require this one.
 const CONTEXT: (&str, &str) = ("registrar", "metadata");
 
 /// The response to Decrypt. It has no `Debug`, since it holds a key in clear.

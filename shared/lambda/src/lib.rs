@@ -1,11 +1,11 @@
 //! Lambda events to the HTTP service and back, byte for byte what `registrar serve` answers.
 //!
-//! Events of a REST API, a function URL and a load balancer (ALB) are served. An **HTTP API** sends its path decoded, so
-//! that `/subjects/a%2Fb` and `/subjects/a/b` are equal, and a DELETE could delete another subject. Its events are answered
-//! with 501 before the table is read or written.
+//! Events of a REST API, a function URL and a load balancer (ALB) are served. An **HTTP API** sends its path decoded,
+//! so that `/subjects/a%2Fb` and `/subjects/a/b` are equal, and a DELETE could delete another subject. Its events are
+//! answered with 501 before the table is read or written.
 //!
-//! The types of `lambda_http` read the events and write the responses. The step from a typed event to a request is our own
-//! (module `request`), since the request of `lambda_http` differs from the one that the client sent.
+//! The types of `lambda_http` read the events and write the responses. The step from a typed event to a request is our
+//! own (module `request`), since the request of `lambda_http` differs from the one that the client sent.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
@@ -53,12 +53,12 @@ use setup_hint::SetupHint;
 /// The settings of the event handler.
 #[derive(Clone, Debug)]
 pub struct EventConfig {
-    /// The base path of a custom domain, such as `/registry`. It is stripped if the path begins with it; requests to the
-    /// function's own domain come without it.
+    /// The base path of a custom domain, such as `/registry`. It is stripped if the path begins with it; requests to
+    /// the function's own domain come without it.
     pub base_path: String,
     /// The longest answer that Lambda carries, in bytes of JSON. The service keeps to it ([`ResponseLimit`]).
     pub max_answer_bytes: usize,
-    /// The same for a load balancer.
+    /// The size limit of a response through a load balancer, in bytes.
     pub max_alb_answer_bytes: usize,
     /// The fronts whose events are accepted.
     pub fronts: Vec<AcceptedSource>,
@@ -96,7 +96,7 @@ async fn handle_in_time(
     service: &HttpService,
     config: &EventConfig,
     secrets: Option<&Secrets>,
-    missing: &SetupHint,
+    setup_hint: &SetupHint,
     event: Value,
     limit: TimeLimit,
 ) -> Result<EventResponse, Error> {
@@ -105,6 +105,7 @@ async fn handle_in_time(
     let source = event.source;
     let method = event.method.clone();
     let headers = event.headers.clone();
+
     let refuse = |status, message: &str| service.error_response(status, message, &method, &headers);
     let Some(front) = AcceptedSource::of(source) else {
         return Ok(event_response::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API)));
@@ -114,23 +115,26 @@ async fn handle_in_time(
         tracing::warn!(%front, is_mixed, "{OTHER_FRONT}{advice}");
         return Ok(event_response::write(source, refuse(StatusCode::FORBIDDEN, &format!("{OTHER_FRONT}{advice}"))));
     }
+
     let peer = peer::of(&event, config);
     let target = request::target(&event, config)?;
     let mount = request::mount(&event, &target);
     if let Some(secrets) = secrets {
         secrets.read_for(&target, &headers).await;
     }
-    let bytes = if source == EventSource::Alb { config.max_alb_answer_bytes } else { config.max_answer_bytes };
+
+    let max_bytes = if source == EventSource::Alb { config.max_alb_answer_bytes } else { config.max_answer_bytes };
     let mut response = match request::build(event, target) {
         Ok(mut request) => {
-            request.extensions_mut().insert(ResponseLimit(bytes));
+            request.extensions_mut().insert(ResponseLimit(max_bytes));
             request.extensions_mut().insert(peer);
             request.extensions_mut().insert(mount);
             service.respond_within(request, limit).await
         }
         Err(refused) => refuse(refused.status(), refused.message()),
     };
-    missing.explain(&mut response);
+
+    setup_hint.explain(&mut response);
     Ok(event_response::write(source, response))
 }
 

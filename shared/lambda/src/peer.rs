@@ -43,7 +43,8 @@ fn leaf(headers: &HeaderMap) -> Option<Arc<[u8]>> {
     Some(der(values.next().is_none().then_some(&pem)))
 }
 
-/// Returns no bytes unless the text is one certificate. The service refuses these, whereas a missing certificate is anonymous.
+/// Returns no bytes unless the text is one certificate. The service refuses these, whereas a missing certificate is
+/// anonymous.
 fn der(pem: Option<&str>) -> Arc<[u8]> {
     pem.filter(|pem| pem.matches("-----BEGIN").count() == 1).and_then(certificate_from_pem).unwrap_or_default().into()
 }

@@ -39,7 +39,8 @@ const QUERY: &AsciiSet = &ENCODED.remove(b'&');
 /// The characters to escape in an encoded path.
 const PATH: &AsciiSet = &QUERY.add(b'?');
 
-/// The characters to escape in a path that `sam local` has decoded. No member of its event shows which slashes were encoded.
+/// The characters to escape in a path that `sam local` has decoded. No member of its event shows which slashes were
+/// encoded.
 const DECODED_PATH: &AsciiSet = &PATH.add(b'%');
 
 /// The proxy of `infra/local/start.py` encodes each path once more, so that `sam local` restores the original. It says
@@ -78,13 +79,15 @@ pub(crate) fn target(event: &Event, config: &EventConfig) -> Result<String, Erro
     Ok(if query.is_empty() { path } else { format!("{path}?{query}") })
 }
 
-/// Returns what is in front of a [`target`] in the address that the client has asked for. A REST API takes its stage off the
-/// path, and has the whole path only in its context.
+/// Returns what is in front of a [`target`] in the address that the client has asked for. A REST API takes its stage
+/// off the path, and has the whole path only in its context.
 pub(crate) fn mount(event: &Event, target: &str) -> Mount {
     let path = target.split('?').next().unwrap_or_default().trim_end_matches('/');
-    let whole = event.context["path"].as_str().filter(|_| event.source == EventSource::Rest).or(event.path.as_deref());
+    let with_stage = if event.source == EventSource::Rest { event.context["path"].as_str() } else { None };
+    let whole = with_stage.or(event.path.as_deref());
     let prefix = whole.and_then(|whole| whole.trim_end_matches('/').strip_suffix(path)).unwrap_or_default();
-    // Links begin with it, and one that begins with two slashes leads to another host.
+
+    // Links begin with the prefix, and a link that begins with two slashes would lead to another host.
     let is_plain = |segment: &str| !segment.is_empty() && escape(segment, DECODED) == segment;
     let is_plain = prefix.strip_prefix('/').is_some_and(|segments| segments.split('/').all(is_plain));
     Mount { prefix: if is_plain { prefix } else { "" }.to_owned(), has_api: event.source != EventSource::FunctionUrl }
@@ -97,8 +100,8 @@ pub(crate) fn build(event: Event, target: String) -> Result<Request<Bytes>, Even
     *request.uri_mut() = Uri::try_from(target).map_err(|_| EventError::UriTooLong)?;
     *request.headers_mut() = event.headers;
 
-    // A REST API may decode a binary response only if `Accept` names a binary type. Go's clients ask for gzip without that
-    // header, and would get the base64 text.
+    // A REST API may decode a binary response only if `Accept` names a binary type. Go's clients ask for gzip without
+    // that header, and would get the base64 text.
     if event.source == EventSource::Rest && !request.headers().contains_key(ACCEPT) {
         request.headers_mut().remove(ACCEPT_ENCODING);
     }
@@ -116,8 +119,8 @@ fn raw_path(event: &Event, config: &EventConfig) -> Result<String, Error> {
     Ok(if path.starts_with('/') { path } else { format!("/{path}") })
 }
 
-/// The path without the stage. Only a custom domain whose mapping names no stage leaves it in the path. A stage whose name
-/// is also the first segment of a route is not removed.
+/// The path without the stage. Only a custom domain whose mapping names no stage leaves it in the path. A stage whose
+/// name is also the first segment of a route is not removed.
 fn without_stage<'a>(path: &'a str, stage: Option<&str>) -> &'a str {
     let Some(stage) = stage.filter(|stage| !stage.is_empty() && !is_root(stage)) else { return path };
     match path.strip_prefix('/').and_then(|path| path.strip_prefix(stage)) {

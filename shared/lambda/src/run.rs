@@ -65,19 +65,21 @@ async fn run_with(
     pages: Option<&'static dyn Pages>,
 ) -> Result<(), lambda_runtime::Error> {
     start_logging();
+
     if variable(declared::REGISTRAR_TABLE.name()).is_none() {
-        let response =
+        let handler =
             |event: LambdaEvent<Value>| ready(setup_hint::without_table(event.payload).map_err(|error| failed(&error)));
-        return lambda_runtime::run(service_fn(response)).await;
+        return lambda_runtime::run(service_fn(handler)).await;
     }
+
     let function = &init(access, codecs, pages, variable).await?;
-    let response = move |event: LambdaEvent<Value>| async move {
+    let handler = move |event: LambdaEvent<Value>| async move {
         let limit = time::limit(SystemTime::now(), event.context.deadline());
         let response = function.invoke(event.payload, limit).await;
         function.after_invocation.run(&function.store, &function.service).await;
         response.map_err(|error| failed(&error))
     };
-    lambda_runtime::run(service_fn(response)).await
+    lambda_runtime::run(service_fn(handler)).await
 }
 
 fn failed(error: &crate::Error) -> Diagnostic {
@@ -109,49 +111,60 @@ pub(crate) async fn init(
     pages: Option<&'static dyn Pages>,
     lookup: impl Fn(&str) -> Option<String>,
 ) -> Result<Function, InitError> {
-    let end = Instant::now() + INIT_TIMEOUT;
+    let deadline = Instant::now() + INIT_TIMEOUT;
     extra_settings::validate(environment_variable).map_err(InitError)?;
     let (mut settings, config) = settings::read(access, &lookup).map_err(InitError)?;
     let identity = &AwsIdentity::of_function().await.map_err(InitError)?;
+
     settings.http.codecs = codecs;
-    settings.http.pages.served =
-        pages.map(|pages| served(pages, !config.is_sam_local, identity, &lookup)).transpose()?;
+    settings.http.pages.served = match pages {
+        Some(pages) => Some(served(pages, !config.is_sam_local, identity, &lookup)?),
+        None => None,
+    };
     let secrets = secrets_of(settings.http.auth.issuers.clone(), pages.is_some(), identity, &lookup)?;
-    let audit_log = || AuditLog::new(identity, &lookup, settings.http.audit.copy_delay_seconds).map_err(InitError);
-    let audit_log = config.fronts.contains(&AcceptedSource::AuditSchedule).then(audit_log).transpose()?;
+    let audit_log = if config.fronts.contains(&AcceptedSource::AuditSchedule) {
+        Some(AuditLog::new(identity, &lookup, settings.http.audit.copy_delay_seconds).map_err(InitError)?)
+    } else {
+        None
+    };
+
     let connection = connection(identity, &lookup)?;
     let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
     let after_invocation = AfterInvocation { metrics, traces: settings.http.telemetry.traces.clone() };
+
     let missing = SetupHint::default();
-    let name = connection.table.clone();
+    let table_name = connection.table.clone();
     let table =
         ObservedTable { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
     let store =
-        Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&name, Concurrency::OneRequest);
-    let writes = access == RouteSet::All && !settings.http.replica;
-    let keys = both_waits(end, data_keys(&store, identity, &lookup), store.check_layout(writes)).await?;
+        Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&table_name, Concurrency::OneRequest);
+
+    let may_write = access == RouteSet::All && !settings.http.replica;
+    let keys = both_waits(deadline, data_keys(&store, identity, &lookup), store.check_layout(may_write)).await?;
     if let Some(listed) = listed_keys(&keys, identity, &lookup)? {
         settings.registry.key_providers.push(Arc::new(listed));
     }
     let store = store.with_keys(keys.keyring);
-    let wants_feed = writes && settings.http.values.get(&declared::REGISTRAR_CHANGES);
+
+    let wants_feed = may_write && settings.http.values.get(&declared::REGISTRAR_CHANGES);
     let service = service(Registry::new(store.clone(), settings.registry), settings.http);
-    if !store.is_down() && timeout_at(end, service.prepare()).await.is_err() {
+    if !store.is_down() && timeout_at(deadline, service.prepare()).await.is_err() {
         tracing::warn!("the policy was not read at init");
     }
-    if store.saw_fetch_record() && timeout_at(end, service.end_incomplete_usage()).await.is_err() {
+    if store.saw_fetch_record() && timeout_at(deadline, service.end_incomplete_usage()).await.is_err() {
         tracing::warn!("the recorded period of usage was not ended at init");
     }
     if wants_feed && !store.expects_feed() {
-        timeout_at(end, turn_feed_on(&service, &store))
+        timeout_at(deadline, turn_feed_on(&service, &store))
             .await
             .map_err(|_| InitError("the feed was not turned on in time".to_owned()))??;
     }
+
     Ok(Function { service, config, store, missing, secrets, audit_log, after_invocation })
 }
 
-/// An instance that fails here would write changes that the feed lacks. But an old layout lasts until the operator upgrades it, and must
-/// not stop all writes until then.
+/// An instance that fails here would write changes that the feed lacks. But an old layout lasts until the operator
+/// upgrades it, and must not stop all writes until then.
 async fn turn_feed_on(service: &HttpService, store: &Store) -> Result<(), InitError> {
     let Err(why) = service.turn_feed_on().await else { return Ok(()) };
     if store.layout(false).await.is_ok_and(|layout| layout != Layout::Current) {
@@ -228,7 +241,8 @@ fn needed(lookup: &impl Fn(&str) -> Option<String>, name: &str) -> Result<String
 fn connection(identity: &AwsIdentity, lookup: &impl Fn(&str) -> Option<String>) -> Result<Connection, InitError> {
     let pool = CaCertificates::from_environment(lookup).map_err(InitError)?.pool_for_function();
     let mut endpoint = AwsEndpoint::from_variables("dynamodb", lookup).map_err(InitError)?;
-    // With `AWS_ACCOUNT_ID`, the SDK would choose another host than the one that a stack's firewall or `NO_PROXY` names.
+    // With `AWS_ACCOUNT_ID`, the SDK would choose another host than the one that a stack's firewall or `NO_PROXY`
+    // names.
     endpoint.account_id_mode.get_or_insert_with(|| "disabled".to_owned());
 
     Ok(Connection {

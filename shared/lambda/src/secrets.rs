@@ -1,4 +1,5 @@
-//! The secrets of issuers, from Secrets Manager. They are read when a token needs them, so neither init nor a key waits for them.
+//! The secrets of issuers, from Secrets Manager. They are read when a token needs them, so neither init nor a key waits
+//! for them.
 
 use crate::aws::{AwsClient, AwsService};
 use base64::Engine;

@@ -4,7 +4,8 @@ use crate::{EventConfig, event_sources, kek_keys};
 use registrar_http::{AccessMode, RouteSet, ServerSettings};
 use registrar_settings::{Readers, SettingError, SettingInfo, Values, declared};
 
-/// A bcrypt hash would be computed again by each instance, and a function has no connection whose address names a proxy.
+/// A bcrypt hash would be computed again by each instance, and a function has no connection whose address names a
+/// proxy.
 const ONLY_FOR_SERVE: [&str; 3] = [
     declared::REGISTRAR_HTPASSWD_FILE.name(),
     declared::REGISTRAR_PROXIES.name(),
@@ -23,18 +24,21 @@ pub(crate) fn read(
     if lookup(LOCAL_KMS).is_some_and(|secret| !secret.trim().is_empty()) {
         return Err(format!("{LOCAL_KMS} is only for serve; use {}", kek_keys::VARIABLE));
     }
+
     let values = Values::from_variables(SettingInfo::is_for_functions, lookup).map_err(|error| message(&error))?;
     let mut settings = ServerSettings::read(&values).map_err(|error| message(&error))?;
     let http = &mut settings.http;
     http.access = access;
     http.telemetry.log_warning();
-    // Instances share no counter.
+
+    // Instances share no counter, so they cannot limit the rate of requests.
     http.auth.requests_per_second = 0;
     // An instance may have as little as 128 MB.
     let megabytes = lookup("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse::<usize>().ok());
-    http.response_cache.bytes = megabytes.map_or(http.response_cache.bytes, |megabytes| {
-        http.response_cache.bytes.min(megabytes.saturating_mul(125_000))
-    });
+    if let Some(megabytes) = megabytes {
+        http.response_cache.bytes = http.response_cache.bytes.min(megabytes.saturating_mul(125_000));
+    }
+
     let mode = *http.auth.mode.get_or_insert(AccessMode::Keys);
     let config = EventConfig {
         base_path: std::mem::take(&mut http.base_path),

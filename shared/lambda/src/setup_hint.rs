@@ -42,7 +42,9 @@ impl Observer for SetupHint {
 impl SetupHint {
     fn note(&self, advice: Option<&'static str>) {
         let before = std::mem::replace(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner), advice);
-        if let Some(advice) = advice.filter(|_| advice != before) {
+        if advice != before
+            && let Some(advice) = advice
+        {
             tracing::error!("{advice}");
         }
     }

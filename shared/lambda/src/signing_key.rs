@@ -12,7 +12,8 @@ use tokio::sync::Mutex;
 
 pub(crate) const VARIABLE: &str = declared::REGISTRAR_UI_KEY_ARN.name();
 
-/// The time after which a new value counts. An older one is never used, so a rotation holds also while Secrets Manager fails.
+/// The time after which a new value counts. An older one is never used, so a rotation holds also while Secrets Manager
+/// fails.
 const MAX_AGE: Duration = Duration::from_mins(1);
 /// The time without calls after a failure: a stranger can ask for pages, too.
 const PAUSE: Duration = Duration::from_secs(2);

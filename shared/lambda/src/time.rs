@@ -10,8 +10,8 @@ pub(crate) const LONGEST: Duration = Duration::from_secs(20);
 const RESERVE: Duration = Duration::from_secs(2);
 
 /// The limit of a request in an invocation that began `now` and ends at `deadline`. A commit gives no more time, since
-/// Lambda does not. A deadline in the past is ignored: Lambda ends an invocation at its deadline, so only `cargo lambda watch`
-/// sends one, which is a length of time.
+/// Lambda does not. A deadline in the past is ignored: Lambda ends an invocation at its deadline, so only
+/// `cargo lambda watch` sends one, which is a length of time.
 pub(crate) fn limit(now: SystemTime, deadline: SystemTime) -> TimeLimit {
     if deadline <= now {
         return TimeLimit::Until(now + LONGEST);

@@ -28,7 +28,8 @@ fn an_http_api_cannot_be_told_from_a_rest_api() {
     assert_eq!(http_api.uri(), rest.uri());
     assert_eq!(http_api.headers(), rest.headers());
     assert_eq!(json!(http_api.request_context()), json!(rest.request_context()));
-    // These are the raw path, the query, the path parameters, the stage variables and the context. A sixth could hold the version.
+    // These are the raw path, the query, the path parameters, the stage variables and the context. A sixth could hold
+    // the version.
     assert_eq!(http_api.extensions().len(), 5);
 }
 
