@@ -31,7 +31,8 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         Self((bytes > 0).then(|| Cache::with_weighter(bytes.div_ceil(USUAL_BYTES), bytes as u64, ByBytes)))
     }
 
-    /// As [`ByteCache::new`], for few values that may each take most of it. That one is split by threads, and a value must fit a part.
+    /// As [`ByteCache::new`], for few values that may each take most of it. That one is split by threads, and a value
+    /// must fit a part.
     pub fn of_large_values(bytes: usize) -> Self {
         Self((bytes > 0).then(|| Cache::with_weighter(FEW, bytes as u64, ByBytes)))
     }
@@ -68,8 +69,8 @@ impl<K: Eq + Hash, V: Clone> ByteCache<K, V> {
         self.0.as_ref().is_some_and(|cache| cache.iter().any(|(_, (value, _))| test(&value)))
     }
 
-    /// Forgets the value of a key, and also that the key was evicted. Do not call it before an insert: a key that returns soon
-    /// after its eviction is what displaces entries that nobody reads any more.
+    /// Forgets the value of a key, and also that the key was evicted. Do not call it before an insert: a key that
+    /// returns soon after its eviction is what displaces entries that nobody reads any more.
     pub fn remove(&self, key: &(impl Hash + Equivalent<K> + ?Sized)) {
         if let Some(cache) = &self.0 {
             cache.remove(key);

@@ -5,7 +5,8 @@ use std::fmt;
 /// A failure of the store. A write that failed may have taken effect, and each is safe to repeat.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum StoreError {
-    /// The retry budget is spent, as by contention or throttling. An outage that the circuit breaker has found is `Unavailable` instead.
+    /// The retry budget is spent, as by contention or throttling. An outage that the circuit breaker has found is
+    /// `Unavailable` instead.
     Exhausted(String),
     /// The time was over before a commit was answered: it may have taken effect.
     OutcomeUnknown(String),

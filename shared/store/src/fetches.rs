@@ -1,5 +1,5 @@
-//! The last day on which each principal has fetched a schema. The items are notes: they are written outside of transactions, and
-//! may outlive their schema.
+//! The last day on which each principal has fetched a schema. The items are notes: they are written outside of
+//! transactions, and may outlive their schema.
 
 use crate::protocol::key::escape;
 use crate::protocol::parse_key::{NotePartition, unexpected_key};
@@ -92,7 +92,8 @@ impl Store {
         Ok(())
     }
 
-    /// Ends the record of fetches, so that the next one has a later beginning. The noted fetches stay. Returns whether there was one.
+    /// Ends the record of fetches, so that the next one has a later beginning. The noted fetches stay. Returns whether
+    /// there was one.
     pub async fn end_fetches(&self) -> Result<bool, StoreError> {
         if self.fetches_since().await?.is_none() {
             return Ok(false);

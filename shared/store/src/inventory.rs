@@ -36,7 +36,8 @@ pub enum InventoryItem {
 }
 
 impl Store {
-    /// Scans one page after an address, and returns where the table goes on. Versions are included only `with_versions`.
+    /// Scans one page after an address, and returns where the table goes on. Versions are included only
+    /// `with_versions`.
     pub async fn inventory(
         &self,
         after: Option<&PrimaryKey>,

@@ -1,4 +1,5 @@
-//! Refused requests, for a few days. Like fetches, the items are notes, and they lie among those so that every release takes them for such.
+//! Refused requests, for a few days. Like fetches, the items are notes, and they lie among those so that every release
+//! takes them for such.
 
 use crate::audit::EXPIRES;
 use crate::protocol::key::escape;

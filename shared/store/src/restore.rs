@@ -1,4 +1,5 @@
-//! What restored data must know: where its ids go on, and that earlier cursors and cached responses are of another history.
+//! What restored data must know: where its ids go on, and that earlier cursors and cached responses are of another
+//! history.
 
 use crate::layout::ids::{FLOOR, FLOOR_OF_ALL, RANGE, RESTORED_AFTER, RESTORING};
 use crate::schemas::counter::LAST;
@@ -9,8 +10,8 @@ use crate::{COPIES, Counter, Key, Layout, Plan, PlanName, Store, StoreError, Sto
 use registrar_model::{ContextName, IdRange, SchemaId, Subject, Version};
 
 impl Store {
-    /// The first write of a restore, after which no process registers a version until [`Store::end_restore`]. It stores the floors
-    /// and the checksum of `ids`, and replaces a layout item that is lost.
+    /// The first write of a restore, after which no process registers a version until [`Store::end_restore`]. It stores
+    /// the floors and the checksum of `ids`, and replaces a layout item that is lost.
     pub async fn begin_restore(&self, ids: StoredIds) -> Result<(), StoreError> {
         let mut edits = vec![Edit::Set(RESTORING, Value::Flag(true))];
         edits.extend(ids.floor.map(|floor| Edit::Set(FLOOR, number(floor.get()))));
@@ -47,7 +48,8 @@ impl Store {
         self.check_layout(false).await
     }
 
-    /// Makes ids go on from here in every context and range, also in those that the data has lost. The floor never falls.
+    /// Makes ids go on from here in every context and range, also in those that the data has lost. The floor never
+    /// falls.
     pub async fn raise_floor(&self, floor: SchemaId) -> Result<(), StoreError> {
         for name in [FLOOR_OF_ALL, FLOOR] {
             let change = Change::Update(vec![Edit::Set(name, number(floor.get()))]);
@@ -70,7 +72,7 @@ impl Store {
         loop {
             let head = self.feed().await?;
             let mut plan = Plan::new(PlanName::Clear);
-            head.restarted(self).at_rest().replace(head, &mut plan);
+            head.with_cursors_invalidated(self).with_nothing_in_flight().replace(head, &mut plan);
             if !head.is_on || self.commit(plan).await? == TransactionOutcome::Committed {
                 return Ok(());
             }

@@ -56,7 +56,8 @@ pub(crate) struct StoreState {
     pub(crate) feed: Arc<FeedMemory>,
     /// Whether a commit has changed the counts since that was last asked.
     pub(crate) has_counted: Arc<AtomicBool>,
-    /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an attempt.
+    /// Whether the table had layout 2 when that was last read. A commit checks it, so a wrong guess only costs an
+    /// attempt.
     pub(crate) saw_previous_layout: Arc<AtomicBool>,
     /// Whether the layout item was found to be lost, and has not been read since.
     pub(crate) has_lost_layout: Arc<AtomicBool>,
@@ -68,11 +69,12 @@ pub(crate) struct StoreState {
 }
 
 impl Store {
-    /// A handle on the table for the start of a process. Its calls wait 30 seconds altogether, and as long again after each
-    /// commit. Each request needs a handle of its own: [`Store::for_request`].
+    /// A handle on the table for the start of a process. Its calls wait 30 seconds altogether, and as long again after
+    /// each commit. Each request needs a handle of its own: [`Store::for_request`].
     pub fn new(table: Arc<dyn Table>, runtime: Runtime) -> Self {
         let deadline = Deadline::new(TIME_WITHOUT_REQUEST);
         deadline.resume(runtime.now());
+
         let (keys, bodies, configs, exact_hash, disabled_guards) = Default::default();
         let ids = IdRange::ALL;
         let pins_per_commit = MAX_PINS_PER_COMMIT;
@@ -104,21 +106,21 @@ impl Store {
         }
     }
 
-    /// The same table with keys for sensitive values.
+    /// Returns a handle on the table with keys for sensitive values.
     #[must_use]
     pub fn with_keys(mut self, keys: Keyring) -> Self {
         Arc::make_mut(&mut self.shared).keys = keys;
         self
     }
 
-    /// The same table with another range of new ids.
+    /// Returns a handle on the table with another range of new ids.
     #[must_use]
     pub fn with_ids(mut self, ids: IdRange) -> Self {
         Arc::make_mut(&mut self.shared).ids = ids;
         self
     }
 
-    /// The same table with up to this many bytes of memory for expanded bodies and large configurations.
+    /// Returns a handle on the table with up to this many bytes of memory for expanded bodies and large configurations.
     #[must_use]
     pub fn with_body_cache(mut self, bytes: usize) -> Self {
         let shared = Arc::make_mut(&mut self.shared);
@@ -127,14 +129,16 @@ impl Store {
         self
     }
 
-    /// The same table with the function that checks a content which was read from chunks. Without it, chunks are read strongly.
+    /// Returns a handle on the table with the function that checks a content which was read from chunks. Without it,
+    /// chunks are read strongly.
     #[must_use]
     pub fn with_exact_hash(mut self, hash: fn(&SchemaContent) -> Sha256Hash) -> Self {
         Arc::make_mut(&mut self.shared).exact_hash = Some(hash);
         self
     }
 
-    /// The same table with another number of pins that one transaction removes: 1 to [`MAX_PINS_PER_COMMIT`].
+    /// Returns a handle on the table with another number of pins that one transaction removes: 1 to
+    /// [`MAX_PINS_PER_COMMIT`].
     #[must_use]
     pub fn with_pins_per_commit(mut self, pins: usize) -> Self {
         Arc::make_mut(&mut self.shared).pins_per_commit = pins.clamp(1, MAX_PINS_PER_COMMIT);

@@ -25,7 +25,10 @@ impl KeyId {
     /// Reads 16 hexadecimal digits in lower case.
     pub fn parse(text: &str) -> Option<Self> {
         let is_valid = text.len() == 16 && text.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
-        u64::from_str_radix(text, 16).ok().filter(|_| is_valid).map(Self)
+        if !is_valid {
+            return None;
+        }
+        u64::from_str_radix(text, 16).ok().map(Self)
     }
 }
 
@@ -124,8 +127,8 @@ impl Store {
         keys.iter().map(with_use).collect()
     }
 
-    /// Notes that a key was used on a day, counted from the epoch. The note is an item of its own, so it cannot bring a revoked
-    /// key back.
+    /// Notes that a key was used on a day, counted from the epoch. The note is an item of its own, so it cannot bring a
+    /// revoked key back.
     pub async fn note_key_use(&self, id: KeyId, day: u64) -> Result<(), StoreError> {
         self.raise(Key::KeyUse(id), DAY, day).await
     }

@@ -1,5 +1,6 @@
-//! The authorization read. A request that is permitted by what the process has read earlier runs on the condition that these
-//! items are unchanged. They join its first read, so they cost no round trip. No write is sent before they are confirmed.
+//! The authorization read. A request that is permitted by what the process has read earlier runs on the condition that
+//! these items are unchanged. They join its first read, so they cost no round trip. No write is sent before they are
+//! confirmed.
 
 use super::key::KEYS_PK;
 use super::keys::KEY_COPIES;
@@ -117,11 +118,12 @@ impl Store {
         Ok(AccessItems { is_confirmed: AtomicBool::new(true), ..AccessItems::decode(id, found, moment, read_set)? })
     }
 
-    /// Reads the policy, and guesses the items of the first keys and of callers without a key, in one round trip. The first request
-    /// of each then confirms its items beside its own reads.
+    /// Reads the policy, and guesses the items of the first keys and of callers without a key, in one round trip. The
+    /// first request of each then confirms its items beside its own reads.
     pub async fn access_items_at_start(&self) -> Result<(PolicyItem, Vec<AccessItems>), StoreError> {
         let range = Range { limit: Some(KEYS_AT_START), ..Range::all(KEYS_PK.to_owned(), "") };
-        // One attempt: in a burst the partition may be throttled, and a key that is missing here only costs a round trip.
+        // One attempt: in a burst the partition may be throttled, and a key that is missing here only costs a round
+        // trip.
         let (policy, page) = join(self.policy(), self.shared.table.range(&range, Consistency::Eventual)).await;
         let policy = policy?;
         let listed = match page {
@@ -148,7 +150,8 @@ impl Store {
         AccessItems::decode(id, found, Moment::default(), read_set)
     }
 
-    /// The same table for a request that was permitted by these items. Its response counts only if [`Store::authorization_holds`].
+    /// Returns a handle on the table for a request that was permitted by these items. Its response counts only if
+    /// [`Store::authorization_holds`].
     #[must_use]
     pub fn authorized_by(self, expected: Arc<AccessItems>) -> Self {
         let pending_authorization = PendingAuthorization {
@@ -183,7 +186,8 @@ impl Store {
         }
     }
 
-    /// Lets the request go on without a read if this process has confirmed its caller before, and has seen no change since.
+    /// Lets the request go on without a read if this process has confirmed its caller before, and has seen no change
+    /// since.
     pub fn accept_authorization_in_outage(&self) -> bool {
         let is_known = self.authorizing_items().is_none_or(|items| items.is_confirmed() && !items.is_outdated());
         if is_known {

@@ -1,4 +1,5 @@
-//! The policy, and its epoch: a small item in many copies, which tells a process whether the policy that it has is current.
+//! The policy, and its epoch: a small item in many copies, which tells a process whether the policy that it has is
+//! current.
 
 use crate::audit::fingerprint;
 use crate::protocol::plan::{Guard, GuardName, Plan};

@@ -19,22 +19,27 @@ impl Invariants<'_> {
                 }
             }
         }
+
         for SubjectItems { subject, head, .. } in all {
             let found = counts.remove(subject).unwrap_or_default();
-            let says = (head.associations, head.strong);
-            report
-                .require(says == found, || format!("{subject}: head {says:?}, found {found:?} (associations, strong)"));
-            report.require(found.0 == 0 || head.live > 0, || format!("{subject}: associated without a live version"));
-            report.require(found.1 == 0 || found.0 == 1, || format!("{subject}: a STRONG association and another"));
+            let (total, strong) = found;
+            let stored = (head.associations, head.strong);
+            report.require(stored == found, || {
+                format!("{subject}: head {stored:?}, found {found:?} (associations, strong)")
+            });
+            report.require(total == 0 || head.live > 0, || format!("{subject}: associated without a live version"));
+            report.require(strong == 0 || total == 1, || format!("{subject}: a STRONG association and another"));
+
             let mut targets = all
                 .iter()
                 .filter(|other| other.subject != *subject && !other.is_swept)
                 .flat_map(|other| &other.rows)
                 .flat_map(|row| &row.targets);
-            report.require(found.1 == 0 || targets.all(|target| target.subject != *subject), || {
+            report.require(strong == 0 || targets.all(|target| target.subject != *subject), || {
                 format!("{subject}: belongs to a topic, referred to")
             });
         }
+
         report.require(counts.is_empty(), || format!("associations with unknown subjects: {counts:?}"));
         Ok(())
     }

@@ -34,27 +34,31 @@ impl AuditEvent {
 }
 
 impl Store {
-    /// The same table for a request whose changes leave events.
+    /// Returns a handle on the table for a request whose changes leave events.
     #[must_use]
     pub fn authored(self, author: Author) -> Self {
         Self { author: Some(Arc::new(author)), ..self }
     }
 
-    /// Makes the events of a plan's effects, if the audit or the feed wants them, and adds the items of the audit to it.
+    /// Makes the events of a plan's effects, if the audit or the feed wants them, and adds the items of the audit to
+    /// it.
     pub(crate) fn add_events(&self, plan: &mut Plan, enters_feed: bool) -> Vec<AuditEvent> {
         let author = match &self.author {
             Some(author) if enters_feed || author.is_audited() => author,
             None if enters_feed => &Arc::new(Author::nobody()),
             _ => return Vec::new(),
         };
+
         let now = self.runtime().now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let micros = u64::try_from(now.as_micros()).unwrap_or(u64::MAX);
         let mut events = Vec::new();
         for effect in std::mem::take(&mut plan.effects) {
             let id = EventId { micros, random: (self.runtime().entropy.next() >> 32) as u32 };
             let event = AuditEvent { id, author: Arc::clone(author), effect };
-            for key in event.keys().into_iter().filter(|_| author.is_audited()) {
-                plan.push(key, Change::Put(event.attributes()), Vec::new());
+            if author.is_audited() {
+                for key in event.keys() {
+                    plan.push(key, Change::Put(event.attributes()), Vec::new());
+                }
             }
             events.push(event);
         }

@@ -12,6 +12,6 @@ pub(crate) use writer::Writer;
 
 /// The format of values without a seal. Readers refuse a format that they do not know; a new member needs a new number.
 const FORMAT: u8 = 1;
-/// The format in which each metadata property says whether its value is sealed. Versions of registrar without seals refuse
-/// it.
+/// The format in which each metadata property says whether its value is sealed. Versions of registrar without seals
+/// refuse it.
 const SEALED_FORMAT: u8 = 2;

@@ -6,8 +6,8 @@ use crate::table::attributes::Attributes;
 
 pub(crate) const DESCRIPTION: &str = "ds";
 
-/// A context that holds schemas, held some, or was created empty. The item's revision is the highest that a registration has
-/// read in the context's settings.
+/// A context that holds schemas, held some, or was created empty. The item's revision is the highest that a
+/// registration has read in the context's settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ContextItem {
     /// The description, as a client gave it.

@@ -12,8 +12,9 @@ impl Store {
         self.get(&Key::Context(context.clone())).await?.as_ref().map(ContextItem::decode).transpose()
     }
 
-    /// Notes that a context may come to hold a schema, before the registration commits; `revision` is that of the context's
-    /// settings, as the registration read it. Idempotent; a failed registration leaves an empty context behind.
+    /// Notes that a context may come to hold a schema, before the registration commits; `revision` is that of the
+    /// context's settings, as the registration read it. Idempotent; a failed registration leaves an empty context
+    /// behind.
     pub async fn note_context(&self, context: &ContextName, revision: u64) -> Result<(), StoreError> {
         if !self.enabled(ProtocolStep::ContextNote) {
             return Ok(());

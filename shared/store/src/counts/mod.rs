@@ -1,8 +1,8 @@
 //! The counts: how many subjects, versions and schemas the table has (`docs/operate/monitoring.md`).
 //!
-//! A transaction that changes a number adds its change to one of 256 counters, chosen by its subject. So the numbers are exact after
-//! any death of a process, and writers of different subjects rarely meet. The base item has what the counters lack: the numbers of
-//! data that are older than they are. No response about a schema depends on any of them.
+//! A transaction that changes a number adds its change to one of 256 counters, chosen by its subject. So the numbers
+//! are exact after any death of a process, and writers of different subjects rarely meet. The base item has what the
+//! counters lack: the numbers of data that are older than they are. No response about a schema depends on any of them.
 
 mod gauges;
 pub(crate) mod invariants;
@@ -36,7 +36,8 @@ pub struct TableCounts {
     pub counts: Counts,
     /// The time of the last change that they include; `None` if nothing was counted yet.
     pub as_of: Option<u64>,
-    /// Whether the numbers may be wrong: an earlier release has written to the table, or it was restored, and nobody has counted since.
+    /// Whether the numbers may be wrong: an earlier release has written to the table, or it was restored, and nobody
+    /// has counted since.
     pub needs_recount: bool,
 }
 

@@ -1,7 +1,8 @@
 //! Making the counts exact again, also beside writers.
 //!
-//! A scan is of no single moment. But each commit that changes a number also changes a counter. So if the counters are the same before
-//! and after a scan, it has seen the numbers of one moment. The base item then gets the difference, which later commits keep true.
+//! A scan is of no single moment. But each commit that changes a number also changes a counter. So if the counters are
+//! the same before and after a scan, it has seen the numbers of one moment. The base item then gets the difference,
+//! which later commits keep true.
 
 use super::tally::{RunningCounts, UntypedId};
 use super::{Counts, EXACT, Gauge, counts_in, is_old_shard};
@@ -21,7 +22,8 @@ impl Store {
     /// Counts the items, and corrects the counts. It needs no key for sealed values.
     ///
     /// # Errors
-    /// [`StoreError::Exhausted`] if versions were registered or deleted during every scan. The counts are then unchanged.
+    /// [`StoreError::Exhausted`] if versions were registered or deleted during every scan. The counts are then
+    /// unchanged.
     pub async fn recount(&self) -> Result<(), StoreError> {
         for _ in 0..ATTEMPTS {
             let before = self.for_step().counts_partitions().await?;

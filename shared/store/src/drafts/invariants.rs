@@ -8,14 +8,15 @@ use crate::versions::row::BODY;
 use crate::{DraftList, Key, StoreError};
 
 impl Invariants<'_> {
-    /// Goes by the items, since a subject may have drafts and no head.
+    /// Checks the drafts among all items, rather than by subject, since a subject may have drafts and no head.
     pub(crate) fn check_drafts(&self, found: &Items, report: &mut Report) -> Result<(), StoreError> {
-        // Otherwise an earlier release may have written the drafts.
+        // Only a strict check requires the index, because an earlier release may have written drafts without it.
         if self.is_strict {
             for subject in IndexGaps::of(found).subjects() {
                 report.violations.push(format!("{subject}: the index of drafts disagrees with the list"));
             }
         }
+
         for ((pk, sk), item) in found {
             let Some(Key::Drafts(subject)) = Key::parse(pk, sk) else { continue };
             let list = DraftList::decode(Some(item))?;
@@ -24,6 +25,7 @@ impl Invariants<'_> {
             report.require(numbers.is_sorted_by(|lower, higher| lower < higher), || {
                 format!("{subject}: the numbers of the drafts do not rise up to {}", list.last)
             });
+
             for entry in &list.entries {
                 let key = Key::Draft(subject.clone(), entry.number);
                 report.need(&key);

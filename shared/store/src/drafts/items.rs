@@ -51,7 +51,8 @@ pub struct Draft {
     pub content: SchemaContent,
 }
 
-/// The list of the drafts of a subject. An absent item reads as empty. The item is never removed, so that numbers only rise.
+/// The list of the drafts of a subject. An absent item reads as empty. The item is never removed, so that numbers only
+/// rise.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DraftList {
     /// One more with every change of the list.

@@ -12,7 +12,8 @@ pub(crate) fn draft_sk(number: DraftNumber) -> String {
     format!("{DRAFTS}#{:010}", number.0)
 }
 
-/// A context and a name together can be longer than a sort key. Such a subject is sorted by its beginning, and then by its hash.
+/// A context and a name together can be longer than a sort key. Such a subject is sorted by its beginning, and then by
+/// its hash.
 pub(crate) fn drafted_sk(subject: &Subject) -> String {
     const SORTED_BYTES: usize = 900;
     let text = subject.to_string();

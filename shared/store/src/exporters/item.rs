@@ -143,12 +143,14 @@ pub fn set_exporter(exporter: &ExporterItem) -> Plan {
     change(exporter, exporter.revision.saturating_sub(1), Change::Put(item))
 }
 
-/// The transaction that deletes an exporter as it was read. The process that copies then removes its progress and marks.
+/// The transaction that deletes an exporter as it was read. The process that copies then removes its progress and
+/// marks.
 pub fn remove_exporter(exporter: &ExporterItem) -> Plan {
     change(exporter, exporter.revision, Change::Delete)
 }
 
-/// An exporter is guarded as a key is. Its name can be used again, so the revision counts only together with the instance.
+/// An exporter is guarded as a key is. Its name can be used again, so the revision counts only together with the
+/// instance.
 fn change(exporter: &ExporterItem, revision: u64, change: Change) -> Plan {
     let instance = if revision == 0 { 0 } else { exporter.instance };
     let conditions = [Condition::Counts(REVISION, revision), Condition::Counts(INSTANCE, instance)];

@@ -18,7 +18,8 @@ const PER_ITEM: u32 = 64;
 /// Most items that one transaction removes.
 const REMOVED: usize = 45;
 
-/// By version of a subject, the checksums of the values that the exporter may have left. The number 0 is the configuration.
+/// By version of a subject, the checksums of the values that the exporter may have left. The number 0 is the
+/// configuration.
 pub type ExportMarks = BTreeMap<u32, BTreeSet<String>>;
 
 fn encode(marks: &ExportMarks, part: u32) -> Option<Vec<u8>> {
@@ -79,7 +80,7 @@ impl Store {
         Ok(())
     }
 
-    /// Some subjects that have marks, after a position; and the position to go on from, unless they are the last.
+    /// Returns a page of the subjects that have marks, and the position of the next page if there may be one.
     pub async fn exported_subjects(
         &self,
         instance: u64,
@@ -89,7 +90,9 @@ impl Store {
         let after = (!after.is_empty()).then(|| after.to_owned());
         let items = self.query(Range { after, limit: Some(limit), ..Range::all(marks_pk(instance), "") }).await?;
         let subjects = items.iter().map(|item| Attributes::of(item).text(SUBJECT).map(Subject::parse));
-        let next = items.last().filter(|_| items.len() >= limit).map(|item| item.sort_key().to_owned());
+
+        let is_full_page = items.len() >= limit;
+        let next = if is_full_page { items.last().map(|item| item.sort_key().to_owned()) } else { None };
         Ok((subjects.collect::<Result<_, _>>()?, next))
     }
 

@@ -111,6 +111,7 @@ impl ExporterProgress {
                 ExporterScan::Subjects(reader.text()?)
             })
         };
+
         Ok(Self {
             instance: attributes.number(INSTANCE)?,
             revision: attributes.number(REVISION)?,

@@ -1,4 +1,5 @@
-//! The log: changes with consecutive numbers. Each item names the stamp before it, so a reader notices a gap or another history.
+//! The log: changes with consecutive numbers. Each item names the stamp before it, so a reader notices a gap or another
+//! history.
 
 use super::entry::{EVENT, FeedCursor, FeedEntry};
 use super::key::{LOG_PK, position_sk};
@@ -66,12 +67,14 @@ impl LogItem {
 }
 
 impl Store {
-    /// Moves changes from the outbox to the log, which keeps them for `days`. It ends after `rounds` transactions, or with `true` when
-    /// each change that had committed before the call has a number. Any number of processes may call it at once.
+    /// Moves changes from the outbox to the log, which keeps them for `days`. It ends after `rounds` transactions, or
+    /// with `true` when each change that had committed before the call has a number. Any number of processes may call
+    /// it at once.
     pub async fn number_changes(&self, days: u64, rounds: usize) -> Result<bool, StoreError> {
         let _alone = self.retry_budget().within("wait for the feed", self.shared.feed.numbering.lock()).await?;
         for _ in 0..rounds {
-            // The head is read first. So if it is unchanged at the commit, no other process has moved any of these changes.
+            // The head is read first. So if it is unchanged at the commit, no other process has moved any of these
+            // changes.
             let head = self.feed().await?;
             if !head.is_on {
                 return Ok(true);
@@ -80,6 +83,7 @@ impl Store {
             if pending.is_empty() && !has_more {
                 return Ok(true);
             }
+
             let expires = self.runtime().now_millis() / 1_000 + days * 86_400;
             let mut plan = Plan::new(PlanName::Clear);
             let mut last = head.last;
@@ -98,6 +102,7 @@ impl Store {
                 });
                 last = cursor;
             }
+
             let numbered_at = self.runtime().now_millis();
             FeedHead { last, numbered_at, numbered_after: head.last.position, ..head }.replace(head, &mut plan);
             if last != head.last && self.commit(plan).await? == TransactionOutcome::Committed {
@@ -123,8 +128,8 @@ impl Store {
         self.page_after(head, cursor, limit).await
     }
 
-    /// As [`Store::changes`], for a consumer that must get each change: what the log had before the feed was turned off comes first,
-    /// and only then the error.
+    /// As [`Store::changes`], for a consumer that must get each change: what the log had before the feed was turned off
+    /// comes first, and only then the error.
     pub async fn backlog(&self, cursor: FeedCursor, limit: usize) -> Result<FeedPage, FeedError> {
         let head = self.feed().await?;
         // A consumer that began before the feed was ever on starts at the oldest change.

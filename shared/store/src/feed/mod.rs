@@ -1,7 +1,8 @@
 //! The feed of changes (`docs/internals/storage.md`).
 //!
-//! While the switch is on, each change leaves an item in the `outbox`, in its own transaction. Any process later moves these items
-//! to the `log`, which numbers them without gaps. The order needs no clock, and a late commit just gets a later number.
+//! While the switch is on, each change leaves an item in the `outbox`, in its own transaction. Any process later moves
+//! these items to the `log`, which numbers them without gaps. The order needs no clock, and a late commit just gets a
+//! later number.
 
 mod dead_letters;
 mod entry;

@@ -1,6 +1,7 @@
 //! The outbox: changes that have committed and have no number yet.
 //!
-//! Each lane counts its changes in a *turn* item, so their order needs no clock, and writers of different subjects share no item.
+//! Each lane counts its changes in a *turn* item, so their order needs no clock, and writers of different subjects
+//! share no item.
 
 use super::entry::{decode_event, event_attributes};
 use super::key::{OrderingKey, outbox_pk};
@@ -39,7 +40,8 @@ impl OutboxEntry {
 }
 
 impl Store {
-    /// Decides whether the effects of a plan enter the feed. If no guard item was read for it, the plan gets the switch as a condition.
+    /// Decides whether the effects of a plan enter the feed. If no guard item was read for it, the plan gets the switch
+    /// as a condition.
     pub(crate) fn bind_to_feed_flag(&self, plan: &mut Plan) -> bool {
         if plan.effects.is_empty() {
             return false;
@@ -84,8 +86,8 @@ impl Store {
         Ok((ready, has_more))
     }
 
-    /// A range is no snapshot: it may have passed the place of a change before its commit, and still hold the next one of that lane.
-    /// A second read finds the earlier change, and the later ones then wait for the next round.
+    /// A range is no snapshot: it may have passed the place of a change before its commit, and still hold the next one
+    /// of that lane. A second read finds the earlier change, and the later ones then wait for the next round.
     async fn without_overtakers(&self, mut found: Vec<OutboxEntry>) -> Result<Vec<OutboxEntry>, StoreError> {
         let seen: BTreeSet<Key> = found.iter().map(|change| Key::Outbox(change.lane, change.turn)).collect();
         let unseen = found.iter().filter(|change| change.turn > 1).map(OutboxEntry::predecessor);

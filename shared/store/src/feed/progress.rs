@@ -68,8 +68,8 @@ impl Store {
         items.iter().map(|item| Ok((item.sort_key().to_owned(), Progress::decode(item)?))).collect()
     }
 
-    /// Saves state and lease under the next revision. Returns `false` if the item has another revision than `progress`, which a lost
-    /// response can cause, too. A save is as much progress as a commit.
+    /// Saves state and lease under the next revision. Returns `false` if the item has another revision than `progress`,
+    /// which a lost response can cause, too. A save is as much progress as a commit.
     pub async fn save_progress(
         &self,
         kind: &'static str,

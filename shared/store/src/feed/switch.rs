@@ -1,7 +1,7 @@
 //! The switch of the feed, and the head of its log.
 //!
-//! The switch lies in the guard items, of which every transaction checks one, so it binds every writer at once. The layout item
-//! repeats it for the start of a process, and the head for readers.
+//! The switch lies in the guard items, of which every transaction checks one, so it binds every writer at once. The
+//! layout item repeats it for the start of a process, and the head for readers.
 
 use super::entry::{FeedCursor, STAMP};
 use crate::protocol::plan::{Guard, GuardName};
@@ -55,14 +55,16 @@ impl FeedHead {
         ])
     }
 
-    /// The same head with a new stamp, which ends all earlier cursors.
-    pub(crate) fn restarted(self, store: &Store) -> Self {
+    /// Draws a new random stamp, so that [`Store::changes`] refuses every earlier cursor.
+    /// That tells a reader that it may have missed changes.
+    pub(crate) fn with_cursors_invalidated(self, store: &Store) -> Self {
         let last = FeedCursor { position: self.last.position, stamp: store.runtime().entropy.next() };
         Self { last, first: last.position, ..self }
     }
 
-    /// The same head for a table on which no transaction is under way, so that what its log lacks is lost.
-    pub(crate) fn at_rest(self) -> Self {
+    /// Readers tolerate a recent gap in the log, because its transaction may still be in flight.
+    /// A restored table has no such transaction, so this clears the time that makes a gap recent.
+    pub(crate) fn with_nothing_in_flight(self) -> Self {
         Self { numbered_at: 0, ..self }
     }
 
@@ -86,8 +88,8 @@ pub(crate) fn guard(is_on: bool) -> Guard {
     Guard::new(GuardName::SwitchSeen, Condition::Counts(SWITCH, is_on.into()))
 }
 
-/// The transaction that turns the switch to the other side. `shared` are the settings of the top level, whose revision it raises.
-/// The new stamp ends all earlier cursors.
+/// The transaction that turns the switch to the other side. `shared` are the settings of the top level, whose revision
+/// it raises. The new stamp ends all earlier cursors.
 pub fn switch_feed(store: &Store, shared: &SettingsItem, head: FeedHead) -> Result<Plan, StoreError> {
     let is_on = !shared.has_feed;
     let mut plan = set_scope(&SettingsChange {
@@ -101,7 +103,7 @@ pub fn switch_feed(store: &Store, shared: &SettingsItem, head: FeedHead) -> Resu
     plan.has_feed = Some(false);
     let (name, value) = attribute(is_on);
     plan.push(Key::Layout, Change::Update(vec![Edit::Set(name, value)]), Vec::new());
-    FeedHead { is_on, ..head.restarted(store) }.replace(head, &mut plan);
+    FeedHead { is_on, ..head.with_cursors_invalidated(store) }.replace(head, &mut plan);
     Ok(plan)
 }
 

@@ -33,8 +33,8 @@ pub fn remove_kek(seen: &Kek) -> Plan {
     plan
 }
 
-/// The transaction that replaces the versions of a DEK as they were read. It adds to the counts of the KEK without a condition on
-/// them, so writers of different DEKs do not overtake each other.
+/// The transaction that replaces the versions of a DEK as they were read. It adds to the counts of the KEK without a
+/// condition on them, so writers of different DEKs do not overtake each other.
 pub fn set_deks(kek: &Kek, seen: &DekItem, changed: &DekItem) -> Plan {
     let mut plan = Plan::new(PlanName::SetDeks);
     let counts = vec![

@@ -34,8 +34,8 @@ impl Store {
         }
     }
 
-    /// The DEKs of a KEK whose subjects begin with `prefix`, by subject and algorithm, after one of them. There are no more if
-    /// they are fewer than `limit`.
+    /// The DEKs of a KEK whose subjects begin with `prefix`, by subject and algorithm, after one of them. There are no
+    /// more if they are fewer than `limit`.
     pub async fn deks(
         &self,
         kek: &KekName,

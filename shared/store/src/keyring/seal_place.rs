@@ -6,8 +6,8 @@ use registrar_model::{Sha256Hash, Subject};
 /// The item that a sealed value is a part of.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SealPlace<'a> {
-    /// The content with this exact hash. Every subject and context with this content has the same values, so a value may be
-    /// moved between them.
+    /// The content with this exact hash. Every subject and context with this content has the same values, so a value
+    /// may be moved between them.
     Content(Sha256Hash),
     /// A subject's own configuration.
     Subject(&'a Subject),

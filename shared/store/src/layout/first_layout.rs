@@ -33,13 +33,13 @@ struct LegacyItem<'a> {
     item: &'a Item,
     others: Vec<Write>,
     edits: Vec<Edit>,
-    goes: bool,
+    is_obsolete: bool,
 }
 
 impl Store {
     /// The writes that upgrade an item. Made for an item of layout 2, they change nothing.
     pub(super) async fn upgrade_writes(&self, address: &PrimaryKey, item: &Item) -> Result<Vec<Write>, StoreError> {
-        let mut old = LegacyItem { address, item, others: Vec::new(), edits: Vec::new(), goes: false };
+        let mut old = LegacyItem { address, item, others: Vec::new(), edits: Vec::new(), is_obsolete: false };
         match Partition::parse(&address.pk) {
             Some(Partition::Subject(subject)) => self.of_subject(&mut old, &subject).await?,
             Some(Partition::Schema(context, id)) => self.of_id(&mut old, &context, id).await?,
@@ -55,20 +55,23 @@ impl Store {
     async fn of_subject(&self, old: &mut LegacyItem<'_>, subject: &Subject) -> Result<(), StoreError> {
         let sk = &old.address.sk;
         old.edits.extend(COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));
-        // A hint of a referrer. The row of the referrer makes a pin.
-        old.goes = sk.starts_with(PIN_PREFIX) && !sk.contains(NAME_END);
+
+        // The first layout's hint of a referrer is deleted. The upgrade of the referrer's row writes a pin instead.
+        old.is_obsolete = sk.starts_with(PIN_PREFIX) && !sk.contains(NAME_END);
         if sk.starts_with(VERSION_PREFIX) {
             return old.pin_targets(subject);
         }
         if sk != HEAD {
             return Ok(());
         }
+
         if old.attributes().count(ASSOCIATIONS)? > 0 {
             old.write(&Key::Associated(subject.clone()), directory::put_live());
         }
         if old.attributes().count(TOTAL)? > 0 && !subject.context().is_default() {
             old.write(&Key::Namesake(subject.clone()), Change::Put(Vec::new()));
         }
+
         // The directory has the alias, so no key for sealed values is needed.
         if old.move_configs(&Key::SubjectConfig(subject.clone()))?
             && let Some(entry) = self.get(&Key::Directory(subject.clone())).await?
@@ -88,14 +91,14 @@ impl Store {
             let version = version.parse().ok().and_then(Version::new).ok_or_else(|| old.unknown())?;
             let put = Change::Put(vec![(WRITTEN, number(old.attributes().count(WRITTEN)?))]);
             old.write(&Key::Usage(Subject::new(context.clone(), unescape(name)), id, version), put);
-            old.goes = true;
+            old.is_obsolete = true;
         }
         if let Some(chunk) = sk.strip_prefix(CHUNK_PREFIX) {
             let hash = self.fetch([Key::Schema(context.clone(), id)]).await?.schema_hash(context, id)?;
             let (hash, chunk) = hash.zip(chunk.parse().ok()).ok_or_else(|| old.unknown())?;
             let put = Change::Put(vec![(BODY, binary(old.attributes().binary(BODY)?))]);
             old.write(&Key::Chunk(hash, intent_for(context.as_str(), id.get()), chunk), put);
-            old.goes = true;
+            old.is_obsolete = true;
         }
         Ok(())
     }
@@ -115,8 +118,8 @@ impl<'a> LegacyItem<'a> {
     }
 
     fn writes(mut self) -> Vec<Write> {
-        if self.goes || !self.edits.is_empty() {
-            let change = if self.goes { Change::Delete } else { Change::Update(self.edits) };
+        if self.is_obsolete || !self.edits.is_empty() {
+            let change = if self.is_obsolete { Change::Delete } else { Change::Update(self.edits) };
             self.others.push(Write { address: self.address.clone(), change, conditions: Vec::new() });
         }
         self.others

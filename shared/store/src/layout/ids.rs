@@ -1,7 +1,7 @@
 //! Keeps a writer from assigning an id that was lost in a restore.
 //!
-//! The layout item (`META`) stores a floor, below which no id is assigned. Each new version reads that item, so a restore also binds
-//! the processes that are running.
+//! The layout item (`META`) stores a floor, below which no id is assigned. Each new version reads that item, so a
+//! restore also binds the processes that are running.
 
 use crate::table::Item;
 use crate::table::attributes::Attributes;
@@ -18,7 +18,8 @@ pub(crate) const RESTORED_AFTER: &str = "ro";
 
 /// What the layout item says about new ids.
 ///
-/// Each region of a table has its own id range, so there are two floors. They differ only for a range that ends below them:
+/// Each region of a table has its own id range, so there are two floors. They differ only for a range that ends below
+/// them:
 ///
 /// | Range of the writer | With `floor` 1500 | With `floor_of_all` 1500 |
 /// |---|---|---|
@@ -54,7 +55,8 @@ impl StoredIds {
         })
     }
 
-    /// The range of a process with this setting. A floor cuts only a range that contains it; any other is another region's.
+    /// The range of a process with this setting. A floor cuts only a range that contains it; any other is another
+    /// region's.
     pub fn applied_to(self, setting: IdRange) -> IdRange {
         let range = if setting == IdRange::ALL { self.range.unwrap_or(setting) } else { setting };
         let floor = [self.floor, self.floor_of_all].into_iter().flatten().filter(|&floor| range.contains(floor)).max();
@@ -93,8 +95,8 @@ impl Store {
         if self.stored_ids().identity == read.identity { Ok(()) } else { Err(StoreError::lost_layout()) }
     }
 
-    /// Refuses a table whose default context has schemas but no counter, as a copy may that has brought the layout item first.
-    /// A table with that counter costs one read.
+    /// Refuses a table whose default context has schemas but no counter, as a copy may that has brought the layout item
+    /// first. A table with that counter costs one read.
     pub async fn check_counter(&self) -> Result<(), StoreError> {
         let context = ContextName::default_context();
         if !self.counters(&context).await?.is_empty() {
@@ -121,8 +123,8 @@ impl Store {
     pub(crate) fn note_ids(&self, read: StoredIds) {
         let mut known = self.known_ids();
         let before = known.unwrap_or(read);
-        // The identity changes if the table was emptied and another process started it anew. Keeping the old identity makes
-        // `check_ids` refuse that table, until a restore has given it a floor.
+        // The identity changes if the table was emptied and another process started it anew. Keeping the old identity
+        // makes `check_ids` refuse that table, until a restore has given it a floor.
         let identity = if read.floor.is_some() { read.identity } else { before.identity };
         // Reads may end in any order, and a floor never falls.
         let floor = before.floor.max(read.floor);

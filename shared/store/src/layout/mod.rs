@@ -20,7 +20,8 @@ pub(crate) const NUMBER: &str = "layout";
 /// How many parts of the table an upgrade has done; absent once it has ended.
 pub(crate) const UPGRADED: &str = "up";
 
-/// How many items of a table without a layout item are searched for schemas. Most items of a registry belong to schemas.
+/// How many items of a table without a layout item are searched for schemas. Most items of a registry belong to
+/// schemas.
 const SAMPLE_ITEMS: usize = 1_000;
 
 /// The state of a table that this version can use or upgrade.
@@ -160,7 +161,8 @@ impl Store {
         if later_items.iter().any(|key| fetched.item(key).is_some()) {
             return Ok(Some(Layout::Current));
         }
-        // A copy that stopped half way may have only schemas. Data of layout 1 has its counters, and none of these keys.
+        // A copy that stopped half way may have only schemas. Data of layout 1 has its counters, and none of these
+        // keys.
         let sample = self.sample_schema_items().await?;
         let has_later_keys = sample.iter().any(|key| {
             matches!(key, Key::Usage(..) | Key::Pin(_) | Key::SearchHint(..) | Key::Share(..) | Key::Chunk(..))

@@ -1,7 +1,7 @@
 //! The upgrades of a table (`docs/internals/storage.md`, "Layouts").
 //!
-//! That from layout 1 scans the table part by part. The layout item says how far it has come, and each change of an item may be repeated, so
-//! it can be stopped at any moment and started again.
+//! That from layout 1 scans the table part by part. The layout item says how far it has come, and each change of an
+//! item may be repeated, so it can be stopped at any moment and started again.
 
 use super::{LAYOUT, Layout, NUMBER, PREVIOUS, UPGRADED};
 use crate::protocol::key::Key;
@@ -17,8 +17,8 @@ const AFTER_SK: &str = "ak";
 const GROUP_BYTES: usize = 1 << 20;
 
 impl Store {
-    /// Brings a table of layout 2 to layout 3 in one transaction, after which no process of an earlier release can commit. Processes
-    /// of this version go on. Returns whether the table had layout 2.
+    /// Brings a table of layout 2 to layout 3 in one transaction, after which no process of an earlier release can
+    /// commit. Processes of this version go on. Returns whether the table had layout 2.
     pub async fn switch_layout(&self) -> Result<bool, StoreError> {
         if self.layout(true).await? != Layout::Previous {
             return Ok(false);
@@ -39,8 +39,8 @@ impl Store {
         Ok(true)
     }
 
-    /// Brings a table of layout 1 to layout 2, `part` items at a time. `progress` gets the number of items that each part had.
-    /// No process of registrar 0.1.0 may use the table. Several upgrades at a time do no harm.
+    /// Brings a table of layout 1 to layout 2, `part` items at a time. `progress` gets the number of items that each
+    /// part had. No process of registrar 0.1.0 may use the table. Several upgrades at a time do no harm.
     ///
     /// # Errors
     /// [`StoreError::Broken`] for a newer layout, or an item that cannot be read.

@@ -1,4 +1,5 @@
-//! Bounds the calls in flight, and holds new requests back while calls wait (`docs/internals/storage.md#calls-of-the-table`).
+//! Bounds the calls in flight, and holds new requests back while calls wait
+//! (`docs/internals/storage.md#calls-of-the-table`).
 //!
 //! This is no semaphore, because a slot must expire even if its holder is not polled. A request that waits for a thread
 //! for long work is not, and the request on that thread may need the slot.

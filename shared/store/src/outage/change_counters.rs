@@ -1,8 +1,8 @@
 //! Counts the changes of everything that a cached response or caller depends on.
 //!
-//! The epochs of the response cache are too coarse for an outage, since one change replaces the epoch of many subjects. So each
-//! [`Dependency`] has a [`ChangeCounter`], and each response has a [`ReadSet`] with the values that it saw. A counter lives exactly as
-//! long as a read set holds it, so none that matters is ever evicted.
+//! The epochs of the response cache are too coarse for an outage, since one change replaces the epoch of many subjects.
+//! So each [`Dependency`] has a [`ChangeCounter`], and each response has a [`ReadSet`] with the values that it saw. A
+//! counter lives exactly as long as a read set holds it, so none that matters is ever evicted.
 
 use super::lock;
 use crate::{Head, KeyId};
@@ -240,8 +240,8 @@ impl ReadSet {
         }
     }
 
-    /// From here on, the counter of a version tells what becomes of it. A commit of this process during its read may have missed that
-    /// counter, and then any change of the subject counts.
+    /// From here on, the counter of a version tells what becomes of it. A commit of this process during its read may
+    /// have missed that counter, and then any change of the subject counts.
     pub(super) fn depend_on_versions(&self, subject: &Dependency, own_commits: u64) {
         if let Some(held) = lock(&self.held).get_mut(subject) {
             let at = ChangeScope::Latest as usize;

@@ -1,4 +1,5 @@
-//! The circuit breaker of the table. It opens only if no call succeeds, not even probes of other partitions over new connections.
+//! The circuit breaker of the table. It opens only if no call succeeds, not even probes of other partitions over new
+//! connections.
 //!
 //! # States
 //!
@@ -8,14 +9,17 @@
 //! | probing | `probing` | first attempts are sent, and retries wait | closed at any response; open after 7 steps without one |
 //! | open | `outage` | fail at once | closed when a probe gets a response |
 //!
-//! A 5xx, throttling and expired credentials are failures. Any other result counts as a response, even a conflict or denied access.
+//! A 5xx, throttling and expired credentials are failures. Any other result counts as a response, even a conflict or
+//! denied access.
 //!
-//! There is no half-open state in which requests try their luck, because probes do that. A server probes every second. A function is
-//! frozen between requests, so there a request waits for a short probe. So does a request that wakes a paused server.
+//! There is no half-open state in which requests try their luck, because probes do that. A server probes every second.
+//! A function is frozen between requests, so there a request waits for a short probe. So does a request that wakes a
+//! paused server.
 //!
 //! # Timeline
 //!
-//! The constants follow from one promise: an outage costs a request at most 3 seconds and 10 calls. For a table that hangs:
+//! The constants follow from one promise: an outage costs a request at most 3 seconds and 10 calls. For a table that
+//! hangs:
 //!
 //! ```text
 //!     0 ms  a call is sent
@@ -24,8 +28,9 @@
 //! 2,444 ms  the 7 STEPS are over (10 calls, less the 3 that may fail before the probes); the breaker opens
 //! ```
 //!
-//! Earlier calls keep running meanwhile, so a table that takes 2.2 seconds for each call stays in use. If the table only throttles, it
-//! may be serving other processes, and the probes can continue for 25 `OVERLOAD_STEPS`, or 6 seconds.
+//! Earlier calls keep running meanwhile, so a table that takes 2.2 seconds for each call stays in use. If the table
+//! only throttles, it may be serving other processes, and the probes can continue for 25 `OVERLOAD_STEPS`, or 6
+//! seconds.
 
 use super::{Concurrency, lock};
 use crate::table::{AttemptError, Consistency, ReadOutcome, Table};
@@ -47,9 +52,11 @@ const MIN_PROBES: u32 = 4;
 /// The probes from this step on use new connections. Most probe rounds end earlier, and keep the pool.
 const RECONNECT_STEP: u32 = 2;
 const STEPS: u32 = MAX_FAILURES - SUSPICIOUS_FAILURES;
-/// The time between the probes of a probe round. Together with the silence before them, the usual steps stay under 3 seconds.
+/// The time between the probes of a probe round. Together with the silence before them, the usual steps stay under 3
+/// seconds.
 const STEP: Duration = Duration::from_millis(242);
-/// An overloaded table throttles about every second probe, and a fleet makes thousands of probe rounds, so seven probes would misjudge it.
+/// An overloaded table throttles about every second probe, and a fleet makes thousands of probe rounds, so seven probes
+/// would misjudge it.
 const OVERLOAD_STEPS: u32 = 25;
 /// For how long a table counts as overloaded after it has throttled a call and answered the next.
 const OVERLOAD_MEMORY: Duration = Duration::from_secs(10);
@@ -140,7 +147,8 @@ impl CircuitBreaker {
         (self.age_of(at) < CAUSE_MEMORY).then_some(cause)
     }
 
-    /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access counts as a response.
+    /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access counts as a
+    /// response.
     pub(super) fn record_result(&self, fault: Option<&AttemptError>) -> bool {
         let mut state = lock(&self.state);
         if let Some(
@@ -155,6 +163,7 @@ impl CircuitBreaker {
             state.last_failure = Some((self.runtime.now_millis(), why.clone()));
             return false;
         }
+
         let responses = state.responses + 1;
         let shows_overload = state.throttled > 0 && state.outage.is_none();
         let overloaded = if shows_overload { Some(self.runtime.now_millis()) } else { state.overloaded };
@@ -164,6 +173,7 @@ impl CircuitBreaker {
             BreakerState { responses, last_failure, overloaded, ..BreakerState::default() },
         );
         drop(state);
+
         if let Some(outage) = before.outage {
             tracing::warn!(
                 table = self.name,
@@ -269,14 +279,16 @@ impl CircuitBreaker {
         self.probe_within(BACKGROUND_TIMEOUT).await;
     }
 
-    /// The calls of a request share its probe. Otherwise the second would fail the request, and cancel the probe of the first.
+    /// The calls of a request share its probe. Otherwise the second would fail the request, and cancel the probe of the
+    /// first.
     async fn probe_for_request(self: &Arc<Self>) {
         if let Some(probe) = self.shared_probe() {
             probe.await;
         }
     }
 
-    /// Returns the last shared probe, or a new one if that is due. One lock covers both, so that no request slips past a new probe.
+    /// Returns the last shared probe, or a new one if that is due. One lock covers both, so that no request slips past
+    /// a new probe.
     fn shared_probe(self: &Arc<Self>) -> Option<Shared<BoxFuture<'static, ()>>> {
         let mut state = lock(&self.state);
         let outage = state.outage.as_mut()?;

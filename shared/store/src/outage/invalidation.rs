@@ -1,13 +1,14 @@
 //! Invalidates the responses that are kept for an outage (stale-if-error).
 //!
-//! A cached response remembers the subjects, versions and ids that it was read from. If a later read or write of this process shows
-//! that one has changed, the response is no longer served. For example:
+//! A cached response remembers the subjects, versions and ids that it was read from. If a later read or write of this
+//! process shows that one has changed, the response is no longer served. For example:
 //!
 //! 1. The process caches version 1 of `orders`, and its latest version. Both read sets hold the subject, at revision 7.
-//! 2. Another process registers version 2, and this process reads the head at revision 8. The head has only grown, so the change has
-//!    [`ChangeScope::Latest`]. In an outage, version 1 would still be served, but the latest version would not.
-//! 3. Another process deletes a version, and this process reads the head at revision 9. A head does not say which version is gone, so
-//!    the change has [`ChangeScope::Whole`], and neither response is served.
+//! 2. Another process registers version 2, and this process reads the head at revision 8. The head has only grown, so
+//!    the change has [`ChangeScope::Latest`]. In an outage, version 1 would still be served, but the latest version
+//!    would not.
+//! 3. Another process deletes a version, and this process reads the head at revision 9. A head does not say which
+//!    version is gone, so the change has [`ChangeScope::Whole`], and neither response is served.
 
 use super::change_counters::{ChangeCounters, ChangeScope, Dependency, ReadSet};
 use crate::codec::MetadataCipher;
@@ -23,7 +24,8 @@ use registrar_model::{Guid, Subject};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What a response depends on if it reads from a partition. The match is exhaustive, so that a new kind of partition needs a decision.
+/// What a response depends on if it reads from a partition. The match is exhaustive, so that a new kind of partition
+/// needs a decision.
 fn dependency_of(pk: &str) -> Option<Dependency> {
     match Partition::parse(pk)? {
         Partition::Subject(subject) => Some(Dependency::Subject(subject)),
@@ -91,7 +93,8 @@ fn changed_by(key: &Key, write: &Write) -> Vec<(Dependency, ChangeScope)> {
 }
 
 impl Store {
-    /// The same table for reads whose result may be used during an outage, and what will tell whether it may.
+    /// Returns a handle on the table for reads whose result may be used during an outage, and what will tell whether it
+    /// may.
     pub fn recording(self, read_set: ReadSet) -> (Self, Option<Arc<ReadSet>>) {
         let read_set = self.has_outage_watch().then(|| Arc::new(read_set));
         (Self { read_set: read_set.clone(), ..self }, read_set)

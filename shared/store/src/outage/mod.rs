@@ -1,6 +1,7 @@
 //! Keeps a process useful while its table is down or slow (`docs/internals/storage.md#calls-of-the-table`).
 //!
-//! A circuit breaker makes calls fail fast, and `http` then sends cached responses (stale-if-error) unless they were invalidated.
+//! A circuit breaker makes calls fail fast, and `http` then sends cached responses (stale-if-error) unless they were
+//! invalidated.
 //!
 //! | Module | Job |
 //! |---|---|
@@ -29,7 +30,8 @@ use std::time::Duration;
 /// How many requests a process serves at a time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Concurrency {
-    /// An instance of a function. It does not see that the calls of other requests succeed, so it is slow to take throttling for an outage.
+    /// An instance of a function. It does not see that the calls of other requests succeed, so it is slow to take
+    /// throttling for an outage.
     OneRequest,
     /// A server.
     ManyRequests,
@@ -44,8 +46,8 @@ pub(crate) struct OutageWatch {
 }
 
 impl Store {
-    /// The same table for a process that serves requests, which fail fast while the table of this name is down. A command has no
-    /// client that waits, so it tries until its deadline instead.
+    /// Returns a handle on the table for a process that serves requests, which fail fast while the table of this name
+    /// is down. A command has no client that waits, so it tries until its deadline instead.
     #[must_use]
     pub fn with_outage_watch(mut self, name: &str, concurrency: Concurrency) -> Self {
         let breaker =
@@ -91,7 +93,8 @@ impl Store {
         }
     }
 
-    /// Adds the cause to the error of a request whose time was used up by another call: an earlier one, or one that it shares.
+    /// Adds the cause to the error of a request whose time was used up by another call: an earlier one, or one that it
+    /// shares.
     pub(crate) fn add_recent_failure(&self, error: StoreError) -> StoreError {
         let cause = self.shared.outage_watch.as_ref().and_then(|watch| watch.breaker.recent_failure());
         match (error, cause) {
@@ -100,7 +103,8 @@ impl Store {
         }
     }
 
-    /// Probes a table that is down or in doubt. A process that runs between requests starts this every second, so that no request has to.
+    /// Probes a table that is down or in doubt. A process that runs between requests starts this every second, so that
+    /// no request has to.
     pub async fn probe_if_failing(&self) {
         if let Some(watch) = &self.shared.outage_watch {
             watch.breaker.probe_in_background().await;

@@ -19,8 +19,8 @@ pub(crate) struct AbandonedCall {
 }
 
 impl OutageWatch {
-    /// Makes an attempt. `lost` counts the earlier ones that ended in a server error or in silence. They are limited even while other
-    /// calls succeed, whereas throttling and conflicts only cost time.
+    /// Makes an attempt. `lost` counts the earlier ones that ended in a server error or in silence. They are limited
+    /// even while other calls succeed, whereas throttling and conflicts only cost time.
     pub(crate) async fn attempt<T, S>(
         &self,
         runtime: &Runtime,
@@ -56,7 +56,8 @@ impl OutageWatch {
         self.breaker.error(is_outcome_unknown, cause)
     }
 
-    /// Ends once the table is down. It counts ticks and not time, so that a process that was stalled blames nothing on the table.
+    /// Ends once the table is down. It counts ticks and not time, so that a process that was stalled blames nothing on
+    /// the table.
     async fn wait_until_down(&self, runtime: &Runtime) {
         let mut silent = 0;
         while self.breaker.down_for().is_none() {

@@ -1,4 +1,7 @@
 //! Sending a plan: one transaction, whose writes are repeated unchanged until its outcome is known.
+//!
+//! A *guard item* is one of the 16 copies of the registry-wide settings and the layout number.
+//! `docs/internals/storage.md#terms` explains heads, fingerprints, shares, pins and intents.
 
 use super::guards::{PlanName, ProtocolGuard, ProtocolStep};
 use super::key::{Key, Scope};
@@ -19,9 +22,9 @@ struct CommitAttempts {
     decisive: Vec<bool>,
     /// The scope whose settings the transaction changes.
     scope: Option<Scope>,
-    /// If the transaction writes all 16 guard items or all cache epochs, this is the index of the first such write. The writer of any
-    /// subject may conflict with these writes.
-    everywhere_from: Option<usize>,
+    /// If the transaction writes all 16 guard items or all cache epochs, this is the index of the first such write. The
+    /// writer of any subject may conflict with these writes.
+    first_global_write: Option<usize>,
     conflicts: u32,
     /// Whether a send may have taken effect.
     is_undecided: bool,
@@ -43,8 +46,9 @@ impl CommitAttempts {
 }
 
 impl Store {
-    /// Commits a plan, or learns that another writer was first. After throttling it is sent again. If a response is lost, it is
-    /// sent again with the same token, so the plan takes effect at most once. Pins that it gives back are removed afterwards.
+    /// Commits a plan, or learns that another writer was first. After throttling it is sent again. If a response is
+    /// lost, it is sent again with the same token, so the plan takes effect at most once. Pins that it gives back are
+    /// removed afterwards.
     ///
     /// # Errors
     /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect.
@@ -52,17 +56,19 @@ impl Store {
         Box::pin(async move {
             let released = std::mem::take(&mut plan.released);
             for action in &mut plan.actions {
-                // The id of this intent has the time at which its version was registered. The current time is stored as well, so
-                // that the intent does not look abandoned.
+                // The id of this intent has the time at which its version was registered. The current time is stored as
+                // well, so that the intent does not look abandoned.
                 if let (Key::Intent(..), Change::Put(item)) = (&action.key, &mut action.change) {
                     item.push((WRITTEN, number(self.runtime().now_millis())));
                 }
             }
+
             let enters_feed = self.bind_to_feed_flag(&mut plan);
             let events = self.add_events(&mut plan, enters_feed);
             if enters_feed {
                 Box::pin(self.add_to_outbox(&mut plan, &events)).await?;
             }
+
             plan.count(self.runtime().now_millis());
             let counts = plan.counts;
             let outcome = self.send_plan(plan).await?;
@@ -89,30 +95,37 @@ impl Store {
             // This fails until a restore has replaced the item.
             Box::pin(self.check_layout(true)).await?;
         }
-        let Plan { name, mut actions, layout: read, epoch_update, held_until, expects_feed, .. } = plan;
-        let layout = read.unwrap_or_else(|| self.last_layout());
-        let guard = self.guard_in(&mut actions);
-        actions[guard].guards.extend(expects_feed.map(crate::feed::switch::guard));
+
+        let Plan { name, mut actions, layout: layout_read, epoch_update, held_until, expects_feed, .. } = plan;
+        let layout = layout_read.unwrap_or_else(|| self.last_layout());
+        let guard_item = self.find_or_add_guard_item(&mut actions);
+        actions[guard_item].guards.extend(expects_feed.map(crate::feed::switch::guard));
+
         let decisive = actions.iter().map(is_decisive).collect();
         let scope = actions.iter().find_map(changed_scope);
-        let raises = if layout == Layout::Current { self.raises(epoch_update, &actions) } else { Vec::new() };
-        let everywhere_from = (epoch_update == EpochUpdate::All).then_some(actions.len());
+        let epoch_writes = if layout == Layout::Current { self.raises(epoch_update, &actions) } else { Vec::new() };
+        let first_global_write = (epoch_update == EpochUpdate::All).then_some(actions.len());
+
         for action in &mut actions {
             if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
                 item.push(layout.attribute());
             }
         }
-        let mut writes: Vec<Write> = actions.into_iter().map(|action| self.write(name, action)).chain(raises).collect();
-        writes[guard].conditions.push(layout.test());
+        let mut writes: Vec<Write> =
+            actions.into_iter().map(|action| self.write(name, action)).chain(epoch_writes).collect();
+        writes[guard_item].conditions.push(layout.test());
+
         self.yield_until(held_until).await;
         let recorded = self.record_commit(&writes).map(Box::new);
-        let outcome = self.send(CommitAttempts { decisive, scope, everywhere_from, ..self.sending(writes)? }).await?;
+        let outcome =
+            self.send(CommitAttempts { decisive, scope, first_global_write, ..self.new_attempts(writes)? }).await?;
         if outcome == TransactionOutcome::Committed
             && let Some(recorded) = recorded
         {
             recorded.committed()?;
         }
-        if outcome == TransactionOutcome::Conflict && read.is_none() {
+
+        if outcome == TransactionOutcome::Conflict && layout_read.is_none() {
             // The next attempt would not notice another layout by its own reads.
             Box::pin(self.check_layout(true)).await?;
         }
@@ -121,40 +134,43 @@ impl Store {
 
     /// Sends writes that make or change the layout.
     pub(crate) async fn send_writes(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
-        self.send(self.sending(writes)?).await
+        self.send(self.new_attempts(writes)?).await
     }
 
-    /// The same for writes to all guard items, to which other writers yield.
+    /// Sends writes that change the layout in all guard items. After repeated conflicts, other writers yield to them.
     pub(crate) async fn send_to_all_guards(&self, writes: Vec<Write>) -> Result<TransactionOutcome, StoreError> {
-        self.send(CommitAttempts { everywhere_from: Some(0), ..self.sending(writes)? }).await
+        self.send(CommitAttempts { first_global_write: Some(0), ..self.new_attempts(writes)? }).await
     }
 
     /// The position of a guard item among the actions. A plan that consults no settings gets a check of any copy.
-    fn guard_in(&self, actions: &mut Vec<Action>) -> usize {
-        actions.iter().position(|action| matches!(action.key, Key::Settings(Scope::Shared, _))).unwrap_or_else(|| {
-            let copy = self.runtime().entropy.next().to_le_bytes()[0] % COPIES;
-            actions.push(Action { key: Key::Settings(Scope::Shared, copy), change: Change::Check, guards: Vec::new() });
-            actions.len() - 1
-        })
+    fn find_or_add_guard_item(&self, actions: &mut Vec<Action>) -> usize {
+        let is_guard_item = |action: &Action| matches!(action.key, Key::Settings(Scope::Shared, _));
+        if let Some(position) = actions.iter().position(is_guard_item) {
+            return position;
+        }
+
+        let copy = self.runtime().entropy.next().to_le_bytes()[0] % COPIES;
+        actions.push(Action { key: Key::Settings(Scope::Shared, copy), change: Change::Check, guards: Vec::new() });
+        actions.len() - 1
     }
 
-    fn sending(&self, writes: Vec<Write>) -> Result<CommitAttempts, StoreError> {
+    fn new_attempts(&self, writes: Vec<Write>) -> Result<CommitAttempts, StoreError> {
         limits::check_writes(&writes)?;
         let transaction = Arc::new(Transaction { writes, token: self.runtime().token() });
         Ok(CommitAttempts {
             transaction,
             decisive: Vec::new(),
             scope: None,
-            everywhere_from: None,
+            first_global_write: None,
             conflicts: 0,
             is_undecided: false,
         })
     }
 
-    async fn send(&self, sending: CommitAttempts) -> Result<TransactionOutcome, StoreError> {
+    async fn send(&self, attempts: CommitAttempts) -> Result<TransactionOutcome, StoreError> {
         self.before_write().await?;
-        let sent =
-            self.retry_call_with(sending, |mut sending| async move { (self.send_once(&mut sending).await, sending) });
+        let sent = self
+            .retry_call_with(attempts, |mut attempts| async move { (self.send_once(&mut attempts).await, attempts) });
         let outcome = sent.await.map_err(NoResponse::of_change)?;
         if outcome == TransactionOutcome::Committed {
             self.deadline.renew(self.runtime().now());
@@ -162,31 +178,33 @@ impl Store {
         Ok(outcome)
     }
 
-    async fn send_once(&self, sending: &mut CommitAttempts) -> Result<TransactionOutcome, AttemptError> {
+    async fn send_once(&self, attempts: &mut CommitAttempts) -> Result<TransactionOutcome, AttemptError> {
         if !self.enabled(ProtocolStep::SameToken) {
-            Arc::make_mut(&mut sending.transaction).token = self.runtime().token();
+            Arc::make_mut(&mut attempts.transaction).token = self.runtime().token();
         }
-        let answer = self.shared.table.commit(&sending.transaction).await;
-        if let Err(failure) = &answer {
-            sending.prepare_retry(failure);
+        let outcome = self.shared.table.commit(&attempts.transaction).await;
+        if let Err(failure) = &outcome {
+            attempts.prepare_retry(failure);
         }
 
-        let Err(AttemptError::Conflict(busy)) = &answer else { return answer };
+        let Err(AttemptError::Conflict(conflicting_writes)) = &outcome else { return outcome };
         // A cancelled transaction costs as much as one that commits, and a read much less.
-        if !sending.is_undecided && busy.iter().any(|&at| sending.decisive.get(at) == Some(&true)) {
+        if !attempts.is_undecided && conflicting_writes.iter().any(|&at| attempts.decisive.get(at) == Some(&true)) {
             return Ok(TransactionOutcome::Conflict);
         }
-        sending.conflicts += 1;
-        if let Some(scope) = sending.scope.as_ref()
-            && sending.conflicts > 1
+
+        attempts.conflicts += 1;
+        if let Some(scope) = attempts.scope.as_ref()
+            && attempts.conflicts > 1
         {
             Box::pin(self.hold(scope)).await;
         }
-        let meets_any_writer = sending.everywhere_from.is_some_and(|first| busy.iter().any(|&at| at >= first));
-        if meets_any_writer && sending.conflicts > 1 && sending.scope != Some(Scope::Shared) {
+        let meets_any_writer =
+            attempts.first_global_write.is_some_and(|first| conflicting_writes.iter().any(|&at| at >= first));
+        if meets_any_writer && attempts.conflicts > 1 && attempts.scope != Some(Scope::Shared) {
             Box::pin(self.hold(&Scope::Shared)).await;
         }
-        answer
+        outcome
     }
 
     pub(crate) fn write(&self, plan: PlanName, action: Action) -> Write {
@@ -196,8 +214,9 @@ impl Store {
     }
 }
 
-/// Whether a `TransactionConflict` on this item should restart the operation instead of resending the transaction. Another write of
-/// a head makes the plan's condition fail. Another write of a fingerprint does so too, or creates a share that a new plan can use instead.
+/// Whether a `TransactionConflict` on this item should restart the operation instead of resending the transaction.
+/// Another write of a head makes the plan's condition fail. Another write of a fingerprint does so too, or creates a
+/// share that a new plan can use instead.
 fn is_decisive(action: &Action) -> bool {
     matches!(action.key, Key::Head(_) | Key::Fingerprint(..)) && !matches!(action.change, Change::Check)
 }

@@ -8,8 +8,8 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 /// How long one request may wait for the table and for other writers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TimeLimit {
-    /// This long, and again after each commit, so that work of many commits can finish. Time in which the request computes,
-    /// or is queued for a thread, does not count.
+    /// This long, and again after each commit, so that work of many commits can finish. Time in which the request
+    /// computes, or is queued for a thread, does not count.
     Within(Duration),
     /// Until this moment, whatever the request does: the process gets no more time.
     Until(SystemTime),
@@ -69,8 +69,8 @@ impl Deadline {
         self.limit.left(self.counted(now, |clock| clock.waited), now)
     }
 
-    /// The time left for another attempt after one that was overtaken. Computing counts here: its own bounds are for one
-    /// attempt, and other writers may be faster every time.
+    /// The time left for another attempt after one that was overtaken. Computing counts here: its own bounds are for
+    /// one attempt, and other writers may be faster every time.
     pub(crate) fn left_for_attempt(&self, now: SystemTime) -> Duration {
         self.limit.left(self.counted(now, |clock| clock.waited + clock.computed), now)
     }
@@ -133,8 +133,8 @@ impl FailedAttempts<'_> {
         self.of_call > 0
     }
 
-    /// Returns the lost attempts of this call. From the second on, the lost attempts of the request's concurrent calls are included.
-    /// They are left out before that, because many calls may each fail once and then succeed.
+    /// Returns the lost attempts of this call. From the second on, the lost attempts of the request's concurrent calls
+    /// are included. They are left out before that, because many calls may each fail once and then succeed.
     pub(crate) fn counted(&self) -> u32 {
         if self.of_call > 1 { self.deadline.with(|clock| clock.lost) } else { self.of_call }
     }
@@ -161,8 +161,8 @@ impl Drop for RequestWait<'_> {
 }
 
 impl Store {
-    /// The same table for one request, whose calls all end by its deadline. A request that is restarted has the deadline of
-    /// its first start.
+    /// Returns a handle on the table for one request, whose calls all end by its deadline. A request that is restarted
+    /// has the deadline of its first start.
     #[must_use]
     pub fn for_request(&self, deadline: &Deadline) -> Self {
         deadline.resume(self.runtime().now());
@@ -181,7 +181,8 @@ impl Store {
         self.deadline.left_for_attempt(self.runtime().now())
     }
 
-    /// Completes when the request of `deadline` has gone on for `limit` without a commit, whatever it does in that time.
+    /// Completes when the request of `deadline` has gone on for `limit` without a commit, whatever it does in that
+    /// time.
     pub async fn overdue(&self, deadline: &Deadline, limit: Duration) {
         let mut wait = Some(limit);
         while let Some(time) = wait {

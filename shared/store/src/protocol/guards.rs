@@ -238,14 +238,14 @@ impl fmt::Display for ProtocolGuard {
 }
 
 impl Store {
-    /// The same table without some guards. Only for tests that show the purpose of each.
+    /// Returns a handle on the table without some guards. Only for tests that show the purpose of each.
     #[must_use]
     pub fn without(mut self, disabled: impl IntoIterator<Item = ProtocolGuard>) -> Self {
         Arc::make_mut(&mut self.shared).disabled_guards = disabled.into_iter().collect();
         self
     }
 
-    /// The same table with some conditions left out of every transaction.
+    /// Returns a handle on the table with some conditions left out of every transaction.
     #[must_use]
     pub fn without_guards(self, disabled: impl IntoIterator<Item = GuardName>) -> Self {
         let disabled: Vec<GuardName> = disabled.into_iter().collect();

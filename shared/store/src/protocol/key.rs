@@ -1,5 +1,5 @@
-//! Where each item lives (`docs/internals/storage.md`). The `key.rs` of each kind of item makes its partition and sort keys, and
-//! `parse_key.rs` reads them back.
+//! Where each item lives (`docs/internals/storage.md`). The `key.rs` of each kind of item makes its partition and sort
+//! keys, and `parse_key.rs` reads them back.
 //!
 //! `%`, `/` and `#` in names are escaped, so no subject or context can form another's key. Keys of a context start
 //! with its dot; the few global ones do not.
@@ -309,10 +309,12 @@ impl Key {
     }
 }
 
-/// Follows the name in the key of a usage. No stored name has a control character, so usages are in the order of the names.
+/// Follows the name in the key of a usage. No stored name has a control character, so usages are in the order of the
+/// names.
 pub(crate) const NAME_END: &str = "\u{1}#";
 
-/// The number with ten digits, so that keys are in its order. `format!` takes longer for this than a read from the cache.
+/// The number with ten digits, so that keys are in its order. `format!` takes longer for this than a read from the
+/// cache.
 fn numbered(prefix: &str, number: u32) -> String {
     let digits = number.to_string();
     [prefix, &"0000000000"[digits.len()..], &digits].concat()

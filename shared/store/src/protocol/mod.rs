@@ -1,4 +1,5 @@
-//! What all kinds of items share: keys, reads, plans and their commit, retries and deadlines (`docs/internals/storage.md`).
+//! What all kinds of items share: keys, reads, plans and their commit, retries and deadlines
+//! (`docs/internals/storage.md`).
 
 mod commit;
 pub(crate) mod deadline;

@@ -1,7 +1,7 @@
 //! Ranges whose sort keys hold names.
 //!
-//! A table sorts by UTF-8, and Java by UTF-16. The two differ only between characters from U+E000 on. So keys that are equal
-//! up to such a character are read together, and sorted here.
+//! A table sorts by UTF-8, and Java by UTF-16. The two differ only between characters from U+E000 on. So keys that are
+//! equal up to such a character are read together, and sorted here.
 
 use crate::table::{Item, PrimaryKey, Range, ReadOutcome, limits};
 use crate::{Store, StoreError};
@@ -28,12 +28,12 @@ pub(crate) struct RangeReader {
     /// Items in their final order. Those of one name are all here, or none of them.
     pub(crate) ready: VecDeque<Item>,
     /// Items that are sorted together with some that may follow.
-    held: Vec<Item>,
+    sort_buffer: Vec<Item>,
 }
 
 impl RangeReader {
-    /// The items after a key. `keys` are in order and do not overlap. The first read of each range is for `expected` items, and
-    /// each further one for twice as many.
+    /// The items after a key. `keys` are in order and do not overlap. The first read of each range is for `expected`
+    /// items, and each further one for twice as many.
     pub(crate) fn new(
         pk: String,
         keys: impl Iterator<Item = NamePattern>,
@@ -45,7 +45,7 @@ impl RangeReader {
         };
         let later = keys.filter(|keys| !is_passed(keys) && limits::fits(&pk, keys.stem())).collect();
         let first_limit = expected.saturating_add(1).min(LONGEST_READ);
-        Self { pk, unread: None, later, first_limit, after, ready: VecDeque::new(), held: Vec::new() }
+        Self { pk, unread: None, later, first_limit, after, ready: VecDeque::new(), sort_buffer: Vec::new() }
     }
 
     pub(crate) fn needs_read(&self) -> bool {
@@ -77,7 +77,7 @@ impl RangeReader {
             let after = items.last().map(|last| last.sort_key().to_owned());
             self.unread = Some(Range { after, limit: Some((2 * limit).min(LONGEST_READ)), ..range });
         }
-        self.held.extend(items);
+        self.sort_buffer.extend(items);
         Ok(())
     }
 
@@ -85,16 +85,17 @@ impl RangeReader {
         let keys = std::iter::from_fn(|| self.later.pop_front_if(|keys| matches!(keys, NamePattern::Exactly(_))));
         let address = |key: NamePattern| PrimaryKey { pk: self.pk.clone(), sk: key.stem().to_owned() };
         let addresses: Vec<PrimaryKey> = keys.take(self.first_limit.min(limits::MAX_READS)).map(address).collect();
-        self.held.extend(store.read_batch(&addresses).await?.into_iter().filter_map(ReadOutcome::into_item));
+        self.sort_buffer.extend(store.read_batch(&addresses).await?.into_iter().filter_map(ReadOutcome::into_item));
         Ok(())
     }
 
     fn release(&mut self) {
         let open = self.unread.as_ref().and_then(|range| range.after.as_deref()).map(stem);
-        let complete = self.held.iter().rposition(|item| Some(stem(item.sort_key())) != open).map_or(0, |at| at + 1);
-        self.held[..complete].sort_by(|a, b| java_order(a.sort_key(), b.sort_key()));
+        let complete =
+            self.sort_buffer.iter().rposition(|item| Some(stem(item.sort_key())) != open).map_or(0, |at| at + 1);
+        self.sort_buffer[..complete].sort_by(|a, b| java_order(a.sort_key(), b.sort_key()));
         let counts = |item: &Item| self.after.as_ref().is_none_or(|after| java_order(item.sort_key(), after).is_gt());
-        self.ready.extend(self.held.drain(..complete).filter(counts));
+        self.ready.extend(self.sort_buffer.drain(..complete).filter(counts));
     }
 }
 

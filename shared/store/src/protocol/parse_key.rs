@@ -1,7 +1,8 @@
 //! Reads a stored key back into a [`Key`]. No other code splits the keys of the current layout.
 //!
-//! A scan has both parts of a key, and calls [`Key::parse`]. A query knows its partition, and calls [`Partition::key`] with each
-//! sort key. Shards are not checked, since they follow from the rest of a key; compare [`Key::address`] where that matters.
+//! A scan has both parts of a key, and calls [`Key::parse`]. A query knows its partition, and calls [`Partition::key`]
+//! with each sort key. Shards are not checked, since they follow from the rest of a key; compare [`Key::address`] where
+//! that matters.
 
 use super::key::{Key, NAME_END, Scope, unescape};
 use crate::access::key::{KEYS_PK, POLICY_PK};
@@ -91,8 +92,8 @@ pub(crate) enum FeedPartition {
 }
 
 impl Key {
-    /// The inverse of [`Key::address`]; `None` for an item that this release does not know. A search hint stores only the first half
-    /// of its hash, so the second half is zero.
+    /// The inverse of [`Key::address`]; `None` for an item that this release does not know. A search hint stores only
+    /// the first half of its hash, so the second half is zero.
     pub fn parse(pk: &str, sk: &str) -> Option<Self> {
         Partition::parse(pk)?.key(sk)
     }

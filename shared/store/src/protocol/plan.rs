@@ -133,7 +133,8 @@ pub enum GuardName {
     KeyRevision,
     /// The policy is as it was read.
     PolicyEpoch,
-    /// The switch of the feed is as the process remembers it. Like the next two, it belongs to no single kind of transaction.
+    /// The switch of the feed is as the process remembers it. Like the next two, it belongs to no single kind of
+    /// transaction.
     SwitchSeen,
     /// No other change of the subject has entered the outbox since its turn was read.
     TurnSeen,

@@ -19,6 +19,7 @@ impl Store {
         if !limits::fits(&range.pk, &range.prefix) {
             return Ok(Vec::new());
         }
+
         self.before_reading(std::iter::once(&range.pk));
         let read = self.retry_call_with((range, Vec::new()), |(mut range, mut items)| async move {
             let outcome = self.read_pages(&mut range, &mut items).await;
@@ -38,6 +39,7 @@ impl Store {
             } else {
                 items.extend(page.items);
             }
+
             if page.next.is_none() || range.limit.is_some_and(|limit| items.len() >= limit) {
                 return Ok(());
             }

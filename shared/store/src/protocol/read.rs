@@ -31,8 +31,14 @@ impl Store {
         let mut items: Vec<(Key, Option<Item>)> = keys.into_iter().map(|key| (key, None)).collect();
         items.sort_unstable_by(|a, b| a.0.cmp(&b.0));
         items.dedup_by(|a, b| a.0 == b.0);
+
         let mut addresses = Vec::with_capacity(items.len());
-        items.retain(|(key, _)| key.possible_address().map(|address| addresses.push(address)).is_some());
+        items.retain(|(key, _)| {
+            let Some(address) = key.possible_address() else { return false };
+            addresses.push(address);
+            true
+        });
+
         let found = match addresses.len() {
             0 => Vec::new(),
             1..=limits::MAX_READS => self.read_batch(&addresses).await?,
@@ -69,7 +75,8 @@ impl Store {
         addresses: &[PrimaryKey],
     ) -> impl Future<Output = Result<Vec<ReadOutcome>, StoreError>> {
         let has_room = addresses.len() + 2 <= limits::MAX_READS;
-        match has_room.then(|| self.unread_authorization()).flatten() {
+        let authorization = if has_room { self.unread_authorization() } else { None };
+        match authorization {
             Some(pending_authorization) => Either::Left(Box::pin(self.read_with(pending_authorization, addresses))),
             None => Either::Right(self.read_addresses(addresses, self.consistency())),
         }
@@ -108,6 +115,7 @@ impl Store {
             let more = self.shared.table.read(&rest, consistency).await?;
             places.into_iter().zip(more).for_each(|(place, found)| *place = found);
         }
+
         if !found.contains(&ReadOutcome::Unread) {
             return Ok(());
         }

@@ -18,8 +18,8 @@ const LONGEST_WAIT: Duration = Duration::from_millis(250);
 /// A command outlasts the renewal of expired credentials. If they are not renewed, the user should hear of it soon.
 const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 
-/// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here, and
-/// the budget waits a little or ends the attempts.
+/// The attempts of one operation or one call, until the deadline of its request. Each failed attempt is reported here,
+/// and the budget waits a little or ends the attempts.
 #[derive(Debug)]
 pub struct RetryBudget<'a> {
     runtime: &'a Runtime,
@@ -30,8 +30,8 @@ pub struct RetryBudget<'a> {
 }
 
 impl RetryBudget<'_> {
-    /// Another writer was faster. After the first failed attempt the next follows at once; after later ones, after a short
-    /// wait.
+    /// Another writer was faster. After the first failed attempt the next follows at once; after later ones, after a
+    /// short wait.
     ///
     /// # Errors
     /// [`StoreError::Exhausted`] when the budget is spent.
@@ -178,16 +178,17 @@ impl Store {
         F: Future<Output = (Result<T, AttemptError>, S)> + Send,
     {
         let mut budget = self.retry_budget();
-        let left = self.deadline.left(budget.started);
+        let time_left = self.deadline.left(budget.started);
         budget
-            .check("no time is left", left)
+            .check("no time is left", time_left)
             .map_err(|spent| NoResponse::Failed(self.add_recent_failure(spent.into())))?;
+
         let mut lost = self.deadline.lost_attempts();
         let mut last_failure: Option<String> = None;
         loop {
             let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);
             let attempt = pin!(call(state));
-            let (outcome, left) = match &self.shared.outage_watch {
+            let (outcome, next_state) = match &self.shared.outage_watch {
                 None => {
                     budget.cut_off(cause, attempt).await.map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?
                 }
@@ -206,6 +207,7 @@ impl Store {
                     }
                 }
             };
+
             let why = match outcome {
                 Ok(response) => return Ok(response),
                 Err(AttemptError::Busy(why)) => why,
@@ -221,11 +223,12 @@ impl Store {
                     why
                 }
             };
+
             let spent =
                 |RetriesExhausted(why)| if lost.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
             Box::pin(budget.next_call(&why)).await.map_err(spent)?;
             last_failure = Some(why);
-            state = left;
+            state = next_state;
         }
     }
 }

@@ -10,7 +10,7 @@ const STEP_TIME: TimeLimit = TimeLimit::Within(Duration::from_secs(30));
 pub(crate) const SIDE_BY_SIDE: usize = 30;
 
 impl Store {
-    /// The same table for one step of such work.
+    /// Returns a handle on the table for one step of such work.
     #[must_use]
     pub fn for_step(&self) -> Self {
         self.for_request(&Deadline::new(STEP_TIME))

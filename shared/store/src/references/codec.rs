@@ -1,5 +1,5 @@
-//! The targets of a version's references as bytes. They are stored in its row, so that a delete can release them without
-//! the schema.
+//! The targets of a version's references as bytes. They are stored in its row, so that a delete can release them
+//! without the schema.
 
 use crate::StoreError;
 use crate::codec::{Reader, Writer};

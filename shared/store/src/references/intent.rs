@@ -55,8 +55,8 @@ impl fmt::Display for IntentId {
     }
 }
 
-/// Pins and chunks that no version holds. While its item is open, the registration may still commit; the commit removes the
-/// item. A closed item is a list of what to remove.
+/// Pins and chunks that no version holds. While its item is open, the registration may still commit; the commit removes
+/// the item. A closed item is a list of what to remove.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Intent {
     /// Its name.

@@ -1,5 +1,5 @@
-//! The life of an intent (`docs/internals/storage.md`, "Intents"): it is opened, its pins and chunks are written, and then either its
-//! registration commits, or it is closed and cleared.
+//! The life of an intent (`docs/internals/storage.md`, "Intents"): it is opened, its pins and chunks are written, and
+//! then either its registration commits, or it is closed and cleared.
 
 use super::intent::{CLOSED, Intent, IntentId};
 use super::key::intent_pk;
@@ -18,14 +18,16 @@ use futures_util::future::{join, try_join_all};
 use registrar_model::{SchemaId, Subject, Version};
 use std::time::Duration;
 
-/// An older intent counts as abandoned: no function runs longer. A registration that is still at work only starts again.
+/// An older intent counts as abandoned: no function runs longer. A registration that is still at work only starts
+/// again.
 pub const INTENT_LIFETIME: Duration = Duration::from_mins(15);
 /// How many abandoned intents a registration clears. It leaves at most one itself, so they become fewer.
 const CLEARED_AT_ONCE: usize = 2;
 
 impl Store {
-    /// Writes an intent, then its pins and chunks, then the notices at its targets. `version` is the one that the registration
-    /// is to get; `body` has the chunks, if the intent has any. Returns false if a target is no longer as it was read. Also clears intents that others have abandoned.
+    /// Writes an intent, then its pins and chunks, then the notices at its targets. `version` is the one that the
+    /// registration is to get; `body` has the chunks, if the intent has any. Returns false if a target is no longer as
+    /// it was read. Also clears intents that others have abandoned.
     pub async fn open_intent(
         &self,
         intent: &Intent,
@@ -53,8 +55,8 @@ impl Store {
         Ok(!Attributes::of(&item).flag(CLOSED)?)
     }
 
-    /// Decides pins that no version was found to hold: their registrations can no longer commit, and the pins are removed.
-    /// Returns false if one of them has committed in the meantime.
+    /// Decides pins that no version was found to hold: their registrations can no longer commit, and the pins are
+    /// removed. Returns false if one of them has committed in the meantime.
     pub async fn settle(&self, pins: &[Pin]) -> Result<bool, StoreError> {
         for Pin { key, subject, .. } in pins {
             if self.enabled(ProtocolStep::CloseIntent) {
@@ -76,7 +78,8 @@ impl Store {
         try_join_all(intents.iter().map(|intent| self.close(&intent.subject, intent.id))).await.map(drop)
     }
 
-    /// Closes an intent and removes it with its pins and chunks, unless its registration has committed. Safe at any time.
+    /// Closes an intent and removes it with its pins and chunks, unless its registration has committed. Safe at any
+    /// time.
     pub async fn clear_intent(&self, intent: &Intent) -> Result<(), StoreError> {
         self.close(&intent.subject, intent.id).await?;
         let mut unused = intent.clone();

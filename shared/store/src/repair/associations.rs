@@ -12,20 +12,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 impl TableRepair {
     pub(super) fn derive_associations(&mut self) -> Result<(), StoreError> {
-        let mut live = BTreeSet::new();
+        let mut live_subjects = BTreeSet::new();
         for (subject, row) in self.rows()? {
             if row.is_live(&self.head(&subject)?) {
-                live.insert(subject);
+                live_subjects.insert(subject);
             }
         }
+
         let heads = self.subjects().into_iter();
         let mut lifecycles: BTreeMap<Subject, Vec<Lifecycle>> = heads.map(|subject| (subject, Vec::new())).collect();
         for (_, item) in self.select(|key| if let Key::Resource(id) = key { Some(id) } else { None }) {
             let mut item = ResourceItem::decode(&item)?;
-            for gone in item.associations.extract_if(.., |association| !live.contains(&association.subject)) {
+            for removed in item.associations.extract_if(.., |association| !live_subjects.contains(&association.subject))
+            {
                 self.note(format!(
                     "the association of {} with {} is removed: the subject has no version",
-                    item.resource.name, gone.subject
+                    item.resource.name, removed.subject
                 ));
             }
             for association in &item.associations {
@@ -33,6 +35,7 @@ impl TableRepair {
             }
             self.put_resource(&item);
         }
+
         for (subject, lifecycles) in lifecycles {
             let head = Key::Head(subject.clone());
             self.set_count(&head, ASSOCIATIONS, lifecycles.len() as u64);

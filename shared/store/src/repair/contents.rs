@@ -31,6 +31,7 @@ impl TableRepair {
                 contents.extend(self.whole(item.clone())?.map(|content| ((context, id), content)));
             }
         }
+
         let mut rows = self.rows()?;
         rows.sort_by_key(|(_, row)| std::cmp::Reverse(row.written));
         for (subject, row) in rows {
@@ -38,8 +39,11 @@ impl TableRepair {
             if contents.contains_key(&id) {
                 continue;
             }
-            let twins = contents.values().filter(|other| other.hash == row.hash).map(|other| other.item.clone());
-            let holders: Vec<Item> = self.get(&Key::Version(subject, row.version)).into_iter().chain(twins).collect();
+
+            // The body may survive in the row, under another id with the same hash, or in spare chunks.
+            let same_hash = contents.values().filter(|other| other.hash == row.hash).map(|other| other.item.clone());
+            let holders: Vec<Item> =
+                self.get(&Key::Version(subject, row.version)).into_iter().chain(same_hash).collect();
             let bodies = holders.iter().filter_map(|item| Some(vec![(BODY, item.get(BODY)?)]));
             let spare = self.spare_chunks(row.hash, &contents).into_iter().map(|chunks| chunks.attributes().to_vec());
             for mut attributes in bodies.chain(spare) {

@@ -1,4 +1,5 @@
-//! The items that do not depend on versions, and are written in several parts: settings, keys, the policy, events, drafts and KEKs.
+//! The items that do not depend on versions, and are written in several parts: settings, keys, the policy, events,
+//! drafts and KEKs.
 
 use super::table_repair::{TableRepair, count_in};
 use crate::access::policy::SECRET;
@@ -20,12 +21,14 @@ impl TableRepair {
                 subjects.insert(subject);
             }
         }
+
         for scope in scopes {
             self.repair_settings(&scope);
         }
         for subject in subjects {
             self.match_config(&Key::Head(subject.clone()), &Key::SubjectConfig(subject.clone()), &subject.to_string());
         }
+
         if self.store.last_layout() == Layout::Current {
             for (shard, write) in (0..COPIES).zip(self.store.new_epochs(0..COPIES)) {
                 if self.get(&Key::ResponseEpoch(shard)).is_none() {
@@ -33,6 +36,7 @@ impl TableRepair {
                 }
             }
         }
+
         self.repair_keys()?;
         self.repair_policy();
         self.repair_events()?;
@@ -40,7 +44,8 @@ impl TableRepair {
         self.repair_keks()
     }
 
-    /// The newest copy whose large configuration is there decides.
+    /// Makes all copies of a scope's settings equal to the newest one, preferring those whose large configuration has
+    /// survived.
     fn repair_settings(&mut self, scope: &Scope) {
         let keys: Vec<_> = (0..COPIES).map(|copy| Key::Settings(scope.clone(), copy)).collect();
         let config_key = Key::ScopeConfig(scope.clone());
@@ -49,6 +54,7 @@ impl TableRepair {
         let is_whole = |item: &Item| {
             item.get(APART).is_none() || item.get(APART) == config.as_ref().and_then(|config| config.get(APART))
         };
+
         let without_hold = |table_repair: &Self, key| {
             table_repair.get(key).map(|item| item.with("hu", None)).filter(|item| !item.packed().is_empty())
         };
@@ -56,17 +62,15 @@ impl TableRepair {
         if copies.iter().any(|copy| *copy != copies[0]) {
             self.note(format!("a change of the settings of {name} arrived in part; check them"));
         }
-        let Some((best, _)) = keys
-            .iter()
-            .zip(&copies)
-            .max_by_key(|(_, copy)| copy.as_ref().map(|item| (is_whole(item), count_in(item, REVISION))))
-        else {
-            return;
-        };
+
+        let rank = |item: &Item| (is_whole(item), count_in(item, REVISION));
+        let best_copy = keys.iter().zip(&copies).max_by_key(|(_, copy)| copy.as_ref().map(rank));
+        let Some((best, _)) = best_copy else { return };
         self.match_config(best, &config_key, &name);
         if *scope == Scope::Shared {
             self.set_count(best, layout::NUMBER, self.count(&Key::Layout, layout::NUMBER));
         }
+
         let Some(best) = without_hold(self, best) else { return };
         for key in &keys {
             if without_hold(self, key).as_ref() != Some(&best) {
@@ -97,18 +101,22 @@ impl TableRepair {
             let key = KeyItem::decode(item)?;
             copies.entry(key.id).or_default().push((key, item.clone()));
         }
+
         let events = self.events()?;
         let revocations: Vec<_> =
             events.iter().filter(|(event, _)| event.effect.kind() == Some(ChangeKind::KeyRevoked)).collect();
         for (id, copies) in copies {
             let keys: Vec<_> = (0..KEY_COPIES).map(|copy| Key::KeyCopy(id, copy)).chain([Key::ListedKey(id)]).collect();
             let Some((newest, item)) = copies.iter().max_by_key(|(key, _)| key.revision) else { continue };
+
             let names_key = |event: &AuditEvent| {
                 event.effect.detail.as_ref().is_some_and(|detail| detail.contains(&id.to_string()))
             };
             let last_event =
                 events.iter().map(|(event, _)| event).filter(|event| names_key(event)).map(|event| event.id).max();
-            if copies.len() == keys.len() && revocations.iter().all(|(event, _)| Some(event.id) != last_event) {
+            let was_revoked = revocations.iter().any(|(event, _)| Some(event.id) == last_event);
+
+            if copies.len() == keys.len() && !was_revoked {
                 for key in &keys {
                     self.put(key, item.attributes());
                 }

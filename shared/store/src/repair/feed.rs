@@ -6,13 +6,20 @@ use crate::{FeedEntry, FeedHead, Key, Scope, StoreError};
 
 impl TableRepair {
     pub(super) fn repair_feed(&mut self) -> Result<(), StoreError> {
+        // A later change must not reuse the number of one that is still in the outbox.
         let pending = self.select(|key| if let Key::Outbox(lane, turn) = key { Some((lane, turn)) } else { None });
         for ((lane, turn), _) in pending {
             self.raise(&Key::Turn(lane), crate::feed::TURN, turn);
         }
+
+        // The shared settings decide whether the feed is on. The layout item and the head only repeat it.
         let switch = self.count(&Key::Settings(Scope::Shared, 0), SWITCH);
         self.set_count(&Key::Layout, SWITCH, switch);
-        let stored = self.get(&Key::Feed).as_ref().map(FeedHead::decode).transpose()?.unwrap_or_default();
+
+        let stored = match self.get(&Key::Feed) {
+            Some(item) => FeedHead::decode(&item)?,
+            None => FeedHead::default(),
+        };
         let mut head = stored;
         head.is_on = switch > 0;
         if let Some((_, item)) = self.known_items().filter(|(key, _)| matches!(key, Key::Logged(_))).last() {
@@ -21,6 +28,7 @@ impl TableRepair {
                 head.last = last;
             }
         }
+
         if head != stored {
             self.apply(&Key::Feed, head.put())?;
         }

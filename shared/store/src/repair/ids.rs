@@ -93,6 +93,7 @@ impl TableRepair {
             }
             *uses.entry(row.id).or_default() += 1;
         }
+
         let mut open = 0;
         for (copy, (key, id, count)) in shares {
             let stored = self.get(&key).as_ref().map(Share::decode).transpose()?;
@@ -117,11 +118,13 @@ impl TableRepair {
         }
     }
 
-    /// Moves a counter past each id that was seen, so that a lost id is never assigned again, and reports the lost ones.
+    /// Moves a counter past each id that was seen, so that a lost id is never assigned again, and reports the lost
+    /// ones.
     pub(super) fn account_for_ids(&mut self, traces: &BTreeSet<Id>, deleted: &BTreeSet<Id>) -> Result<(), StoreError> {
         let readable = self.traces_of_ids();
         self.report.lost =
             traces.iter().filter(|id| !readable.contains(id) && !deleted.contains(id)).cloned().collect();
+
         let counters = self.counters()?;
         for trace @ (context, id) in traces {
             let id = SchemaId::FIRST.max(*id);
@@ -129,11 +132,14 @@ impl TableRepair {
             if !self.report.lost.contains(trace) && of_context().any(|counter| counter.has_passed(id)) {
                 continue;
             }
+
             let nearest = of_context().rfind(|counter| (SchemaId::FIRST..=id).contains(&counter.first));
             let Counter { first, last } = nearest.unwrap_or(Counter { first: SchemaId::FIRST, last: 0 });
             let first = if u64::from(id.get()) <= last + MOST_LAG { first } else { SchemaId::ZERO };
             self.raise(&Key::Counter(context.clone(), first), LAST, id.get().into());
         }
+
+        // A counter beyond the highest known id may have assigned ids of which no trace is left.
         for (context, counter) in self.counters()? {
             let known = traces.iter().rfind(|(other, id)| *other == context && counter.has_passed(*id));
             let from = known.map_or(counter.first.get().into(), |(_, id)| u64::from(id.get()) + 1);

@@ -1,7 +1,7 @@
 //! Mending a table in which transactions have arrived in part (`docs/internals/storage.md`, "Repair").
 //!
-//! The repair works on a copy of all items in memory. It settles which versions exist, derives all other items from them, and then
-//! writes the difference.
+//! The repair works on a copy of all items in memory. It settles which versions exist, derives all other items from
+//! them, and then writes the difference.
 
 mod associations;
 mod contents;
@@ -52,7 +52,8 @@ pub struct RepairReport {
 }
 
 impl Store {
-    /// Restores the invariants of [`Store::verify`]. All writers must be stopped. An interrupted repair can be repeated.
+    /// Restores the invariants of [`Store::verify`]. All writers must be stopped. An interrupted repair can be
+    /// repeated.
     ///
     /// # Errors
     /// [`StoreError::Refused`] if another process writes meanwhile. Nothing is written then.
@@ -64,6 +65,7 @@ impl Store {
             table_repair.get(&Key::Layout).ok_or_else(StoreError::lost_layout)?;
             table_repair.repair_all(describer).await?;
         }
+
         let TableRepair { items, mut report, .. } = table_repair;
         let writes = difference(&before, &items);
         report.changed = writes.len();
@@ -71,16 +73,17 @@ impl Store {
         if is_dry_run || writes.is_empty() {
             return Ok(report);
         }
-        // A scan beside a writer sees halves of sound transactions.
+
+        // A scan during another process's write can see half of a valid transaction, which looks like damage.
         let again = self.scan_all().await?;
-        if writes
-            .iter()
-            .map(|write| (write.address.pk.clone(), write.address.sk.clone()))
-            .any(|at| before.get(&at) != again.get(&at))
-            || !essential(&before).eq(essential(&again))
-        {
+        let has_changed_target = writes.iter().any(|write| {
+            let address = (write.address.pk.clone(), write.address.sk.clone());
+            before.get(&address) != again.get(&address)
+        });
+        if has_changed_target || !essential(&before).eq(essential(&again)) {
             return Err(StoreError::refused("it is being written to; stop all writers, and repair again".to_owned()));
         }
+
         for write in writes {
             self.for_step().send_writes(vec![write]).await?;
         }

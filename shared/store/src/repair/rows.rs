@@ -43,6 +43,8 @@ impl TableRepair {
                 self.rebuild_row(&clue, content, describer).await?;
             }
         }
+
+        // An id that no version uses gets one in the lost-and-found subject, so that it stays readable.
         let used: BTreeSet<Id> =
             self.rows()?.iter().map(|(subject, row)| (subject.context().clone(), row.id)).collect();
         for ((context, id), content) in contents.iter().filter(|(id, _)| !used.contains(id) && !deleted.contains(id)) {
@@ -52,6 +54,7 @@ impl TableRepair {
             let version = free.ok_or_else(|| StoreError::Broken(format!("{subject} has no free version")))?;
             self.rebuild_row(&VersionClue { subject, version, id: *id, lookup: None }, content, describer).await?;
         }
+
         for subject in self.subjects() {
             self.set(&Key::Head(subject.clone()), PURGE_REVISION, None);
             self.set(&Key::Head(subject), PURGED, None);
@@ -92,7 +95,8 @@ impl TableRepair {
         Ok(clues)
     }
 
-    /// Unless an item shows that the version was live, it is soft-deleted: consumers can read its id, and producers do not get it.
+    /// Unless an item shows that the version was live, it is soft-deleted: consumers can read its id, and producers do
+    /// not get it.
     async fn rebuild_row(
         &mut self,
         clue: &VersionClue,
@@ -102,12 +106,17 @@ impl TableRepair {
         let VersionClue { subject, version, id, lookup } = clue;
         let Some(schema) = self.content_of(&content.item)? else { return Ok(()) };
         let (keys, targets) = describer.describe(subject.context(), &schema).await?;
+
         let head = self.head(subject)?;
-        let is_live = lookup.as_ref().map_or(head.latest == Some(*version), |lookup| lookup.is_live(&head));
+        let is_live = match lookup {
+            Some(lookup) => lookup.is_live(&head),
+            None => head.latest == Some(*version),
+        };
         let written = match self.count(&Key::Usage(subject.clone(), *id, *version), WRITTEN) {
             0 => self.store.runtime().now_millis(),
             written => written,
         };
+
         let mut item = vec![
             (NUMBER, number(version.get())),
             (ID, number(id.get())),
@@ -119,12 +128,16 @@ impl TableRepair {
         ];
         item.extend(keys.inlined.map(|hash| (INLINED, binary(hash.0))));
         item.extend(encode_discriminator(&keys.discriminator).map(|value| (DISCRIMINATOR, text(value))));
-        item.extend((!targets.is_empty()).then(|| (TARGETS, binary(encode_targets(&targets)))));
+        if !targets.is_empty() {
+            item.push((TARGETS, binary(encode_targets(&targets))));
+        }
         item.extend(lookup.iter().filter_map(|lookup| crate::versions::state::attributes(lookup.state)).flatten());
+
         let key = Key::Version(subject.clone(), *version);
         self.put(&key, item);
         self.set_flag(&key, DELETED, !is_live);
         self.set_flag(&key, KEEPS_FEATURES, content.schema_type == SchemaType::Protobuf);
+
         let state = if is_live { "" } else { ", soft-deleted" };
         self.note(format!("id {id} stays readable as {subject} version {version}{state}"));
         Ok(())

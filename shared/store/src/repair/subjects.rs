@@ -20,20 +20,24 @@ impl TableRepair {
     pub(super) fn derive_references(&mut self) -> Result<(), StoreError> {
         // No writer runs, so no intent can still commit.
         self.items.retain(|(pk, _), _| !matches!(Partition::parse(pk), Some(Partition::Intents(_))));
+
         for (subject, mut row) in self.rows()?.into_iter().filter(|(_, row)| !row.targets.is_empty()) {
             let key = Key::Version(subject.clone(), row.version);
             let row_of = |target: &Target| Key::Version(target.subject.clone(), target.version);
-            let gone: Vec<_> = row.targets.extract_if(.., |target| self.get(&row_of(target)).is_none()).collect();
-            for target in gone {
+            let lost_targets: Vec<_> =
+                row.targets.extract_if(.., |target| self.get(&row_of(target)).is_none()).collect();
+            for target in lost_targets {
                 self.note(format!(
                     "{subject} version {} refers to {} version {}, which is lost; it cannot be read until that version is imported",
                     row.version, target.subject, target.version
                 ));
                 self.set(&key, TARGETS, (!row.targets.is_empty()).then(|| binary(encode_targets(&row.targets))));
             }
+
             let intent = row.intent.unwrap_or_else(|| IntentId::new(self.store.runtime()));
             row.intent = (!row.targets.is_empty()).then_some(intent);
             self.set(&key, INTENT, row.intent.map(IntentId::value));
+
             for target in &row.targets {
                 self.raise(&row_of(target), REFS_REVISION, 1);
                 self.raise(&Key::Head(target.subject.clone()), INCOMING_REFERENCES_REVISION, 1);
@@ -72,12 +76,14 @@ impl TableRepair {
         let live = rows.iter().filter(|row| row.is_live(&head)).count() as u64;
         let count = |version: Option<Version>| version.map_or(0, |version| version.get().into());
         let total = rows.len() as u64;
+
         if (head.live, head.total) != (live, total) {
             self.note(format!(
                 "{subject} has {total} versions, {live} of them live; it counted {} and {}",
                 head.total, head.live
             ));
         }
+
         for (name, count) in [(TOTAL, total), (LIVE, live), (HIGHEST, count(highest)), (LATEST, count(latest))] {
             self.set_count(&key, name, count);
         }

@@ -1,4 +1,5 @@
-//! The items under repair. Each change leaves an item as it is if it has that meaning already, so a sound table gets no write.
+//! The items under repair. Each change leaves an item as it is if it has that meaning already, so a sound table gets no
+//! write.
 
 use super::RepairReport;
 use crate::codec::MetadataCipher;

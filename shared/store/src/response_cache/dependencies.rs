@@ -12,7 +12,7 @@ use registrar_model::Subject;
 pub struct CacheDependencies {
     pub(super) read: ReadAt,
     /// When its reads began, in milliseconds.
-    pub(super) made: u64,
+    pub(super) read_started_millis: u64,
     pub(super) shards: Shards,
     /// With their revisions. Empty if no registration can change the response.
     pub(super) heads: Vec<(Subject, u64)>,
@@ -43,8 +43,9 @@ impl CacheValidator {
 }
 
 impl Store {
-    /// Whether a response, and the key and policy of its caller, count without a read: because only this process writes to the
-    /// table and has not done so, or with `may_be_stale` by the bound on staleness. `now` is in milliseconds.
+    /// Whether a cached response, and the key and policy of its caller, are valid without a read. They are if only this
+    /// process can write to the table and has not done so. With `may_be_stale`, they are also valid within the bound on
+    /// staleness. `now` is in milliseconds.
     pub fn is_valid_without_read(
         &self,
         dependencies: &CacheDependencies,
@@ -52,24 +53,26 @@ impl Store {
         may_be_stale: bool,
         now: u64,
     ) -> bool {
-        let Some(cache_validator) =
-            self.shared.cache_validator.as_deref().filter(|_| is_within(RESPONSE_LIFETIME, dependencies.made, now))
-        else {
+        let Some(cache_validator) = self.shared.cache_validator.as_deref() else { return false };
+        if !is_within(RESPONSE_LIFETIME, dependencies.read_started_millis, now) {
             return false;
-        };
-        let quiet = self.shared.table.write_generation();
+        }
+
+        let write_generation = self.shared.table.write_generation();
         // A list has no epochs. It also says what does not exist, which the bound does not cover.
         let has_bound =
             may_be_stale && !cache_validator.staleness.is_zero() && dependencies.shards != Shards::default();
-        let holds =
-            |read: &ReadAt, shards| read.is_still(quiet) || (has_bound && cache_validator.is_recent(read, shards, now));
+        let holds = |read: &ReadAt, shards| {
+            read.has_no_later_write(write_generation) || (has_bound && cache_validator.is_recent(read, shards, now))
+        };
+
         let epochs_suffice = dependencies.is_provable && dependencies.heads.is_empty();
         holds(&dependencies.read, if epochs_suffice { dependencies.shards } else { Shards::default() })
             && access.is_none_or(|access| holds(&access.read, dependencies.shards))
     }
 
-    /// Whether a response is still true, by one read that begins after this call, or by none. Changes of keys and policy raise every
-    /// epoch, so the same read confirms the pending authorization of the request.
+    /// Whether a response is still true, by one read that begins after this call, or by none. Changes of keys and
+    /// policy raise every epoch, so the same read confirms the pending authorization of the request.
     pub async fn confirm(&self, dependencies: &CacheDependencies, may_be_stale: bool) -> Result<bool, StoreError> {
         let Some(cache_validator) = &self.shared.cache_validator else { return Ok(false) };
         let moment = self.moment();
@@ -78,20 +81,26 @@ impl Store {
             self.accept_authorization();
             return Ok(true);
         }
+
         let round = dependencies.read.round();
         let access_round = access.map_or(u64::MAX, |access| access.read.round());
         let [is_covered, is_access_covered] = {
             let epochs = lock(&cache_validator.epochs);
             [round, access_round].map(|round| epochs.cover(dependencies.shards, round))
         };
-        if !dependencies.is_provable || !is_covered || !is_within(RESPONSE_LIFETIME, dependencies.made, moment.millis) {
+        if !dependencies.is_provable
+            || !is_covered
+            || !is_within(RESPONSE_LIFETIME, dependencies.read_started_millis, moment.millis)
+        {
             return Ok(false);
         }
-        // A key that was read before the epoch had settled is read again, beside it.
+
+        // If the caller's API key was read before the epoch had settled, it is read again in parallel with the epoch.
         let key = async { if is_access_covered { Ok(true) } else { Box::pin(self.authorization_holds()).await } };
         let (seen, _) = try_join(self.shared_read(cache_validator, dependencies), key).await?;
         let is_unchanged = |(subject, revision): &(Subject, u64)| seen.heads.get(subject) == Some(revision);
         let holds = seen.epochs.cover(dependencies.shards, round) && dependencies.heads.iter().all(is_unchanged);
+
         if holds {
             dependencies.read.renew(moment);
         }

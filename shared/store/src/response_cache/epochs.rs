@@ -1,7 +1,8 @@
-//! The epochs of responses: one small item for each sixteenth of the subjects, raised by whatever can make a response untrue.
+//! The epochs of responses: one small item for each sixteenth of the subjects, raised by whatever can make a response
+//! untrue.
 //!
-//! Subjects share an epoch if they share a copy of the settings, so the epochs add no conflicts between their writers. A value is
-//! random, so it does not come back in a restored table.
+//! Subjects share an epoch if they share a copy of the settings, so the epochs add no conflicts between their writers.
+//! A value is random, so it does not come back in a restored table.
 
 use crate::Store;
 use crate::protocol::guards::PlanName;

@@ -1,7 +1,8 @@
-//! What lets a process cache responses, and prove them with one small read (`docs/internals/storage.md#the-response-cache`).
+//! What lets a process cache responses, and prove them with one small read
+//! (`docs/internals/storage.md#the-response-cache`).
 //!
-//! Writers raise the `epochs`. A process notes what it has seen of them in its `observed_epochs`. The `trace` of a request turns its reads
-//! into the `dependencies` of its response, which a `shared_read` confirms for later requests.
+//! Writers raise the `epochs`. A process notes what it has seen of them in its `observed_epochs`. The `trace` of a
+//! request turns its reads into the `dependencies` of its response, which a `shared_read` confirms for later requests.
 
 mod dependencies;
 pub(crate) mod epochs;
@@ -21,8 +22,8 @@ use shared_read::Queue;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-/// How long an epoch or a head must have been known before the reads of a response that depends on it. The items of a transaction
-/// need not become visible together, so a new epoch can be read beside an old row.
+/// How long an epoch or a head must have been known before the reads of a response that depends on it. The items of a
+/// transaction need not become visible together, so a new epoch can be read beside an old row.
 pub const SETTLING: Duration = Duration::from_secs(2);
 /// No response is used for longer, however often it is confirmed.
 pub const RESPONSE_LIFETIME: Duration = Duration::from_mins(5);
@@ -61,7 +62,8 @@ impl CacheValidator {
 }
 
 impl Store {
-    /// The same table for a process that caches responses. `dropped` is only for tests that show the purpose of a rule.
+    /// Returns a handle on the table for a process that caches responses. `dropped` is only for tests that show the
+    /// purpose of a rule.
     #[must_use]
     pub fn with_response_cache(mut self, staleness: Duration, disabled_rule: Option<CacheRule>) -> Self {
         let (epochs, queue) = Default::default();

@@ -1,7 +1,7 @@
 //! What a process has seen of the epochs.
 //!
-//! The clock only says when an epoch has been known for long enough. That this was before some reads is decided by rounds: each
-//! epoch that settles begins a new one, and reads carry the round in which they began.
+//! The clock only says when an epoch has been known for long enough. That this was before some reads is decided by
+//! rounds: each epoch that settles begins a new one, and reads carry the round in which they began.
 
 use super::epochs::VALUE;
 use super::{CacheRule, has_settled, is_within, lock};
@@ -13,8 +13,8 @@ use std::time::Duration;
 
 /// How long a table of layout 2 is not asked again for an epoch.
 const ABSENCE: Duration = Duration::from_secs(10);
-/// In place of the number of a quiet table.
-const NOT_QUIET: u64 = u64::MAX;
+/// Stored in place of a write generation if the table reports none.
+const NO_GENERATION: u64 = u64::MAX;
 
 /// Some of the epochs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,8 +39,8 @@ impl Shards {
 pub(crate) struct Moment {
     pub(super) round: u64,
     pub(super) millis: u64,
-    /// [`Table::write_generation`](crate::table::Table::quiet).
-    pub(super) quiet: Option<u64>,
+    /// The result of [`Table::write_generation`](crate::table::Table::write_generation) at this moment.
+    pub(super) write_generation: Option<u64>,
 }
 
 /// The moment before the reads that last showed something to be true. Each part holds by itself.
@@ -48,7 +48,7 @@ pub(crate) struct Moment {
 pub(crate) struct ReadAt {
     round: AtomicU64,
     millis: AtomicU64,
-    quiet: AtomicU64,
+    write_generation: AtomicU64,
 }
 
 impl ReadAt {
@@ -56,14 +56,14 @@ impl ReadAt {
         Self {
             round: moment.round.into(),
             millis: moment.millis.into(),
-            quiet: moment.quiet.unwrap_or(NOT_QUIET).into(),
+            write_generation: moment.write_generation.unwrap_or(NO_GENERATION).into(),
         }
     }
 
     pub(crate) fn renew(&self, moment: Moment) {
         self.round.fetch_max(moment.round, Relaxed);
         self.millis.store(moment.millis, Relaxed);
-        self.quiet.store(moment.quiet.unwrap_or(NOT_QUIET), Relaxed);
+        self.write_generation.store(moment.write_generation.unwrap_or(NO_GENERATION), Relaxed);
     }
 
     pub(super) fn round(&self) -> u64 {
@@ -74,9 +74,9 @@ impl ReadAt {
         self.millis.load(Relaxed)
     }
 
-    /// Whether nothing was written since, given the number of the table now.
-    pub(super) fn is_still(&self, quiet: Option<u64>) -> bool {
-        quiet == Some(self.quiet.load(Relaxed))
+    /// Whether nothing was written since this read, given the table's current write generation.
+    pub(super) fn has_no_later_write(&self, write_generation: Option<u64>) -> bool {
+        write_generation == Some(self.write_generation.load(Relaxed))
     }
 }
 
@@ -101,8 +101,8 @@ pub(super) struct ObservedEpochs {
 }
 
 impl ObservedEpochs {
-    /// Notes what a read between two times has found. A response that arrives late may put an older value back, which then has to
-    /// settle again.
+    /// Notes what a read between two times has found. A response that arrives late may put an older value back, which
+    /// then has to settle again.
     pub(super) fn note(&mut self, shard: u8, item: Option<&Item>, began: u64, ended: u64) -> Result<(), StoreError> {
         let known = &mut self.epochs[usize::from(shard)];
         let earlier = known.take();
@@ -146,7 +146,7 @@ impl Store {
     pub(crate) fn moment(&self) -> Moment {
         let Some(cache_validator) = &self.shared.cache_validator else { return Moment::default() };
         let millis = self.runtime().now_millis();
-        let quiet = self.shared.table.write_generation();
+        let write_generation = self.shared.table.write_generation();
         let ObservedEpochs { epochs, round, .. } = &mut *lock(&cache_validator.epochs);
         for epoch in epochs.iter_mut().flatten().filter(|epoch| epoch.settled.is_none()) {
             if has_settled(epoch.since, millis) || !cache_validator.obeys(CacheRule::EpochSettled) {
@@ -154,6 +154,6 @@ impl Store {
                 epoch.settled = Some(*round);
             }
         }
-        Moment { round: *round, millis, quiet }
+        Moment { round: *round, millis, write_generation }
     }
 }

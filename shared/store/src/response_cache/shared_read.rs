@@ -83,12 +83,14 @@ impl Store {
         if let Some(previous) = previous {
             select(previous, pin!(async { self.runtime().sleep.sleep(PATIENCE).await })).await;
         }
+
         // No request joins from here on.
         let Queue { shards, heads, .. } = {
             let mut queue = lock(&cache_validator.queue);
             let last = queue.next.take();
             std::mem::replace(&mut *queue, Queue { last, ..Queue::default() })
         };
+
         let keys = shards.iter().map(Key::ResponseEpoch).chain(heads.iter().cloned().map(Key::Head));
         let addresses: Vec<PrimaryKey> = keys.map(|key| key.address()).collect();
         let began = self.runtime().now_millis();
@@ -96,12 +98,14 @@ impl Store {
             addresses.chunks(limits::MAX_READS).map(|batch| self.read_addresses(batch, self.consistency())).collect();
         let mut found = try_join_all(batches).await?.into_iter().flatten();
         let ended = self.runtime().now_millis();
+
         let mut epochs = lock(&cache_validator.epochs);
         for (shard, epoch) in shards.iter().zip(&mut found) {
             epochs.note(shard, epoch.into_item().as_ref(), began, ended)?;
         }
         let mut seen = ValidationSnapshot { epochs: epochs.clone(), heads: BTreeMap::new() };
         drop(epochs);
+
         for (subject, head) in heads.into_iter().zip(found) {
             let revision = head.into_item().map_or(Ok(0), |head| Attributes::of(&head).count(REVISION))?;
             seen.heads.insert(subject, revision);

@@ -1,7 +1,7 @@
 //! What a request has read, which decides whether its response can be cached and what confirms it.
 //!
-//! Only reads of subjects, settings and schemas are allowed. Any other read, such as a search of other contexts or of a counter,
-//! caches the response from being cached, and so does a write.
+//! Only reads of subjects, settings and schemas are allowed. Any other read, such as a search of other contexts or of a
+//! counter, caches the response from being cached, and so does a write.
 
 use super::dependencies::CacheDependencies;
 use super::observed_epochs::{Moment, ReadAt, Shards};
@@ -141,7 +141,8 @@ pub(super) fn subject_bytes(subject: &Subject) -> usize {
 }
 
 impl Store {
-    /// The same table for a request whose response may be cached. Call it before the first read of the operation.
+    /// Returns a handle on the table for a request whose response may be cached. Call it before the first read of the
+    /// operation.
     #[must_use]
     pub fn traced(self) -> Self {
         let trace =
@@ -192,10 +193,14 @@ impl Store {
         let trace = self.trace.as_deref()?;
         let reads = std::mem::take(&mut *lock(&trace.reads));
         let ReadTracker { cache_validator, began, .. } = trace;
-        let kind = reads.kind.filter(|_| !reads.has_written)?;
+        if reads.has_written {
+            return None;
+        }
+        let kind = reads.kind?;
+
         let mut dependencies = CacheDependencies {
             read: ReadAt::new(*began),
-            made: began.millis,
+            read_started_millis: began.millis,
             shards: Shards::default(),
             heads: Vec::new(),
             is_provable: false,
@@ -205,9 +210,13 @@ impl Store {
             && (kind == ResponseKind::Id || !reads.has_users)
             && reads.subjects.len() <= MOST_SUBJECTS;
         if !is_bounded {
-            return (kind == ResponseKind::List && began.quiet.is_some()).then_some(dependencies);
+            // Only the table's write generation can confirm a list.
+            let is_cacheable = kind == ResponseKind::List && began.write_generation.is_some();
+            return is_cacheable.then_some(dependencies);
         }
-        // Further subjects are aliases or the targets of references, of which a registration may change the latest version.
+
+        // Further subjects are aliases or the targets of references, of which a registration may change the latest
+        // version.
         let kind = if reads.subjects.len() > 1 { ResponseKind::Content } else { kind };
         let now = self.runtime().now_millis();
         let mut are_heads_settled = true;
@@ -224,10 +233,11 @@ impl Store {
                 dependencies.heads.push((subject, revision?));
             }
         }
+
         let epochs = lock(&cache_validator.epochs);
         dependencies.is_provable = are_heads_settled && epochs.cover(dependencies.shards, began.round);
-        let needs_no_proof =
-            began.quiet.is_some() || (!cache_validator.staleness.is_zero() && epochs.are_known(dependencies.shards));
+        let needs_no_proof = began.write_generation.is_some()
+            || (!cache_validator.staleness.is_zero() && epochs.are_known(dependencies.shards));
         (dependencies.is_provable || needs_no_proof).then_some(dependencies)
     }
 }

@@ -97,8 +97,8 @@ fn expanded_bytes(body: &[u8]) -> usize {
     told.and_then(|bytes| bytes.try_into().ok()).unwrap_or(usize::MAX).min(MAX_EXPANDED_BYTES)
 }
 
-/// What stands before a small body: the header of a frame with a window of 1 KB, and that of its only block, which is raw
-/// (RFC 8878, 3.1.1). So any zstd reads the body, that of registrar 0.1.0 included, and this version needs none.
+/// What stands before a small body: the header of a frame with a window of 1 KB, and that of its only block, which is
+/// raw (RFC 8878, 3.1.1). So any zstd reads the body, that of registrar 0.1.0 included, and this version needs none.
 fn plain_header(length: usize) -> Option<[u8; 9]> {
     let length = u16::try_from(length).ok().filter(|&length| length <= PLAIN_BYTES)?;
     let [low, high] = (length << 3 | 1).to_le_bytes();

@@ -1,7 +1,8 @@
 //! Ids: counters of a context, one for each range that ids are given from.
 //!
-//! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the same
-//! item: replication between regions replaces whole items, and a counter must never go back (`docs/operate/regions.md`).
+//! Each is an item of its own, known by the first id of its range. So writers with different ranges never write the
+//! same item: replication between regions replaces whole items, and a counter must never go back
+//! (`docs/operate/regions.md`).
 
 use super::key::{COUNTER_PREFIX, counter_pk};
 use crate::protocol::key::Key;
@@ -32,17 +33,17 @@ impl Counter {
         self.first <= id && u64::from(id.get()) <= self.last
     }
 
-    /// The highest id given out or imported, if there is one. The counter of a new range is one less than its first id, which
-    /// may be an id of another range.
+    /// The highest id given out or imported, if there is one. The counter of a new range is one less than its first id,
+    /// which may be an id of another range.
     fn given(self) -> Option<u64> {
         self.has_passed(self.first).then_some(self.last)
     }
 }
 
 impl Store {
-    /// A fresh id of this process' range. Called once the registration is known to be accepted; a crash after it only leaves
-    /// a gap. Atomic by itself: a response that is lost costs a gap, never a repeat. `None` when the ids of the range are used
-    /// up in the context. One round trip, except for the first id of a range that is not all ids.
+    /// A fresh id of this process' range. Called once the registration is known to be accepted; a crash after it only
+    /// leaves a gap. Atomic by itself: a response that is lost costs a gap, never a repeat. `None` when the ids of the
+    /// range are used up in the context. One round trip, except for the first id of a range that is not all ids.
     pub async fn next_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         self.check_range()?;
         let fresh = self.count(context).await?;
@@ -91,8 +92,8 @@ impl Store {
         })
     }
 
-    /// Moves the counter to at least `id`, before an import commits that id. An id outside of this process' range is noted in
-    /// an item of its own, because the counters of other ranges belong to other writers.
+    /// Moves the counter to at least `id`, before an import commits that id. An id outside of this process' range is
+    /// noted in an item of its own, because the counters of other ranges belong to other writers.
     pub async fn raise_counter(&self, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
         if !self.enabled(ProtocolStep::CounterRaise) {
             return Ok(());
@@ -107,7 +108,8 @@ impl Store {
     /// The highest id given out or imported in a context, if any.
     pub async fn last_id(&self, context: &ContextName) -> Result<Option<SchemaId>, StoreError> {
         let last = self.counters(context).await?.into_iter().filter_map(Counter::given).max();
-        // The ids below the floor of a restore are lost, not free. A copy of this registry must not give them out either.
+        // The ids below the floor of a restore are lost, not free. A copy of this registry must not give them out
+        // either.
         let last = last.max(self.stored_ids().floor.map(|floor| u64::from(floor.get().saturating_sub(1))));
         // A counter of an earlier version may have moved past the last id.
         let last = last.map(|last| last.min(u64::from(SchemaId::MAX.get())));

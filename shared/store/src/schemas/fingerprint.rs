@@ -43,7 +43,8 @@ impl Fingerprint {
     }
 }
 
-/// The uses of an id by a sixteenth of the subjects. Their registrations write this item and leave the fingerprint alone.
+/// The uses of an id by a sixteenth of the subjects. Their registrations write this item and leave the fingerprint
+/// alone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Share {
     /// The id.

@@ -7,7 +7,7 @@ use registrar_model::{ContextName, SchemaId, Sha256Hash, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Invariants<'_> {
-    /// The ids in the versions of one context.
+    /// Checks the ids of one context's versions against the schema items, fingerprints, shares and counters.
     pub(crate) async fn check_ids(
         &self,
         context: &ContextName,
@@ -18,35 +18,43 @@ impl Invariants<'_> {
         let mut contents: BTreeMap<SchemaId, BTreeSet<Sha256Hash>> = BTreeMap::new();
         let mut shares = Shares::new();
         for &(subject, row) in rows {
-            let mut counts = true;
+            // All rows of a share together count as one use.
+            let mut adds_use = true;
             if row.in_share {
                 let (_, ids) = shares.entry((row.hash, Scope::copy_for(subject))).or_insert((subject, Vec::new()));
-                counts = ids.is_empty();
+                adds_use = ids.is_empty();
                 ids.push(row.id);
             }
-            *uses.entry(row.hash).or_default().entry(row.id).or_default() += u64::from(counts);
+            *uses.entry(row.hash).or_default().entry(row.id).or_default() += u64::from(adds_use);
             contents.entry(row.id).or_default().insert(row.hash);
             report.need(&Key::Schema(context.clone(), row.id));
             report.need(&Key::Guid(row.guid, context.clone(), row.id));
         }
+
         for (id, hashes) in &contents {
             report.require(hashes.len() == 1, || format!("id {id} has {} contents", hashes.len()));
         }
+
         let fingerprints = uses.keys().map(|&hash| Key::Fingerprint(context.clone(), hash));
         let others = uses.iter().flat_map(|(&hash, ids)| ids.keys().map(move |&id| (hash, id)));
         let others = others.map(|(hash, id)| Key::OtherId(context.clone(), hash, id));
         let schemas = contents.keys().map(|&id| Key::Schema(context.clone(), id));
-        let of_shares = shares.keys().map(|&(hash, copy)| Key::Share(context.clone(), hash, copy));
-        let fetched = self.store.fetch(fingerprints.chain(others).chain(schemas).chain(of_shares)).await?;
+        let share_keys = shares.keys().map(|&(hash, copy)| Key::Share(context.clone(), hash, copy));
+        let fetched = self.store.fetch(fingerprints.chain(others).chain(schemas).chain(share_keys)).await?;
+
         for (&hash, ids) in &uses {
+            if self.is_strict {
+                report.require(ids.len() == 1, || format!("content {hash}{SECOND_ID}{:?}", ids.keys()));
+            }
             check_uses(context, hash, ids, &fetched, report)?;
             check_shares(context, hash, &shares, &fetched, report)?;
         }
         for (&id, hashes) in &contents {
-            let stands_for = fetched.schema_hash(context, id)?;
-            report
-                .require(stands_for.is_none_or(|hash| hashes.contains(&hash)), || format!("id {id} has another text"));
+            if let Some(stored_hash) = fetched.schema_hash(context, id)? {
+                report.require(hashes.contains(&stored_hash), || format!("id {id} has another text"));
+            }
         }
+
         let counters = self.store.counters(context).await?;
         for &id in contents.keys() {
             // No counter gives out 0, and an import of it counts as 1 (`Store::raise_counter`).
@@ -91,7 +99,8 @@ fn check_shares(
 
 const SECOND_ID: &str = " has more than one id: ";
 
-/// Whether a violation may come from an import, which can give a content a second id.
+/// Whether a result of [`Store::violations`](crate::Store::violations) may come from an import, which can give a
+/// content a second id. Only tests need this.
 pub fn comes_of_imports(violation: &str) -> bool {
     violation.contains(SECOND_ID)
 }
@@ -104,7 +113,6 @@ fn check_uses(
     fetched: &FetchedItems,
     report: &mut Report,
 ) -> Result<(), StoreError> {
-    report.require(ids.len() == 1, || format!("content {hash}{SECOND_ID}{:?}", ids.keys()));
     let current = fetched.fingerprint(context, hash)?;
     if let Some(current) = &current {
         report.require(ids.contains_key(&current.id), || format!("content {hash}: fingerprint says id {}", current.id));

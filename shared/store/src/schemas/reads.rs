@@ -1,4 +1,7 @@
 //! Reads of schemas, their ids and their usages.
+//!
+//! A *usage* records that a version has an id. A *chunk* is a part of a schema that is too large for one item.
+//! `docs/internals/storage.md#terms` explains fingerprints and shares.
 
 use super::body::type_in_body;
 use super::fingerprint::{Fingerprint, Share};
@@ -68,33 +71,42 @@ impl Store {
         let SchemaHead { hash, chunks, body, .. } = SchemaHead::decode(&item)?;
         let Some(chunks) = chunks else { return type_in_body(body.ok_or_else(|| wrong(BODY, None))?).map(Some) };
         let addresses: Vec<PrimaryKey> = chunks.keys(hash).iter().map(Key::address).collect();
-        self.joined(&addresses, Consistency::Strong).await?.map(|body| type_in_body(&body)).transpose()
+        self.read_and_join_chunks(&addresses, Consistency::Strong).await?.map(|body| type_in_body(&body)).transpose()
     }
 
     async fn schema_of(&self, item: &Item) -> Result<Option<SchemaItem>, StoreError> {
         let SchemaHead { hash, guid, chunks, body } = SchemaHead::decode(item)?;
         let content = match chunks {
             None => Some(self.content(body.ok_or_else(|| wrong(BODY, None))?, hash)?),
-            Some(chunks) => Box::pin(self.chunked(chunks, hash)).await?,
+            Some(chunks) => Box::pin(self.content_from_chunks(chunks, hash)).await?,
         };
         Ok(content.map(|content| SchemaItem { hash, guid, content }))
     }
 
-    /// An eventual read costs half. It counts if it gives the content that the schema item names. Chunks are deleted with their
-    /// schema, so if a strong read misses some, the schema was deleted during this read.
-    async fn chunked(&self, chunks: Chunks, hash: Sha256Hash) -> Result<Option<SchemaContent>, StoreError> {
+    /// Tries an eventually consistent read first, which costs half, and accepts its content if it has the expected
+    /// hash. Chunks are deleted with their schema, so if a strong read misses some, the schema was deleted during this
+    /// read.
+    async fn content_from_chunks(&self, chunks: Chunks, hash: Sha256Hash) -> Result<Option<SchemaContent>, StoreError> {
         let addresses: Vec<PrimaryKey> = chunks.keys(hash).iter().map(Key::address).collect();
         if let Some(exact_hash) = self.shared.exact_hash
-            && let Some(body) = self.joined(&addresses, Consistency::Eventual).await?
+            && let Some(body) = self.read_and_join_chunks(&addresses, Consistency::Eventual).await?
             && let Ok(content) = self.content(&body, hash)
             && exact_hash(&content) == hash
         {
             return Ok(Some(content));
         }
-        self.joined(&addresses, self.consistency()).await?.map(|body| self.content(&body, hash)).transpose()
+
+        self.read_and_join_chunks(&addresses, self.consistency())
+            .await?
+            .map(|body| self.content(&body, hash))
+            .transpose()
     }
 
-    async fn joined(&self, chunks: &[PrimaryKey], consistency: Consistency) -> Result<Option<Vec<u8>>, StoreError> {
+    async fn read_and_join_chunks(
+        &self,
+        chunks: &[PrimaryKey],
+        consistency: Consistency,
+    ) -> Result<Option<Vec<u8>>, StoreError> {
         let mut body = Vec::new();
         for found in self.read_addresses(chunks, consistency).await? {
             let Some(item) = found.into_item() else { return Ok(None) };
@@ -119,7 +131,7 @@ impl Store {
         Ok(schemas)
     }
 
-    /// One user of an id: the last in order.
+    /// Returns one version that has this id: the last in the order of the sort keys.
     pub async fn any_usage(&self, context: &ContextName, id: SchemaId) -> Result<Option<Usage>, StoreError> {
         let items = self.query(Range::last(schema_pk(context, id), USAGE_PREFIX)).await?;
         items.first().map(|item| Usage::decode(context, item)).transpose()
@@ -144,8 +156,9 @@ impl Store {
         self.written_last(subject.context(), &items).await
     }
 
-    /// Of the usages of one id by one subject, the one that was written last. An import may write a lower version after a higher
-    /// one. The revisions of the rows decide, since the clocks of two writers may differ. Times only limit the rows that are read.
+    /// Of the usages of one id by one subject, the one that was written last. An import may write a lower version after
+    /// a higher one. The revisions of the rows decide, since the clocks of two writers may differ. Times only limit the
+    /// rows that are read.
     pub(crate) async fn written_last(
         &self,
         context: &ContextName,
@@ -156,10 +169,12 @@ impl Store {
         if usages.len() < 2 {
             return Ok(usages.pop());
         }
+
         usages.sort_by_key(|usage| Reverse((usage.written, usage.version)));
         usages.truncate(ROWS);
         let keys = usages.iter().map(|usage| Key::Version(usage.subject.clone(), usage.version));
         let fetched = Box::pin(self.fetch(keys)).await?;
+
         let mut revisions = Vec::with_capacity(usages.len());
         for usage in usages {
             revisions.push((fetched.version(&usage.subject, usage.version)?.map(|row| row.created_at_revision), usage));

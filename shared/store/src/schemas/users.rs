@@ -28,7 +28,8 @@ impl UsageReader {
         Self { context: context.clone(), names: RangeReader::new(schema_pk(context, id), keys, after, expected) }
     }
 
-    /// The next `count` subjects, each with the version of the id that was written last. There are no more if they are fewer.
+    /// The next `count` subjects, each with the version of the id that was written last. There are no more if they are
+    /// fewer.
     pub async fn take(&mut self, store: &Store, count: usize) -> Result<Vec<Usage>, StoreError> {
         let mut users = Vec::new();
         while users.len() < count {

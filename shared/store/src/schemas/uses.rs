@@ -1,4 +1,7 @@
 //! Counts how many versions use an id. The schema is created with the first of them and removed with the last.
+//!
+//! A *fingerprint* maps a content to its current id. A *share* counts the uses of that id in a sixteenth of the
+//! subjects (`docs/internals/storage.md#shares`).
 
 use super::fingerprint::{Fingerprint, OPEN_SHARES, Share, TYPE, USES};
 use super::item::Chunks;
@@ -25,8 +28,8 @@ pub struct ContentIds {
 }
 
 impl ContentIds {
-    /// The keys that [`ContentIds::read`] needs. `id` is that of a row or of an import. The share is not among them, since a new
-    /// content has none.
+    /// The keys that [`ContentIds::read`] needs. `id` is that of a row or of an import. The share is not among them,
+    /// since a new content has none.
     pub fn keys(subject: &Subject, hash: Sha256Hash, id: Option<SchemaId>) -> Vec<Key> {
         let mut keys = vec![Key::Fingerprint(subject.context().clone(), hash)];
         keys.extend(id.map(|id| Key::OtherId(subject.context().clone(), hash, id)));
@@ -86,7 +89,9 @@ impl DeletedRow {
     /// The keys that [`DeletedRow::read`] needs.
     pub fn keys(subject: &Subject, row: &VersionRow) -> Vec<Key> {
         let mut keys = ContentIds::keys(subject, row.hash, Some(row.id));
-        keys.extend(row.in_share.then(|| Key::share(subject, row.hash)));
+        if row.in_share {
+            keys.push(Key::share(subject, row.hash));
+        }
         keys
     }
 
@@ -147,6 +152,7 @@ impl<'a> UseLedger<'a> {
                 return Ok(());
             }
         }
+
         let uses = content.ids.get_mut(&row.id).ok_or(PlanError::Inconsistent)?;
         uses.after = uses.after.checked_sub(1).ok_or(PlanError::Inconsistent)?;
         Ok(())
@@ -166,6 +172,8 @@ impl Content {
         let had_share = self.share.exists();
         let in_share = self.current == Some(id) && self.share.take(id);
         self.current = Some(id);
+
+        // A share counts as one use of the id, however many versions it has.
         if !(in_share && had_share) {
             let unused = IdUses { before: 0, after: 0, guid, chunks, schema_type: Some(schema_type) };
             self.ids.entry(id).or_insert(unused).after += 1;
@@ -177,6 +185,7 @@ impl Content {
         let after = self.current.filter(|id| self.ids.get(id).is_some_and(|uses| uses.after > 0));
         self.write_current(plan, Key::Fingerprint(context.clone(), hash), after, copy);
         self.write_shares(plan, context, hash, copy);
+
         let before = self.before.as_ref().map(|fingerprint| fingerprint.id);
         for (&id, uses) in &self.ids {
             let was_beside = before != Some(id) && uses.before > 0;
@@ -196,6 +205,7 @@ impl Content {
             }
             return;
         };
+
         let mut guards = vec![Guard::new(GuardName::FingerprintSeen, Condition::Is(ID, number(before.id.get())))];
         let Some((_, uses)) = after.filter(|(id, _)| *id == before.id) else {
             guards.extend(IdUses::of(before).exactly());
@@ -205,10 +215,15 @@ impl Content {
             ));
             return plan.push(key, after.map_or(Change::Delete, |(id, uses)| uses.put(id)), guards);
         };
-        let changes =
-            [(USES, uses.after.wrapping_sub(uses.before).cast_signed()), (OPEN_SHARES, self.share.opened() << copy)];
-        let edits: Vec<Edit> =
-            changes.into_iter().filter(|(_, more)| *more != 0).map(|(name, more)| Edit::Add(name, more)).collect();
+
+        let added_uses = uses.after.wrapping_sub(uses.before).cast_signed();
+        let mut edits = Vec::new();
+        for (name, added) in [(USES, added_uses), (OPEN_SHARES, self.share.opened() << copy)] {
+            if added != 0 {
+                edits.push(Edit::Add(name, added));
+            }
+        }
+
         if uses.after < uses.before {
             guards.push(Guard::new(GuardName::FingerprintUses, Condition::Above(USES, uses.before - uses.after)));
         }

@@ -1,4 +1,5 @@
-//! Whether every version has its search hint. A search relies on the hints only then, and otherwise reads every subject.
+//! Whether every version has its search hint. A search relies on the hints only then, and otherwise reads every
+//! subject.
 //!
 //! The layout item says so. Whoever leaves a version without a hint takes that statement back first.
 
@@ -12,7 +13,8 @@ use crate::{HintMaker, ProtocolStep, Store, StoreError, layout};
 const COVERAGE: &str = "hc";
 const COMPLETE: &str = "complete";
 const INCOMPLETE: &str = "incomplete";
-/// 0.1.0 marks a table that it has begun with hints and counts. Without the mark its processes say that their numbers need a recount.
+/// 0.1.0 marks a table that it has begun with hints and counts. Without the mark its processes say that their numbers
+/// need a recount.
 const BEGUN_EMPTY: &str = "cs";
 
 pub(crate) fn complete() -> (&'static str, Value<'static>) {
@@ -39,8 +41,8 @@ impl Store {
         Ok(())
     }
 
-    /// Writes the hints that are missing, removes the stale ones, and returns how many that were. Other writers may run. If one
-    /// of them leaves out a hint meanwhile, the hints still count as incomplete afterwards.
+    /// Writes the hints that are missing, removes the stale ones, and returns how many that were. Other writers may
+    /// run. If one of them leaves out a hint meanwhile, the hints still count as incomplete afterwards.
     pub async fn complete_hints(&self, hint_of: HintMaker) -> Result<usize, StoreError> {
         let repair = number(self.runtime().entropy.next());
         self.for_step().set_coverage(repair.clone(), layout::is_known()).await?;

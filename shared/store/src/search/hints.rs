@@ -1,7 +1,7 @@
 //! Writing and repairing search hints (`docs/internals/storage.md`, "Search hints").
 //!
-//! A subject has one hint for each lookup row. It is written before the commit that makes the row, and removed in the transaction
-//! that removes the row. The store does not know what its tokens mean.
+//! A subject has one hint for each lookup row. It is written before the commit that makes the row, and removed in the
+//! transaction that removes the row. The store does not know what its tokens mean.
 
 use super::key::{HINT_DIGITS, search_hints_of, search_hints_pk};
 use crate::protocol::key::Key;
@@ -86,7 +86,8 @@ impl GapFinder {
 }
 
 impl Store {
-    /// Notes the tokens of a content that a subject is about to get. Idempotent; a hint whose version never comes does no harm.
+    /// Notes the tokens of a content that a subject is about to get. Idempotent; a hint whose version never comes does
+    /// no harm.
     pub async fn put_search_hint(
         &self,
         subject: &Subject,
@@ -113,8 +114,9 @@ impl Store {
         Ok(changed)
     }
 
-    /// Gives a subject exactly the hints of its versions, and returns how many it has written or removed. Other writers may run:
-    /// each transaction raises the revision of the head, so a registration whose hint it removes writes that again.
+    /// Gives a subject exactly the hints of its versions, and returns how many it has written or removed. Other writers
+    /// may run: each transaction raises the revision of the head, so a registration whose hint it removes writes that
+    /// again.
     pub async fn reindex(&self, subject: &Subject, hint_of: HintMaker) -> Result<usize, StoreError> {
         let mut changed = 0;
         let mut budget = self.retry_budget();
@@ -126,6 +128,7 @@ impl Store {
             if head.is_some_and(|head| head.get(PURGE_REVISION).is_some()) {
                 return Ok(changed);
             }
+
             let repairs = self.repairs(subject, hint_of).await?;
             for (group, revision) in repairs.chunks(GROUP).zip(revision..) {
                 let mut plan = Plan::new(PlanName::Reindex);
@@ -135,6 +138,7 @@ impl Store {
                 for (equality, change) in group {
                     plan.push(Key::SearchHint(subject.clone(), *equality), change.clone(), Vec::new());
                 }
+
                 if self.commit(plan).await? == TransactionOutcome::Conflict {
                     budget.conflict("repair search hints").await?;
                     continue 'attempt;

@@ -11,7 +11,8 @@ use futures_util::future::try_join_all;
 use registrar_model::{ContextName, NamePattern, Sha256Hash, Subject, java_order};
 use std::collections::BTreeSet;
 
-/// How many hints the first read of a partition takes. Most hints do not match, so a page needs far more than its length.
+/// How many hints the first read of a partition takes. Most hints do not match, so a page needs far more than its
+/// length.
 const FIRST_HINTS: usize = 127;
 
 /// The hints of a context that are not taken yet.
@@ -52,7 +53,8 @@ impl HintedSubject {
 }
 
 impl SearchHints {
-    /// The hints of the subjects `among`, as [`NamePattern::disjoint`] gives them, from the name `from` on. Reads nothing yet.
+    /// The hints of the subjects `among`, as [`NamePattern::disjoint`] gives them, from the name `from` on. Reads
+    /// nothing yet.
     pub fn new(context: &ContextName, among: &[NamePattern], from: Option<&str>) -> Self {
         let names = |shard: u8| {
             let keys = among.iter().filter_map(|names| match names {
@@ -92,12 +94,14 @@ impl SearchHints {
                 return Ok(subject.map(|subject| HintedSubject { subject, hints: 1, passed: None }));
             }
         };
+
         if partitions.iter().any(RangeReader::needs_read) {
             try_join_all(partitions.iter_mut().map(|names| names.fill(store))).await?;
         }
         let ready = partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());
         let Some(first) = ready.min_by(|a, b| java_order(a[0].sort_key(), b[0].sort_key())) else { return Ok(None) };
         let (subject, _) = decode_key(&self.context, first[0].sort_key())?;
+
         let prefix = search_hints_of(subject.name());
         let mut hints = 0;
         let mut passed = BTreeSet::new();

@@ -1,7 +1,7 @@
 //! Writers yield to a change of settings.
 //!
-//! Such a change needs all guard items of its scope at one moment. Under load one of them is always in a transaction. So after
-//! some conflicts the change asks writers to wait. No response depends on this, nor on the clocks.
+//! Such a change needs all guard items of its scope at one moment. Under load one of them is always in a transaction.
+//! So after some conflicts the change asks writers to wait. No response depends on this, nor on the clocks.
 
 use super::item::HELD_UNTIL;
 use crate::Store;
@@ -29,7 +29,8 @@ impl Store {
             });
             self.shared.table.update(&write).await
         };
-        // A copy that is busy now is asked after the next conflict. Any other fault also meets the next send, which reports it.
+        // A copy that is busy now is asked after the next conflict. Any other fault also meets the next send, which
+        // reports it.
         join_all((0..COPIES).map(ask)).await;
     }
 

@@ -1,5 +1,5 @@
-//! Large configurations. Every write pays for the size of the head and of the guard items that it checks. So these hold a
-//! configuration only while it is small. A larger one lies in an item of its own, and they hold its stamp.
+//! Large configurations. Every write pays for the size of the head and of the guard items that it checks. So these hold
+//! a configuration only while it is small. A larger one lies in an item of its own, and they hold its stamp.
 
 use crate::protocol::key::{Key, fnv1a};
 use crate::subjects::head::APART;

@@ -35,21 +35,28 @@ pub struct SubjectSettings<'a> {
 pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetSubject);
     let seen = change.seen;
-    let vault = MetadataCipher { keys: change.data_keys, place: SealPlace::Subject(seen.subject) };
-    let config = change.config.map(|config| encode_config(config, &vault)).transpose()?;
+    let cipher = MetadataCipher { keys: change.data_keys, place: SealPlace::Subject(seen.subject) };
+    let config = change.config.map(|config| encode_config(config, &cipher)).transpose()?;
     let ConfigPlacement { mut inline, apart } =
         ConfigPlacement::of(Vec::from_iter(config.map(|bytes| (CONFIG, bytes))), seen.next_revision());
+
     let alias = change.config.and_then(Config::alias);
-    inline.extend(alias.filter(|_| apart.is_some()).map(|alias| (ALIAS, text(alias.to_owned()))));
-    inline.extend(change.mode.map(|mode| (MODE, mode_value(mode))));
-    let edit = |name| {
-        inline
-            .iter()
-            .find(|(set, _)| *set == name)
-            .map_or(Edit::Remove(name), |(_, value)| Edit::Set(name, value.clone()))
+    if let Some(alias) = alias
+        && apart.is_some()
+    {
+        inline.push((ALIAS, text(alias.to_owned())));
+    }
+    if let Some(mode) = change.mode {
+        inline.push((MODE, mode_value(mode)));
+    }
+
+    let edit = |name| match inline.iter().find(|(set, _)| *set == name) {
+        Some((_, value)) => Edit::Set(name, value.clone()),
+        None => Edit::Remove(name),
     };
     seen.write_head(&mut plan, [CONFIG, APART, ALIAS, MODE].map(edit).into(), Vec::new());
     write_apart(&mut plan, Key::SubjectConfig(seen.subject.clone()), apart, seen.head.config_apart);
+
     if change.mode.is_some() != seen.head.mode.is_some() || alias != seen.head.alias() {
         list_settings(&mut plan, seen, change.mode.is_some(), alias);
     }
@@ -94,28 +101,33 @@ pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     let mut item = vec![(REVISION, number(change.revision + 1))];
     if *change.scope == Scope::Shared {
         plan.has_feed = Some(change.after.has_feed);
-        item.extend(change.after.has_feed.then(|| crate::feed::switch::attribute(true)));
+        if change.after.has_feed {
+            item.push(crate::feed::switch::attribute(true));
+        }
     }
+
     let mut configs = Vec::new();
     let parts = [
         (Part::Own, &change.after.own, CONFIG, MODE),
         (Part::Global, &change.after.global, GLOBAL_CONFIG, GLOBAL_MODE),
     ];
     for (which, part, config, mode) in parts {
-        let vault = MetadataCipher { keys: change.data_keys, place: SealPlace::Scope(change.scope, which) };
-        let value = part.config.as_ref().map(|value| encode_config(value, &vault)).transpose()?;
+        let cipher = MetadataCipher { keys: change.data_keys, place: SealPlace::Scope(change.scope, which) };
+        let value = part.config.as_ref().map(|value| encode_config(value, &cipher)).transpose()?;
         configs.extend(value.map(|bytes| (config, bytes)));
         item.extend(part.mode.map(|value| (mode, mode_value(value))));
     }
     configs.extend(change.after.content_rules.0.as_deref().map(|bytes| (CONTENT_RULES, bytes.to_vec())));
     let ConfigPlacement { inline, apart } = ConfigPlacement::of(configs, change.revision + 1);
     item.extend(inline);
+
     plan.layout = change.after.layout;
     for copy in 0..COPIES {
         let guard = Guard::new(GuardName::ScopeRevision, Condition::Counts(REVISION, change.revision));
         plan.push(Key::Settings(change.scope.clone(), copy), Change::Put(item.clone()), vec![guard]);
     }
     write_apart(&mut plan, Key::ScopeConfig(change.scope.clone()), apart, change.after.config_apart);
+
     for seen in change.consulted {
         seen.check(&mut plan);
     }

@@ -28,7 +28,8 @@ pub(crate) const MODE: &str = "md";
 /// The stamp of configurations that lie apart. Their item has the same.
 pub(crate) const APART: &str = "ca";
 
-/// The state of a subject as a whole. An absent head reads as all zero. It is never removed, so that `revision` only rises.
+/// The state of a subject as a whole. An absent head reads as all zero. It is never removed, so that `revision` only
+/// rises.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Head {
     /// One more with every write to the subject. Every write is conditioned on the revision that it read.

@@ -40,13 +40,17 @@ impl SubjectItems {
     pub(crate) fn check_head(&self, report: &mut Report) {
         let Self { subject, head, rows, .. } = self;
         let live: Vec<&VersionRow> = rows.iter().filter(|row| row.is_live(head)).collect();
-        let says = (head.total, head.live, head.highest, head.latest, head.purge_revision);
+        let in_head = (head.total, head.live, head.highest, head.latest, head.purge_revision);
         let highest = rows.iter().map(|row| row.version).max();
         let latest = live.iter().filter(|row| row.may_be_latest(head)).map(|row| row.version).max();
-        let is = (rows.len() as u64, live.len() as u64, highest, latest, None);
-        report.require(says == is, || format!("{subject}: head {says:?}, rows {is:?} (total, live, highest, latest)"));
-        let is_told = head.has_disabled || !rows.iter().any(|row| row.state.is_disabled());
-        report.require(is_told, || format!("{subject}: the head does not say that a version is disabled"));
+        let in_rows = (rows.len() as u64, live.len() as u64, highest, latest, None);
+        report.require(in_head == in_rows, || {
+            format!("{subject}: head {in_head:?}, rows {in_rows:?} (total, live, highest, latest)")
+        });
+
+        let is_flag_correct = head.has_disabled || !rows.iter().any(|row| row.state.is_disabled());
+        report.require(is_flag_correct, || format!("{subject}: the head does not say that a version is disabled"));
+
         for row in rows {
             report.require(row.created_at_revision <= head.revision, || {
                 format!("{subject} {}: created after the head's revision", row.version)
@@ -54,6 +58,7 @@ impl SubjectItems {
             report.need(&Key::Version(subject.clone(), row.version));
             report.need(&Key::Usage(subject.clone(), row.id, row.version));
         }
+
         if !rows.is_empty() || head.mode.is_some() || head.alias().is_some() {
             report.need(&Key::Directory(subject.clone()));
         }

@@ -1,4 +1,6 @@
 //! A subject and its settings as an operation has read them, and the writes that every transaction on it makes.
+//!
+//! The subject's *head* holds its state, and its *revision* grows with every write (`docs/internals/storage.md#terms`).
 
 use super::directory::{ALIAS, STATE, state_of};
 use super::head::{APART, CONFIG, Head, MODE, REVISION};
@@ -77,7 +79,8 @@ impl SubjectSnapshot<'_> {
         self.settings.iter().for_each(|seen| seen.check(plan));
     }
 
-    /// As [`SubjectSnapshot::write_head`], without the settings: for a transaction on several subjects, which may share them.
+    /// As [`SubjectSnapshot::write_head`], without the settings: for a transaction on several subjects, which may share
+    /// them.
     pub(crate) fn write_only_head(&self, plan: &mut Plan, mut edits: Vec<Edit>, mut guards: Vec<Guard>) {
         plan.counts.change_head(self.head, &edits);
         edits.push(Edit::Set(REVISION, number(self.next_revision())));

@@ -40,8 +40,8 @@ const LONG: u8 = u8::MAX;
 
 /// A sort key and attributes. Cheap to clone.
 ///
-/// An item is one allocation, and values are read in place. It holds the sort key, then for each attribute, ordered by name:
-/// the name, a byte for the kind, and the value. Key, names and values have their lengths in front.
+/// An item is one allocation, and values are read in place. It holds the sort key, then for each attribute, ordered by
+/// name: the name, a byte for the kind, and the value. Key, names and values have their lengths in front.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Item(Arc<[u8]>);
 

@@ -1,4 +1,5 @@
-//! The limits of DynamoDB. [`Store`](crate::Store) holds every kind of table to them, so what works on a laptop works on AWS.
+//! The limits of DynamoDB. [`Store`](crate::Store) holds every kind of table to them, so what works on a laptop works
+//! on AWS.
 
 use super::{Change, Edit, Item, Page, PrimaryKey, Range, Value, Write};
 use crate::StoreError;
@@ -20,7 +21,8 @@ pub(crate) const fn fits(pk: &str, sk: &str) -> bool {
     pk.len() <= MAX_PK_BYTES && sk.len() <= MAX_SK_BYTES
 }
 
-/// Checks writes that are sent together. The size of an updated item is known only to the table ([`Write::applied_to`]).
+/// Checks writes that are sent together. The size of an updated item is known only to the table
+/// ([`Write::applied_to`]).
 pub(crate) fn check_writes(writes: &[Write]) -> Result<(), StoreError> {
     at_most(writes.len(), MAX_ACTIONS, "actions")?;
     let mut bytes = 0;

@@ -1,7 +1,7 @@
 //! The one interface of a table. `registrar-dynamodb` and `registrar-embedded` implement it.
 //!
-//! A call is one attempt. Retries, deadlines and the [`limits`] of DynamoDB are above the interface, in [`Store`](crate::Store),
-//! so they are the same for every kind of table.
+//! A call is one attempt. Retries, deadlines and the [`limits`] of DynamoDB are above the interface, in
+//! [`Store`](crate::Store), so they are the same for every kind of table.
 
 pub(crate) mod attributes;
 mod counted;
@@ -23,13 +23,14 @@ use futures_util::future::BoxFuture;
 use std::fmt;
 use std::sync::Arc;
 
-/// One attempt at a call, which begins when it is polled. A write that has begun may take effect although this is dropped.
+/// One attempt at a call, which begins when it is polled. A write that has begun may take effect although this is
+/// dropped.
 pub type TableCall<'a, T> = BoxFuture<'a, Result<T, AttemptError>>;
 
 /// Items by partition key and sort key, changed by conditional writes.
 pub trait Table: Send + Sync + fmt::Debug {
-    /// Reads 1 to [`limits::MAX_READS`] different items, and answers in their order. Each was current at some moment of the
-    /// call, not all at the same one.
+    /// Reads 1 to [`limits::MAX_READS`] different items, and answers in their order. Each was current at some moment of
+    /// the call, not all at the same one.
     fn read<'a>(&'a self, addresses: &'a [PrimaryKey], consistency: Consistency) -> TableCall<'a, Vec<ReadOutcome>>;
 
     /// Reads the first page of a range.
@@ -41,16 +42,17 @@ pub trait Table: Send + Sync + fmt::Debug {
     /// Puts or updates one item, and returns it as it is afterwards; `None` if a test fails.
     fn update<'a>(&'a self, write: &'a Arc<Write>) -> TableCall<'a, Option<Item>>;
 
-    /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only work on
-    /// the whole table does this, such as the first start, an upgrade, a verification, a repair or the inventory of an export.
+    /// Reads up to `limit` items of the whole table after an address, strongly consistent, in an order of its own. Only
+    /// work on the whole table does this, such as the first start, an upgrade, a verification, a repair or the
+    /// inventory of an export.
     fn scan<'a>(&'a self, _after: Option<&'a PrimaryKey>, _limit: usize) -> TableCall<'a, ScanPage> {
         Box::pin(async {
             Err(StoreError::Refused(RefusalCause::Denied, "this table cannot be scanned".to_owned()).into())
         })
     }
 
-    /// A number that is the same twice only if nothing was written in between. `None` during a write, and always if other processes
-    /// can write. It is no call.
+    /// A number that is the same twice only if nothing was written in between. `None` during a write, and always if
+    /// other processes can write. It is no call.
     fn write_generation(&self) -> Option<u64> {
         None
     }

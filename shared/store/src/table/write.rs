@@ -98,7 +98,8 @@ impl Write {
     /// The item after the change, given the item before it. The tests are not asked.
     ///
     /// # Errors
-    /// [`StoreError::TooLarge`] if the item grows beyond the limit; [`StoreError::Broken`] if what is added to is no number.
+    /// [`StoreError::TooLarge`] if the item grows beyond the limit; [`StoreError::Broken`] if what is added to is no
+    /// number.
     pub fn applied_to(&self, before: Option<&Item>) -> Result<Option<Item>, StoreError> {
         let attributes = match &self.change {
             Change::Check => return Ok(before.cloned()),

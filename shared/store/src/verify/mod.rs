@@ -5,7 +5,6 @@ mod scanned;
 
 use crate::drafts::index::IndexGaps;
 use crate::protocol::parse_key::Partition;
-use crate::schemas::invariants::comes_of_imports;
 use crate::table::{Item, Value};
 use crate::{Counts, Gauge, HintGaps, Scope, Store, StoreError, TableCounts};
 use registrar_model::{ContextName, SchemaContent, SchemaId, Sha256Hash, Subject};
@@ -37,8 +36,9 @@ pub struct Verification {
 }
 
 impl Store {
-    /// Scans the table into memory and checks it. A scan may see half of a transaction, so a violation counts only if a second
-    /// scan has it, too. Contents are compared with their hashes if the store is that of a registry ([`Store::with_exact_hash`]).
+    /// Scans the table into memory and checks it. A scan may see half of a transaction, so a violation counts only if a
+    /// second scan has it, too. Contents are compared with their hashes if the store is that of a registry
+    /// ([`Store::with_exact_hash`]).
     ///
     /// # Errors
     /// [`StoreError::Locked`] if the store lacks the key of a sensitive value.
@@ -58,8 +58,8 @@ impl Store {
         Ok(second)
     }
 
-    /// Returns the broken rules of a table at rest, with unfinished work among them. `subjects` are all that were ever written to,
-    /// and `found` all items.
+    /// Returns the broken rules of a table at rest, with unfinished work among them. `subjects` are all that were ever
+    /// written to, and `found` all items.
     pub async fn violations(&self, subjects: &[Subject], found: &Items) -> Result<Vec<String>, StoreError> {
         Ok(Invariants { store: self, is_strict: true }.report(subjects, found).await?.violations)
     }
@@ -73,6 +73,7 @@ impl Store {
         // Without the cache of bodies, which would hide a damaged one behind a sound one of the same hash.
         let mut copy = self.for_step().with_body_cache(0);
         Arc::make_mut(&mut copy.shared).table = table.clone();
+
         let subjects: BTreeSet<_> = table.0.keys().filter_map(subject_of).collect();
         let mut found = Verification { items: table.0.len(), ..Verification::default() };
         let mut ids = BTreeSet::new();
@@ -86,10 +87,12 @@ impl Store {
                 found.counted[gauge] += 1;
             }
         }
+
         let report = Invariants { store: &copy, is_strict: false }.report(&Vec::from_iter(subjects), &table.0).await;
         let Report { violations, unfinished, .. } =
             found.readable("the invariants are not checked", report)?.unwrap_or_default();
-        found.violations.extend(violations.into_iter().filter(|violation| !comes_of_imports(violation)));
+        found.violations.extend(violations);
+
         let stored = found.readable("the counts", copy.table_counts().await)?.unwrap_or_default();
         found.draft_index_gaps = IndexGaps::of(&table.0).subjects().count();
         Ok(Verification { unfinished, stored, hints: HintGaps::of(&table.0), ..found })
@@ -155,7 +158,8 @@ impl Verification {
     }
 }
 
-/// Returns the subject of an item. The empty name stands for a context, which may have settings and a counter but no subject.
+/// Returns the subject of an item. The empty name stands for a context, which may have settings and a counter but no
+/// subject.
 fn subject_of((pk, sk): &(String, String)) -> Option<Subject> {
     let context = match Partition::parse(pk)? {
         Partition::Subject(subject) => return Some(subject),

@@ -18,7 +18,8 @@ use std::collections::BTreeSet;
 /// The checks of a table on which no operation runs.
 pub(crate) struct Invariants<'a> {
     pub(crate) store: &'a Store,
-    /// Whether a sweep or an intent that a process has not finished is a violation.
+    /// Whether it is a violation if a sweep or an intent is unfinished, or if a content has a second id, as an import
+    /// can give it.
     pub(crate) is_strict: bool,
 }
 
@@ -68,6 +69,7 @@ impl Invariants<'_> {
             let is_swept = !self.is_strict && head.purge_revision.is_some();
             all.push(SubjectItems { subject: subject.clone(), head, rows, is_swept });
         }
+
         let mut report = Report::default();
         if !self.is_strict {
             self.tolerate_unfinished(&all, &mut report).await?;
@@ -78,13 +80,16 @@ impl Invariants<'_> {
         }
         check_references(&all, &mut report);
         self.check_associations(&all, &mut report).await?;
+
         let contexts: BTreeSet<&ContextName> = subjects.iter().map(Subject::context).collect();
         for context in contexts {
-            let within = all.iter().filter(|items| items.subject.context() == context);
-            let rows: Vec<_> = within.flat_map(|items| items.rows.iter().map(|row| (&items.subject, row))).collect();
+            let in_context = all.iter().filter(|items| items.subject.context() == context);
+            let rows: Vec<_> =
+                in_context.flat_map(|items| items.rows.iter().map(|row| (&items.subject, row))).collect();
             self.check_ids(context, &rows, &mut report).await?;
             self.check_directory(context, &all, &mut report).await?;
         }
+
         self.check_key_registry(found, &mut report).await?;
         self.check_access(found, &mut report).await?;
         self.check_drafts(found, &mut report)?;
@@ -133,6 +138,7 @@ impl Invariants<'_> {
                 report.violations.push(format!("missing: {key:?}"));
             }
         }
+
         let contexts = all.iter().map(|items| items.subject.context());
         let mut allowed: BTreeSet<Address> = contexts
             .clone()
@@ -144,6 +150,7 @@ impl Invariants<'_> {
             .map(|key| address(&key))
             .collect();
         allowed.append(&mut report.tolerated);
+
         for SubjectItems { subject, .. } in all {
             allowed.insert(check_config(
                 &Key::Head(subject.clone()),
@@ -161,6 +168,7 @@ impl Invariants<'_> {
             ));
             allowed.extend(check_copies(&scope, found, report));
         }
+
         check_content_rules(found, report);
         for key in found.keys().filter(|key| !report.expected.contains(key) && !allowed.contains(*key)) {
             if !stands_alone(key) {

@@ -23,11 +23,14 @@ impl Table for ScannedTable {
         let from = self.0.range((pk.clone(), prefix.clone())..);
         let within = from.take_while(|(key, _)| key.0 == *pk && key.1.starts_with(prefix));
         let mut items: Vec<Item> = within.filter(|&(key, _)| is_ahead(&key.1)).map(|(_, item)| item.clone()).collect();
+
         if *backward {
             items.reverse();
         }
         items.truncate(limit.unwrap_or(usize::MAX));
-        let next = items.last().filter(|_| Some(items.len()) == *limit).map(|item| item.sort_key().to_owned());
+
+        let is_full_page = Some(items.len()) == *limit;
+        let next = if is_full_page { items.last().map(|item| item.sort_key().to_owned()) } else { None };
         Box::pin(ready(Ok(Page { items, next })))
     }
 

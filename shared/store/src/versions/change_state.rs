@@ -28,21 +28,27 @@ pub struct StateChange<'a> {
     pub latest: Option<Version>,
 }
 
-/// The transaction. The row gets a new `created_at_revision`, so a notice that rests on the old state fails.
+/// Builds the transaction. The row gets a new `created_at_revision`, so a notice that rests on the old state fails.
 pub fn set_state(change: &StateChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::SetState);
     let seen = change.seen;
-    let mut of_head = vec![set_version(LATEST, change.latest)];
-    of_head.extend(change.state.is_disabled().then_some(Edit::Set(HAS_DISABLED, Value::Flag(true))));
-    seen.write_head(&mut plan, of_head, Vec::new());
+
+    let mut head_edits = vec![set_version(LATEST, change.latest)];
+    if change.state.is_disabled() {
+        head_edits.push(Edit::Set(HAS_DISABLED, Value::Flag(true)));
+    }
+    seen.write_head(&mut plan, head_edits, Vec::new());
     seen.list_as(&mut plan, seen.head.live, change.latest);
+
     let mut row = change.row.clone();
-    (row.state, row.created_at_revision) = (change.state, seen.next_revision());
+    row.state = change.state;
+    row.created_at_revision = seen.next_revision();
     let mut edits = Vec::from(state::edits(row.state));
     edits.push(Edit::Set(CREATED_AT_REVISION, number(row.created_at_revision)));
     let no_new_pin = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
-    let guards = Vec::from_iter(row.state.is_disabled().then_some(no_new_pin));
+    let guards = if row.state.is_disabled() { vec![no_new_pin] } else { Vec::new() };
     plan.push(Key::Version(seen.subject.clone(), row.version), Change::Update(edits), guards);
+
     if let Some(lookup) = change.lookup.filter(|lookup| lookup.version == row.version) {
         let item = lookup_item(&row, lookup.several);
         plan.push(Key::Lookup(seen.subject.clone(), row.equality), Change::Put(item), Vec::new());

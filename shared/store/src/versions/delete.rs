@@ -83,6 +83,7 @@ pub fn purge_version(delete: &PurgeVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::PurgeVersion);
     let seen = delete.seen;
     let row = &delete.row.row;
+
     let total = seen.head.total.saturating_sub(1);
     let mut edits = vec![Edit::Set(TOTAL, number(total)), set_version(HIGHEST, delete.highest)];
     if total == 0 {
@@ -95,10 +96,12 @@ pub fn purge_version(delete: &PurgeVersion<'_>) -> Result<Plan, PlanError> {
         }
     }
     seen.write_head(&mut plan, edits, Vec::new());
+
     let unreferenced = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
     plan.push(Key::Version(seen.subject.clone(), row.version), Change::Delete, vec![unreferenced]);
     plan.push(Key::Usage(seen.subject.clone(), row.id, row.version), Change::Delete, Vec::new());
     delete.lookup.write(&mut plan, seen.subject, row.equality);
+
     let mut uses = UseLedger::new(seen.subject);
     uses.release(delete.row)?;
     uses.write(&mut plan);

@@ -41,7 +41,8 @@ impl Store {
         row.expand(self)
     }
 
-    /// Every version row of a subject, ascending. Rows may be newer than a head read before; see `docs/internals/storage.md`.
+    /// Every version row of a subject, ascending. Rows may be newer than a head read before; see
+    /// `docs/internals/storage.md`.
     pub async fn versions(&self, subject: &Subject) -> Result<Vec<VersionRow>, StoreError> {
         let items = self.query(Range::all(subject_pk(subject), VERSION_PREFIX)).await?;
         items.iter().map(VersionRow::decode).collect()
@@ -69,8 +70,12 @@ impl Store {
             if let Some(row) = rows.iter().find(|row| wanted(row)) {
                 return Ok(Some(row.version));
             }
-            let more = range.limit.is_some_and(|limit| rows.len() >= limit);
-            let Some(lowest) = rows.last().filter(|_| more) else { return Ok(None) };
+
+            let is_full_page = range.limit.is_some_and(|limit| rows.len() >= limit);
+            if !is_full_page {
+                return Ok(None);
+            }
+            let Some(lowest) = rows.last() else { return Ok(None) };
             range.after = Some(Key::Version(subject.clone(), lowest.version).sk());
             range.limit = None;
         }

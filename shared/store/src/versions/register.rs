@@ -1,4 +1,8 @@
-//! Registering: one more version of a subject.
+//! The transaction that registers a new version of a subject.
+//!
+//! It writes the subject's *head*, which holds its state, and the version's *row*. A *lookup row* finds the version by
+//! its content, and a *usage* finds it by its id. `docs/internals/storage.md#terms` explains pins, intents, chunks and
+//! shares.
 
 use super::delete::LookupAfter;
 use super::lookup::{Lookup, SEVERAL};
@@ -85,28 +89,38 @@ pub struct Overwritten {
     pub lookup: LookupAfter,
 }
 
-/// The transaction.
+/// Builds the transaction of a registration.
 pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::Register);
     if new.overwritten.is_some() {
         plan.epoch_update = EpochUpdate::Subjects;
     }
+
     write_head(&mut plan, new);
     let in_share = count_uses(&mut plan, new)?;
     write_row(&mut plan, new, in_share);
     write_lookup(&mut plan, new);
-    for gone in new.replaced {
-        plan.push(Key::Version(new.seen.subject.clone(), gone.row.version), Change::Delete, no_new_pin(gone));
-        plan.push(Key::Usage(new.seen.subject.clone(), gone.row.id, gone.row.version), Change::Delete, Vec::new());
+
+    for removed in new.replaced {
+        plan.push(Key::Version(new.seen.subject.clone(), removed.row.version), Change::Delete, no_new_pin(removed));
+        plan.push(
+            Key::Usage(new.seen.subject.clone(), removed.row.id, removed.row.version),
+            Change::Delete,
+            Vec::new(),
+        );
     }
-    if let Some(old) = new.overwritten.filter(|old| old.row.row.id != new.id) {
+    if let Some(old) = new.overwritten
+        && old.row.row.id != new.id
+    {
         plan.push(Key::Usage(new.seen.subject.clone(), old.row.row.id, new.version), Change::Delete, Vec::new());
     }
+
     if let Some(intent) = new.intent {
         plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Condition::Unset(CLOSED))]);
     }
     check_latest(&mut plan, new.seen.subject, new.targets);
-    release(&mut plan, new.seen.subject, new.gone().map(|gone| &gone.row), new.pins_per_commit);
+    release(&mut plan, new.seen.subject, new.removed_rows().map(|removed| &removed.row), new.pins_per_commit);
+
     Ok(plan)
 }
 
@@ -125,15 +139,26 @@ fn write_head(plan: &mut Plan, new: &NewVersion<'_>) {
         edits.push(Edit::Set(HAS_REFERENCES, Value::Flag(true)));
     }
     new.seen.write_head(plan, edits, Vec::new());
+
     new.seen.list_as(plan, head.live + 1, Some(new.version));
     if head.total == 0 && !new.seen.subject.context().is_default() {
         plan.push(Key::Namesake(new.seen.subject.clone()), Change::Put(Vec::new()), Vec::new());
     }
 }
 
-/// An update, never a put: an import may write over a row that has pins, and their revision stays.
+/// Writes the version's row and its usage.
+///
+/// The row is updated rather than put, because an import may overwrite a row that has pins, and their revision must
+/// survive. So each optional attribute without a value is removed.
 fn write_row(plan: &mut Plan, new: &NewVersion<'_>, in_share: bool) {
     let targets: Vec<Target> = new.targets.iter().map(|target| target.target.clone()).collect();
+    let (intent_id, encoded_targets) = if targets.is_empty() {
+        (None, None)
+    } else {
+        (new.intent.map(|intent| intent.id.value()), Some(binary(encode_targets(&targets))))
+    };
+    let inline_body = new.body.fits_inline().then(|| binary(new.body.0.clone()));
+
     let mut edits = vec![
         Edit::Set(NUMBER, number(new.version.get())),
         Edit::Set(ID, number(new.id.get())),
@@ -143,49 +168,57 @@ fn write_row(plan: &mut Plan, new: &NewVersion<'_>, in_share: bool) {
         Edit::Set(CREATED_AT_REVISION, number(new.seen.next_revision())),
         Edit::Set(WRITTEN, number(new.written)),
         Edit::Remove(DELETED),
-        new.created_by.map_or(Edit::Remove(CREATED_BY), |name| Edit::Set(CREATED_BY, text(name.to_owned()))),
-        if in_share { Edit::Set(IN_SHARE, Value::Flag(true)) } else { Edit::Remove(IN_SHARE) },
-        new.intent
-            .filter(|_| !targets.is_empty())
-            .map_or(Edit::Remove(INTENT), |intent| Edit::Set(INTENT, intent.id.value())),
+        set_or_remove(CREATED_BY, new.created_by.map(|name| text(name.to_owned()))),
+        set_or_remove(IN_SHARE, in_share.then_some(Value::Flag(true))),
+        set_or_remove(INTENT, intent_id),
+        set_or_remove(DISCRIMINATOR, encode_discriminator(&new.keys.discriminator).map(text)),
+        set_or_remove(INLINED, new.keys.inlined.map(|hash| binary(hash.0))),
+        set_or_remove(TARGETS, encoded_targets),
+        set_or_remove(BODY, inline_body),
     ];
-    let optional = [
-        (INLINED, new.keys.inlined.map(|hash| hash.0.to_vec())),
-        (TARGETS, (!targets.is_empty()).then(|| encode_targets(&targets))),
-        (BODY, new.body.fits_inline().then(|| new.body.0.clone())),
-    ];
-    let discriminator = encode_discriminator(&new.keys.discriminator);
-    edits.push(
-        discriminator
-            .map_or(Edit::Remove(DISCRIMINATOR), |discriminator| Edit::Set(DISCRIMINATOR, text(discriminator))),
-    );
-    for (name, value) in optional {
-        edits.push(value.map_or(Edit::Remove(name), |bytes| Edit::Set(name, binary(bytes))));
+    if new.schema_type == SchemaType::Protobuf {
+        edits.push(Edit::Set(KEEPS_FEATURES, Value::Flag(true)));
     }
-    edits.extend((new.schema_type == SchemaType::Protobuf).then_some(Edit::Set(KEEPS_FEATURES, Value::Flag(true))));
-    edits.extend(new.overwritten.into_iter().flat_map(|_| state::edits(DatedState::Enabled)));
-    let guards = new.overwritten.map(|old| no_new_pin(&old.row)).unwrap_or_default();
+
+    let mut guards = Vec::new();
+    if let Some(old) = new.overwritten {
+        edits.extend(state::edits(DatedState::Enabled));
+        guards = no_new_pin(&old.row);
+    }
     plan.push(Key::Version(new.seen.subject.clone(), new.version), Change::Update(edits), guards);
+
     let usage = Key::Usage(new.seen.subject.clone(), new.id, new.version);
     plan.push(usage, Change::Put(vec![(WRITTEN, number(new.written))]), Vec::new());
 }
 
+fn set_or_remove(name: &'static str, value: Option<Value<'static>>) -> Edit {
+    match value {
+        Some(value) => Edit::Set(name, value),
+        None => Edit::Remove(name),
+    }
+}
+
 fn write_lookup(plan: &mut Plan, new: &NewVersion<'_>) {
-    let goes = |version: Version| version == new.version || new.replaced.iter().any(|gone| gone.row.version == version);
+    let is_replaced =
+        |version: Version| version == new.version || new.replaced.iter().any(|removed| removed.row.version == version);
     let mut item = vec![
         (NUMBER, number(new.version.get())),
         (ID, number(new.id.get())),
         (HASH, binary(new.keys.hash.0)),
         (CREATED_AT_REVISION, number(new.seen.next_revision())),
     ];
-    item.extend(
-        encode_discriminator(&new.keys.discriminator).map(|discriminator| (DISCRIMINATOR, text(discriminator))),
-    );
-    if new.lookup.is_some_and(|lookup| lookup.several || !goes(lookup.version)) {
+
+    if let Some(discriminator) = encode_discriminator(&new.keys.discriminator) {
+        item.push((DISCRIMINATOR, text(discriminator)));
+    }
+    if new.lookup.is_some_and(|lookup| lookup.several || !is_replaced(lookup.version)) {
         item.push((SEVERAL, Value::Flag(true)));
     }
     plan.push(Key::Lookup(new.seen.subject.clone(), new.keys.equality), Change::Put(item), Vec::new());
-    if let Some(old) = new.overwritten.filter(|old| old.row.row.equality != new.keys.equality) {
+
+    if let Some(old) = new.overwritten
+        && old.row.row.equality != new.keys.equality
+    {
         old.lookup.write(plan, new.seen.subject, old.row.row.equality);
     }
 }
@@ -193,10 +226,10 @@ fn write_lookup(plan: &mut Plan, new: &NewVersion<'_>) {
 /// Returns whether the use of the new version is counted in a share.
 fn count_uses(plan: &mut Plan, new: &NewVersion<'_>) -> Result<bool, PlanError> {
     let mut uses = UseLedger::new(new.seen.subject);
-    // The new version takes its id before others release theirs. Otherwise an id that moves between versions would be deleted
-    // and created again.
+    // The new version takes its id before others release theirs. Otherwise an id that moves between versions would be
+    // deleted and created again.
     let in_share = uses.content(new.keys.hash, new.ids).take(new.id, new.keys.guid, new.chunks(), new.schema_type);
-    new.gone().try_for_each(|gone| uses.release(gone))?;
+    new.removed_rows().try_for_each(|removed| uses.release(removed))?;
     uses.write(plan);
     if !new.ids.has(new.id) {
         create_schema(plan, new);
@@ -207,6 +240,7 @@ fn count_uses(plan: &mut Plan, new: &NewVersion<'_>) -> Result<bool, PlanError> 
 fn create_schema(plan: &mut Plan, new: &NewVersion<'_>) {
     plan.counts[Gauge::of(new.schema_type)] += 1;
     let context = new.seen.subject.context();
+
     let mut item = vec![(HASH, binary(new.keys.hash.0)), (GUID, binary(new.keys.guid.0))];
     match new.chunks() {
         Some(chunks) => item.extend(chunks.attributes()),
@@ -217,15 +251,16 @@ fn create_schema(plan: &mut Plan, new: &NewVersion<'_>) {
         Change::Put(item),
         vec![Guard::new(GuardName::IdAbsent, Condition::Absent)],
     );
+
     plan.push(Key::Guid(new.keys.guid, context.clone(), new.id), Change::Put(Vec::new()), Vec::new());
 }
 
-fn no_new_pin(gone: &DeletedRow) -> Vec<Guard> {
-    vec![Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, gone.row.refs_revision))]
+fn no_new_pin(removed: &DeletedRow) -> Vec<Guard> {
+    vec![Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, removed.row.refs_revision))]
 }
 
 impl NewVersion<'_> {
-    fn gone(&self) -> impl Iterator<Item = &DeletedRow> {
+    fn removed_rows(&self) -> impl Iterator<Item = &DeletedRow> {
         self.replaced.iter().chain(self.overwritten.map(|old| &old.row))
     }
 

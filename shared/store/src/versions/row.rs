@@ -48,8 +48,8 @@ pub struct VersionRow {
     pub deleted: bool,
     /// Whether it is enabled, deprecated or disabled. A soft delete does not change that.
     pub state: DatedState,
-    /// The revision of the head that created this row. A change of the state and an undelete count as creating it again, so
-    /// that all who have read the row before notice them.
+    /// The revision of the head that created this row. A change of the state and an undelete count as creating it
+    /// again, so that all who have read the row before notice them.
     pub created_at_revision: u64,
     /// The intent whose pins it holds, if it has references.
     pub intent: Option<IntentId>,
@@ -67,7 +67,8 @@ pub struct VersionRow {
     pub targets: Vec<Target>,
     /// The content, once it has been read: from the row itself if it is small, else from the schema item.
     pub content: Option<SchemaContent>,
-    /// The item, if it has the body of a small schema. That is expanded on demand, since a list of versions does not need it.
+    /// The item, if it has the body of a small schema. That is expanded on demand, since a list of versions does not
+    /// need it.
     whole: Option<Item>,
 }
 

@@ -30,14 +30,16 @@ pub struct Undelete<'a> {
     pub pins_per_commit: usize,
 }
 
-/// The transaction. The row gets a new `created_at_revision`, so it is live also after a delete of its whole subject.
+/// Builds the transaction. The row gets a new `created_at_revision`, so it is live also after a delete of its whole
+/// subject.
 pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Undelete);
     let Undelete { seen, lookup, intent, written, .. } = *undelete;
     let subject = seen.subject;
     let head = seen.head;
     let mut row = undelete.row.clone();
-    (row.deleted, row.created_at_revision) = (false, seen.next_revision());
+    row.deleted = false;
+    row.created_at_revision = seen.next_revision();
 
     let latest = head.latest.max(row.may_be_latest(head).then_some(row.version));
     seen.write_head(&mut plan, vec![Edit::Set(LIVE, number(head.live + 1)), set_version(LATEST, latest)], Vec::new());
@@ -52,11 +54,13 @@ pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
     plan.push(Key::Version(subject.clone(), row.version), Change::Update(edits), Vec::new());
     let usage = Key::Usage(subject.clone(), row.id, row.version);
     plan.push(usage, Change::Put(vec![(WRITTEN, number(written))]), Vec::new());
-    // The lookup row means the newest live version of a content.
+
+    // The lookup row must point to the newest live version of a content.
     if !lookup.is_some_and(|lookup| lookup.is_live(head) && lookup.version > row.version) {
         let item = lookup_item(&row, lookup.is_some_and(|lookup| lookup.several));
         plan.push(Key::Lookup(subject.clone(), row.equality), Change::Put(item), Vec::new());
     }
+
     if let Some(intent) = intent {
         plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Condition::Unset(CLOSED))]);
         release(&mut plan, subject, [undelete.row], undelete.pins_per_commit);
