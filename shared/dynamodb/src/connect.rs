@@ -54,6 +54,7 @@ impl DynamoDb {
             .stalled_stream_protection(StalledStreamProtectionConfig::disabled())
             .sleep_impl(runtime.sleep.clone())
             .time_source(runtime.clock.clone());
+
         let AwsEndpoint { url, use_fips, use_dual_stack, account_id_mode } = connection.endpoint;
         if let Some(url) = url {
             // The SDK refuses every call if it gets an address together with the other settings.
@@ -64,6 +65,7 @@ impl DynamoDb {
                 mode.parse().inspect_err(|error| tracing::warn!(%error, "AWS_ACCOUNT_ID_ENDPOINT_MODE is ignored")).ok()
             }));
         }
+
         if let Some(credentials) = connection.credentials {
             config = config.credentials_provider(credentials);
         }

@@ -78,8 +78,8 @@ pub(crate) fn created<T>(response: Result<T, SdkError<CreateTableError>>) -> Res
     }
 }
 
-/// The first encrypted table of an account creates the key `aws/dynamodb`, which KMS may not know for some seconds. DynamoDB has no
-/// error code for that, and only quotes the error of KMS.
+/// The first encrypted table of an account creates the key `aws/dynamodb`, which KMS may not know for some seconds.
+/// DynamoDB has no error code for that, and only quotes the error of KMS.
 fn classify_creation(error: &SdkError<CreateTableError>) -> AttemptError {
     match error.message() {
         Some(message) if message.contains("KMS") && message.contains("NotFoundException") => {

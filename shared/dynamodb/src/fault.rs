@@ -17,8 +17,8 @@ const UNKNOWN_KEY: &str = "UnrecognizedClientException";
 const WRONG_SECRET: &str = "InvalidSignatureException";
 const NO_TABLE: &str = "ResourceNotFoundException";
 
-/// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request. The last
-/// is of ministack, which counts the JSON of a transaction, where binary values are a third longer.
+/// Parts of the messages about an item or a transaction that is too large. The code is that of every invalid request.
+/// The last is of ministack, which counts the JSON of a transaction, where binary values are a third longer.
 const TOO_LARGE: [&str; 3] =
     ["exceeded the maximum allowed size", "cannot be larger than 4 MB", "transaction size limit"];
 
@@ -67,9 +67,10 @@ pub(crate) fn is_condition_failure<E: ProvideErrorMetadata>(error: &SdkError<E>)
 
 /// Decides whether a failed call is retried, and whether it counts towards an outage.
 ///
-/// `Lost` (a 5xx or no response) may have taken effect, and `Busy` (a code in `TRANSIENT`) has not. Both are retried, and count as
-/// failures in the circuit breaker, which takes `Busy` for throttling. Of the `Permanent` errors, only expired credentials count.
-/// An unknown code is reported as a bug of this program. `cancelled` in `write.rs` classifies the reasons of a cancelled transaction.
+/// `Lost` (a 5xx or no response) may have taken effect, and `Busy` (a code in `TRANSIENT`) has not. Both are retried,
+/// and count as failures in the circuit breaker, which takes `Busy` for throttling. Of the `Permanent` errors, only
+/// expired credentials count. An unknown code is reported as a bug of this program. `cancelled` in `write.rs`
+/// classifies the reasons of a cancelled transaction.
 pub(crate) fn classify<E>(error: &SdkError<E>) -> AttemptError
 where
     E: ProvideErrorMetadata + Error + 'static,
@@ -77,13 +78,14 @@ where
     if let Some(why) = certificate_error(error).map(bad_aws_certificate) {
         return AttemptError::Permanent(StoreError::Refused(RefusalCause::Certificate, why));
     }
+
     match error {
         SdkError::TimeoutError(_) | SdkError::DispatchFailure(_) => AttemptError::Lost(with_causes(error)),
         // This form has the response, which may be the page of another server.
         SdkError::ResponseError(_) => AttemptError::Lost(DisplayErrorContext(error).to_string()),
         SdkError::ServiceError(service) => {
             let code = service.err().code().unwrap_or_default();
-            // Not the whole response: the log has one line for it.
+            // Only code and message are kept, so that the error fits one line of the log.
             let detail = format!("{code}: {}", service.err().message().unwrap_or("no message"));
             if service.raw().status().is_server_error() || code == IN_PROGRESS {
                 AttemptError::Lost(detail)

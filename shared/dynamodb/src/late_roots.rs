@@ -1,5 +1,5 @@
-//! HTTPS that reads the authorities of the system only if it needs them. Reading them was the largest part of the start of a
-//! function (`docs/reference/performance.md`).
+//! HTTPS that reads the authorities of the system only if it needs them. Reading them was the largest part of the start
+//! of a function (`docs/reference/performance.md`).
 
 use aws_smithy_http_client::Connector;
 use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture};

@@ -1,4 +1,5 @@
-//! The connections to DynamoDB, and what happens when idle ones have died (`docs/internals/storage.md#calls-of-the-table`).
+//! The connections to DynamoDB, and what happens when idle ones have died
+//! (`docs/internals/storage.md#calls-of-the-table`).
 
 use crate::CaCertificates;
 use aws_sdk_dynamodb::config::AsyncSleep;

@@ -20,7 +20,8 @@ fn refused(why: String) -> AttemptError {
 }
 
 impl DynamoDb {
-    /// Begins to create the table, encrypted with KMS, with a stream and protected from deletion. An existing table stays as it is.
+    /// Begins to create the table, encrypted with KMS, with a stream and protected from deletion. An existing table
+    /// stays as it is.
     pub async fn create_protected(&self) -> Result<(), AttemptError> {
         let stream = StreamSpecification::builder().stream_enabled(true);
         let stream = stream.stream_view_type(StreamViewType::NewAndOldImages).build().map_err(unbuildable)?;

@@ -1,8 +1,9 @@
 //! The route to the table: directly if that works, and otherwise through the proxy of `HTTPS_PROXY`.
 //!
-//! A server in a VPC often has that variable for the internet, and a gateway endpoint for DynamoDB, whose policy may refuse calls that
-//! come through the proxy. A laptop in a company has only the proxy. So calls try both routes in this order, until the table has
-//! responded on one. The process then keeps that route, and a later failure is an outage like any other.
+//! A server in a VPC often has that variable for the internet, and a gateway endpoint for DynamoDB, whose policy may
+//! refuse calls that come through the proxy. A laptop in a company has only the proxy. So calls try both routes in this
+//! order, until the table has responded on one. The process then keeps that route, and a later failure is an outage
+//! like any other.
 
 use aws_smithy_runtime_api::client::http::{HttpConnector, HttpConnectorFuture, SharedHttpConnector};
 use aws_smithy_runtime_api::client::orchestrator::{HttpRequest, HttpResponse};
@@ -24,7 +25,8 @@ pub(crate) struct ProxyFallback {
     proxies: Proxies,
     proxied: SdkConnector,
     route: OnceLock<Route>,
-    /// Why the proxy cannot be used. It is not asked again, since a wrong password that is repeated may lock the account.
+    /// Why the proxy cannot be used. It is not asked again, since a wrong password that is repeated may lock the
+    /// account.
     refusal: OnceLock<String>,
     first_failure: Once,
 }
@@ -83,8 +85,8 @@ impl ProxyFallback {
         })
     }
 
-    /// A certificate that is not accepted keeps its type, since no further attempt can help. Otherwise the call is repeated,
-    /// because the direct route may come up, and the user hears of the cause at once.
+    /// A certificate that is not accepted keeps its type, since no further attempt can help. Otherwise the call is
+    /// repeated, because the direct route may come up, and the user hears of the cause at once.
     fn both_failed(&self, url: &str, direct: ConnectorError, proxied: ConnectorError) -> ConnectorError {
         let text = format!("no connection to {url}; directly: {}; {}", cause_of(&direct), cause_of(&proxied));
         if let Some(refused) = [proxied, direct].into_iter().find(|error| certificate_error(error).is_some()) {

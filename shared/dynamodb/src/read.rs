@@ -13,16 +13,17 @@ impl DynamoDb {
         address: &PrimaryKey,
         consistency: Consistency,
     ) -> Result<Vec<ReadOutcome>, AttemptError> {
-        let call = self
+        let request = self
             .client
             .get_item()
             .set_return_consumed_capacity(units::wanted())
             .table_name(&self.table)
             .set_key(Some(key(&address.pk, &address.sk)));
-        let answer = call.consistent_read(consistency == Consistency::Strong).send().await;
-        let answer = answer.map_err(|error| self.classify_in_region(&error))?;
-        units::record(units::READ, answer.consumed_capacity());
-        let item = answer.item().map(from_sdk).transpose()?;
+        let response = request.consistent_read(consistency == Consistency::Strong).send().await;
+        let response = response.map_err(|error| self.classify_in_region(&error))?;
+        units::record(units::READ, response.consumed_capacity());
+
+        let item = response.item().map(from_sdk).transpose()?;
         Ok(vec![item.map(|(_, item)| item).into()])
     }
 
@@ -36,43 +37,45 @@ impl DynamoDb {
             .consistent_read(consistency == Consistency::Strong)
             .build()
             .map_err(unbuildable)?;
-        let answer = self
+        let response = self
             .client
             .batch_get_item()
             .set_return_consumed_capacity(units::wanted())
             .request_items(&self.table, request)
             .send()
             .await;
-        let answer = answer.map_err(|error| self.classify_in_region(&error))?;
-        units::record(units::READ, answer.consumed_capacity());
+        let response = response.map_err(|error| self.classify_in_region(&error))?;
+        units::record(units::READ, response.consumed_capacity());
+
         let mut found = HashMap::new();
-        for item in answer.responses.unwrap_or_default().into_values().flatten() {
+        for item in response.responses.unwrap_or_default().into_values().flatten() {
             let (address, item) = from_sdk(&item)?;
             found.insert(address, ReadOutcome::Item(item));
         }
-        for key in answer.unprocessed_keys.unwrap_or_default().into_values().flat_map(|rest| rest.keys) {
+        for key in response.unprocessed_keys.unwrap_or_default().into_values().flat_map(|rest| rest.keys) {
             found.insert(address(&key)?, ReadOutcome::Unread);
         }
         Ok(addresses.iter().map(|address| found.remove(address).unwrap_or(ReadOutcome::Absent)).collect())
     }
 
     pub(crate) async fn scan_page(&self, after: Option<&PrimaryKey>, limit: usize) -> Result<ScanPage, AttemptError> {
-        let call = self
+        let request = self
             .client
             .scan()
             .set_return_consumed_capacity(units::wanted())
             .table_name(&self.table)
             .consistent_read(true)
             .set_limit(limit.try_into().ok());
-        let answer = call.set_exclusive_start_key(after.map(|after| key(&after.pk, &after.sk))).send().await;
-        let answer = answer.map_err(|error| self.classify_in_region(&error))?;
-        units::record(units::READ, answer.consumed_capacity());
-        let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
-        Ok(ScanPage { items: answer.items().iter().map(from_sdk).collect::<Result<_, _>>()?, next })
+        let response = request.set_exclusive_start_key(after.map(|after| key(&after.pk, &after.sk))).send().await;
+        let response = response.map_err(|error| self.classify_in_region(&error))?;
+        units::record(units::READ, response.consumed_capacity());
+
+        let next = response.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
+        Ok(ScanPage { items: response.items().iter().map(from_sdk).collect::<Result<_, _>>()?, next })
     }
 
     pub(crate) async fn query(&self, range: &Range, consistency: Consistency) -> Result<Page, AttemptError> {
-        let call = self
+        let request = self
             .client
             .query()
             .set_return_consumed_capacity(units::wanted())
@@ -82,17 +85,20 @@ impl DynamoDb {
             .set_limit(range.limit.and_then(|limit| limit.try_into().ok()))
             .set_exclusive_start_key(range.after.as_ref().map(|sk| key(&range.pk, sk)))
             .expression_attribute_values(":pk", AttributeValue::S(range.pk.clone()));
-        // DynamoDB compares no key with an empty one.
-        let call = if range.prefix.is_empty() {
-            call.key_condition_expression("pk = :pk")
+        // DynamoDB refuses an empty string in a key condition.
+        let request = if range.prefix.is_empty() {
+            request.key_condition_expression("pk = :pk")
         } else {
-            call.key_condition_expression("pk = :pk AND begins_with(sk, :sk)")
+            request
+                .key_condition_expression("pk = :pk AND begins_with(sk, :sk)")
                 .expression_attribute_values(":sk", AttributeValue::S(range.prefix.clone()))
         };
-        let answer = call.send().await.map_err(|error| self.classify_in_region(&error))?;
-        units::record(units::READ, answer.consumed_capacity());
-        let items = answer.items().iter().map(|item| Ok(from_sdk(item)?.1)).collect::<Result<_, AttemptError>>()?;
-        let next = answer.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
+
+        let response = request.send().await.map_err(|error| self.classify_in_region(&error))?;
+        units::record(units::READ, response.consumed_capacity());
+
+        let items = response.items().iter().map(|item| Ok(from_sdk(item)?.1)).collect::<Result<_, AttemptError>>()?;
+        let next = response.last_evaluated_key().filter(|key| !key.is_empty()).map(address).transpose()?;
         Ok(Page { items, next: next.map(|address| address.sk) })
     }
 }

@@ -25,7 +25,8 @@ pub struct CaCertificates {
 }
 
 impl CaCertificates {
-    /// Reads the PEM file that `AWS_CA_BUNDLE` names. It replaces the authorities of the system, as in the AWS command line.
+    /// Reads the PEM file that `AWS_CA_BUNDLE` names. It replaces the authorities of the system, as in the AWS command
+    /// line.
     ///
     /// # Errors
     /// One line, if the file cannot be read, has no certificate, or has a broken one.
@@ -41,7 +42,8 @@ impl CaCertificates {
         self.trust.clone()
     }
 
-    /// Returns the connections of a server or a command, which use the environment's proxy if the table is not reached directly.
+    /// Returns the connections of a server or a command, which use the environment's proxy if the table is not reached
+    /// directly.
     pub fn pool_with_proxy(self) -> ConnectionPool {
         // Both routes fit into one attempt, so that its error names the causes of both.
         let options = ClientOptions::new(self.trust, ATTEMPT_TIMEOUT);
@@ -55,8 +57,8 @@ impl CaCertificates {
         ConnectionPool::new(move || SharedHttpConnector::new(connector(context.clone())))
     }
 
-    /// Returns the connections of a function. Without a bundle it trusts the roots of Amazon, and those of the system only after a
-    /// certificate that these do not certify.
+    /// Returns the connections of a function. Without a bundle it trusts the roots of Amazon, and those of the system
+    /// only after a certificate that these do not certify.
     pub fn pool_for_function(self) -> ConnectionPool {
         if self.context.is_some() {
             return self.pool();

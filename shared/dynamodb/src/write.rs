@@ -16,13 +16,15 @@ impl DynamoDb {
     pub(crate) async fn transact(&self, transaction: &Transaction) -> Result<TransactionOutcome, AttemptError> {
         let actions = transaction.writes.iter().map(|write| self.action(write));
         let actions = actions.collect::<Result<_, _>>().map_err(unbuildable)?;
-        // 32 digits, of the 36 characters that DynamoDB allows.
-        let call = self
+
+        // The token has 32 digits, and DynamoDB allows 36 characters.
+        let request = self
             .client
             .transact_write_items()
             .set_return_consumed_capacity(units::wanted())
             .client_request_token(format!("{:032x}", transaction.token));
-        let response = call.set_transact_items(Some(actions)).send().await;
+        let response = request.set_transact_items(Some(actions)).send().await;
+
         let Err(error) = response.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) else {
             return Ok(TransactionOutcome::Committed);
         };
@@ -43,7 +45,7 @@ impl DynamoDb {
 
     /// Returns whether the condition held.
     async fn put_item(&self, put: Put) -> Result<bool, AttemptError> {
-        let call = self
+        let request = self
             .client
             .put_item()
             .set_return_consumed_capacity(units::wanted())
@@ -52,14 +54,14 @@ impl DynamoDb {
             .set_condition_expression(put.condition_expression)
             .set_expression_attribute_names(put.expression_attribute_names)
             .set_expression_attribute_values(put.expression_attribute_values);
-        match call.send().await.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) {
+        match request.send().await.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) {
             Err(error) if !is_condition_failure(&error) => Err(classify(&error)),
             response => Ok(response.is_ok()),
         }
     }
 
     async fn update_item(&self, update: Update) -> Result<Option<Item>, AttemptError> {
-        let call = self
+        let request = self
             .client
             .update_item()
             .set_return_consumed_capacity(units::wanted())
@@ -69,7 +71,7 @@ impl DynamoDb {
             .set_condition_expression(update.condition_expression)
             .set_expression_attribute_names(update.expression_attribute_names)
             .set_expression_attribute_values(update.expression_attribute_values);
-        let response = call.return_values(ReturnValue::AllNew).send().await;
+        let response = request.return_values(ReturnValue::AllNew).send().await;
         match response.inspect(|response| units::record(units::WRITE, response.consumed_capacity())) {
             Ok(response) => Ok(Some(from_sdk(&response.attributes.unwrap_or_default())?.1)),
             Err(error) if is_condition_failure(&error) => Ok(None),
@@ -81,10 +83,13 @@ impl DynamoDb {
         let mut expressions = Expressions::default();
         // A check must have a condition, also if a test has left out its only guard.
         let is_check = matches!(write.change, Change::Check);
-        let condition =
-            expressions.condition(write.conditions.iter()).or_else(|| is_check.then(|| expressions.always()));
+        let mut condition = expressions.condition(write.conditions.iter());
+        if is_check && condition.is_none() {
+            condition = Some(expressions.always());
+        }
         let update = if let Change::Update(edits) = &write.change { Some(expressions.update(edits)) } else { None };
         let (names, values) = expressions.finish();
+
         let key = key(&write.address.pk, &write.address.sk);
         let action = TransactWriteItem::builder();
         let action = match &write.change {
@@ -135,6 +140,7 @@ fn cancelled(reasons: &[CancellationReason]) -> Result<TransactionOutcome, Attem
     if codes.contains(&"ConditionalCheckFailed") {
         return Ok(TransactionOutcome::Conflict);
     }
+
     let why = format!("transaction cancelled: {}", codes.join(", "));
     if codes.contains(&"ItemCollectionSizeLimitExceeded") {
         return Err(StoreError::TooLarge(why).into());
@@ -142,7 +148,8 @@ fn cancelled(reasons: &[CancellationReason]) -> Result<TransactionOutcome, Attem
     if codes.contains(&"ValidationError") {
         return Err(invalid(reasons.iter().filter_map(CancellationReason::message).collect::<Vec<_>>().join("; ")));
     }
-    let busy = reasons.iter().enumerate().filter(|(_, reason)| reason.code() == Some("TransactionConflict"));
-    let busy: Vec<usize> = busy.map(|(at, _)| at).collect();
-    Err(if busy.is_empty() { AttemptError::Busy(why) } else { AttemptError::Conflict(busy) })
+
+    let conflicting = reasons.iter().enumerate().filter(|(_, reason)| reason.code() == Some("TransactionConflict"));
+    let conflicting: Vec<usize> = conflicting.map(|(at, _)| at).collect();
+    Err(if conflicting.is_empty() { AttemptError::Busy(why) } else { AttemptError::Conflict(conflicting) })
 }
