@@ -9,8 +9,8 @@ use std::error::Error;
 use std::fs;
 use std::path::Path;
 
-/// Copies the data in `from` to the new or empty folder `to`, and returns the number of items. The copy is a data folder with
-/// the state of one moment, which has every write that was acknowledged before this call.
+/// Copies the data in `from` to the new or empty folder `to`, and returns the number of items. The copy is a data
+/// folder with the state of one moment, which has every write that was acknowledged before this call.
 ///
 /// # Errors
 /// One line that says what is wrong and where. A copy that did not end has no format file, so no server opens it.
@@ -39,8 +39,8 @@ pub struct RestoreCopy {
 }
 
 impl RestoreCopy {
-    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A source that has lost
-    /// writes is refused unless the caller `accepts_damage`.
+    /// Copies the data in `from` to a new or empty folder, or over what an unfinished restore has left. A source that
+    /// has lost writes is refused unless the caller `accepts_damage`.
     pub fn make(from: &Path, to: &Path, accepts_damage: bool) -> Result<Self, OpenError> {
         if let Some(file) = lone_database::find(from) {
             return Ok(Self { is_lone_database: true, ..Self::of_database(&lone_database::open(&file)?, to, false)? });

@@ -8,12 +8,14 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
-/// Partitions share this many gates. A write keeps the other partitions of its gate from being filled, but not from being found.
+/// Partitions share this many gates. A write keeps the other partitions of its gate from being filled, but not from
+/// being found.
 const GATES: usize = 4_096;
 /// A larger item would push out many small ones, and is read from the table almost as fast.
 const LARGEST_ITEM: usize = 64 << 10;
 
-/// The rules by name, so that the explorer of races can leave each out and see a stale answer (`docs/internals/embedded.md`).
+/// The rules by name, so that the explorer of races can leave each out and see a stale answer
+/// (`docs/internals/embedded.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CacheRule {
     /// The keys of a plan are removed before its commit.

@@ -11,7 +11,8 @@ use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use tokio::runtime::Handle;
 
-/// Answers from the cache what it can, and is as consistent as the table. Every write to the table must pass this cache.
+/// Answers from the cache what it can, and is as consistent as the table. Every write to the table must pass this
+/// cache.
 #[derive(Clone, Debug)]
 pub struct CachedTable {
     /// An embedded table.
@@ -94,8 +95,9 @@ impl Table for CachedTable {
     }
 }
 
-/// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. The bar has to last
-/// until then, so a write that has begun goes on as a task of its own. Without a runtime the bar stays, which is safe.
+/// A request is dropped when its client leaves or its time is over, but the writer still commits its plan. The bar has
+/// to last until then, so a write that has begun goes on as a task of its own. Without a runtime the bar stays, which
+/// is safe.
 fn to_its_end<T: Send + 'static>(
     write: impl Future<Output = Result<T, AttemptError>> + Send + 'static,
 ) -> TableCall<'static, T> {

@@ -1,5 +1,5 @@
-//! Refusing a folder that has lost acknowledged writes, whose ids would be given out again. It is checked before `SQLite` may write,
-//! which would remove the evidence.
+//! Refusing a folder that has lost acknowledged writes, whose ids would be given out again. It is checked before
+//! `SQLite` may write, which would remove the evidence.
 
 use crate::data_dir::DataDir;
 use crate::stamp::Stamp;
@@ -79,7 +79,8 @@ impl DataDir {
         }
     }
 
-    /// Whether the folder has [`Marker::Damaged`], and a check of all pages confirms it. A sound copy may have replaced the database.
+    /// Whether the folder has [`Marker::Damaged`], and a check of all pages confirms it. A sound copy may have replaced
+    /// the database.
     pub(crate) fn is_still_damaged(&self) -> Result<bool, OpenError> {
         if !Marker::Damaged.is_in(self.path()) {
             return Ok(false);

@@ -191,6 +191,7 @@ impl DataDir {
     /// The format of the folder. A new folder gets the current one.
     pub(crate) fn format(&self) -> Result<Format, OpenError> {
         self.check_finished()?;
+
         let file = self.dir.join(FORMAT);
         let format = match fs::read_to_string(&file) {
             Ok(text) => check_format_text(&file, &self.dir, &text)?,
@@ -210,7 +211,8 @@ impl DataDir {
                 return Ok(Format::Current);
             }
         };
-        // An empty table in its place would give out every id again.
+
+        // If an empty table replaced the missing database, it would assign every id again.
         if format == Format::Current && !self.database().exists() && self.first_database().exists() {
             return Err(OpenError::unusable(
                 &self.dir,
@@ -274,7 +276,8 @@ pub(crate) fn create_durably(dir: &Path) -> Result<(), OpenError> {
         .map_err(|e| OpenError::path_io(dir, "sync the folder", e))
 }
 
-/// The lock is taken before the database is opened, because `SQLite` lets a second process open it and wait for the first.
+/// The lock is taken before the database is opened, because `SQLite` lets a second process open it and wait for the
+/// first.
 fn locked(dir: &Path, outcome: Result<(), TryLockError>) -> Result<(), OpenError> {
     outcome.map_err(|e| match e {
         TryLockError::WouldBlock => OpenError::in_use(dir),

@@ -1,5 +1,5 @@
-//! Letting other requests run. A read that is answered at once never makes its request wait, so a request of many reads would
-//! keep its thread to the end.
+//! Letting other requests run. A read that is answered at once never makes its request wait, so a request of many reads
+//! would keep its thread to the end.
 
 use registrar_store::table::ReadOutcome;
 use tokio::task::coop::consume_budget;

@@ -24,7 +24,8 @@ const IS_BACKUP: &str = "the data folder is read-only, because it is a backup; t
 
 /// The table in a data folder. Calls need a tokio runtime.
 ///
-/// Fields are dropped in this order. So the writer closes the database last, which removes its log, and then the lock is released.
+/// Fields are dropped in this order. So the writer closes the database last, which removes its log, and then the lock
+/// is released.
 #[derive(Debug)]
 pub struct FolderTable {
     readers: Arc<ReaderPool>,
@@ -39,12 +40,12 @@ pub struct FolderTable {
 }
 
 impl FolderTable {
-    /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and takes over a folder of registrar
-    /// 0.1.0. A folder that this process may only read is opened as it is ([`FolderTable::is_read_only`]).
+    /// Opens the table in `dir`. Makes the folder and an empty table if they are missing, and takes over a folder of
+    /// registrar 0.1.0. A folder that this process may only read is opened as it is ([`FolderTable::is_read_only`]).
     ///
     /// # Errors
-    /// One line that says what is wrong and where: the folder cannot be used, another process holds it, its format is newer
-    /// than this program, its file is not a database, or it has lost acknowledged writes.
+    /// One line that says what is wrong and where: the folder cannot be used, another process holds it, its format is
+    /// newer than this program, its file is not a database, or it has lost acknowledged writes.
     pub fn open(dir: &Path) -> Result<Self, OpenError> {
         let dir = DataDir::claim(dir)?;
         if dir.format()? == Format::First {
@@ -54,7 +55,8 @@ impl FolderTable {
         Self::over(dir)
     }
 
-    /// Opens an existing table without changing a byte of its data. Every write is refused, but damage still leaves [`Marker::Damaged`].
+    /// Opens an existing table without changing a byte of its data. Every write is refused, but damage still leaves
+    /// [`Marker::Damaged`].
     pub fn open_to_read(dir: &Path) -> Result<Self, OpenError> {
         let dir = DataDir::inspect(dir)?;
         if dir.format()? == Format::First {

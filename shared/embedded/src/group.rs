@@ -30,8 +30,9 @@ impl WriteOutcome {
 
 pub(crate) type WriteResult = Result<WriteOutcome, StoreError>;
 
-/// Decides the plans in order, and returns once they are durable. If the group fails, every plan gets its error, also one that
-/// was refused: the refusal may rest on a plan before it. A database in memory has no `writer`, and gets no stamp.
+/// Decides the plans in order, and returns once they are durable. If the group fails, every plan gets its error, also
+/// one that was refused: the refusal may rest on a plan before it. A database in memory has no `writer`, and gets no
+/// stamp.
 pub(crate) fn commit(db: &Connection, plans: &[&[Write]], writer: Option<WriterId>) -> Vec<WriteResult> {
     try_commit(db, plans, writer).unwrap_or_else(|error| {
         if !db.is_autocommit()

@@ -1,11 +1,12 @@
 //! Remembers outside the database how far its commits have come.
 //!
-//! A database without its log, or with half of it, is a valid earlier state, and so is the `items.db` of a backup. Only another file
-//! can show that commits are missing. So the lock file holds the number of the last commit's [stamp](crate::stamp): if it says 50, and
-//! the database with its log ends at 42, the folder is refused.
+//! A database without its log, or with half of it, is a valid earlier state, and so is the `items.db` of a backup. Only
+//! another file can show that commits are missing. So the lock file holds the number of the last commit's
+//! [stamp](crate::stamp): if it says 50, and the database with its log ends at 42, the folder is refused.
 //!
-//! The number is written after the commit is durable, and is never synced. A crash can therefore leave it too low or unreadable, but
-//! never too high, and neither refuses a folder. Earlier releases change neither the stamp nor the content of the lock file.
+//! The number is written after the commit is durable, and is never synced. A crash can therefore leave it too low or
+//! unreadable, but never too high, and neither refuses a folder. Earlier releases change neither the stamp nor the
+//! content of the lock file.
 
 use crate::stamp;
 use rusqlite::Connection;

@@ -1,8 +1,9 @@
 //! Finding damage in a write-ahead log (`https://sqlite.org/fileformat2.html#walformat`).
 //!
-//! `SQLite` takes the first frame with a wrong checksum for the end of the log. That is right for a write that was cut off. But each
-//! transaction is synced before the next begins, so a whole transaction behind that frame proves that acknowledged writes are damaged.
-//! So does the log's index, the `-shm` file, if it counts more frames than the log has: `SQLite` updates it only after the sync.
+//! `SQLite` takes the first frame with a wrong checksum for the end of the log. That is right for a write that was cut
+//! off. But each transaction is synced before the next begins, so a whole transaction behind that frame proves that
+//! acknowledged writes are damaged. So does the log's index, the `-shm` file, if it counts more frames than the log
+//! has: `SQLite` updates it only after the sync.
 
 use crate::stamp::Stamp;
 use std::fs::File;
@@ -95,12 +96,14 @@ fn read_header<const BYTES: usize>(path: &Path) -> io::Result<Option<[u8; BYTES]
     }
 }
 
-/// `visit` gets each frame before the first invalid one.
+/// Returns the offset of the first damage in the log, if later writes show that it is not merely an unfinished write at
+/// the end. `visit` gets each frame before the first invalid one.
 fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<Option<usize>> {
     let mut header = [0; HEADER_BYTES];
     if !fill(&mut log, &mut header)? {
         return Ok(None);
     }
+
     let is_big_endian = word(&header, 0) & 1 == 1;
     let computed = checksum((0, 0), &header[..24], is_big_endian);
     let stored = (word(&header, 24), word(&header, 28));
@@ -109,11 +112,13 @@ fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<
         // The header is synced before the first frame is written.
         return Ok(fill(&mut log, &mut [0; FRAME_HEADER_BYTES])?.then_some(0));
     }
+
     let mut frame = vec![0; FRAME_HEADER_BYTES + page_bytes];
-    // Either may be the damaged one: the bytes of the frame before, or the checksum that it stores.
-    let mut before = [stored, computed];
-    let mut damaged = None;
-    let mut has_ended = false;
+    // A frame's checksum continues from the previous frame's. Either the bytes of that frame or its stored checksum may
+    // be damaged, so both sums are tried.
+    let mut previous_sums = [stored, computed];
+    let mut damage_offset = None;
+    let mut damaged_transaction_ended = false;
     let mut offset = HEADER_BYTES;
     while fill(&mut log, &mut frame)? {
         let sum =
@@ -121,29 +126,32 @@ fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<
         let stored = (word(&frame, 16), word(&frame, 20));
         // Frames with other salts are left from before the last checkpoint.
         let is_current = frame[8..16] == header[16..24];
-        let computed = if is_current { sum(before[0]) } else { stored };
-        let is_valid = is_current && (computed == stored || sum(before[1]) == stored);
-        let commits = word(&frame, 4) != 0;
-        if is_valid && commits && has_ended {
-            return Ok(damaged);
+        let computed = if is_current { sum(previous_sums[0]) } else { stored };
+        let is_valid = is_current && (computed == stored || sum(previous_sums[1]) == stored);
+
+        let is_commit = word(&frame, 4) != 0;
+        if is_valid && is_commit && damaged_transaction_ended {
+            return Ok(damage_offset);
         }
+
         if !is_valid {
             // After a power cut, the flag may be that of an older frame in this place. It is this frame's own if it
             // shares a sector with current salts, or if only the salts are damaged.
             let is_own_flag = if is_current {
                 !(offset + 8).is_multiple_of(SECTOR_BYTES)
             } else {
-                damaged.is_none() && sum(before[0]) == stored
+                damage_offset.is_none() && sum(previous_sums[0]) == stored
             };
-            // Behind a further gap lies what an earlier power cut has left, which proves nothing.
-            has_ended = commits && is_own_flag;
-            damaged = damaged.or(Some(offset));
-        } else if damaged.is_none() {
+            // Frames after a second invalid one may be left from an earlier power cut, so the evidence starts anew.
+            damaged_transaction_ended = is_commit && is_own_flag;
+            damage_offset = damage_offset.or(Some(offset));
+        } else if damage_offset.is_none() {
             visit(&frame);
         } else {
-            has_ended |= commits;
+            damaged_transaction_ended |= is_commit;
         }
-        before = [stored, computed];
+
+        previous_sums = [stored, computed];
         offset += frame.len();
     }
     Ok(None)

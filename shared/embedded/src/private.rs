@@ -1,4 +1,5 @@
-//! Files and folders that only their owner can use, whatever the umask: the data hold sensitive metadata, wrapped DEKs and the audit.
+//! Files and folders that only their owner can use, whatever the umask: the data hold sensitive metadata, wrapped DEKs
+//! and the audit.
 
 use std::fs::{self, DirBuilder, OpenOptions};
 use std::io::{self, ErrorKind};
@@ -32,7 +33,8 @@ pub(crate) fn create_folder(dir: &Path) -> io::Result<()> {
     builder.recursive(true).create(dir)
 }
 
-/// Closes an empty folder to other users. A mount point may belong to somebody else; the files in it are private all the same.
+/// Closes an empty folder to other users. A mount point may belong to somebody else; the files in it are private all
+/// the same.
 pub(crate) fn close_if_empty(dir: &Path) {
     #[cfg(unix)]
     if fs::read_dir(dir).is_ok_and(|mut files| files.next().is_none()) {

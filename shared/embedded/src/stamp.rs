@@ -1,13 +1,15 @@
 //! Ties a write-ahead log to its database.
 //!
-//! `SQLite` applies any valid log that lies beside a database. If a folder is copied in two passes, the log of the first pass can
-//! survive beside the database of the second. Its old pages then hide newer ones, and ids are assigned again.
+//! `SQLite` applies any valid log that lies beside a database. If a folder is copied in two passes, the log of the
+//! first pass can survive beside the database of the second. Its old pages then hide newer ones, and ids are assigned
+//! again.
 //!
-//! So each commit writes a stamp into the first page, which goes to the log and reaches the database file with a checkpoint. A log
-//! with commits 41 to 50 belongs to a file at commit 40, or to a file that has one of the log's own stamps. A file at 60 is newer than
-//! the log, and a file at 30 lacks commits that the log does not have either.
+//! So each commit writes a stamp into the first page, which goes to the log and reaches the database file with a
+//! checkpoint. A log with commits 41 to 50 belongs to a file at commit 40, or to a file that has one of the log's own
+//! stamps. A file at 60 is newer than the log, and a file at 30 lacks commits that the log does not have either.
 //!
-//! The stamp is in two header fields that `SQLite` leaves to applications. Earlier releases and other tools leave it unchanged.
+//! The stamp is in two header fields that `SQLite` leaves to applications. Earlier releases and other tools leave it
+//! unchanged.
 
 use rusqlite::Connection;
 use std::fs::File;
@@ -24,7 +26,8 @@ const APPLICATION_ID: usize = 68;
 /// The pragmas take signed numbers, so both fields keep to 31 bits.
 const MASK: u32 = u32::MAX >> 1;
 
-/// A random number for one run of the writer. It tells apart two copies of a folder that have made equally many commits.
+/// A random number for one run of the writer. It tells apart two copies of a folder that have made equally many
+/// commits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct WriterId(u32);
 
@@ -67,7 +70,8 @@ impl Stamp {
         Some(Self { commit: field(USER_VERSION)?, writer: WriterId(field(APPLICATION_ID)?), pages: field(PAGE_COUNT)? })
     }
 
-    /// Reads the file without its log. The process must not have the database open: closing a file releases all its locks.
+    /// Reads the file without its log. The process must not have the database open: closing a file releases all its
+    /// locks.
     pub(crate) fn of_file(database: &Path) -> io::Result<Option<Self>> {
         let mut header = Vec::new();
         match File::open(database) {

@@ -1,7 +1,7 @@
 //! Taking over a folder of registrar 0.1.0, whose items are rows of DynamoDB's JSON.
 //!
-//! The old file is only read. The format file decides which of the two files counts, and changes last. So a takeover that stops at
-//! any step leaves a folder of 0.1.0, and the next start begins again.
+//! The old file is only read. The format file decides which of the two files counts, and changes last. So a takeover
+//! that stops at any step leaves a folder of 0.1.0, and the next start begins again.
 
 use crate::data_dir::DataDir;
 use crate::{OpenError, private, readers, sql};
@@ -50,8 +50,8 @@ pub(crate) fn take_over(dir: &DataDir) -> Result<(), OpenError> {
     Ok(())
 }
 
-/// Whether a database may have writes that the old one lacks. A copy that a stopped takeover has left was never opened by the
-/// writer, so its header does not name a write-ahead log.
+/// Whether a database may have writes that the old one lacks. A copy that a stopped takeover has left was never opened
+/// by the writer, so its header does not name a write-ahead log.
 fn was_served(file: &Path) -> io::Result<bool> {
     const WRITE_VERSION: usize = 18;
     const WITH_LOG: u8 = 2;

@@ -17,9 +17,9 @@ use tokio::sync::oneshot;
 const GROUP_PLANS: usize = 128;
 const GROUP_BYTES: usize = 4 << 20;
 
-/// `FULL` syncs the log at each commit, and `fullfsync` makes that a real sync on macOS. Savepoints stay in memory, so that
-/// no other folder is needed. The log is copied into the database when it has 16,000 pages of 4 KB: a page
-/// of the index is written many times until then, and copied once.
+/// `FULL` syncs the log at each commit, and `fullfsync` makes that a real sync on macOS. Savepoints stay in memory, so
+/// that no other folder is needed. The log is copied into the database when it has 16,000 pages of 4 KB: a page of the
+/// index is written many times until then, and copied once.
 const SETTINGS: &str = "
     PRAGMA journal_mode = WAL;
     PRAGMA synchronous = FULL;
@@ -48,7 +48,8 @@ impl WriteSet {
 
 type Job = (WriteSet, oneshot::Sender<WriteResult>);
 
-/// The queue of the thread. Fields are dropped in this order: the queue closes, and the thread commits the rest and ends.
+/// The queue of the thread. Fields are dropped in this order: the queue closes, and the thread commits the rest and
+/// ends.
 #[derive(Debug)]
 pub(crate) struct Writer {
     queue: Sender<Job>,

@@ -1,6 +1,7 @@
 //! A kill -9 and a full disk at every step of a group of plans, and of the takeover of a folder of registrar 0.1.0.
 //!
-//! The steps are the events with a field `step` in the log of the crate. A full disk is a limit of 0 on the size of files.
+//! The steps are the events with a field `step` in the log of the crate. A full disk is a limit of 0 on the size of
+//! files.
 
 #![expect(clippy::unwrap_used, clippy::print_stdout, reason = "a test fails by panicking and prints its counts")]
 
