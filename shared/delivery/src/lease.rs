@@ -1,5 +1,5 @@
-//! Which process works for a consumer. Clocks decide only that: two workers at once repeat changes, and skip none, because each saves
-//! its cursor under the revision that it has read.
+//! Which process works for a consumer. Clocks decide only that: two workers at once repeat changes, and skip none,
+//! because each saves its cursor under the revision that it has read.
 
 use registrar_store::{Progress, Store, StoreError};
 use std::sync::{Mutex, OnceLock, PoisonError};
@@ -18,7 +18,8 @@ pub struct Lease {
 }
 
 impl Lease {
-    /// Returns a lease of 45 seconds. With `is_alone` no other process has the data, so a stored lease is that of a dead one.
+    /// Returns a lease of 45 seconds. With `is_alone` no other process has the data, so a stored lease is that of a
+    /// dead one.
     pub fn new(kind: &'static str, name: &str, is_alone: bool) -> Self {
         let time = Duration::from_secs(45);
         let name = name.to_owned();
@@ -55,8 +56,8 @@ impl Lease {
         self.save(store, progress).await
     }
 
-    /// Saves the state and frees the lease. Returns `false` if it was lost. The worker looks for work once more afterwards, since
-    /// others have left theirs to it.
+    /// Saves the state and frees the lease. Returns `false` if it was lost. The worker looks for work once more
+    /// afterwards, since others have left theirs to it.
     pub async fn release(&self, store: &Store, progress: &mut Progress) -> Result<bool, StoreError> {
         (progress.owner, progress.until) = (0, 0);
         self.save(store, progress).await

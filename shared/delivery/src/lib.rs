@@ -1,8 +1,8 @@
 //! The work that follows a change, beside all requests (`docs/guides/changes.md`).
 //!
-//! A [`Consumer`] reads the feed from a cursor that it keeps in the table, so it misses nothing whenever its process ends. `serve` runs
-//! each with [`keep_running`], and the function on the table's stream runs all with [`run_until_idle`]. A [`Lease`] keeps several
-//! processes from doing the same work.
+//! A [`Consumer`] reads the feed from a cursor that it keeps in the table, so it misses nothing whenever its process
+//! ends. `serve` runs each with [`keep_running`], and the function on the table's stream runs all with
+//! [`run_until_idle`]. A [`Lease`] keeps several processes from doing the same work.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

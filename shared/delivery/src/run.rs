@@ -24,7 +24,8 @@ fn for_step(store: &Store) -> Store {
     store.for_request(&Deadline::new(STEP_TIME))
 }
 
-/// Runs a consumer for ever. While the feed is on, it looks every `poll` for the work of other processes, if there can be any.
+/// Runs a consumer for ever. While the feed is on, it looks every `poll` for the work of other processes, if there can
+/// be any.
 pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Option<Duration>) {
     loop {
         let notified = store.notifier().listen();
@@ -43,15 +44,25 @@ pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Optio
                 continue;
             }
         };
-        match wanted.into_iter().chain(poll.filter(|_| store.expects_feed())).min() {
+
+        let poll_interval = if poll.is_some() && store.expects_feed() { poll } else { None };
+        match wanted.into_iter().chain(poll_interval).min() {
             Some(time) => store.wait_for(notified, time).await,
             None => notified.await,
         }
     }
 }
 
-/// Numbers the pending changes and runs all consumers, until they rest or `end` has come. No step begins after `end`. Returns the
-/// errors that remain, by the name of their consumer.
+/// Where a consumer stands within one call of [`run_until_idle`].
+#[derive(Clone, Copy, Default)]
+struct ConsumerState {
+    is_running: bool,
+    /// The last position of the feed when the consumer was last started.
+    started_at: Option<u64>,
+}
+
+/// Numbers the pending changes and runs all consumers, until they are idle or `end` has come. No step begins after
+/// `end`. Returns the errors that remain, by the name of their consumer.
 pub async fn run_until_idle(
     store: &Store,
     numbering: Sequencer,
@@ -62,39 +73,44 @@ pub async fn run_until_idle(
     let begun = join_all(consumers.iter().map(begin)).await;
     let mut errors: BTreeMap<_, _> = begun.into_iter().filter_map(|(name, begun)| Some((name, begun.err()?))).collect();
     if !errors.is_empty() {
-        // A new consumer would begin behind the changes that got their numbers here.
+        // If changes were numbered now, a new consumer that has failed to begin would later start after them, and miss
+        // them.
         return errors;
     }
-    let mut note = |consumer: &dyn Consumer, outcome: Result<(), DeliveryError>| match outcome {
+
+    let mut record_outcome = |consumer: &dyn Consumer, outcome: Result<(), DeliveryError>| match outcome {
         Ok(()) => errors.remove(&consumer.name()),
         Err(error) => errors.insert(consumer.name(), error),
     };
-    let run = async |at: usize| {
-        let outcome = run_to_rest(store, &*consumers[at], end).await;
-        consumers[at].finish(end + LAST_STEP).await;
-        (at, outcome)
+    let run = async |index: usize| {
+        let outcome = run_to_rest(store, &*consumers[index], end).await;
+        consumers[index].finish(end + LAST_STEP).await;
+        (index, outcome)
     };
+
     let mut running = FuturesUnordered::new();
-    // For each consumer: whether it is at work, and the end of the feed when it was started.
-    let mut states = vec![(false, None); consumers.len()];
+    let mut states = vec![ConsumerState::default(); consumers.len()];
     let mut latest = 0;
     loop {
-        // The stream starts no other invocation for its shard meanwhile, so this one serves the others while a receiver is slow.
+        // The stream starts no other invocation for its shard meanwhile, so this one serves the others while a receiver
+        // is slow.
         let numbered = number(store, numbering, end).await;
-        note(&numbering, numbered.map(|position| latest = position));
-        for (at, (is_running, started)) in states.iter_mut().enumerate() {
-            if !*is_running && *started != Some(latest) {
-                (*is_running, *started) = (true, Some(latest));
-                running.push(run(at));
+        record_outcome(&numbering, numbered.map(|position| latest = position));
+
+        for (index, state) in states.iter_mut().enumerate() {
+            if !state.is_running && state.started_at != Some(latest) {
+                *state = ConsumerState { is_running: true, started_at: Some(latest) };
+                running.push(run(index));
             }
         }
         if running.is_empty() {
             break;
         }
+
         let finish = async {
-            while let Some((at, outcome)) = running.next().await {
-                states[at].0 = false;
-                note(&*consumers[at], outcome);
+            while let Some((index, outcome)) = running.next().await {
+                states[index].is_running = false;
+                record_outcome(&*consumers[index], outcome);
             }
         };
         if timeout(MEANWHILE, finish).await.is_ok() && Instant::now() >= end {

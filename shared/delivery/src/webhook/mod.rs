@@ -58,7 +58,8 @@ impl Webhook {
         Ok(Self { receiver, source: source.to_owned(), client, lease })
     }
 
-    /// Reads the notes. A new webhook begins at the end of the feed, and a new destination without the failures of the old one.
+    /// Reads the notes. A new webhook begins at the end of the feed, and a new destination without the failures of the
+    /// old one.
     async fn notes(&self, store: &Store) -> Result<(Progress, WebhookNotes), DeliveryError> {
         let destination = self.receiver.destination();
         let mut budget = store.retry_budget();
@@ -91,29 +92,33 @@ impl Webhook {
     async fn work(&self, store: &Store) -> Result<NextPoll, DeliveryError> {
         let (mut progress, mut notes) = self.notes(store).await?;
         if progress.asked != notes.answered {
-            (notes.answered, notes.resent) = (progress.asked, Some(0));
+            notes.answered = progress.asked;
+            notes.resent = Some(0);
             forgive(&mut notes);
         }
         if let Some(next) = self.rest(&notes, store.runtime().now_millis()) {
             return Ok(next);
         }
+
         let unread = match notes.resent {
             Some(_) => None,
             None => Some(unread(store, &notes.cursor, PAGE).await?),
         };
-        let sends = match &unread {
+        let will_send = match &unread {
             Some(Backlog::Off) => return Ok(LATER),
             Some(Backlog::Changes(changes)) if changes.is_empty() => return Ok(NextPoll::Idle),
             Some(Backlog::Changes(changes)) => changes.iter().any(|entry| self.receiver.wants(&entry.event.effect)),
             Some(Backlog::Gap(_)) => false,
             None => true,
         };
+
         if !self.lease.is_free(store, &progress) {
             return Ok(LATER);
         }
-        if sends && !self.lease.take(store, &mut progress).await? {
+        if will_send && !self.lease.take(store, &mut progress).await? {
             return Ok(NextPoll::Again);
         }
+
         // The connection of the last step may have died since, which would count as a failure of the receiver.
         self.client.reconnect();
         match unread {
@@ -125,6 +130,7 @@ impl Webhook {
             }
             _ => self.send_dead_letters(store, &mut notes).await?,
         }
+
         // If another process has saved meanwhile, the next step goes on from its cursor.
         self.save(store, &mut progress, &notes).await?;
         Ok(NextPoll::Again)
@@ -155,6 +161,7 @@ impl Webhook {
                 if refused.is_gone {
                     return Ok(());
                 }
+
                 let now = store.runtime().now_millis();
                 if let Some(pause) = self.pause(entry, notes, now) {
                     let pause = pause.max(refused.retry_after);
@@ -163,11 +170,13 @@ impl Webhook {
                     notes.next_attempt = Some(now.saturating_add(u64::try_from(pause.as_millis()).unwrap_or(u64::MAX)));
                     return Ok(());
                 }
+
                 let letter = DeadLetter { entry: entry.clone(), error: refused.reason, failed: now };
                 store.put_dead_letter(&self.receiver.name, &letter).await?;
                 tracing::error!(webhook = self.receiver.name, event_id = %entry.event.id, "a change is a dead letter");
                 notes.has_given_up = true;
             }
+
             (notes.cursor, notes.attempts, notes.next_attempt) = (entry.cursor.to_string(), 0, None);
             if began.elapsed() >= STEP {
                 break;
@@ -176,12 +185,12 @@ impl Webhook {
         Ok(())
     }
 
-    /// The pause after a failure; `None` if the change is given up. Changes that have waited out all pauses behind a dead letter get one
-    /// attempt each, or those of a dead receiver would expire in the feed.
+    /// The pause after a failure; `None` if the change is given up. Changes that have waited out all pauses behind a
+    /// dead letter get one attempt each, or those of a dead receiver would expire in the feed.
     fn pause(&self, entry: &FeedEntry, notes: &WebhookNotes, now: u64) -> Option<Duration> {
         let age = Duration::from_millis(now.saturating_sub(entry.event.id.micros / 1_000));
         let has_waited = notes.has_given_up && age >= self.receiver.pauses.iter().sum::<Duration>();
-        self.receiver.pauses.get(notes.attempts).copied().filter(|_| !has_waited)
+        if has_waited { None } else { self.receiver.pauses.get(notes.attempts).copied() }
     }
 
     /// Gives each dead letter one attempt.
@@ -220,7 +229,8 @@ impl Webhook {
         sent
     }
 
-    /// Sends one event of the type `registrar.test`, whatever the filter. Returns the reason if the receiver does not take it.
+    /// Sends one event of the type `registrar.test`, whatever the filter. Returns the reason if the receiver does not
+    /// take it.
     pub async fn send_test(&self, runtime: &Runtime) -> Result<(), String> {
         let change = test_change(runtime, &self.source);
         self.send(&change, runtime.now_millis() / 1_000).await.map_err(|refused| refused.reason)
