@@ -48,7 +48,8 @@ pub(crate) fn source(registry: &Registry) -> Api {
     Api::new(RegistryClient::InProcess(Box::new(LocalTransport(service(registry.without_aliases(), options)))), WORKERS)
 }
 
-/// The client for the destination of one revision of an exporter. It outlasts a worker, or each change would ask for an OAuth token.
+/// The client for the destination of one revision of an exporter. It outlasts a worker, or each change would ask for an
+/// OAuth token.
 #[derive(Default)]
 pub(crate) struct CachedDestination(Mutex<Option<(u64, Arc<Api>)>>);
 

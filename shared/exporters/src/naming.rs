@@ -5,7 +5,8 @@ use registrar_store::ExporterItem;
 
 pub(crate) struct SubjectMapping {
     patterns: Vec<ExporterPattern>,
-    /// The context of the destination that takes the default context. The others are named below it, since their ids overlap.
+    /// The context of the destination that takes the default context. The others are named below it, since their ids
+    /// overlap.
     context: ContextName,
     format: String,
 }

@@ -1,4 +1,5 @@
-//! One bounded piece of an exporter's work. It changes the progress in memory, which the worker saves if the step succeeds.
+//! One bounded piece of an exporter's work. It changes the progress in memory, which the worker saves if the step
+//! succeeds.
 
 use crate::clients::fresh;
 use crate::marks::{TableMarks, unavailable};
@@ -14,8 +15,8 @@ use std::sync::Arc;
 
 /// The subjects of one step, and the changes that it reads.
 const BATCH: usize = 50;
-/// The source may change between two reads, and the change that resolves a conflict may come later in the feed. So a conflict is
-/// believed only after so many attempts at the end of the feed have resolved none.
+/// The source may change between two reads, and the change that resolves a conflict may come later in the feed. So a
+/// conflict is believed only after so many attempts at the end of the feed have resolved none.
 const STRIKES: u64 = 4;
 /// The names of the waiting subjects must fit into the item of the progress.
 const MAX_WAITING_BYTES: usize = 100_000;
@@ -84,7 +85,8 @@ impl ExportStep<'_> {
         self.destination.call(calls::subjects().with("limit", 1)).await.map(drop)
     }
 
-    /// Stores what the feed says has ended before the cursor moves on, since a conflict can hold the delete up for any time.
+    /// Stores what the feed says has ended before the cursor moves on, since a conflict can hold the delete up for any
+    /// time.
     async fn note_endings(&self, effects: &[Effect]) -> Result<(), Error> {
         for Effect { subject, outcome, version, .. } in effects {
             if let Some(ending) = DeleteEvent::of(outcome, version.map(|(number, _)| number.get())) {
@@ -139,8 +141,9 @@ impl ExportStep<'_> {
         Ok(names.iter().map(|name| Subject::parse(name)).filter(|subject| self.naming.selects(subject)).collect())
     }
 
-    /// Returns copied subjects that the list has not brought: permanently deleted ones, and those that are only referred to. A subject
-    /// that is neither selected nor referred to loses its marks, so that its copy stays as it is.
+    /// Returns copied subjects that the list has not brought: permanently deleted ones, and those that are only
+    /// referred to. A subject that is neither selected nor referred to loses its marks, so that its copy stays as it
+    /// is.
     async fn vanished(&self, after: &str, progress: &mut ExporterProgress) -> Result<BTreeSet<Subject>, Error> {
         let store = || fresh(self.marks.store);
         let (copied, next) = store().exported_subjects(self.marks.instance, after, BATCH).await.map_err(unavailable)?;
@@ -164,10 +167,15 @@ impl ExportStep<'_> {
     async fn is_referred_to(&self, subject: &Subject) -> Result<bool, StoreError> {
         let store = || fresh(self.marks.store);
         let mut seen = BTreeSet::from([subject.clone()]);
-        let mut open = vec![(subject.clone(), None)];
-        while let Some((target, after)) = open.pop() {
+        let mut to_visit = vec![(subject.clone(), None)];
+        while let Some((target, after)) = to_visit.pop() {
             let pins = store().pins(&target, None, after, BATCH).await?;
-            open.extend(pins.last().filter(|_| pins.len() >= BATCH).map(|last| (target, Some(last.key.clone()))));
+            if pins.len() >= BATCH
+                && let Some(last) = pins.last()
+            {
+                to_visit.push((target, Some(last.key.clone())));
+            }
+
             for pin in pins {
                 // A pin may outlast its reference.
                 if seen.contains(&pin.subject) || store().versions_with(&pin.subject, pin.key.id).await?.is_empty() {
@@ -177,7 +185,7 @@ impl ExportStep<'_> {
                     return Ok(true);
                 }
                 seen.insert(pin.subject.clone());
-                open.push((pin.subject, None));
+                to_visit.push((pin.subject, None));
             }
         }
         Ok(false)
@@ -206,8 +214,8 @@ impl ExportStep<'_> {
         Ok(())
     }
 
-    /// Subjects that depend on each other succeed only together, and one that the destination refuses fails all beside it. So the
-    /// attempts take turns in trying them together and alone.
+    /// Subjects that depend on each other succeed only together, and one that the destination refuses fails all beside
+    /// it. So the attempts take turns in trying them together and alone.
     async fn retry_waiting(&self, progress: &mut ExporterProgress) -> Result<(), Error> {
         let waiting: Vec<_> = progress.waiting.iter().map(|name| Subject::parse(name)).collect();
         let mut conflicts = Conflicts::new();

@@ -1,4 +1,5 @@
-//! Gives each exporter that has work a thread of its own, so that a slow destination delays no other and parsing delays no request.
+//! Gives each exporter that has work a thread of its own, so that a slow destination delays no other and parsing delays
+//! no request.
 
 use crate::clients::CachedDestination;
 use crate::worker::{LEASES, WorkerContext, due};
@@ -57,32 +58,44 @@ impl Exporters {
         let mut slots = self.slots.lock().await;
         let notified = store.notifier().listen();
         slots.values_mut().for_each(ExporterSlot::collect);
-        // In this order, a progress without an exporter is that of a deleted one.
+
+        // Progress is read before the exporters, so progress without an exporter belongs to a deleted one.
         let mut progress: BTreeMap<_, _> =
             store.all_exporter_progress().await?.into_iter().map(|progress| (progress.instance, progress)).collect();
         let exporters = store.exporters().await?;
         let feed = store.feed().await?;
         slots.retain(|instance, slot| slot.worker.is_some() || exporters.iter().any(|one| one.instance == *instance));
+
         let mut waits = Vec::new();
         for exporter in &exporters {
             let progress = progress.remove(&exporter.instance).unwrap_or_else(ExporterProgress::default);
             let slot = slots.entry(exporter.instance).or_insert_with(|| self.slot(exporter.instance));
-            let wait = due(exporter, &progress, feed, store.runtime().now_millis()).filter(|_| slot.worker.is_none());
-            match wait.map(|wait| wait.max(slot.not_before.saturating_duration_since(Instant::now()))) {
-                Some(Duration::ZERO) => self.start(exporter, slot),
-                wait => waits.extend(wait),
+            let Some(due_in) = due(exporter, &progress, feed, store.runtime().now_millis()) else { continue };
+            if slot.worker.is_some() {
+                continue;
+            }
+
+            let wait = due_in.max(slot.not_before.saturating_duration_since(Instant::now()));
+            if wait.is_zero() {
+                self.start(exporter, slot);
+            } else {
+                waits.push(wait);
             }
         }
+
         if let Some(deleted) = progress.into_keys().find(|instance| !slots.contains_key(instance)) {
             store.remove_progress(LEASES, &deleted.to_string()).await?;
             store.sweep_exporter(deleted).await?;
             return Ok(NextPoll::Again);
         }
+
         let wait = waits.into_iter().min();
         if slots.values().all(|slot| slot.worker.is_none()) {
             return Ok(wait.map_or(NextPoll::Idle, NextPoll::After));
         }
-        // A function must not rest while a worker runs, because Lambda would freeze it. Each worker notifies when it ends.
+
+        // A function must not rest while a worker runs, because Lambda would freeze it. Each worker notifies when it
+        // ends.
         store.wait_for(notified, wait.map_or(WAIT, |wait| wait.min(WAIT))).await;
         Ok(NextPoll::Again)
     }

@@ -146,11 +146,13 @@ impl WorkerContext {
         } else {
             stored
         };
+
         let mut after = before.clone();
         let outcome = match step {
             Ok(step) => step.make(&mut after).await,
             Err(failure) => Err(failure.clone()),
         };
+
         let now = self.registry.store().runtime().now_millis();
         settled(&exporter.name, outcome, before, after, now)
     }
