@@ -46,9 +46,9 @@ pub struct Reference {
 }
 
 impl Reference {
-    /// The subject that the reference means in a schema of the context `referrer` (rest-api.md §6.9). An explicit context
-    /// other than the default one is kept; otherwise the context is `referrer`. Outside the default context `:.:x` is a
-    /// plain name.
+    /// The subject that the reference means in a schema of the context `referrer` (rest-api.md §6.9). An explicit
+    /// context other than the default one is kept; otherwise the context is `referrer`. Outside the default context
+    /// `:.:x` is a plain name.
     pub fn target(&self, referrer: &ContextName) -> Subject {
         let parsed = Subject::parse(&self.subject);
         if !parsed.context().is_default() || referrer.is_default() {

@@ -136,8 +136,8 @@ impl Severity {
     }
 }
 
-/// A set of subjects: a name, or `:.context:name`, in which `*` stands for any text. Without a context it means the default
-/// one, as in a grant.
+/// A set of subjects: a name, or `:.context:name`, in which `*` stands for any text. Without a context it means the
+/// default one, as in a grant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SubjectGlob(pub String);
 

@@ -11,7 +11,10 @@ impl Guid {
     /// Reads UUID text or 32 hex digits, in any case; `None` for anything else.
     pub fn parse(text: &str) -> Option<Self> {
         // `Uuid` would also accept braces and `urn:uuid:`, which are longer.
-        let uuid = Uuid::try_parse(text).ok().filter(|_| text.len() <= 36)?;
+        if text.len() > 36 {
+            return None;
+        }
+        let uuid = Uuid::try_parse(text).ok()?;
         Some(Self(uuid.into_bytes()))
     }
 }

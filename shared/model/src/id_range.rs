@@ -3,8 +3,8 @@
 use crate::SchemaId;
 use std::fmt;
 
-/// A range of schema ids from 1, both ends included. Writers in different regions have ranges that do not overlap, so that
-/// an acknowledged id never gets another meaning (`docs/operate/regions.md`).
+/// A range of schema ids from 1, both ends included. Writers in different regions have ranges that do not overlap, so
+/// that an acknowledged id never gets another meaning (`docs/operate/regions.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct IdRange {
     first: SchemaId,
@@ -23,9 +23,12 @@ impl IdRange {
     /// Reads `FIRST-LAST`, two numbers in digits.
     pub fn parse(text: &str) -> Option<Self> {
         let id = |text: &str| {
-            let digits = text.bytes().all(|byte| byte.is_ascii_digit());
-            text.parse().ok().filter(|_| digits).and_then(SchemaId::new)
+            if !text.bytes().all(|byte| byte.is_ascii_digit()) {
+                return None;
+            }
+            text.parse().ok().and_then(SchemaId::new)
         };
+
         let (first, last) = text.split_once('-')?;
         Self::new(id(first.trim())?, id(last.trim())?)
     }

@@ -20,7 +20,10 @@ impl SchemaId {
 
     /// `None` outside 0 to 2³¹−1.
     pub fn new(id: i64) -> Option<Self> {
-        u32::try_from(id).ok().filter(|_| id <= MAX).map(Self)
+        if id > MAX {
+            return None;
+        }
+        u32::try_from(id).ok().map(Self)
     }
 
     /// The number.

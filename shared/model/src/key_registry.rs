@@ -1,5 +1,5 @@
-//! The keys of client-side field encryption (rest-api.md appendix B): KEKs, which name a key of a KMS, and the DEKs that such
-//! a key wraps.
+//! The keys of client-side field encryption (rest-api.md appendix B): KEKs, which name a key of a KMS, and the DEKs
+//! that such a key wraps.
 
 use crate::subject::escaped_len;
 use crate::{JavaString, MAX_NAME_BYTES, Subject};

@@ -88,8 +88,8 @@ impl MetadataDiscriminator {
         }
     }
 
-    /// Whether a lookup of metadata with this discriminator finds `version`, whose metadata have the discriminator `found`
-    /// and the same key.
+    /// Whether a lookup of metadata with this discriminator finds `version`, whose metadata have the discriminator
+    /// `found` and the same key.
     pub fn finds(&self, found: &Self, version: Version) -> bool {
         match (self, found) {
             (Self::Numbered(asked), Self::Numbered(number)) => asked == number,
@@ -102,7 +102,10 @@ impl MetadataDiscriminator {
 
 /// As Java reads an `int`.
 fn parse(text: &str) -> Option<i64> {
-    text.parse::<i32>().ok().filter(|_| text.len() <= MAX_NUMBER_BYTES).map(i64::from)
+    if text.len() > MAX_NUMBER_BYTES {
+        return None;
+    }
+    text.parse::<i32>().ok().map(i64::from)
 }
 
 #[cfg(test)]

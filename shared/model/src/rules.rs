@@ -153,8 +153,8 @@ impl fmt::Display for RuleSetError {
 impl std::error::Error for RuleSetError {}
 
 impl RuleSet {
-    /// Both merged (rest-api.md §6.1 C4c): in each category, first the rules whose names `right` does not have, then those
-    /// of `right`.
+    /// Both merged (rest-api.md §6.1 C4c): in each category, first the rules whose names `right` does not have, then
+    /// those of `right`.
     #[must_use]
     pub fn merged(self, right: &Self) -> Self {
         Self {

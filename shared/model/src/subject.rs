@@ -31,8 +31,8 @@ impl ContextName {
         self.0.strip_prefix(DOCTOR_PREFIX).is_some_and(is_random)
     }
 
-    /// Returns whether the URL of a registry ends in a context. Behind it, that context answers for the default one and for the top
-    /// level.
+    /// Returns whether the URL of a registry ends in a context. Behind it, that context answers for the default one and
+    /// for the top level.
     pub fn ends_url(url: &str) -> bool {
         let last = url.trim_end_matches('/').rsplit_once("/contexts/");
         last.is_some_and(|(_, last)| !last.contains('/') && !matches!(last, "." | ":.:"))
@@ -99,8 +99,8 @@ impl Subject {
         Self { context, name: name.into() }
     }
 
-    /// Reads `[:.<context>:]<subject>`. The text after an explicit default context is read on its own, since it is printed
-    /// on its own.
+    /// Reads `[:.<context>:]<subject>`. The text after an explicit default context is read on its own, since it is
+    /// printed on its own.
     pub fn parse(text: &str) -> Self {
         let text = text.trim_start_matches(":.:");
         let Some(rest) = text.strip_prefix(':').filter(|rest| rest.starts_with('.')) else {
@@ -125,15 +125,16 @@ impl Subject {
         self.name.is_empty()
     }
 
-    /// The subject that an alias in its configuration means (rest-api.md §2.5). One that names no context lies beside it.
+    /// The subject that an alias in its configuration means (rest-api.md §2.5). One that names no context lies beside
+    /// it.
     #[must_use]
     pub fn alias_target(&self, alias: &str) -> Self {
         let qualified = alias.starts_with(":.") || alias.starts_with(":*:");
         if qualified { Self::parse(alias) } else { Self::new(self.context.clone(), alias) }
     }
 
-    /// Whether schemas may be registered under it, and settings stored for it (rest-api.md §7.1). The reserved names belong
-    /// to records of the reference; the length is a limit of the table.
+    /// Whether schemas may be registered under it, and settings stored for it (rest-api.md §7.1). The reserved names
+    /// belong to records of the reference; the length is a limit of the table.
     pub fn check(&self) -> Result<(), SubjectError> {
         if self.context.is_global() {
             return Err(SubjectError);
@@ -161,7 +162,8 @@ impl Subject {
         }
     }
 
-    /// Whether its name, and that of its context with the dot, have 1 to [`MAX_STRICT_NAME`] of the characters `a-zA-Z0-9._-`.
+    /// Whether its name, and that of its context with the dot, have 1 to [`MAX_STRICT_NAME`] of the characters
+    /// `a-zA-Z0-9._-`.
     pub fn is_strict(&self) -> bool {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
         let is_strict = |name: &str| (1..=MAX_STRICT_NAME).contains(&name.len()) && name.bytes().all(is_allowed);

@@ -12,12 +12,14 @@ pub struct WriteRules {
 }
 
 impl WriteRules {
-    /// `referenced` are the texts that the content refers to. A tag counts as used if any text names it, which errs on the safe side.
+    /// `referenced` are the texts that the content refers to. A tag counts as used if any text names it, which errs on
+    /// the safe side.
     pub fn of<'a>(content: &'a SchemaContent, referenced: impl IntoIterator<Item = &'a str>) -> Self {
         let mut rules = Self::default();
         let Some(set) = content.rule_set.as_ref().filter(|set| set.enable_at != Some(EnableAt::None)) else {
             return rules;
         };
+
         let texts: Vec<&str> = referenced.into_iter().chain([content.text.as_str()]).collect();
         let in_metadata: Vec<_> =
             content.metadata.iter().flat_map(|metadata| metadata.tags.values().flatten()).collect();
@@ -32,6 +34,7 @@ impl WriteRules {
                         || texts.iter().any(|text| text.contains(&tag.0))
                 })
         };
+
         let all = set.domain_rules.iter().chain(&set.encoding_rules);
         for rule in all.filter(|rule| !rule.disabled && matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead)) {
             let kind = rule.rule_type.as_deref().unwrap_or_default().to_uppercase();
