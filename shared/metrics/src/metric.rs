@@ -1,4 +1,5 @@
-//! Every metric with its name and labels. No label has a value that a client chooses, so the number of series is bounded.
+//! Every metric with its name and labels. No label has a value that a client chooses, so the number of series is
+//! bounded.
 
 use MetricKind::{Counter, Gauge, Histogram};
 use strum::VariantArray;
