@@ -1,7 +1,7 @@
 //! A schema registry inside a Rust program or test, with the behaviour of `registrar serve`.
 //!
-//! [`LocalRegistry`] has threads of its own, so it starts from synchronous and asynchronous code alike, and a blocking serializer can
-//! call its URL from any thread. It reads no environment variable, and it ends when it is dropped.
+//! [`LocalRegistry`] has threads of its own, so it starts from synchronous and asynchronous code alike, and a blocking
+//! serializer can call its URL from any thread. It reads no environment variable, and it ends when it is dropped.
 //!
 //! ```
 #![doc = include_str!("../example/src/main.rs")]

@@ -21,13 +21,15 @@ impl LocalRegistry {
         Self::with_settings(None, &[])
     }
 
-    /// Starts a registry over a data folder, which is created if it is missing. `registrar serve` opens the same folders.
+    /// Starts a registry over a data folder, which is created if it is missing. `registrar serve` opens the same
+    /// folders.
     pub fn in_folder(folder: impl AsRef<Path>) -> Result<Self, Failure> {
         Self::with_settings(Some(folder.as_ref()), &[])
     }
 
     /// Starts a registry in memory or over a folder. Settings have the names of their variables, such as
-    /// `("REGISTRAR_COMPATIBILITY_LEVEL", "FULL")`. Those of the listener, the web UI, monitoring and deliveries have no effect.
+    /// `("REGISTRAR_COMPATIBILITY_LEVEL", "FULL")`. Those of the listener, the web UI, monitoring and deliveries have
+    /// no effect.
     pub fn with_settings(folder: Option<&Path>, settings: &[(&str, &str)]) -> Result<Self, Failure> {
         if let Some((name, _)) = settings.iter().find(|(name, _)| declared::by_name(name).is_none()) {
             return Err(Exit::Usage.because(format!("{name} is not a setting; docs/reference/settings.md lists them")));
@@ -49,12 +51,14 @@ impl LocalRegistry {
         Ok(Self { client: RegistryClient::InProcess(Box::new(owner)), hosted, threads })
     }
 
-    /// Returns the typed client, which needs no network and has every permission. [`calls`](crate::calls) has its calls.
+    /// Returns the typed client, which needs no network and has every permission. [`calls`](crate::calls) has its
+    /// calls.
     pub fn client(&self) -> &RegistryClient {
         &self.client
     }
 
-    /// Listens on a free port of loopback, and returns the URL for serializers. It needs credentials if the data have API keys.
+    /// Listens on a free port of loopback, and returns the URL for serializers. It needs credentials if the data have
+    /// API keys.
     pub fn listen(&self) -> Result<String, Failure> {
         let address = self.threads.wait_for(async || self.hosted.listen().await);
         Ok(format!("http://{}", address.map_err(|error| format!("cannot listen on loopback: {error}"))?))
