@@ -12,13 +12,16 @@ use std::collections::BTreeMap;
 pub(crate) type Aliases = BTreeMap<Subject, Vec<Subject>>;
 
 impl Registry {
-    /// Answers `Aliased` if the subject is an alias.
+    /// Returns the error `Aliased` if the subject is an alias and this request follows aliases.
     pub(crate) fn check_alias(&self, subject: &Subject, head: &Head) -> Result<(), RegistryError> {
-        let alias = head.alias().filter(|_| self.follows_aliases);
-        alias.map_or(Ok(()), |alias| Err(RegistryError::Aliased(subject.alias_target(alias))))
+        match head.alias() {
+            Some(alias) if self.follows_aliases => Err(RegistryError::Aliased(subject.alias_target(alias))),
+            _ => Ok(()),
+        }
     }
 
-    /// Reads the head and answers `Aliased` if the subject is an alias. For a request that needs the head for nothing else.
+    /// Reads the head and answers `Aliased` if the subject is an alias. For a request that needs the head for nothing
+    /// else.
     pub(crate) async fn check_alias_of(&self, subject: &Subject) -> Result<(), RegistryError> {
         if !self.follows_aliases || subject.is_context() {
             return Ok(());
@@ -26,8 +29,8 @@ impl Registry {
         self.check_alias(subject, &self.store.head(subject).await?)
     }
 
-    /// Returns `Aliased` instead of `error` if the subject is an alias. For a request that was refused before its head was
-    /// read: the other subject may lie in a context where references resolve, or have a name that is allowed.
+    /// Returns `Aliased` instead of `error` if the subject is an alias. For a request that was refused before its head
+    /// was read: the other subject may lie in a context where references resolve, or have a name that is allowed.
     pub(crate) async fn aliased_or(&self, subject: &Subject, error: RegistryError) -> RegistryError {
         if !matches!(error, RegistryError::InvalidSchema(_) | RegistryError::InvalidSubject(_)) {
             return error;

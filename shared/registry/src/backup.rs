@@ -46,7 +46,8 @@ pub struct InventoryPage {
 }
 
 impl Registry {
-    /// The same registry for a write of a restore. It also stores the text of an imported version exactly as it is given.
+    /// The same registry for a write of a restore. It also stores the text of an imported version exactly as it is
+    /// given.
     #[must_use]
     pub fn restoring(self, original: RestoredAttributes) -> Self {
         Self { original: Some(Arc::new(original)), ..self }
@@ -99,8 +100,8 @@ impl Registry {
         Ok(page)
     }
 
-    /// Keeps new schemas from getting ids that another registry has given out: those below `floor` in every context, and those up
-    /// to the highest id of each listed context.
+    /// Keeps new schemas from getting ids that another registry has given out: those below `floor` in every context,
+    /// and those up to the highest id of each listed context.
     pub async fn reserve_ids(
         &self,
         floor: Option<SchemaId>,

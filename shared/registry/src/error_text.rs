@@ -1,6 +1,6 @@
 //! The sentences of errors, most of which Confluent defines (rest-api.md §5). One about a limit ends with its setting.
 
-use crate::posted::invalid_schema;
+use crate::invalid_schema_message::invalid_schema;
 use crate::{DeniedOperation, DisabledUse, Forbidden, InvalidMode, InvalidSchema, Limit, RegistryError};
 use registrar_model::{ContextName, IdRange, MAX_STRICT_NAME, Subject};
 use std::fmt;

@@ -71,7 +71,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Removes the dead letters and the progress of a webhook. The progress goes last, so a repeated call finishes the work.
+    /// Removes the dead letters and the progress of a webhook. The progress goes last, so a repeated call finishes the
+    /// work.
     pub async fn forget_webhook(&self, name: &str) -> Result<(), RegistryError> {
         self.demand_webhook(name).await?;
         loop {
@@ -92,7 +93,8 @@ impl Registry {
         if is_known { Ok(()) } else { Err(FeedError::NoConsumer(name.to_owned()).into()) }
     }
 
-    /// A change is shown to those who may read what it changed. Any kind that is not named here needs the right to read the audit.
+    /// A change is shown to those who may read what it changed. Any kind that is not named here needs the right to read
+    /// the audit.
     fn shows_change(&self, Effect { subject, outcome, .. }: &Effect) -> bool {
         let is = |kinds: &[&str]| kinds.iter().any(|kind| outcome.starts_with(kind));
         let scope = Resource::of_scope(subject);

@@ -14,7 +14,8 @@ pub enum PendingResponse {
     Versions(Vec<Version>),
     /// The new configuration, or the deleted one.
     Config(Box<Config>),
-    /// All associations of a resource after a run of changes, with the schemas of that run. The response may have fewer.
+    /// All associations of a resource after a run of changes, with the schemas of that run. The response may have
+    /// fewer.
     Associated(ResourceAssociations),
 }
 

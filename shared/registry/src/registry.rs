@@ -16,8 +16,8 @@ pub struct Registry {
     pub(crate) store: Store,
     pub(crate) settings: Arc<Settings>,
     pub(crate) schemas: Arc<SchemaCache>,
-    /// Whether the last registration or lookup was configured to normalize: a guess at the lookup row to read first. A wrong
-    /// guess costs a round trip.
+    /// Whether the last registration or lookup was configured to normalize: a guess at the lookup row to read first. A
+    /// wrong guess costs a round trip.
     pub(crate) normalizes: Arc<AtomicBool>,
     /// The locks of this process' writers. They save attempts; no response depends on them.
     pub(crate) locks: SubjectLocks,
@@ -71,8 +71,8 @@ impl Registry {
         Self { scheduler: Some(scheduler), ..self }
     }
 
-    /// The same registry for one request, whose calls of the table all end by its deadline. A request that is restarted has
-    /// the deadline of its first start.
+    /// The same registry for one request, whose calls of the table all end by its deadline. A request that is restarted
+    /// has the deadline of its first start.
     #[must_use]
     pub fn for_request(&self, deadline: &Deadline) -> Self {
         Self { store: self.store.for_request(deadline), ..self.clone() }

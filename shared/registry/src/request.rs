@@ -90,8 +90,8 @@ pub enum RegisterPurpose {
     Commit,
     /// To learn what it would do, as a step of a change of associations.
     DryRun,
-    /// For [`Registry::validate`](crate::Registry::validate): it also makes the checks of the commit, and logs the violations of
-    /// content rules instead of stopping at them.
+    /// For [`Registry::validate`](crate::Registry::validate): it also makes the checks of the commit, and logs the
+    /// violations of content rules instead of stopping at them.
     Validate(crate::ViolationLog),
 }
 

@@ -40,8 +40,8 @@ pub struct Registered {
     pub ts: Option<u64>,
     pub deleted: Option<bool>,
     pub state: DatedState,
-    /// Whether this request made the version or, in a dry run, would have made it. A dry run gives out no id: `id` is the
-    /// highest possible id then, unless the content has one.
+    /// Whether this request made the version or, in a dry run, would have made it. A dry run gives out no id: `id` is
+    /// the highest possible id then, unless the content has one.
     pub is_new: bool,
     /// Where the new version breaks content rules of severity WARN.
     pub warnings: Vec<String>,

@@ -1,4 +1,5 @@
-//! What an operation does besides reading, so that a cached response can do it again: judging permissions, and counting a verdict.
+//! What an operation does besides reading, so that a cached response can do it again: judging permissions, and counting
+//! a verdict.
 
 use crate::Registry;
 use crate::checking::count_verdict;
@@ -106,8 +107,8 @@ impl Registry {
         Self { store: self.store.traced(), checks: Some(Arc::new(Mutex::default())), ..self }
     }
 
-    /// What the response of a traced request depends on; `None` if it cannot be cached. A denial is logged, so its request always runs.
-    /// Without dependencies no read can confirm the response, and it serves only during an outage.
+    /// What the response of a traced request depends on; `None` if it cannot be cached. A denial is logged, so its
+    /// request always runs. Without dependencies no read can confirm the response, and it serves only during an outage.
     pub fn dependencies(&self) -> Option<(Option<CacheDependencies>, RecordedChecks)> {
         let mut recorded = self.with_recorded_checks(std::mem::take)?;
         recorded.checks.shrink_to_fit();

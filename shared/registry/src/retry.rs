@@ -74,7 +74,7 @@ impl Registry {
         self.retry_with(doing, (), |()| attempt().map(|outcome| (outcome, ()))).await
     }
 
-    /// As [`Registry::retry`], for attempts that leave something behind for the next one.
+    /// Like [`Registry::retry`], but each attempt passes a state on to the next one.
     pub(crate) async fn retry_with<S, T, F>(
         &self,
         doing: &str,
@@ -86,13 +86,13 @@ impl Registry {
     {
         let mut budget = self.store.retry_budget();
         loop {
-            let (outcome, left) = Box::pin(attempt(state)).await;
+            let (outcome, next_state) = Box::pin(attempt(state)).await;
             match outcome {
                 Ok(response) => return Ok(response),
                 Err(Abort::Failed(error)) => return Err(error),
                 Err(Abort::Conflict) => budget.conflict(doing).await?,
             }
-            state = left;
+            state = next_state;
         }
     }
 

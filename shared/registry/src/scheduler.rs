@@ -1,7 +1,7 @@
 //! Work that keeps a processor busy for long.
 //!
-//! Everything in this crate computes on the thread that it is called on. A server that answers many requests on few threads
-//! has to know before a request computes for long. A function answers one request at a time and need not know.
+//! Everything in this crate computes on the thread that it is called on. A server that answers many requests on few
+//! threads has to know before a request computes for long. A function answers one request at a time and need not know.
 
 use crate::Registry;
 use registrar_model::SchemaContent;
@@ -24,8 +24,8 @@ pub trait Scheduler: Send + Sync + fmt::Debug {
     /// `usize::MAX` if that is unknown.
     fn admit(&self, held: usize) -> Pin<Box<dyn Future<Output = ()> + Send>>;
 
-    /// Completes when the request may make a list, a search or a web UI page. These wait for the table many times, so no
-    /// serializer should queue behind them.
+    /// Completes when the request may make a list, a search or a web UI page. These wait for the table many times, so
+    /// no serializer should queue behind them.
     fn admit_browsing(&self) -> Pin<Box<dyn Future<Output = ()> + Send>> {
         self.admit(usize::MAX)
     }
@@ -35,15 +35,16 @@ pub trait Scheduler: Send + Sync + fmt::Debug {
 }
 
 impl Registry {
-    /// Call this before work on a text of this many bytes. If the text is long, it waits until the request may start long
-    /// work.
+    /// Call this before work on a text of this many bytes. If the text is long, it waits until the request may start
+    /// long work.
     pub async fn admit(&self, bytes: usize) {
         if bytes > self.settings.long_work_bytes {
             self.admit_holding(bytes).await;
         }
     }
 
-    /// As [`Registry::admit`], for a content and `more` bytes of other texts. Metadata and rules may be most of what is held.
+    /// As [`Registry::admit`], for a content and `more` bytes of other texts. Metadata and rules may be most of what is
+    /// held.
     pub(crate) async fn admit_content(&self, content: &SchemaContent, more: usize) {
         if content.text.len() + more > self.settings.long_work_bytes {
             self.admit_holding(more + content_bytes(content)).await;
@@ -60,8 +61,8 @@ impl Registry {
         self.admit_holding(LIGHT_BYTES).await;
     }
 
-    /// Waits until the request may make a list, a search or a web UI page. Call it early, since a read that has to wait is
-    /// restarted.
+    /// Waits until the request may make a list, a search or a web UI page. Call it early, since a read that has to wait
+    /// is restarted.
     pub async fn admit_browsing(&self) {
         if let Some(scheduler) = &self.scheduler {
             self.store.untimed(scheduler.admit_browsing()).await;
@@ -75,7 +76,8 @@ impl Registry {
         }
     }
 
-    /// Call this before waiting for another request. It waits until this request no longer keeps that one from long work.
+    /// Call this before waiting for another request. It waits until this request no longer keeps that one from long
+    /// work.
     pub(crate) async fn leave_long_work(&self) {
         if let Some(scheduler) = &self.scheduler {
             self.store.untimed(scheduler.leave()).await;

@@ -85,7 +85,10 @@ impl<T> PageCollector<T> {
     pub(crate) fn finish(mut self, position: impl Fn(&T) -> (Subject, u32)) -> Paged<T> {
         let has_more = self.items.len() > self.limit;
         self.items.truncate(self.limit);
-        let next = self.items.last().filter(|_| has_more).map(position).or(self.stop);
+        let next = match self.items.last() {
+            Some(last) if has_more => Some(position(last)),
+            _ => self.stop,
+        };
         Paged { next: next.map(|(subject, number)| Cursor { subject, number, skips: self.skips }), items: self.items }
     }
 }

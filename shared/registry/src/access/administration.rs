@@ -64,7 +64,8 @@ impl Registry {
         .await
     }
 
-    /// Stores a policy under the next number, and returns that. With `replaces` it is refused unless the policy has that number.
+    /// Stores a policy under the next number, and returns that. With `replaces` it is refused unless the policy has
+    /// that number.
     pub async fn set_policy(&self, policy: &PolicyItem, replaces: Option<u64>) -> Result<u64, RegistryError> {
         self.retry("change the policy", || async {
             let old = self.store.policy().await?;

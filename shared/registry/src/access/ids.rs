@@ -11,7 +11,8 @@ use registrar_store::{StoreError, Usage};
 const MOST_PATTERNS: usize = 100;
 
 impl Registry {
-    /// Refuses a request by id for the context that it names. By subject, only a `forbid` counts here.
+    /// Checks that the caller may read ids in this context. With `REGISTRAR_IDS_BY=subject`, only an explicit `forbid`
+    /// refuses here, and [`Registry::may_read_id`] decides once the subject is known.
     pub(crate) fn demand_ids(&self, context: &ContextName) -> Result<(), RegistryError> {
         let resource = Resource::Context(context);
         let is_forbidden = || {
@@ -25,7 +26,7 @@ impl Registry {
         }
     }
 
-    /// Whether the caller may read an id that was found. `usage` is that of [`Registry::readable_usage`].
+    /// Whether the caller may read an id that was found. `usage` is the result of [`Registry::readable_usage`].
     pub(crate) fn may_read_id(&self, context: &ContextName, usage: Option<&Usage>) -> bool {
         let needs_usage = self.settings.ids_by_subject && self.permissions.is_some();
         let lacks_usage = needs_usage && !usage.is_some_and(|usage| self.is_readable(usage));
@@ -50,7 +51,10 @@ impl Registry {
     pub(crate) async fn readable_usage(&self, id: SchemaId, found: Option<Usage>) -> Result<Option<Usage>, StoreError> {
         let Some(hidden) = found.as_ref().filter(|usage| !self.is_readable(usage)) else { return Ok(found) };
         let readable = Box::pin(self.search_usages(hidden.subject.context(), id)).await?;
-        Ok(readable.or(found.filter(|_| self.enforced().is_none())))
+        if self.enforced().is_some() {
+            return Ok(readable);
+        }
+        Ok(readable.or(found))
     }
 
     async fn search_usages(&self, context: &ContextName, id: SchemaId) -> Result<Option<Usage>, StoreError> {

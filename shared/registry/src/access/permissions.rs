@@ -57,14 +57,15 @@ impl Registry {
         }
     }
 
-    /// As [`Registry::require_permission`], for a change that `report-only` must not let through whatever its action is.
+    /// As [`Registry::require_permission`], for a change that `report-only` must not let through whatever its action
+    /// is.
     pub fn insist(&self, action: Action, resource: Resource<'_>) -> Result<(), RegistryError> {
         if self.has_right(action, resource) { Ok(()) } else { Err(self.denial(action, Some(resource))) }
     }
 
     pub(crate) fn deny(&self, action: Action, resource: Option<Resource<'_>>) -> Result<(), RegistryError> {
-        // A principal that manages KEKs can have the DEK of any subject unwrapped under its own subject. One that manages DEKs
-        // can make records unreadable for ever.
+        // A principal that manages KEKs can have the DEK of any subject unwrapped under its own subject. One that
+        // manages DEKs can make records unreadable for ever.
         let is_waivable = action.role() != Role::Administrator
             && !matches!(action, Action::ReadAudit | Action::ManageKeks | Action::ManageDeks);
         let denial = self.denial(action, resource);

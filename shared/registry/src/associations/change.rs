@@ -24,8 +24,8 @@ struct AppliedChanges {
 }
 
 impl Registry {
-    /// Makes all changes of one request at once, or none; changes of one kind are expected. Schemas that come with them are
-    /// registered before, each by itself, after everything has been checked. A repeated request is harmless.
+    /// Makes all changes of one request at once, or none; changes of one kind are expected. Schemas that come with them
+    /// are registered before, each by itself, after everything has been checked. A repeated request is harmless.
     pub async fn change_associations(
         &self,
         request: &AssociationRequest,
@@ -35,8 +35,8 @@ impl Registry {
         Ok(ResourceAssociations { associations: changed.new, ..answer_to(request) })
     }
 
-    /// As [`Registry::change_associations`], for a request of a batch. Adjacent changes of one kind are made at once; if a
-    /// later one is refused, the earlier ones stay. The response has all associations of the resource.
+    /// As [`Registry::change_associations`], for a request of a batch. Adjacent changes of one kind are made at once;
+    /// if a later one is refused, the earlier ones stay. The response has all associations of the resource.
     pub async fn change_in_batch(
         &self,
         request: &AssociationRequest,
@@ -75,8 +75,8 @@ impl Registry {
         Ok(changed)
     }
 
-    /// Deletes a resource's associations, of some types or of all. With `cascade` the subjects of STRONG associations are
-    /// deleted permanently, too, with all their versions.
+    /// Deletes a resource's associations, of some types or of all. With `cascade` the subjects of STRONG associations
+    /// are deleted permanently, too, with all their versions.
     pub async fn delete_associations(
         &self,
         id: &str,
@@ -106,34 +106,45 @@ impl Registry {
         done: &mut RegisteredSchemas,
     ) -> Result<AppliedChanges, Abort> {
         let mut read = self.resource_state(wanted).await?;
-        let followed = wanted.with_subjects(|info| read.alias_target(info).filter(|_| self.follows_aliases));
+        let followed = wanted.with_subjects(|info| if self.follows_aliases { read.alias_target(info) } else { None });
         if let Some(followed) = &followed {
             read = Box::pin(self.resource_state(followed)).await?;
         }
         let wanted = followed.as_ref().unwrap_or(wanted);
+
         if let Some(swept) = read.subjects.values().find(|state| self.must_sweep(&state.head)) {
             self.sweep(&swept.subject).await?;
             return Err(Abort::Conflict);
         }
+
         let runtime = self.store.runtime();
-        let (guid, updated) = self.original_history().map_or((None, None), |history| (history.guid, history.updated));
+        let (guid, updated) = match self.original_history() {
+            Some(history) => (history.guid, history.updated),
+            None => (None, None),
+        };
         let guids = std::array::from_fn(|_| guid.unwrap_or_else(|| Guid(runtime.random_uuid())));
         let stamp = Stamp { now: self.written(), updated, guids };
         let projection = match self.project(wanted, &read, &stamp, done, dry_run).await {
             Err(Abort::Failed(refusal)) => return self.refuse_association(wanted, &read, refusal).await,
             projected => projected?,
         };
-        projection.going.iter().try_for_each(|subject| self.demand_found(Action::DeletePermanently, subject))?;
+
+        for subject in &projection.subjects_to_delete {
+            self.demand_found(Action::DeletePermanently, subject)?;
+        }
         self.check_response_size(|| Ok(pending_response(wanted, &projection, done)))?;
         if dry_run {
             return Ok(AppliedChanges::default());
         }
+
         let after: Vec<Association> = projection.after.values().cloned().collect();
         if after != read.associations() {
             self.commit_associations(wanted, &read, &projection, &after).await?;
         }
-        let found = |association| Some(ResourceAssociation { resource: resource(wanted, &read)?, association });
-        Ok(AppliedChanges { all: after.into_iter().filter_map(found).collect(), new: told(&projection, done) })
+
+        let with_resource = |association| Some(ResourceAssociation { resource: resource(wanted, &read)?, association });
+        let all = after.into_iter().filter_map(with_resource).collect();
+        Ok(AppliedChanges { all, new: told(&projection, done) })
     }
 
     /// Decides what becomes of the resource, and registers the schemas that come with the request.
@@ -197,7 +208,7 @@ impl Registry {
         Ok(ResourceState { before, subjects: states, referred })
     }
 
-    /// One transaction, then the sweep of the subjects that are deleted.
+    /// Commits the associations in one transaction, and then sweeps the subjects that it deleted.
     async fn commit_associations(
         &self,
         wanted: &ValidatedGroup,
@@ -211,20 +222,28 @@ impl Registry {
         let subjects: Vec<AssociatedSubject<'_>> = changed(read.associations(), after)
             .into_iter()
             .filter_map(|subject| read.subjects.get(subject))
-            .map(|state| AssociatedSubject { seen: state.seen(), goes: projection.going.contains(&state.subject) })
+            .map(|state| AssociatedSubject {
+                seen: state.seen(),
+                goes: projection.subjects_to_delete.contains(&state.subject),
+            })
             .collect();
+
         for (subject, referred) in &read.referred {
             let is_strong = |new: &Association| new.subject == *subject && new.lifecycle == Lifecycle::Strong;
-            if projection.going.contains(subject) || after.iter().any(is_strong) {
+            if projection.subjects_to_delete.contains(subject) || after.iter().any(is_strong) {
                 self.settle(referred).await?;
             }
         }
+
         if read.before.is_none() {
             self.store.put_namespace(&resource.namespace).await?;
         }
+
         let before = read.before.as_ref();
         let plan = change_associations(&AssociationChange { resource: &resource, before, after, subjects: &subjects });
-        // A new schema moves only the time, unless that is the same millisecond. The registration has its own event.
+
+        // A new schema changes at most an association's update time. That is not audited, because the registration has
+        // its own event.
         let timeless = [read.associations(), after].map(without_update_times);
         let audited = changed(&timeless[0], &timeless[1]);
         let audited = subjects.iter().filter(|subject| audited.contains(subject.seen.subject));
@@ -233,7 +252,8 @@ impl Registry {
             audited.map(|subject| effect(subject, &resource, read.associations(), after)).collect(),
         )
         .await?;
-        for subject in &projection.going {
+
+        for subject in &projection.subjects_to_delete {
             self.sweep_after_commit(subject).await?;
         }
         Ok(())

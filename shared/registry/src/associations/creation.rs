@@ -11,8 +11,8 @@ pub(super) struct NewAssociation {
     pub(super) lifecycle: Lifecycle,
 }
 
-/// An association is WEAK unless the request says more. A STRONG one has the subject that belongs to the resource, and a
-/// WEAK one has another.
+/// An association is WEAK unless the request says more. A STRONG one has the subject that belongs to the resource, and
+/// a WEAK one has another.
 pub(super) fn settle(info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
     let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
     check_frozen(lifecycle, info.frozen)?;

@@ -26,13 +26,15 @@ impl Registry {
                 self.require_permission(Action::RegisterSchema, Resource::Subject(subject))?;
             }
         }
+
         if matches!(wanted.run, ChangeGroup::Delete { must_exist: true, .. })
             && !known.is_empty()
             && known.iter().all(is_hidden)
         {
             return Err(RegistryError::AssociationNotFound(wanted.id.clone().unwrap_or_default()));
         }
-        // Answers and refusals tell of all associations of the resource, and a change of one constrains the other.
+
+        // Responses and refusals reveal all associations of the resource, and a change of one constrains the other.
         for action in [Action::ChangeAssociations, Action::ReadSubject] {
             known.iter().try_for_each(|old| self.demand_found(action, &old.subject))?;
         }

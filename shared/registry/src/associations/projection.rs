@@ -24,8 +24,8 @@ impl ResourceState {
         self.referred.get(subject).is_some_and(|referred| referred.blocked.is_some())
     }
 
-    /// The subject that the named one is an alias of. The resource's own subject, and one that it is associated with already,
-    /// stand for themselves, so that a request can be repeated.
+    /// The subject that the named one is an alias of. The resource's own subject, and one that it is associated with
+    /// already, stand for themselves, so that a request can be repeated.
     pub(super) fn alias_target(&self, info: &RequestedAssociation) -> Option<Subject> {
         let is_known = |subject: &Subject| self.associations().iter().any(|old| old.subject == *subject);
         let subject = info.subject.as_ref().filter(|subject| **subject != info.own && !is_known(subject))?;
@@ -66,7 +66,7 @@ pub(super) struct Projection<'a> {
     /// The types of new or changed associations, in order of the request.
     pub(super) written: Vec<AssociationType>,
     /// The subjects that are deleted with their associations.
-    pub(super) going: BTreeSet<Subject>,
+    pub(super) subjects_to_delete: BTreeSet<Subject>,
     /// A subject that has other associations already. Other schemas of the subject are told first.
     conflict: Option<RegistryError>,
 }
@@ -123,9 +123,10 @@ impl<'a> Projection<'a> {
             after: read.associations().iter().map(|it| (it.association_type, it.clone())).collect(),
             tasks: Vec::new(),
             written: Vec::new(),
-            going: BTreeSet::new(),
+            subjects_to_delete: BTreeSet::new(),
             conflict: None,
         };
+
         match &wanted.run {
             ChangeGroup::Create(infos) => projection.create(infos)?,
             ChangeGroup::Upsert(infos) => projection.upsert(infos)?,
@@ -315,6 +316,7 @@ impl<'a> Projection<'a> {
             standing.associations += 1;
             standing.strong += u64::from(strong);
         }
+
         self.ask(info, &subject, SubjectRequirement::Only);
         let association = Association {
             subject,
@@ -351,35 +353,41 @@ impl<'a> Projection<'a> {
         cascade: bool,
         must_exist: bool,
     ) -> Result<(), RegistryError> {
-        let named = |it: &&Association| types.is_none_or(|types| types.contains(&it.association_type));
-        let gone: Vec<Association> = self.after.values().filter(named).cloned().collect();
-        if gone.is_empty() && must_exist {
+        let is_selected = |it: &&Association| types.is_none_or(|types| types.contains(&it.association_type));
+        let to_delete: Vec<Association> = self.after.values().filter(is_selected).cloned().collect();
+        if to_delete.is_empty() && must_exist {
             return Err(RegistryError::AssociationNotFound(self.wanted.id.clone().unwrap_or_default()));
         }
-        for old in gone {
+
+        for old in to_delete {
             self.check_writable(std::iter::once(&old.subject))?;
             let strong = old.lifecycle == Lifecycle::Strong;
             if strong && !cascade {
                 return Err(frozen(&old));
             }
-            let goes = strong && !self.imports(&old.subject);
+
+            let deletes_subject = strong && !self.imports(&old.subject);
             if let Some(standing) = self.standings.get_mut(&old.subject) {
-                if goes && standing.is_referred {
+                if deletes_subject && standing.is_referred {
                     return Err(RegistryError::SubjectReferenced(old.subject));
                 }
                 standing.associations = standing.associations.saturating_sub(1);
                 standing.strong = standing.strong.saturating_sub(u64::from(strong));
-                standing.live = if goes { 0 } else { standing.live };
+                if deletes_subject {
+                    standing.live = 0;
+                }
             }
-            if goes {
-                self.going.insert(old.subject.clone());
+
+            if deletes_subject {
+                self.subjects_to_delete.insert(old.subject.clone());
             }
             self.after.remove(&old.association_type);
         }
         Ok(())
     }
 
-    /// The refusal of a create whose association exists with other values. It tells the name of the resource as it is known.
+    /// The refusal of a create whose association exists with other values. It tells the name of the resource as it is
+    /// known.
     pub(super) fn exists(&self, association_type: AssociationType) -> RegistryError {
         let name = self.known.map(|resource| resource.name.clone()).unwrap_or_default();
         RegistryError::AssociationExists(association_type, name)

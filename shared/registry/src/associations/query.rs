@@ -1,4 +1,5 @@
-//! Finding associations: by subject, by resource, by name. Strongly consistent; one round trip, except for lists of all.
+//! Finding associations: by subject, by resource, by name. Strongly consistent; one round trip, except for lists of
+//! all.
 
 use super::{
     AssociatedSchema, AssociationFilter, AssociationGet, ListedLifecycle, ResourceAssociation, ResourceAssociations,

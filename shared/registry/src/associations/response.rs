@@ -24,8 +24,8 @@ pub struct ResourceAssociations {
 }
 
 impl ResourceAssociations {
-    /// Fills in what the request did not say of the resource. All associations must be of one resource, and of the one that
-    /// the request names. A name that stands for all names is no exception.
+    /// Fills in what the request did not say of the resource. All associations must be of one resource, and of the one
+    /// that the request names. A name that stands for all names is no exception.
     pub(super) fn complete(&mut self, found: &[ResourceAssociation]) -> Result<(), RegistryError> {
         let Some(ResourceAssociation { resource: first, .. }) = found.first() else { return Ok(()) };
         let resource = Resource {

@@ -1,8 +1,9 @@
 //! Schemas that come with associations: registered by the ordinary operation, before the association is made.
 //!
-//! The two are not one transaction: a schema has its own ids, references and chunks, and one request may bring two. If a
-//! process dies after the first, a version exists without its association, as if it had been registered alone. The same
-//! request finds the version and creates the association. An association that existed keeps its old time of update.
+//! The two are not one transaction: a schema has its own ids, references and chunks, and one request may bring two. If
+//! a process dies after the first, a version exists without its association, as if it had been registered alone. The
+//! same request finds the version and creates the association. An association that existed keeps its old time of
+//! update.
 
 use super::projection::{Projection, ResourceState, SchemaTask, SubjectRequirement};
 use crate::retry::{Abort, restart_unless};
@@ -22,7 +23,7 @@ impl Registry {
         done: &mut RegisteredSchemas,
         dry_run: bool,
     ) -> Result<(), Abort> {
-        let mut settled = true;
+        let mut has_written = false;
         for task in std::mem::take(&mut projection.tasks) {
             if let Some(registered) = done.get(&task.association_type) {
                 if task.need == SubjectRequirement::Only && !is_only(read, &task.subject, registered) {
@@ -33,6 +34,7 @@ impl Registry {
                 }
                 continue;
             }
+
             let total = read.subjects.get(&task.subject).map_or(0, |state| state.head.total);
             // A schema that must not be registered is tried in a dry run.
             let is_dry_run = dry_run
@@ -48,6 +50,7 @@ impl Registry {
                 }
                 outcome => outcome?,
             };
+
             match task.need {
                 SubjectRequirement::Known if registered.is_new => {
                     return Err(projection.exists(task.association_type).into());
@@ -57,10 +60,12 @@ impl Registry {
                 }
                 _ => {}
             }
-            settled &= is_dry_run || !registered.is_new;
+
+            has_written |= !is_dry_run && registered.is_new;
             done.insert(task.association_type, registered);
         }
-        restart_unless(settled)
+
+        restart_unless(!has_written)
     }
 
     async fn register_with(&self, task: &SchemaTask, dry_run: bool) -> Result<Registered, RegistryError> {

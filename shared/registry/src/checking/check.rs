@@ -2,7 +2,7 @@
 
 use super::compare::Conflict;
 use super::objections::SchemaToCheck;
-use crate::protocol::{EffectiveConfig, SubjectState};
+use crate::protocol::{EffectiveConfig, SubjectState, latest_live_version};
 use crate::retry::Abort;
 use crate::schema::{Candidate, IncomingSchema};
 use crate::{CheckOptions, CompatibilityResult, DisabledUse, InvalidSchema, Registry, RegistryError, SchemaRequest};
@@ -12,8 +12,8 @@ use registrar_model::{Level, SchemaType, Subject, VersionSpec};
 use registrar_store::{Key, ResponseKind, VersionRow};
 
 impl Registry {
-    /// Checks a schema against all live versions, as a registration would. An unknown subject accepts anything. The verdict
-    /// is advice: only a registration is checked again at its commit.
+    /// Checks a schema against all live versions, as a registration would. An unknown subject accepts anything. The
+    /// verdict is advice: only a registration is checked again at its commit.
     pub async fn check_all(
         &self,
         subject: &Subject,
@@ -129,7 +129,8 @@ impl Registry {
         if config.compares_all() && head.live > 0 {
             return self.rows_at(state, false).await;
         }
-        let Some(latest) = head.latest.filter(|_| head.live > 0) else { return Ok(Vec::new()) };
+
+        let Some(latest) = latest_live_version(head) else { return Ok(Vec::new()) };
         if config.level == Level::None && !config.validate_fields {
             return Ok(Vec::new());
         }

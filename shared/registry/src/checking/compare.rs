@@ -68,8 +68,9 @@ impl Conflict {
 }
 
 impl ComparisonRules {
-    /// Both directions, then the lines that name the version. FULL has these lines only if the second direction, backward,
-    /// failed. Errors if the comparison takes more steps than the budget has left.
+    /// Compares in the directions that the level asks for. The messages end with lines that name the old version; under
+    /// FULL they do so only if the backward direction failed. Fails if the comparison takes more steps than the budget
+    /// has left.
     pub(crate) fn compare(
         self,
         budget: &mut Budget,
@@ -83,19 +84,24 @@ impl ComparisonRules {
         let checks_backward = self.level.checks_backward();
         let forward = if checks_forward { self.differences(budget, old, new)? } else { Vec::new() };
         let backward = if checks_backward { self.differences(budget, new, old)? } else { Vec::new() };
+
         let deciding = if checks_backward { &backward } else { &forward };
         let trailers = if deciding.is_empty() { Vec::new() } else { trailers(version, old_text) };
         let forward_messages = forward.iter().map(|difference| difference.message("old", "new"));
         let backward_messages = backward.iter().map(|difference| difference.message("new", "old"));
         let messages = forward_messages.chain(backward_messages).chain(trailers).collect();
-        // What fixes one difference may fail in the other direction or with another version, and the server tries no edits.
+
+        // What fixes one difference may fail in the other direction or with another version, and the server tries no
+        // edits.
         let knows_fix = matches!(self.level, Level::Backward | Level::Forward);
         let advice = if self.advice && knows_fix { self.advice(new, old, &forward, &backward) } else { None };
         let (direction, first) =
             if backward.is_empty() { (Direction::Forward, &forward) } else { (Direction::Backward, &backward) };
-        let cause = (self.advice && !first.is_empty())
-            .then(|| first_cause(new, old, latest, direction, first, knows_fix))
-            .flatten();
+        let cause = if self.advice && !first.is_empty() {
+            first_cause(new, old, latest, direction, first, knows_fix)
+        } else {
+            None
+        };
         Ok(Conflict { messages, advice, cause, ..Conflict::default() })
     }
 
@@ -108,7 +114,7 @@ impl ComparisonRules {
     }
 }
 
-/// It has a budget of its own, so that no verdict depends on the setting.
+/// Describes the first cause of a conflict. This has its own budget, so that turning advice on changes no verdict.
 fn first_cause(
     new: &Schema,
     old: &Schema,

@@ -24,8 +24,8 @@ struct CheckProgress {
 }
 
 impl Registry {
-    /// Why `candidate` may not follow `earlier_versions` (oldest first); without messages if it may. Only a transitive level
-    /// compares disabled versions.
+    /// Why `candidate` may not follow `earlier_versions` (oldest first); without messages if it may. Only a transitive
+    /// level compares disabled versions.
     pub(crate) async fn incompatibilities(
         &self,
         subject: &Subject,
@@ -103,18 +103,21 @@ impl Registry {
             let messages = vec!["Incompatible because of different schema type".to_owned()];
             return Ok(Conflict { messages, ..Conflict::default() });
         }
+
         let stored = self.stored_with(subject.context(), content, references).await?;
         let finish = |conflict: Conflict| {
             let compared = ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable };
             Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) }
         };
+
         let comparison = candidate.form.comparison(&stored.form, config.level, config.policy);
         if let Some(steps) = comparison.and_then(|key| self.schemas.compatible.get(&key)) {
-            // Spent all the same, so that no response depends on the cache.
+            // A cached verdict costs as many steps as the comparison did, so that no response depends on the cache.
             budget.spend_reading(stored.form.bytes())?;
             budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
             return Ok(finish(Conflict::default()));
         }
+
         let old = stored.schema()?;
         budget.spend_reading(stored.form.bytes())?;
         let rules = ComparisonRules {
@@ -124,14 +127,18 @@ impl Registry {
             advice: self.settings.values.get(&REGISTRAR_COMPATIBILITY_ADVICE),
         };
         let new = candidate.schema_to_compare()?;
+
         let mut first = budget.at_most(self.light_steps());
         if let Ok(conflict) = rules.compare(&mut first, &new, &old, latest.as_deref(), row.version, &content.text) {
             *budget = budget.after(first);
-            if let Some(key) = comparison.filter(|_| conflict.messages.is_empty()) {
+            if let Some(key) = comparison
+                && conflict.messages.is_empty()
+            {
                 self.schemas.compatible.insert(key, first.spent(), 0);
             }
             return Ok(finish(conflict));
         }
+
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
         Ok(finish(rules.compare(budget, &new, &old, latest.as_deref(), row.version, &content.text)?))

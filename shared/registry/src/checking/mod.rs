@@ -3,7 +3,7 @@
 mod check;
 mod compare;
 mod conflicts;
-mod later;
+mod later_versions;
 mod objections;
 mod selection;
 

@@ -1,5 +1,6 @@
-//! What a registration asks before it compares, for the compatibility calls and in the same order: whether the subject has the
-//! content, the content rules, the states of the targets. A subject that uses neither rules nor states pays no read for it.
+//! What a registration asks before it compares, for the compatibility calls and in the same order: whether the subject
+//! has the content, the content rules, the states of the targets. A subject that uses neither rules nor states pays no
+//! read for it.
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;
@@ -65,8 +66,8 @@ impl Registry {
         Ok(broken)
     }
 
-    /// The schema with the tags that a registration would store; `None` if it stays as it is. Confluent's calls ignore changes
-    /// of tags, so one that cannot be made is no error here.
+    /// The schema with the tags that a registration would store; `None` if it stays as it is. Confluent's calls ignore
+    /// changes of tags, so one that cannot be made is no error here.
     async fn with_changed_tags(
         &self,
         state: &SubjectState,
@@ -77,16 +78,21 @@ impl Registry {
         if !tags.is_any() {
             return Ok(None);
         }
+
         let changed = async {
             let mut incoming = posted.incoming.clone();
             if tags.has_edits() {
                 incoming = incoming.tagged(&tags.edits())?;
             }
-            if let Some(before) = before.filter(|_| tags.propagate && self.sees(&state.subject)) {
+            if let Some(before) = before
+                && tags.propagate
+                && self.sees(&state.subject)
+            {
                 incoming = self.with_tags_of(&state.subject, incoming, before).await?;
             }
             self.stored_form(&incoming, state, posted.options).await
         };
+
         match changed.await {
             Err(RegistryError::InvalidSchema(_)) => Ok(None),
             changed => changed.map(Some),

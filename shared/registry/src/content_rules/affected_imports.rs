@@ -25,7 +25,8 @@ pub(super) struct AffectedImports {
 }
 
 impl AffectedImports {
-    /// Searches all that is behind `targets` and has not been searched yet. `id` is the newest version that waits for that.
+    /// Searches all that is behind `targets` and has not been searched yet. `id` is the newest version that waits for
+    /// that.
     pub(super) async fn search(
         &mut self,
         registry: &Registry,

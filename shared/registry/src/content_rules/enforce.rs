@@ -1,5 +1,5 @@
-//! Applying content rules. They are read with the settings of a subject, so a registry without rules pays nothing for them,
-//! and the condition on the settings covers them.
+//! Applying content rules. They are read with the settings of a subject, so a registry without rules pays nothing for
+//! them, and the condition on the settings covers them.
 
 use crate::protocol::SubjectState;
 use crate::retry::Abort;
@@ -30,8 +30,8 @@ impl Registry {
         self.violations_of(state.rules_for(candidate.content.schema_type)?, state, candidate, is_forced).await
     }
 
-    /// Refuses to undelete a version that could not be registered for its content. A lint is left out: it judges a step from
-    /// the live versions to a newer one.
+    /// Refuses to undelete a version that could not be registered for its content. A lint is left out: it judges a step
+    /// from the live versions to a newer one.
     pub(crate) async fn check_undeleted(&self, state: &SubjectState, incoming: &IncomingSchema) -> Result<(), Abort> {
         let mut rules = state.rules_for(incoming.schema_type)?;
         rules.retain(|rule| rule.rule_type != ContentRuleType::Lint && rule.severity == Severity::Error);

@@ -22,7 +22,8 @@ pub enum ContentRuleError {
 }
 
 impl ContentRuleError {
-    /// The rules that have refused a schema, if all are of the type `Lint`. Any other may have found a secret in the text.
+    /// The rules that have refused a schema, if all are of the type `Lint`. Any other may have found a secret in the
+    /// text.
     pub fn only_lint_rules(&self) -> Option<BTreeSet<&str>> {
         let Self::Broken(_, violations) = self else { return None };
         violations.iter().map(|one| (one.rule_type == ContentRuleType::Lint).then_some(one.rule.as_str())).collect()

@@ -26,8 +26,8 @@ impl Registry {
         found.ok_or_else(|| ContentRuleError::NotFound(name.to_owned()).into())
     }
 
-    /// Adds a rule. Another rule of its name is replaced if `replaces`, and else an error. The same rule again changes nothing.
-    /// With a context, neither the rule nor the one that it replaces may reach outside it.
+    /// Adds a rule. Another rule of its name is replaced if `replaces`, and else an error. The same rule again changes
+    /// nothing. With a context, neither the rule nor the one that it replaces may reach outside it.
     pub async fn set_content_rule(
         &self,
         context: Option<&ContextName>,

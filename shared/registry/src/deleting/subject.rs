@@ -9,8 +9,8 @@ use registrar_model::{ChangeKind, Subject, Version};
 use registrar_store::{VersionRow, purge_subject, soft_delete_subject};
 
 impl Registry {
-    /// Deletes every version; answers their numbers, ascending. All of them at one moment, or none. A permanent delete that finds an
-    /// unfinished one goes on with it, and has its response.
+    /// Deletes every version; answers their numbers, ascending. All of them at one moment, or none. A permanent delete
+    /// that finds an unfinished one goes on with it, and has its response.
     pub async fn delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, RegistryError> {
         let _lock = self.lock(subject).await?;
         self.retry("delete a subject", || self.try_delete_subject(subject, permanent)).await
@@ -21,6 +21,8 @@ impl Registry {
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
         let head = &state.head;
         self.check_alias(subject, head)?;
+
+        // An earlier permanent delete has committed, but its sweep has not removed all rows yet.
         if let Some(versions) = fetched.purged(subject)? {
             if !permanent {
                 // The sweep is left to the permanent delete, which a client repeats after this one.
@@ -31,6 +33,7 @@ impl Registry {
             self.sweep_after_commit(subject).await?;
             return Ok(versions);
         }
+
         self.sweep_first(subject, head).await?;
         if head.total == 0 {
             if !self.exists(subject, head, true).await? {
@@ -41,6 +44,7 @@ impl Registry {
             }
             return Ok(Vec::new());
         }
+
         if !permanent && head.live == 0 {
             return Err(RegistryError::SubjectSoftDeleted(subject.clone()).into());
         }
@@ -51,10 +55,12 @@ impl Registry {
         if head.associations > 0 {
             return Err(RegistryError::SubjectAssociated(subject.clone()).into());
         }
+
         let rows = self.rows_at(&state, permanent).await?;
         self.check_deletable(&state, &rows, permanent).await?;
         let versions: Vec<Version> = rows.iter().map(|row| row.version).collect();
         self.check_response_size(|| Ok(PendingResponse::Versions(versions.clone())))?;
+
         let (plan, outcome) = if permanent {
             (purge_subject(state.seen(), &versions), ChangeKind::SubjectDeletedPermanently)
         } else {
@@ -63,15 +69,16 @@ impl Registry {
         let numbers: Vec<_> = versions.iter().map(ToString::to_string).collect();
         let detail = format!("versions {}", shortened(&numbers.join(", ")));
         self.commit_change(plan, vec![deletion(subject, rows.last(), outcome).detailed(detail)]).await?;
+
         if permanent {
             self.sweep_after_commit(subject).await?;
         }
         Ok(versions)
     }
 
-    /// Refuses the delete for the first version, ascending, that a schema of another subject refers to, or that is live although
-    /// the delete is permanent. Referrers in the same subject are deleted with it and do not count; of the others, live ones
-    /// count for a soft delete, all for a permanent one.
+    /// Refuses the delete for the first version, ascending, that a schema of another subject refers to, or that is live
+    /// although the delete is permanent. Referrers in the same subject are deleted with it and do not count; of the
+    /// others, live ones count for a soft delete, all for a permanent one.
     async fn check_deletable(&self, state: &SubjectState, rows: &[VersionRow], permanent: bool) -> Result<(), Abort> {
         let subject = &state.subject;
         let blocks = |referrer: &Referrer| {

@@ -1,6 +1,6 @@
 //! Deleting one version (rest-api.md §6.7).
 
-use crate::protocol::SubjectState;
+use crate::protocol::{SubjectState, latest_live_version};
 use crate::retry::{Abort, restart_unless};
 use crate::{DeniedOperation, Registry, RegistryError};
 use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
@@ -34,11 +34,13 @@ impl Registry {
         if head.total == 0 {
             return Err(self.no_version(subject, spec, head, true).await.into());
         }
+
         let row = self.row_to_change(&state, spec).await?;
         let version = row.version;
         if !permanent && !row.is_live(head) {
             return Err(RegistryError::VersionSoftDeleted(subject.clone(), version).into());
         }
+
         if state.mode().is_read_only() {
             self.confirm_unchanged(&state).await?;
             return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
@@ -46,12 +48,14 @@ impl Registry {
         if !permanent && head.associations > 0 && head.live == 1 {
             return Err(RegistryError::SubjectAssociated(subject.clone()).into());
         }
+
         // Referrers in the same subject count, too.
         let referred = self.version_referred(subject, &row, |referrer| referrer.counts(permanent)).await?;
         referred.check(subject)?;
         if permanent && row.is_live(head) {
             return Err(RegistryError::VersionNotSoftDeleted(subject.clone(), version).into());
         }
+
         self.settle(&referred).await?;
         if permanent {
             self.purge_version(&state, row, false).await?;
@@ -67,13 +71,15 @@ impl Registry {
         let head = &state.head;
         let version = match spec {
             VersionSpec::Number(version) => version,
-            VersionSpec::Latest => head.latest.filter(|_| head.live > 0).ok_or(RegistryError::VersionNotFound(spec))?,
+            VersionSpec::Latest => latest_live_version(head).ok_or(RegistryError::VersionNotFound(spec))?,
         };
+
         let row = self.store.version(subject, version).await?;
         restart_unless(row.as_ref().is_none_or(|row| row.created_at_revision <= head.revision))?;
         // If the row is not live any more, another version is the latest.
         let latest = spec != VersionSpec::Latest || row.as_ref().is_some_and(|row| row.is_live(head));
         restart_unless(self.store.confirms(ProtocolStep::LatestDelete, latest))?;
+
         if row.is_none() {
             // Which 404 it is depends on the head, too, which may have changed before the row was read.
             self.confirm_unchanged(state).await?;

@@ -9,8 +9,8 @@ use registrar_model::{ChangeKind, SchemaContent, Subject};
 use registrar_store::{Body, DraftEntry, DraftNumber, Effect, StoreError, add_draft, remove_draft};
 
 impl Registry {
-    /// Stores a schema as a draft. If the caller has a draft with exactly this content, that one is answered, so a request can
-    /// be repeated. The schema must parse, but it is compared with no version.
+    /// Stores a schema as a draft. If the caller has a draft with exactly this content, that one is answered, so a
+    /// request can be repeated. The schema must parse, but it is compared with no version.
     pub async fn create_draft(
         &self,
         subject: &Subject,
@@ -26,10 +26,12 @@ impl Registry {
         self.check_name(subject)?;
         self.check_strict_name(subject)?;
         self.check_drafts_mode(&state).await?;
+
         let content = self.drafted(&state, request).await?;
         self.check_type_enabled(content.schema_type)?;
         let hash = content_hash(&content);
         let author = self.author();
+
         // Two authors may have drafted one content, and a restore without authors keeps both.
         let restored = self.original_number().map(DraftNumber).filter(|number| *number >= list.next_number());
         let same = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author);
@@ -38,6 +40,7 @@ impl Registry {
         {
             return Ok(same.clone());
         }
+
         if list.entries.len() >= MAX_DRAFTS {
             return Err(DraftError::TooMany(subject.clone()).into());
         }
@@ -46,6 +49,7 @@ impl Registry {
             Ok(_) | Err(StoreError::TooLarge(_)) => return Err(DraftError::TooLarge.into()),
             Err(error) => return Err(error.into()),
         };
+
         let entry = DraftEntry {
             number: restored.unwrap_or_else(|| list.next_number()),
             schema_type: content.schema_type,
@@ -59,8 +63,8 @@ impl Registry {
         Ok(entry)
     }
 
-    /// Returns the content of a new draft, if it parses as a new version would. A reference to version −1 gets its number now, so
-    /// that an approval registers what its reviewer has read.
+    /// Returns the content of a new draft, if it parses as a new version would. A reference to version −1 gets its
+    /// number now, so that an approval registers what its reviewer has read.
     async fn drafted(&self, state: &SubjectState, request: &SchemaRequest) -> Result<SchemaContent, RegistryError> {
         let incoming = self.incoming(&state.subject, request).await?;
         let lenient = incoming.parse(Strictness::Existing)?;

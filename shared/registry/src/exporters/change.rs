@@ -28,6 +28,7 @@ impl Registry {
         if !name.bytes().all(is_plain) || name.len() > MAX_NAME_BYTES || name.trim_matches('.').is_empty() {
             return Err(ExporterError::InvalidName.into());
         }
+
         let blank = ExporterItem {
             name: name.to_owned(),
             instance: self.store.runtime().entropy.next() | 1,
@@ -39,6 +40,7 @@ impl Registry {
             ..ExporterItem::default()
         };
         let exporter = self.applied(&blank, request)?;
+
         self.retry("create an exporter", || async {
             let all = self.store.exporters().await?;
             if all.iter().any(|other| other.name == name) {
@@ -47,6 +49,7 @@ impl Registry {
             if all.len() >= MAX_EXPORTERS {
                 return Err(ExporterError::TooMany.into());
             }
+
             self.switch_feed(true).await?;
             self.commit_change(
                 set_exporter(&exporter),
@@ -62,6 +65,7 @@ impl Registry {
         self.retry("change an exporter", || async {
             let old = self.store.exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()))?;
             let is_paused = self.store.exporter_progress(old.instance).await?.state(&old) == ExporterState::Paused;
+
             let before = old.clone();
             let (new, outcome) = match change.clone() {
                 ExporterChange::Pause if old.is_paused => return Ok(()),
@@ -84,9 +88,11 @@ impl Registry {
                     (ExporterItem { is_paused: true, pass, ..new }, ChangeKind::ExporterChanged)
                 }
             };
+
             if !new.is_paused {
                 self.switch_feed(true).await?;
             }
+
             let new = ExporterItem { revision: new.revision + 1, ..new };
             self.commit_change(set_exporter(&new), effect(&new, outcome, &changes(Some(&before), Some(&new)))).await
         })

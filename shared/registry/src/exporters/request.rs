@@ -62,6 +62,7 @@ impl Registry {
         new.context = request.context.or(new.context);
         new.subject_rename_format = request.subject_rename_format.or(new.subject_rename_format);
         new.kek_rename_format = request.kek_rename_format.or(new.kek_rename_format);
+
         if !request.merges_config && !request.config.is_empty() {
             new.config.clear();
         }
@@ -71,6 +72,7 @@ impl Registry {
                 None => new.config.remove(&setting),
             };
         }
+
         self.settings.exporter_destinations.check(&new).map_err(InvalidConfig)?;
         check_kept_secrets(old, &new)?;
         check_credentials(&new).and_then(|()| check_names(&new)).map_err(InvalidConfig)?;
@@ -104,9 +106,11 @@ fn check_kept_secrets(old: &ExporterItem, new: &ExporterItem) -> Result<(), Regi
     let is_kept = |(setting, value): &(&String, &ExporterValue)| {
         matches!(value, ExporterValue::Secret(_)) && old.config.get(*setting) == Some(value)
     };
-    match new.config.iter().find(is_kept).filter(|_| addresses(old) != addresses(new)) {
-        Some((setting, _)) => Err(InvalidConfig(format!("a new address needs {setting} again")).into()),
-        None => Ok(()),
+    match new.config.iter().find(is_kept) {
+        Some((setting, _)) if addresses(old) != addresses(new) => {
+            Err(InvalidConfig(format!("a new address needs {setting} again")).into())
+        }
+        _ => Ok(()),
     }
 }
 
@@ -142,6 +146,7 @@ fn check_names(exporter: &ExporterItem) -> Result<(), String> {
         }
         _ => return Err("contextType must be AUTO, CUSTOM or NONE".to_owned()),
     }
+
     let is_format = |format: String| {
         format.contains("${subject}") && !format.starts_with(':') && !format.chars().any(char::is_control)
     };
@@ -151,6 +156,7 @@ fn check_names(exporter: &ExporterItem) -> Result<(), String> {
     if given(&exporter.kek_rename_format).is_some_and(|format| format != "${kek}") {
         return Err("kekRenameFormat can only be ${kek}, since the rules of schemas name their KEKs".to_owned());
     }
+
     let is_switch =
         |name: &str| ExporterItem::SWITCHES.contains(&name) && matches!(exporter.setting(name), Some("true" | "false"));
     if let Some(name) = exporter.config.keys().find(|name| name.starts_with("registrar.") && !is_switch(name)) {

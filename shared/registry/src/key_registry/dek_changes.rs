@@ -59,6 +59,7 @@ impl Registry {
     async fn try_change_dek(&self, name: &DekName, which: DekVersions, change: DekChange) -> Result<(), Abort> {
         let state = self.dek_state(name, true).await?;
         state.find(if let DekVersions::One(version) = which { version } else { VersionSpec::Latest }, true)?;
+
         let addressed = || state.item.versions.iter().filter(|dek| which.include(dek));
         if change == DekChange::Undelete && state.kek.deleted {
             return Err(Error::KekSoftDeleted(name.kek.clone()).into());
@@ -66,6 +67,7 @@ impl Registry {
         if change == DekChange::PermanentDelete && addressed().any(|dek| !dek.deleted) {
             return Err(Error::NotSoftDeleted(state.subject()).into());
         }
+
         let is_altered = |dek: &Dek| which.include(dek) && change.alters(dek);
         let altered: Vec<i32> = addressed().filter(|dek| is_altered(dek)).map(|dek| dek.version).collect();
         let versions = match altered[..] {
@@ -73,14 +75,17 @@ impl Registry {
             [only] => format!("version {only}"),
             [first, .., last] => format!("{} versions from {first} to {last}", altered.len()),
         };
+
         let mut changed = state.item.clone();
         if change == DekChange::PermanentDelete {
             changed.versions.retain(|dek| !is_altered(dek));
         }
         let written = self.store.runtime().now_millis();
         for dek in changed.versions.iter_mut().filter(|dek| is_altered(dek)) {
-            (dek.deleted, dek.written) = (!dek.deleted, written);
+            dek.deleted = !dek.deleted;
+            dek.written = written;
         }
+
         self.write_deks(&state, &changed, change.outcome(), &versions).await
     }
 }

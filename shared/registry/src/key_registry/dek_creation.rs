@@ -44,6 +44,7 @@ impl Registry {
         let state = self.dek_state(name, request.deleted).await?;
         let place = state.item.versions.binary_search_by_key(&request.version, |dek| dek.version);
         let seen = place.ok().and_then(|at| state.item.versions.get(at));
+
         if let Some(seen) = seen {
             if !request.replaces(seen, state.kek.shared) {
                 return Err(Error::Exists(state.subject()).into());
@@ -54,12 +55,14 @@ impl Registry {
             // A further version changes the key that producers encrypt with.
             self.insist(Action::CreateDek, Resource::Subject(&name.subject.subject()))?;
         }
+
         let (encrypted_material, material) = self.material_of(&state, seen, request).await?;
         if let Some(seen) = seen.filter(|seen| seen.encrypted_material == encrypted_material)
             && seen.deleted == request.deleted
         {
             return Ok(self.shown_dek(name, seen.clone(), material));
         }
+
         let written = self.written();
         let dek = Dek { version: request.version, encrypted_material, deleted: request.deleted, written };
         let mut changed = state.item.clone();
@@ -70,6 +73,7 @@ impl Registry {
         if changed.stored_size() > MAX_DEK_BYTES {
             return Err(Error::TooMany(state.item.versions.len()).into());
         }
+
         let outcome = match seen {
             None => ChangeKind::DekCreated,
             Some(_) if request.rewrap => ChangeKind::DekRewrapped,
@@ -91,8 +95,8 @@ impl Registry {
             Some(sent) if sent.is_empty() => Err(Error::Invalid(MATERIAL).into()),
             Some(sent) => {
                 let Ok(usable) = self.usable(kek) else { return Ok((sent.clone(), None)) };
-                // A wrapped key does not name its subject. With permissions on one subject, a caller could have the server unwrap
-                // the DEK of another.
+                // A wrapped key does not name its subject. With permissions on one subject, a caller could have the
+                // server unwrap the DEK of another.
                 self.require_permission(Action::ManageKeks, Resource::Registry)?;
                 Ok((sent.clone(), Some(usable.open_sent(sent).await?)))
             }

@@ -64,7 +64,8 @@ impl Registry {
         Ok(state.listed(deleted).map(|dek| dek.version).collect())
     }
 
-    /// Reads the KEK before and after the DEK, so that the two are of one moment. The KEK may be soft-deleted only with `deleted`.
+    /// Reads the KEK before and after the DEK, so that the two are of one moment. The KEK may be soft-deleted only with
+    /// `deleted`.
     pub(super) async fn dek_state(&self, name: &DekName, deleted: bool) -> Result<DekState, Abort> {
         let subject = name.subject.subject();
         let head = (self.follows_aliases && !subject.is_context()).then(|| Key::Head(subject.clone()));
@@ -96,8 +97,11 @@ impl Registry {
     }
 
     /// The only place where a key in clear gets into a response.
-    pub(super) fn shown_dek(&self, name: &DekName, dek: Dek, material: Option<KeyMaterial>) -> ShownDek {
-        let material = material.filter(|_| self.may_read_material(name));
+    pub(super) fn shown_dek(&self, name: &DekName, dek: Dek, mut material: Option<KeyMaterial>) -> ShownDek {
+        if material.is_some() && !self.may_read_material(name) {
+            material = None;
+        }
+
         if material.is_some() {
             let principal = self.principal();
             let kek = name.kek.as_str();

@@ -51,7 +51,8 @@ impl Registry {
         Ok(self.kek_item(name, deleted).await?.into())
     }
 
-    /// Creates a KEK, or replaces one that differs only in `deleted`. With `tests_sharing` a shared KEK must pass its test first.
+    /// Creates a KEK, or replaces one that differs only in `deleted`. With `tests_sharing` a shared KEK must pass its
+    /// test first.
     pub async fn create_kek(&self, request: KekRequest, tests_sharing: bool) -> Result<ShownKek, RegistryError> {
         let kek = &request.into_kek()?;
         self.retry("create a KEK", || async {

@@ -9,8 +9,9 @@ use registrar_store::KekItem;
 const PAGE_ITEMS: (usize, usize) = (16, 1_024);
 
 impl Registry {
-    /// Lists the first `count` KEKs by name; soft-deleted ones only with `deleted`. With `prefixes` it lists only those with a
-    /// readable DEK whose subject begins with one of them; then `deleted` is about that DEK, and not about the KEK.
+    /// Lists the first `count` KEKs by name; soft-deleted ones only with `deleted`. With `prefixes` it lists only those
+    /// with a readable DEK whose subject begins with one of them; then `deleted` is about that DEK, and not about the
+    /// KEK.
     pub async fn kek_names(
         &self,
         prefixes: &[&str],
@@ -34,8 +35,12 @@ impl Registry {
                     return Ok(names);
                 }
             }
-            let Some(last) = page.last().filter(|_| page.len() >= limit) else { return Ok(names) };
-            (after, limit) = (Some(last.kek.name.clone()), next_page(limit));
+
+            match page.last() {
+                Some(last) if page.len() >= limit => after = Some(last.kek.name.clone()),
+                _ => return Ok(names),
+            }
+            limit = next_page(limit);
         }
     }
 
@@ -84,8 +89,12 @@ impl Registry {
                     return Ok(subjects);
                 }
             }
-            let Some(last) = page.last().filter(|_| page.len() >= limit) else { return Ok(subjects) };
-            (after, limit) = (Some(last.name.clone()), next_page(limit));
+
+            match page.last() {
+                Some(last) if page.len() >= limit => after = Some(last.name.clone()),
+                _ => return Ok(subjects),
+            }
+            limit = next_page(limit);
         }
     }
 }

@@ -7,8 +7,9 @@ use ring::rand::{SecureRandom, SystemRandom};
 use std::fmt;
 use std::future::ready;
 
-/// Wraps the DEKs of every shared KEK of the type `local-kms` as the clients' driver of that name does: with AES-128-GCM, under a
-/// key that HKDF-SHA256 derives from a secret. It is no KMS: it has one key for all key ids, and no rotation.
+/// Wraps the DEKs of every shared KEK of the type `local-kms` as the clients' driver of that name does: with
+/// AES-128-GCM, under a key that HKDF-SHA256 derives from a secret. It is no KMS: it has one key for all key ids, and
+/// no rotation.
 pub struct LocalKeyProvider(LessSafeKey);
 
 impl LocalKeyProvider {

@@ -1,6 +1,7 @@
 //! The key registry of client-side field encryption (rest-api.md appendix B; `docs/guides/field-encryption.md`).
 //!
-//! Modes do not apply here. A producer creates the DEK of a subject when it first writes, also if the schemas are read-only.
+//! Modes do not apply here. A producer creates the DEK of a subject when it first writes, also if the schemas are
+//! read-only.
 
 mod dek_changes;
 mod dek_creation;

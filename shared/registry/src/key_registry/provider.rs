@@ -11,8 +11,8 @@ use std::pin::Pin;
 /// One attempt at a call of a KMS.
 pub type KmsCall<'a, T> = Pin<Box<dyn Future<Output = Result<T, KmsError>> + Send + 'a>>;
 
-/// Keys of a KMS that the operator has given to the server. A provider never sees `kmsProps`, so no client chooses a role, an
-/// endpoint or credentials.
+/// Keys of a KMS that the operator has given to the server. A provider never sees `kmsProps`, so no client chooses a
+/// role, an endpoint or credentials.
 pub trait KeyProvider: fmt::Debug + Send + Sync {
     /// Whether the server may use this key.
     fn has(&self, kms_type: &str, key_id: &str) -> bool;

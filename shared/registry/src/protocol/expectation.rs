@@ -1,9 +1,9 @@
 //! Writes that hold only if their subject is as the client has read it.
 //!
-//! The check reads after the operation has made its plan. That plan has the revisions of head and settings as conditions, so it commits
-//! only if nothing has changed from its own reads until after these.
+//! The check reads after the operation has made its plan. That plan has the revisions of head and settings as
+//! conditions, so it commits only if nothing has changed from its own reads until after these.
 
-use super::SubjectState;
+use super::{SubjectState, latest_live_version};
 use crate::{Registry, RegistryError};
 use registrar_model::{ChangeKind, Mode, SchemaId, Version};
 use registrar_store::{Effect, Key};
@@ -40,6 +40,7 @@ impl Registry {
             let row = version.map(|(number, _)| Key::Version(subject.clone(), number));
             let fetched = self.store.fetch_with_configs(SubjectState::keys(subject).into_iter().chain(row)).await?;
             let state = SubjectState::read(subject, &fetched, &self.settings)?;
+
             let has_id = match (self.expectation.id, version) {
                 (None, _) => true,
                 (Some(expected), None) => expected == ExpectedId::Absent && state.head.total == 0,
@@ -51,7 +52,8 @@ impl Registry {
                         || (ChangeKind::parse(outcome) == Some(ChangeKind::Imported) && found == ExpectedId::Is(*id))
                 }
             };
-            let latest = state.head.latest.filter(|_| state.head.live > 0).map_or(0, Version::get);
+
+            let latest = latest_live_version(&state.head).map_or(0, Version::get);
             let is_overtaken = self.expectation.latest.is_some_and(|expected| expected != latest);
             if !has_id || is_overtaken || self.expectation.mode.is_some_and(|mode| mode != state.mode()) {
                 return Err(RegistryError::SubjectChanged(subject.clone()));

@@ -87,7 +87,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Looks for a referrer of a row that `blocks`. The commit must have the condition `VersionRefs` on this reading of the row.
+    /// Looks for a referrer of a row that `blocks`. The commit must have the condition `VersionRefs` on this reading of
+    /// the row.
     pub(crate) async fn version_referred(
         &self,
         subject: &Subject,
@@ -125,7 +126,7 @@ impl Registry {
         loop {
             let page = self.referrers(target, version, after, limit).await?;
             let blocked = page.iter().find(|referrer| blocks(referrer)).map(|referrer| referrer.pin.key.version);
-            after = page.last().filter(|_| page.len() >= limit).map(|last| last.pin.key.clone());
+            after = if page.len() >= limit { page.last().map(|last| last.pin.key.clone()) } else { None };
             unheld.extend(page.into_iter().filter(|referrer| !referrer.is_held).map(|referrer| referrer.pin));
             if blocked.is_some() || after.is_none() {
                 return Ok(ReferrerScan { blocked, unheld });
@@ -134,8 +135,8 @@ impl Registry {
         }
     }
 
-    /// Stops the registrations that were about to refer to the versions. It is a conflict if one of them has committed. Call it after
-    /// all refusals, so that a refused request stops none.
+    /// Stops the registrations that were about to refer to the versions. It is a conflict if one of them has committed.
+    /// Call it after all refusals, so that a refused request stops none.
     pub(crate) async fn settle(&self, referred: &ReferrerScan) -> Result<(), Abort> {
         restart_unless(referred.unheld.is_empty() || Box::pin(self.store.settle(&referred.unheld)).await?)
     }

@@ -1,8 +1,8 @@
 //! Locks of subjects: the writers of one subject in one process go one after the other.
 //!
-//! Without the locks the responses would be the same, since every commit is conditioned on what was read, but most commits
-//! would fail and start again. Other processes do not know of these locks. An operation takes at most one lock, that of the
-//! subject which it was asked to write, before it reads anything for its decision, so there is no deadlock.
+//! Without the locks the responses would be the same, since every commit is conditioned on what was read, but most
+//! commits would fail and start again. Other processes do not know of these locks. An operation takes at most one lock,
+//! that of the subject which it was asked to write, before it reads anything for its decision, so there is no deadlock.
 
 use crate::settings::SettingTarget;
 use crate::{Registry, RegistryError};

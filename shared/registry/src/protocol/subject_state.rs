@@ -3,7 +3,7 @@
 use crate::retry::{Abort, restart_unless};
 use crate::schema::Contract;
 use crate::{Registry, RegistryError, Settings};
-use registrar_model::{Config, Level, Mode, Policy, Subject};
+use registrar_model::{Config, Level, Mode, Policy, Subject, Version};
 use registrar_store::{
     FetchedItems, Head, Key, PackedRules, ProtocolStep, Scope, SettingsItem, SettingsPart, SettingsSeen,
     SubjectSnapshot, VersionRow,
@@ -174,8 +174,8 @@ impl Registry {
         self.snapshot(&state.head, rows, all)
     }
 
-    /// The rows, read after the head, as they were at its moment; soft-deleted ones only with `deleted`. Newer rows do not
-    /// count. It is a conflict if the rest are not as many as the head says.
+    /// The rows, read after the head, as they were at its moment; soft-deleted ones only with `deleted`. Newer rows do
+    /// not count. It is a conflict if the rest are not as many as the head says.
     pub(crate) fn snapshot(&self, head: &Head, rows: Vec<VersionRow>, deleted: bool) -> Result<Vec<VersionRow>, Abort> {
         let counts = |row: &VersionRow| self.is_known(row, head) && (deleted || row.is_live(head));
         let rows: Vec<VersionRow> = rows.into_iter().filter(counts).collect();
@@ -196,4 +196,9 @@ impl Registry {
         restart_unless(self.store.confirms(ProtocolStep::RefusalHead, now.head.revision == before.head.revision))?;
         restart_unless(self.store.confirms(ProtocolStep::RefusalSettings, now.seen == before.seen))
     }
+}
+
+/// The latest version of a subject, unless the subject has no live version.
+pub(crate) fn latest_live_version(head: &Head) -> Option<Version> {
+    if head.live > 0 { head.latest } else { None }
 }

@@ -1,13 +1,16 @@
-//! The sweep that finishes a permanent delete: it removes the rows of the subject, with the ids and references they hold.
+//! The sweep that finishes a permanent delete: it removes the rows of the subject, with the ids and references they
+//! hold.
 //!
-//! Any number of processes may sweep one subject at a time. A writer of the subject finishes the sweep before it writes.
+//! Any number of processes may sweep one subject at a time. A writer of the subject finishes the sweep before it
+//! writes.
 
 use crate::retry::Abort;
 use crate::{Registry, RegistryError};
 use registrar_model::Subject;
 use registrar_store::{DeletedRow, Head, ProtocolStep, StoreError, VersionRow, end_purge, sweep_rows};
 
-/// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item and the counts.
+/// Most actions of one sweep transaction, of the 100 that DynamoDB takes. The rest is for the guard item and the
+/// counts.
 const ROOM: usize = 90;
 /// Row, usage, lookup, search hint, fingerprint or further id, share, schema, guid.
 const ACTIONS_PER_ROW: usize = 8;
@@ -31,8 +34,8 @@ impl Registry {
         Err(Abort::Conflict)
     }
 
-    /// The sweep that follows the commit of a permanent delete. If it is cut off, the delete has taken effect nevertheless,
-    /// and the next writer of the subject finishes the sweep.
+    /// The sweep that follows the commit of a permanent delete. If it is cut off, the delete has taken effect
+    /// nevertheless, and the next writer of the subject finishes the sweep.
     pub(crate) async fn sweep_after_commit(&self, subject: &Subject) -> Result<(), RegistryError> {
         self.sweep(subject).await.map_err(|error| match error {
             RegistryError::Store(StoreError::Unavailable { table, cause, .. }) => {
@@ -64,11 +67,13 @@ impl Registry {
         if !self.store.enabled(ProtocolStep::RowsBeforePurgeEnd) {
             self.store.commit(end_purge(subject, purge_revision)).await?;
         }
+
         let mut after = None;
         loop {
             let mut rows = self.store.versions_after(subject, after, ROWS).await?;
-            after = rows.last().filter(|_| rows.len() >= ROWS).map(|last| last.version);
+            after = if rows.len() >= ROWS { rows.last().map(|last| last.version) } else { None };
             rows.retain(|row| row.created_at_revision < purge_revision);
+
             let pins = self.store.pins_per_commit();
             for group in groups(rows) {
                 let fetched = self.store.fetch(group.iter().flat_map(|row| DeletedRow::keys(subject, row))).await?;
@@ -81,6 +86,7 @@ impl Registry {
                     self.commit(sweep_rows(subject, rows, pins)?).await?;
                 }
             }
+
             if after.is_none() {
                 return self.commit(end_purge(subject, purge_revision)).await;
             }

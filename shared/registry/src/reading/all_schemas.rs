@@ -132,6 +132,7 @@ impl Registry {
                 page.skips(1);
             }
         }
+
         // The subject of the cursor may have no further version.
         let mut spare = usize::from(query.window.after.is_some());
         let wanted_at_first = page.wanted();
@@ -143,14 +144,18 @@ impl Registry {
             if next.is_empty() {
                 break;
             }
+
             // With a filter that few subjects pass, the reads grow.
             spare = if by_content || query.associations.is_some() { next.len() } else { 0 };
+
             let mut listed = VecDeque::from(self.listed_subjects(next, query).await?);
-            while !by_content && listed.pop_front_if(|one| one.count().is_some_and(|count| page.skips(count))).is_some()
-            {
+            if !by_content {
+                // Drop the subjects that lie wholly before the page's offset, without reading their rows.
+                while listed.pop_front_if(|one| one.count().is_some_and(|count| page.skips(count))).is_some() {}
             }
             self.collect_rows(listed.make_contiguous(), query, by_content.then_some(locked), &mut page).await?;
         }
+
         page.stop = subjects.entries.and_then(|entries| entries.stop).map(|subject| (subject, Version::MAX.get()));
         Ok(page.finish(|listed| (listed.subject.clone(), listed.row.version.get())))
     }
@@ -208,8 +213,8 @@ impl Registry {
     }
 }
 
-/// The most heads to read in the next round trip, if `read` subjects had `entries` entries and `wanted` more are needed. The
-/// estimate keeps a page from paying for subjects that lie after it.
+/// The most heads to read in the next round trip, if `read` subjects had `entries` entries and `wanted` more are
+/// needed. The estimate keeps a page from paying for subjects that lie after it.
 fn subjects_to_read(read: usize, entries: usize, wanted: usize) -> usize {
     (wanted.saturating_mul(read) / entries.max(1)).clamp(MAX_READS, SIDE_BY_SIDE * MAX_READS)
 }

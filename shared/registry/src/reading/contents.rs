@@ -32,7 +32,8 @@ impl Registry {
         Ok(())
     }
 
-    /// The same, a few rows at a time. It stops with `false` when the [`weight`] of their contents is more than `left` bytes.
+    /// The same, a few rows at a time. It stops with `false` when the [`weight`] of their contents is more than `left`
+    /// bytes.
     pub(crate) async fn fill_within<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
@@ -48,8 +49,8 @@ impl Registry {
         Ok(true)
     }
 
-    /// As [`Registry::fill_within`], by the length of the texts. Metadata and rules are dropped as they are read, since they may be
-    /// large and do not count.
+    /// As [`Registry::fill_within`], by the length of the texts. Metadata and rules are dropped as they are read, since
+    /// they may be large and do not count.
     pub(crate) async fn fill_texts_within<'a>(
         &self,
         rows: impl IntoIterator<Item = (ContextName, &'a mut VersionRow)>,
@@ -105,8 +106,8 @@ impl Registry {
     }
 }
 
-/// Returns the bytes of the text, or about those of metadata, rules and references if they are more. A new version takes over
-/// metadata and rules, so a short request can store a large content.
+/// Returns the bytes of the text, or about those of metadata, rules and references if they are more. A new version
+/// takes over metadata and rules, so a short request can store a large content.
 fn weight(content: &SchemaContent) -> usize {
     let mut attached = ByteCount(0);
     (&content.metadata, &content.rule_set, &content.references).hash(&mut attached);

@@ -24,16 +24,17 @@ impl Registry {
         id: SchemaId,
     ) -> Result<Option<Usage>, RegistryError> {
         let look = |subject| async move { Ok(self.store.usage_in(&subject, id).await?) };
-        // Without a hidden subject, the id would be taken for one of the default context. The caller judges what is found.
+        // Without a hidden subject, the id would be taken for one of the default context. The caller judges what is
+        // found.
         Box::pin(self.search(subject, HiddenSubjects::Last, |head| has_versions(head, true), look)).await
     }
 
-    /// The result of `look` in the first context where it finds something under the name of `subject`; the default context
-    /// comes first. `None` for a subject of another context, which is never looked for elsewhere. `counts` says of a head
-    /// whether there is anything to look at.
+    /// The result of `look` in the first context where it finds something under the name of `subject`; the default
+    /// context comes first. `None` for a subject of another context, which is never looked for elsewhere. `counts` says
+    /// of a head whether there is anything to look at.
     ///
-    /// The contexts are read one after the other, so the search starts again if any of them has changed since. So the response
-    /// was right at one moment.
+    /// The contexts are read one after the other, so the search starts again if any of them has changed since. So the
+    /// response was right at one moment.
     pub(super) async fn search_contexts<T, F>(
         &self,
         subject: &Subject,
@@ -59,11 +60,13 @@ impl Registry {
         if !subject.context().is_default() {
             return Ok(None);
         }
+
         self.retry("search the contexts", || async {
-            let subjects = self.named_so(subject, hidden).await?;
+            let subjects = self.subjects_with_same_name(subject, hidden).await?;
             if subjects.len() == 1 {
                 return Ok(None);
             }
+
             let heads = self.heads(&subjects).await?;
             let mut found = None;
             let mut visited = 0;
@@ -76,8 +79,10 @@ impl Registry {
                     break;
                 }
             }
+
+            // The contexts were read at different moments, so the search restarts if a visited one has changed.
             let subjects = &subjects[..visited];
-            let (named, now) = try_join(self.named_so(subject, hidden), self.heads(subjects)).await?;
+            let (named, now) = try_join(self.subjects_with_same_name(subject, hidden), self.heads(subjects)).await?;
             let same_contexts = named.starts_with(subjects);
             let same = same_contexts && now.iter().zip(&heads).all(|(now, before)| now.revision == before.revision);
             restart_unless(self.store.confirms(ProtocolStep::ContextsAgain, same))?;
@@ -87,7 +92,11 @@ impl Registry {
     }
 
     /// The subject, and those of its name in the searched contexts that have had a version. No other context is read.
-    async fn named_so(&self, subject: &Subject, hidden: HiddenSubjects) -> Result<Vec<Subject>, RegistryError> {
+    async fn subjects_with_same_name(
+        &self,
+        subject: &Subject,
+        hidden: HiddenSubjects,
+    ) -> Result<Vec<Subject>, RegistryError> {
         let is_searched = |other: &Subject| {
             self.settings.searched_contexts.iter().any(|names| names.matches(other.context().as_str()))
         };
@@ -105,7 +114,8 @@ impl Registry {
     }
 }
 
-/// A response from another context. A schema that is invalid there, where its references may differ, is not found there.
+/// A response from another context. A schema that is invalid there, where its references may differ, is not found
+/// there.
 pub(super) fn found<T>(response: Result<T, RegistryError>) -> Result<Option<T>, RegistryError> {
     match response {
         Ok(found) => Ok(Some(found)),

@@ -25,14 +25,15 @@ pub(super) struct Entries<'a> {
     waiting: Option<DirectoryEntry>,
     /// The other contexts in order.
     others: VecDeque<Directory>,
-    /// How many of `others` have had their first read, and how many get it next, side by side.
+    /// How many of `others` have had their first read.
     opened: usize,
-    opens: usize,
+    /// How many of `others` get their first read next, in parallel.
+    next_batch_size: usize,
 }
 
 impl<'a> Entries<'a> {
-    /// The entries after a cursor, of which `expected` will probably be taken; with `associated` only of subjects that have
-    /// associations.
+    /// The entries after a cursor, of which `expected` will probably be taken; with `associated` only of subjects that
+    /// have associations.
     pub(super) async fn open(
         registry: &'a Registry,
         prefix: &SubjectPrefix,
@@ -43,6 +44,7 @@ impl<'a> Entries<'a> {
         let store = &registry.store;
         let policy_filter = PolicyFilter::new(registry, window).await;
         let expected = policy_filter.expected(expected);
+
         let listing = Listing { prefix: prefix.name(), among: None, after: None, associated, expected };
         let after = window.after_subject().map(ToString::to_string);
         let directory = |context: &ContextName| {
@@ -53,10 +55,12 @@ impl<'a> Entries<'a> {
                 Listing { among: Some(&registry.candidates(context)), ..listing },
             )
         };
+
         let mut default = directory(&ContextName::default_context());
         let first = async { if let Some(default) = &mut default { default.next(store).await } else { Ok(None) } };
         let (waiting, contexts) = try_join(first, other_contexts(store, prefix)).await?;
-        let opens = (expected / GUESSED_SIZE).clamp(1, SIDE_BY_SIDE);
+
+        let next_batch_size = (expected / GUESSED_SIZE).clamp(1, SIDE_BY_SIDE);
         Ok(Self {
             store,
             policy_filter,
@@ -65,7 +69,7 @@ impl<'a> Entries<'a> {
             waiting,
             others: contexts.iter().filter_map(directory).collect(),
             opened: 0,
-            opens,
+            next_batch_size,
         })
     }
 
@@ -101,8 +105,10 @@ impl<'a> Entries<'a> {
         while !self.others.is_empty() {
             if self.opened == 0 {
                 let store = self.store;
-                try_join_all(self.others.iter_mut().take(self.opens).map(|directory| directory.fill(store))).await?;
-                (self.opened, self.opens) = (self.opens, SIDE_BY_SIDE.min(2 * self.opens));
+                try_join_all(self.others.iter_mut().take(self.next_batch_size).map(|directory| directory.fill(store)))
+                    .await?;
+                self.opened = self.next_batch_size;
+                self.next_batch_size = SIDE_BY_SIDE.min(2 * self.next_batch_size);
             }
             if let Some(entry) = self.others[0].next(self.store).await? {
                 return Ok(Some(entry));

@@ -1,5 +1,5 @@
-//! Serializers register each import before they use it. A caller that may only read the import's subject gets the version that
-//! the subject has, also if the caller spells it differently. Nothing here writes.
+//! Serializers register each import before they use it. A caller that may only read the import's subject gets the
+//! version that the subject has, also if the caller spells it differently. Nothing here writes.
 
 use crate::schema::Normalize;
 use crate::schema::ReferenceCache;
@@ -69,7 +69,8 @@ impl Registry {
         }
     }
 
-    /// A Protobuf serializer looks an import up after it has registered it. For a caller that registers nowhere, a lookup stays exact.
+    /// A Protobuf serializer looks an import up after it has registered it. For a caller that registers nowhere, a
+    /// lookup stays exact.
     pub(super) async fn import_for_reader(
         &self,
         subject: &Subject,

@@ -1,7 +1,7 @@
 //! The latest version of a subject: the highest live one that is not disabled.
 
 use super::AT_A_TIME;
-use crate::protocol::SubjectState;
+use crate::protocol::{SubjectState, latest_live_version};
 use crate::retry::Abort;
 use crate::{MODERATE_BYTES, Registry, RegistryError, VersionOptions, VersionedSchema};
 use futures_util::future::try_join;
@@ -18,8 +18,8 @@ pub(super) struct Latest {
 }
 
 impl Registry {
-    /// The row of the latest version, its content filled in; `None` if the subject has none. One round trip if the newest
-    /// version is live and no other writer commits during the read.
+    /// The row of the latest version, its content filled in; `None` if the subject has none. One round trip if the
+    /// newest version is live and no other writer commits during the read.
     pub(crate) async fn latest_row(&self, subject: &Subject) -> Result<Option<VersionRow>, RegistryError> {
         Ok(self.latest(subject).await?.row)
     }
@@ -86,18 +86,19 @@ impl Registry {
 
     /// The latest version at a head; `row` is its row, if it was read.
     async fn latest_at(&self, subject: &Subject, head: Head, row: Option<VersionRow>) -> Result<Latest, Abort> {
-        let Some(latest) = head.latest.filter(|_| head.live > 0) else { return Ok(Latest { head, row: None }) };
+        let Some(latest) = latest_live_version(&head) else { return Ok(Latest { head, row: None }) };
         let row = match row {
             Some(row) => Some(row),
-            // The head decides: the row counts even if it was deleted after the head was read, but not with a newer state.
+            // The head decides: the row counts even if it was deleted after the head was read, but not with a newer
+            // state.
             None => Box::pin(self.store.version(subject, latest)).await?.filter(|row| self.is_known(row, &head)),
         };
         let row = self.with_content(subject.context(), row.ok_or(Abort::Conflict)?).await?;
         Ok(Latest { head, row: Some(row) })
     }
 
-    /// The latest version whose metadata has all these properties (rest-api.md §4.1). Of a key that is given twice, the last
-    /// value counts.
+    /// The latest version whose metadata has all these properties (rest-api.md §4.1). Of a key that is given twice, the
+    /// last value counts.
     pub async fn latest_with_metadata(
         &self,
         subject: &Subject,

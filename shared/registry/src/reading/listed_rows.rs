@@ -1,5 +1,5 @@
-//! The rows that a list of schemas shows of some subjects. Heads are read in one batch, and so are the rows of subjects that
-//! show one version.
+//! The rows that a list of schemas shows of some subjects. Heads are read in one batch, and so are the rows of subjects
+//! that show one version.
 
 use crate::associations::each;
 use crate::registry::SIDE_BY_SIDE;
@@ -54,7 +54,10 @@ impl ListedSubject {
 
     /// The version, if it shows only one.
     fn only(&self, query: &SchemasQuery) -> Option<Version> {
-        (if query.deleted { self.head.highest } else { self.head.latest }).filter(|_| self.count == 1)
+        if self.count != 1 {
+            return None;
+        }
+        if query.deleted { self.head.highest } else { self.head.latest }
     }
 
     pub(super) fn key(&self, query: &SchemasQuery) -> Option<Key> {
@@ -135,7 +138,7 @@ impl Registry {
         let mut limit = wanted;
         loop {
             let rows = self.store.versions_after(&one.subject, after, limit).await?;
-            after = rows.last().filter(|_| rows.len() >= limit).map(|last| last.version);
+            after = if rows.len() >= limit { rows.last().map(|last| last.version) } else { None };
             listed.extend(rows.into_iter().filter_map(|row| one.listed(row, &one.head, query)));
             if after.is_none() || listed.len() >= wanted {
                 return Ok(listed);

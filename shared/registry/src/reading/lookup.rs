@@ -30,16 +30,18 @@ impl Registry {
                 return Ok(found);
             }
         };
+
         if matches!(error, RegistryError::SchemaNotFound)
             && let Some(found) = Box::pin(self.import_for_reader(subject, &request, &options.format)).await?
         {
             return Ok(found);
         }
+
         let other = &self.without_aliases();
         let request = &request;
-        let look = |named_so| async move {
+        let look = |in_other_context| async move {
             let normalize = self.normalize_as(subject, asked).await?;
-            found(Box::pin(other.lookup_in(&named_so, request, options, normalize)).await)
+            found(Box::pin(other.lookup_in(&in_other_context, request, options, normalize)).await)
         };
         let counts = |head: &Head| has_versions(head, options.deleted);
         match Box::pin(self.search_contexts(subject, counts, look)).await? {
@@ -104,6 +106,7 @@ impl Registry {
         let mut read = self.read_content(subject, incoming, normalize).await?;
         self.check_alias(subject, &read.state.head)?;
         self.validate_schema(incoming, &read.candidate, &read.state).await?;
+
         let wanted = VersionFilter::any(if options.deleted { VersionScope::All } else { VersionScope::Live });
         let mut found = self.find(&read, wanted).await?;
         if found.is_none()
@@ -115,22 +118,26 @@ impl Registry {
             }
         }
         if found.is_none()
-            && let Some(earlier) =
+            && let Some((older_read, older_version)) =
                 Box::pin(self.find_without_features(&read.state, incoming, normalize, wanted)).await?
         {
-            (read, found) = (earlier.0, Some(earlier.1));
+            read = older_read;
+            found = Some(older_version);
         }
+
         if let Some(found) = found {
             if found.state.is_disabled() && !options.deleted {
                 return Err(DisabledUse::Version(subject.clone(), found.version).into());
             }
             return self.answer_with(&read, &found, &options.format).await;
         }
+
         self.confirm_absent(&read, options.deleted).await?;
         Err(self.no_schema(subject, &read.state.head, options.deleted).await.into())
     }
 
-    /// Built from the request if the content is the very same, else from the stored row.
+    /// Builds the response from the request if its content is exactly the stored one, and otherwise from the stored
+    /// row.
     async fn answer_with(
         &self,
         read: &ContentRead,
@@ -144,33 +151,29 @@ impl Registry {
             if !format.is_empty() {
                 content.text = candidate.schema()?.formatted(format);
             }
-            let version = found.version;
-            let id = found.id;
-            let guid = candidate.keys().guid;
-            let state = found.state;
-            let ts = None;
-            let deleted = None;
-            let tagged = Vec::new();
+
             return Ok(VersionedSchema {
                 subject,
-                version,
-                id,
-                guid,
+                version: found.version,
+                id: found.id,
+                guid: candidate.keys().guid,
                 content,
-                ts,
-                deleted,
-                state,
-                tagged,
+                ts: None,
+                deleted: None,
+                state: found.state,
+                tagged: Vec::new(),
                 created_by: None,
             });
         }
+
         let row = self.found_row(&subject, found).await?;
         let deleted = !row.is_live(&read.state.head);
         Ok(VersionedSchema { state: found.state, ..self.versioned(&subject, row, deleted, format).await? })
     }
 
-    /// Whether the content was last written under another id than `id`, by an import or a soft delete (rest-api.md §6.0). The
-    /// reference then misses it by its hash and answers the stored row. Only in IMPORT is that worth further reads.
+    /// Whether the content was last written under another id than `id`, by an import or a soft delete
+    /// (rest-api.md §6.0). The reference then misses it by its hash and answers the stored row. Only in IMPORT is that
+    /// worth further reads.
     async fn has_newer_id(&self, read: &ContentRead, id: SchemaId) -> Result<bool, RegistryError> {
         let subject = &read.state.subject;
         let keys = read.candidate.keys();
@@ -206,8 +209,8 @@ impl Registry {
         }
     }
 
-    /// Reads the row, then the head once more, before the 404: only a head that has not changed confirms that there is no
-    /// row.
+    /// Reads the row, then the head once more, before the 404: only a head that has not changed confirms that there is
+    /// no row.
     async fn confirm_absent(&self, read: &ContentRead, deleted: bool) -> Result<(), Abort> {
         let state = &read.state;
         let subject = &read.state.subject;
@@ -223,8 +226,8 @@ impl Registry {
     }
 }
 
-/// Whether the response says which version has the content, or that none has. Such a response depends on what references to
-/// latest versions stand for.
+/// Whether the response says which version has the content, or that none has. Such a response depends on what
+/// references to latest versions stand for.
 fn is_about_content(response: &Result<VersionedSchema, Abort>) -> bool {
     use RegistryError::{SchemaNotFound, SubjectNotFound};
     matches!(response, Ok(_) | Err(Abort::Failed(SubjectNotFound(_) | SchemaNotFound | RegistryError::Disabled(_))))

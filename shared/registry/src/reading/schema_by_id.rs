@@ -1,4 +1,7 @@
 //! Fetching a schema by its id or guid (rest-api.md §4.3, §6.4).
+//!
+//! The table has one schema item for each id, and one *usage* for each version with that id. The version's *row* and
+//! its subject's *head* together say whether the version is deleted. See `docs/internals/storage.md#terms`.
 
 use super::render::qualify;
 use crate::retry::{Abort, restart_unless};
@@ -18,8 +21,8 @@ pub(super) enum IdScope {
     Context(ContextName),
     /// Only this subject.
     Exactly(Subject),
-    /// This subject of the default context; else of the first other context where it uses the id; else any subject of the
-    /// default context.
+    /// This subject of the default context; else of the first other context where it uses the id; else any subject of
+    /// the default context.
     Preferably(Subject),
 }
 
@@ -40,10 +43,12 @@ impl IdScope {
         }
     }
 
-    /// How often an id without a user is read. Every id has a user, so the id has just been deleted, or a registration that
-    /// replaces a version moves the id from one user to another and the query saw neither. But one subject may never have
-    /// used the id.
-    fn reads(&self) -> usize {
+    /// How often to read an id for which no usage is found.
+    ///
+    /// Every id has a usage. If none is found, the id has just been deleted, or a registration is moving it from one
+    /// version to another and the query saw neither. A single subject gets fewer reads, because it may never have used
+    /// the id.
+    fn max_reads(&self) -> usize {
         if matches!(self, Self::Exactly(_)) { 2 } else { 5 }
     }
 }
@@ -58,9 +63,9 @@ pub(super) struct SchemaMatch {
     head: Option<Head>,
 }
 
-/// What a response tells of the version that it names.
+/// The time and state of the version that a response names.
 #[derive(Clone, Copy, Debug, Default)]
-struct ToldRow {
+struct VersionStatus {
     written: Option<u64>,
     deleted: Option<bool>,
     state: DatedState,
@@ -69,10 +74,11 @@ struct ToldRow {
 }
 
 impl Registry {
-    /// A schema by its id, soft-deleted or not, with a subject and version that use it. One round trip for the schema and one
-    /// for the state of that version.
+    /// A schema by its id, soft-deleted or not, with a subject and version that use it. One round trip for the schema
+    /// and one for the state of that version.
     pub async fn schema_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaById, RegistryError> {
         let SchemaMatch { scope, schema, usage, head } = self.find_by_number(id, query).await?;
+
         let max_id = async {
             if query.fetch_max_id && self.may_count_ids(scope.context()) {
                 Ok(Box::pin(self.store.last_id(scope.context())).await?)
@@ -80,16 +86,18 @@ impl Registry {
                 Ok(None)
             }
         };
-        let (row, max_id) = try_join(pin!(self.told_row(usage.as_ref(), head)), max_id).await?;
+        let (row, max_id) = try_join(pin!(self.read_version_status(usage.as_ref(), head)), max_id).await?;
         if row.live_with == Some((id, schema.hash)) && !query.fetch_max_id {
             self.store.responds_with(ResponseKind::Id);
         }
+
         let mut content = schema.content;
         let tagged = self.tagged(scope.context(), &content, &query.find_tags).await?;
         self.render(scope.context(), &mut content, &query.format).await?;
         if query.reference_format == "qualified" {
             qualify(&mut content.references, scope.context());
         }
+
         Ok(SchemaById {
             version: usage.as_ref().map(|usage| usage.version),
             subject: usage.map(|usage| usage.subject),
@@ -110,18 +118,25 @@ impl Registry {
         Ok((schema.content.text, scope.context().clone()))
     }
 
+    /// Finds the schema of an id and a version that uses it. An id that the caller may not read is reported as not
+    /// found.
     pub(super) async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaMatch, RegistryError> {
         let mut scope = IdScope::of(query);
         self.demand_ids(scope.context())?;
         let read = async { Ok(self.schema_and_usage(&scope, id).await?) };
         let ((mut schema, mut usage), mut head) = try_join(pin!(read), self.head_unless_aliased(&scope)).await?;
+
         if let IdScope::Exactly(subject) = &scope
             && !self.sees(subject)
         {
             // The response does not tell whether a hidden subject uses the id.
-            (scope, head) = (IdScope::Context(subject.context().clone()), None);
+            scope = IdScope::Context(subject.context().clone());
+            head = None;
             usage = Box::pin(self.usage(&scope, id)).await?;
         }
+
+        // If the preferred subject does not use the id, try its name in other contexts, and then the whole default
+        // context.
         if usage.is_none()
             && let IdScope::Preferably(subject) = &scope
         {
@@ -135,45 +150,65 @@ impl Registry {
                 usage = self.usage(&scope, id).await?;
             }
         }
+
+        // A schema without a usage may be in the middle of another writer's change, so it is read again.
         if schema.is_some() && usage.is_none() {
             let mut read = Some((schema, usage));
-            let mut reads_left = scope.reads();
+            let mut reads_left = scope.max_reads();
             let found = self.retry("find a version with an id", || {
                 reads_left -= 1;
                 self.settled_usage(&scope, id, read.take(), reads_left == 0)
             });
             (schema, usage) = found.await?;
         }
-        let schema = schema.filter(|_| usage.is_some() || !matches!(scope, IdScope::Exactly(_)));
-        if self.permissions.is_some() {
-            let named = usage.as_ref().map(|usage| usage.subject.clone());
-            usage = self.readable_usage(id, usage).await?;
-            head = head.filter(|_| named.as_ref() == usage.as_ref().map(|usage| &usage.subject));
+
+        if matches!(scope, IdScope::Exactly(_)) && usage.is_none() {
+            schema = None;
         }
-        let schema = schema.filter(|_| self.may_read_id(scope.context(), usage.as_ref()));
-        Ok(SchemaMatch {
-            scope,
-            schema: schema.ok_or_else(|| RegistryError::SchemaIdNotFound(id.to_string()))?,
-            usage,
-            head,
-        })
+
+        if self.permissions.is_some() {
+            let first_subject = usage.as_ref().map(|usage| usage.subject.clone());
+            usage = self.readable_usage(id, usage).await?;
+            let readable_subject = usage.as_ref().map(|usage| &usage.subject);
+            if readable_subject != first_subject.as_ref() {
+                head = None;
+            }
+        }
+
+        // `may_read_id` can record a denial for the audit, so ask only about a schema that was found.
+        if schema.is_some() && !self.may_read_id(scope.context(), usage.as_ref()) {
+            schema = None;
+        }
+
+        let schema = schema.ok_or_else(|| RegistryError::SchemaIdNotFound(id.to_string()))?;
+        Ok(SchemaMatch { scope, schema, usage, head })
     }
 
     /// The state of a version that uses an id. A version that was deleted permanently since counts as deleted.
-    /// `head` is that of its subject, if it was read.
-    async fn told_row(&self, usage: Option<&Usage>, head: Option<Head>) -> Result<ToldRow, RegistryError> {
-        let Some(Usage { subject, version, written }) = usage else { return Ok(ToldRow::default()) };
-        let unread = head.is_none().then(|| Key::Head(subject.clone()));
-        let fetched = self.store.fetch(unread.into_iter().chain([Key::Version(subject.clone(), *version)])).await?;
-        let head = head.map_or_else(|| fetched.head(subject), Ok)?;
+    /// `head` is the head of the version's subject, if the caller has read it already.
+    async fn read_version_status(
+        &self,
+        usage: Option<&Usage>,
+        head: Option<Head>,
+    ) -> Result<VersionStatus, RegistryError> {
+        let Some(Usage { subject, version, written }) = usage else { return Ok(VersionStatus::default()) };
+
+        let head_key = head.is_none().then(|| Key::Head(subject.clone()));
+        let fetched = self.store.fetch(head_key.into_iter().chain([Key::Version(subject.clone(), *version)])).await?;
+        let head = match head {
+            Some(head) => head,
+            None => fetched.head(subject)?,
+        };
         let row = fetched.version(subject, *version)?;
+
         let written = row.as_ref().map_or(*written, |row| row.written);
         let state = row.as_ref().map(|row| row.state).unwrap_or_default();
         let live_with = row.filter(|row| row.is_live(&head)).map(|row| (row.id, row.hash));
-        Ok(ToldRow { written: Some(written), state, deleted: Some(live_with.is_none()), live_with })
+        Ok(VersionStatus { written: Some(written), state, deleted: Some(live_with.is_none()), live_with })
     }
 
-    /// The schema and its usage, read now unless they are given. It is a conflict if the id has no user, except in the last read.
+    /// Reads the schema and its usage, unless they are given. A schema without a usage is a conflict, except in the
+    /// last read.
     async fn settled_usage(
         &self,
         scope: &IdScope,
@@ -185,6 +220,7 @@ impl Registry {
             Some(read) => read,
             None => self.schema_and_usage(scope, id).await?,
         };
+
         let is_settled = schema.is_none() || usage.is_some() || is_last;
         restart_unless(self.store.confirms(ProtocolStep::UserAgain, is_settled))?;
         Ok((schema, usage))
@@ -201,14 +237,15 @@ impl Registry {
         }
     }
 
-    /// The head of the subject in the query, which may be an alias.
+    /// Reads the head of the subject in the query. Returns the error `Aliased` if that subject is an alias that the
+    /// caller may see.
     pub(super) async fn head_unless_aliased(&self, scope: &IdScope) -> Result<Option<Head>, RegistryError> {
         match scope {
             IdScope::Exactly(subject) | IdScope::Preferably(subject) if self.follows_aliases => {
                 let head = Box::pin(self.store.head(subject)).await?;
-                match head.alias().filter(|_| self.sees(subject)) {
-                    Some(alias) => Err(RegistryError::Aliased(subject.alias_target(alias))),
-                    None => Ok(Some(head)),
+                match head.alias() {
+                    Some(alias) if self.sees(subject) => Err(RegistryError::Aliased(subject.alias_target(alias))),
+                    _ => Ok(Some(head)),
                 }
             }
             _ => Ok(None),
@@ -220,11 +257,12 @@ impl Registry {
         for (context, id) in self.ids_of_guid(guid).await? {
             let scope = IdScope::Context(context);
             let (Some(schema), usage) = self.schema_and_usage(&scope, id).await? else { continue };
-            let row = self.told_row(self.readable_usage(id, usage).await?.as_ref(), None).await?;
+            let row = self.read_version_status(self.readable_usage(id, usage).await?.as_ref(), None).await?;
             // A registration in an earlier context would take the place of this one.
             if row.live_with == Some((id, schema.hash)) && scope.context().is_default() {
                 self.store.responds_with(ResponseKind::Id);
             }
+
             let mut content = schema.content;
             self.render(scope.context(), &mut content, format).await?;
             return Ok(SchemaById {
@@ -242,8 +280,8 @@ impl Registry {
         Err(RegistryError::SchemaIdNotFound(guid.to_string()))
     }
 
-    /// The current id of a guid in each context that has it, sorted; none if the guid is unknown. An import may have given a
-    /// content further ids, which it keeps but which are not listed.
+    /// The current id of a guid in each context that has it, sorted; none if the guid is unknown. An import may have
+    /// given a content further ids, which it keeps but which are not listed.
     pub async fn ids_of_guid(&self, guid: Guid) -> Result<Vec<(ContextName, SchemaId)>, RegistryError> {
         let mut ids = self.store.guid(guid).await?;
         let is_repeated = |pair: &[(ContextName, SchemaId)]| pair[0].0 == pair[1].0;
@@ -253,6 +291,7 @@ impl Registry {
             let Some(current) = self.current_id(&context, id).await? else { continue };
             ids.retain(|(other, id)| *other != context || *id == current);
         }
+
         let mut readable = Vec::new();
         for (context, id) in ids {
             if self.is_id_readable(&context, id).await? {

@@ -67,8 +67,8 @@ struct SearchPage<'a> {
 }
 
 impl Registry {
-    /// Searches the versions that the caller may read, by context, subject and version. A page does a bounded amount of work, so
-    /// it may be short or empty and have a next one.
+    /// Searches the versions that the caller may read, by context, subject and version. A page does a bounded amount of
+    /// work, so it may be short or empty and have a next one.
     pub async fn search_versions(&self, query: &SearchQuery) -> Result<Paged<FoundVersion>, RegistryError> {
         // The sizes of the candidates are not known before.
         self.admit_browsing().await;
@@ -119,23 +119,30 @@ impl SearchPage<'_> {
         if among.is_empty() {
             return Ok(());
         }
+
         if self.is_spent() {
             self.found.stop = Some((Subject::new(context.clone(), ""), 0));
             return Ok(());
         }
         self.effort += CONTEXT_EFFORT;
+
         let cursor = query.window.after_subject().filter(|subject| subject.context() == context);
         let hints_of = if self.has_all_hints { SearchHints::new } else { SearchHints::ruling_nothing_out };
         let mut hints = hints_of(context, &among, cursor.map(Subject::name));
         let mut candidates = Vec::new();
         while let Some(hinted) = hints.next(&registry.store, |name, hint| query.terms.may_match(name, hint)).await? {
             let subject = hinted.subject.clone();
-            // The hints of the cursor's subject are read again, which must not keep the search there.
-            self.effort += if cursor == Some(&subject) { 0 } else { hinted.hints };
+            // The hints of the cursor's subject are read a second time. They cost no effort, or the search might never
+            // get past that subject.
+            if cursor != Some(&subject) {
+                self.effort += hinted.hints;
+            }
             if hinted.is_candidate() && registry.sees(&subject) {
                 candidates.push(hinted);
             }
-            if candidates.len() >= self.found.wanted().min(SIDE_BY_SIDE) || self.is_spent() {
+
+            let is_batch_full = candidates.len() >= self.found.wanted().min(SIDE_BY_SIDE);
+            if is_batch_full || self.is_spent() {
                 self.match_subjects(&std::mem::take(&mut candidates)).await?;
                 if !self.is_complete() && self.is_spent() {
                     self.found.stop = Some((subject, Version::MAX.get()));
@@ -145,6 +152,7 @@ impl SearchPage<'_> {
                 }
             }
         }
+
         self.match_subjects(&candidates).await
     }
 
@@ -225,13 +233,18 @@ impl SearchPage<'_> {
 
     fn match_row(&mut self, ListedRow { subject, row, deleted, .. }: ListedRow) {
         // Without a content, another writer has deleted the version permanently.
-        let Some(content) = row.content.filter(|_| self.found.wanted() > 0) else { return };
+        let Some(content) = row.content else { return };
+        if self.found.wanted() == 0 {
+            return;
+        }
+
         let version = row.version;
         let id = row.id;
         let schema_type = content.schema_type;
         let mut steps = PathSteps::default();
         let matches = self.query.terms.matches_counting(subject.name(), &content, &mut steps);
         self.effort += content_bytes(&content) / BYTES_PER_EFFORT + steps.share_of(PAGE_EFFORT);
+
         match matches {
             Ok(None) => {}
             Ok(Some(matches)) => {

@@ -37,10 +37,14 @@ impl Registry {
         if rows.is_empty() {
             return Err(RegistryError::SubjectNotFound(subject.clone()));
         }
+
         rows.retain(|row| version.is_none_or(|wanted| wanted == row.version));
-        if let Some(version) = version.filter(|_| rows.is_empty()) {
+        if let Some(version) = version
+            && rows.is_empty()
+        {
             return Err(RegistryError::VersionNotFound(VersionSpec::Number(version)));
         }
+
         let rows: Vec<_> = rows.into_iter().take(places.end).skip(places.start).collect();
         let mut used = Vec::new();
         for rows in rows.chunks(SIDE_BY_SIDE) {

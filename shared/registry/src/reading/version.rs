@@ -9,8 +9,8 @@ use registrar_model::{Subject, Version, VersionSpec};
 use registrar_store::{Head, Key, ProtocolStep, ResponseKind, VersionRow};
 
 impl Registry {
-    /// One version. `latest` is the highest live one that is not disabled, whatever `deleted` says. A subject that names no
-    /// context is also looked for in the other contexts (rest-api.md §2.3).
+    /// One version. `latest` is the highest live one that is not disabled, whatever `deleted` says. A subject that
+    /// names no context is also looked for in the other contexts (rest-api.md §2.3).
     pub async fn version(
         &self,
         subject: &Subject,
@@ -105,8 +105,8 @@ impl Registry {
         Ok((subject.clone(), self.addressed_row(subject, version, true).await?.0.version))
     }
 
-    /// The row of the latest version of the subject that a request names. Without one, the 404 depends on whether deleted
-    /// versions count.
+    /// The row of the latest version of the subject that a request names. Without one, the 404 depends on whether
+    /// deleted versions count.
     async fn addressed_latest(&self, subject: &Subject, deleted: bool) -> Result<VersionRow, RegistryError> {
         let latest = self.latest_unless_aliased(subject).await?;
         match latest.row {

@@ -27,8 +27,8 @@ impl Registry {
         Ok(self.versions_of_id(id, query, window).await?.map(|(subject, _)| subject))
     }
 
-    /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted and disabled ones are listed
-    /// only if asked for. Users after the window are not read.
+    /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted and disabled
+    /// ones are listed only if asked for. Users after the window are not read.
     pub async fn versions_of_id(
         &self,
         id: SchemaId,
@@ -71,6 +71,7 @@ impl Registry {
         let among = self.candidates(context);
         let mut users =
             UsageReader::new(context, id, &among, window.after_subject(), policy_filter.expected(page.wanted()));
+
         let mut next = users.take(&self.store, page.wanted().min(MOST_USERS)).await?;
         if next.is_empty() {
             self.store
@@ -81,10 +82,12 @@ impl Registry {
             // An id that exists and has no user is just moving from one user to another.
             restart_unless(window.after.is_some() || among != [NamePattern::ALL])?;
         }
+
         while !next.is_empty() {
             if next.len() > BATCH_USERS {
                 self.admit_browsing().await;
             }
+
             // Among many deleted users, a page that lacks one entry must not read them one by one.
             let least = BATCH_USERS.min(2 * next.len());
             next.retain(|usage| {
@@ -95,9 +98,12 @@ impl Registry {
                 is_seen
             });
             self.collect_users(id, next, query, &mut page).await?;
-            let more = page.wanted().clamp(least, MOST_USERS);
-            next = users.take(&self.store, if page.wanted() > 0 && page.stop.is_none() { more } else { 0 }).await?;
+
+            let needs_more = page.wanted() > 0 && page.stop.is_none();
+            let count = if needs_more { page.wanted().clamp(least, MOST_USERS) } else { 0 };
+            next = users.take(&self.store, count).await?;
         }
+
         Ok(page.finish(|(subject, _)| (subject.clone(), 0)))
     }
 

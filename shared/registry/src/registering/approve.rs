@@ -35,8 +35,9 @@ impl Approval {
 }
 
 impl Registry {
-    /// Registers a draft with every check of [`Registry::register`], and removes it in the same transaction. If a version has its
-    /// content, that version is answered and only the draft is removed. A refusal leaves the draft as it is.
+    /// Registers a draft with every check of [`Registry::register`], and removes it in the same transaction. If a
+    /// version has its content, that version is answered and only the draft is removed. A refusal leaves the draft as
+    /// it is.
     pub async fn approve_draft(
         &self,
         subject: &Subject,

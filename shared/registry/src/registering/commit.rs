@@ -1,5 +1,6 @@
-//! The writes of a registration. The search hint, the id counter, the context record, and an intent with its pins and chunks are
-//! written first, where they are needed. One transaction then creates the version. `docs/internals/storage.md` defines these terms.
+//! The writes of a registration. The search hint, the id counter, the context record, and an intent with its pins and
+//! chunks are written first, where they are needed. One transaction then creates the version.
+//! `docs/internals/storage.md` defines these terms.
 
 use super::approve::Approval;
 use super::reads::RegistrationReads;
@@ -24,7 +25,7 @@ const OTHER_ACTIONS: usize = 23;
 const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 
 impl Registry {
-    /// Writes the version and answers its id.
+    /// Writes the version and returns its id.
     pub(super) async fn commit_registration(
         &self,
         registration: &Registration<'_>,
@@ -35,20 +36,26 @@ impl Registry {
             Box::pin(self.store.check_layout(true)).await?;
         }
         let body = Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
-        // The hint goes beside a call that is made anyway: the draw of an id, or the read of a share if no id is drawn.
+
+        // To save a round trip, the search hint is written in parallel with a call that is needed anyway: the draw of
+        // an id, or the read of the share if no id is drawn.
         let hints_early = reads.ids.is_known() && registration.import.is_none();
         if reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share) {
             let subject = &state.subject;
             let hash = candidate.keys().hash;
             let share = self.store.fetch([Key::share(subject, hash)]);
-            reads.ids.share = try_join(share, self.hint_if(hints_early, registration)).await?.0.share(subject, hash)?;
+            let (fetched, ()) = try_join(share, self.write_hint_if(hints_early, registration)).await?;
+            reads.ids.share = fetched.share(subject, hash)?;
         }
-        let overwritten = self.overwritten(registration, &mut reads).await?;
+
+        let overwritten = self.read_overwritten(registration, &mut reads).await?;
         let replaced = self.find_replaced_versions(registration, &mut reads).await?;
-        let hint = self.hint_if(!hints_early, registration).err_into();
+
+        let hint = self.write_hint_if(!hints_early, registration).err_into();
         let (id, ()) = try_join(self.take_id(registration, &reads), hint).await?;
         let chunks = if reads.ids.has(id) { 0 } else { body.chunk_count() };
-        let intent = self.intent(registration, id, chunks, &body).await?;
+        let intent = self.write_intent(registration, id, chunks, &body).await?;
+
         let mut plan = new_version(&NewVersion {
             seen: state.seen(),
             version: *version,
@@ -66,32 +73,38 @@ impl Registry {
             intent: intent.as_ref(),
             pins_per_commit: self.store.pins_per_commit(),
         })?;
+
         let replaced_versions = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
         let details = replaced_versions.into_iter().chain(registration.forced_past.iter().cloned());
         let detail = details.reduce(|first, second| format!("{first}; {second}"));
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
-        effects.extend(reservations.approval().map(|approval| approval.join(&mut plan, *version, id)));
+        if let Some(approval) = reservations.approval() {
+            effects.push(approval.join(&mut plan, *version, id));
+        }
+
         self.commit_change(plan, effects).await?;
         reservations.committed();
-        registration.record();
+        registration.record_metrics();
         Ok(id)
     }
 
-    /// Writes the search hint. Each attempt does so, since a permanent delete may have removed the hint of an earlier one.
-    async fn hint_if(&self, is_due: bool, registration: &Registration<'_>) -> Result<(), StoreError> {
+    /// Writes the search hint. Each attempt does so, since a permanent delete may have removed the hint of an earlier
+    /// one.
+    async fn write_hint_if(&self, is_due: bool, registration: &Registration<'_>) -> Result<(), StoreError> {
         if !is_due {
             return Ok(());
         }
         if !self.settings.search {
             return Box::pin(self.store.note_missing_hint()).await;
         }
+
         let Registration { state, candidate, .. } = registration;
         let hint = registrar_formats::search::hint_of(&candidate.content);
         Box::pin(self.store.put_search_hint(&state.subject, candidate.keys().equality, hint)).await
     }
 
     /// Writes the pins and the new chunks, if there are any.
-    async fn intent(
+    async fn write_intent(
         &self,
         registration: &Registration<'_>,
         schema: SchemaId,
@@ -103,6 +116,7 @@ impl Registry {
             self.give_up_intent(reservations).await?;
             return Ok(None);
         }
+
         let wanted = Intent {
             id: IntentId::new(self.store.runtime()),
             subject: state.subject.clone(),
@@ -149,7 +163,7 @@ impl Registry {
     }
 
     /// Reads the items that belong to the version that an import writes over, if there is one.
-    async fn overwritten(
+    async fn read_overwritten(
         &self,
         registration: &Registration<'_>,
         reads: &mut RegistrationReads,
@@ -158,18 +172,23 @@ impl Registry {
         let Some(row) = reads.overwritten.take() else { return Ok(None) };
         let subject = &registration.state.subject;
         let head = &registration.state.head;
+
         let mut keys = DeletedRow::keys(subject, &row);
         keys.push(Key::Lookup(subject.clone(), row.equality));
         let fetched = self.store.fetch(keys).await?;
         let lookup = fetched.lookup(subject, row.equality)?;
         restart_unless(row.created_at_revision <= head.revision)?;
         restart_unless(lookup.as_ref().is_none_or(|lookup| lookup.created_at_revision <= head.revision))?;
+
         let lookup = self.lookup_without(head, subject, &row, lookup.as_ref()).await?;
         reads.replaced.retain(|gone| gone.version != row.version);
+
         if row.refs_revision > 0 && self.store.enabled(ProtocolStep::SettleOverwritten) {
-            // Referrers stay. But one that is not committed yet was checked against the old text.
+            // Committed referrers stay. A referrer that is not committed yet was checked against the old text, so it
+            // must not commit.
             Box::pin(self.store.close_intents_on(&Target { subject: subject.clone(), version: row.version })).await?;
         }
+
         let was_live = row.is_live(head);
         Ok(Some(Overwritten { row: DeletedRow::read(&fetched, subject, row)?, was_live, lookup }))
     }
@@ -183,14 +202,17 @@ impl Registry {
             try_join(self.store.raise_counter(subject.context(), id), note).await?;
             return Ok(id);
         }
+
         // A restore may have raised the floor since an earlier attempt.
         let is_free = self.store.confirms(ProtocolStep::IdAgain, reads.taken_by.is_none());
         let drawn = registration.reservations.drawn().filter(|&id| is_free && self.store.id_range().contains(id));
         if let Some(known) = reads.ids.current().or(drawn) {
-            // A known fingerprint does not prove that the context record exists: it may be of a subject that is being swept.
+            // A known fingerprint does not prove that the context record exists: it may be of a subject that is being
+            // swept.
             note.await?;
             return Ok(known);
         }
+
         let (fresh, ()) = try_join(self.store.next_id(subject.context()), note).await?;
         let fresh = fresh.ok_or_else(|| DeniedOperation::IdsUsedUp(subject.clone(), self.store.id_range()))?;
         registration.reservations.keep(fresh);
@@ -215,7 +237,7 @@ fn replacements<'a>(rows: impl Iterator<Item = &'a DeletedRow>) -> Option<String
 
 impl Registration<'_> {
     /// Records the metrics after the commit, so that an overtaken attempt does not count.
-    fn record(&self) {
+    fn record_metrics(&self) {
         let content = &self.candidate.content;
         let labels = [Label::Name(content.schema_type.name())];
         Metric::Registrations.count(&labels);
@@ -239,11 +261,15 @@ impl Registration<'_> {
         }
     }
 
-    /// How many soft-deleted versions the transaction has room for: row, usage, and an intent for pins, whose bytes count, too.
-    /// More than one exists only after explicit version numbers or an import. The next registration replaces the rest.
+    /// How many soft-deleted versions the transaction has room for: row, usage, and an intent for pins, whose bytes
+    /// count, too. More than one exists only after explicit version numbers or an import. The next registration
+    /// replaces the rest.
     fn most_replaced(&self) -> usize {
-        let others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
-        let others = others + self.reservations.approval().map_or(0, |_| Approval::ACTIONS);
+        let mut others = if self.import.is_some() { OTHER_ACTIONS_OF_IMPORT } else { OTHER_ACTIONS };
+        if self.reservations.approval().is_some() {
+            others += Approval::ACTIONS;
+        }
+
         let latest = self.targets.iter().filter(|target| target.must_be_latest).count();
         let room = MAX_ACTIONS.saturating_sub(others + latest + self.state.seen().feed_actions());
         if self.targets.is_empty() { room / 2 } else { (room / 3).min((MAX_REFERENCES / self.targets.len()).max(1)) }

@@ -3,7 +3,7 @@
 use super::prepared_schema::PreparedSchema;
 use super::reads::RegistrationReads;
 use super::registration::Registration;
-use crate::protocol::SubjectState;
+use crate::protocol::{SubjectState, latest_live_version};
 use crate::retry::{Abort, restart_unless};
 use crate::schema::{ContentRead, FoundVersion, ResolvedReferences, VersionFilter, VersionScope};
 use crate::{DisabledUse, InvalidSchema, RegisterOptions, Registered, Registry, SchemaRequest};
@@ -19,6 +19,7 @@ impl Registry {
         resolved: &ResolvedReferences,
         options: &RegisterOptions,
     ) -> Result<Option<Registered>, Abort> {
+        // Version −1 means the latest, and 0 means that the request names no version.
         let found = match (request.version, request.id) {
             (-1, _) => self.find_latest(read, request).await?,
             (0, id) => self.find_live(read).await?.filter(|found| id.is_none_or(|id| id == found.id)),
@@ -28,17 +29,21 @@ impl Registry {
                 None => None,
             },
         };
-        // Also if nothing is found: a request that names a version may take over metadata, which would hide the content.
+
+        // This check runs even if nothing was found. A request that names a version may inherit metadata, after which
+        // its content would no longer equal the disabled one.
         if let Some(version) = read.disabled_equal(found.as_ref()) {
-            // The lookup row was read beside head and settings, and perhaps before them.
+            // The lookup row was read in parallel with head and settings, so it may be older than they are.
             Box::pin(self.confirm_unknown(read)).await?;
             return Err(Box::pin(self.disabled_content(&read.state, resolved, version)).await);
         }
+
         let Some(found) = found else { return Ok(None) };
         self.existing_response(read, &found, options).await.map(Some)
     }
 
-    /// The response for a version that an earlier release made of the descriptor of the request; `None` if there is none.
+    /// The response for a version that an earlier release made of the descriptor of the request; `None` if there is
+    /// none.
     pub(super) async fn existing_without_features(
         &self,
         read: &ContentRead,
@@ -49,6 +54,7 @@ impl Registry {
         if request.version != 0 {
             return Ok(None);
         }
+
         let wanted = VersionFilter { among: VersionScope::Live, id: request.id };
         let earlier = self.find_without_features(&read.state, &prepared.incoming, prepared.normalize, wanted).await?;
         let Some((read, found)) = earlier else { return Ok(None) };
@@ -58,8 +64,8 @@ impl Registry {
         self.existing_response(&read, &found, options).await.map(Some)
     }
 
-    /// Refuses a content that equals that of a disabled version, also if the request would make a new version of it. `found` is
-    /// the version that would be answered.
+    /// Refuses a content that equals that of a disabled version, also if the request would make a new version of it.
+    /// `found` is the version that would be answered.
     pub(super) async fn refuse_disabled_content(
         &self,
         registration: &Registration<'_>,
@@ -82,8 +88,8 @@ impl Registry {
         confirmed.await.err().unwrap_or_else(|| DisabledUse::Content(state.subject.clone(), version).into())
     }
 
-    /// The version that has the content already, if the content was not looked for in this form (rest-api.md §6.1 C9,
-    /// C10): of the id that the new version would get. Not for a request that names a version.
+    /// Looks for a live version with the registration's final content and id, unless that content was looked up already
+    /// or the request names a version (rest-api.md §6.1 C9, C10).
     pub(super) async fn existing_since(
         &self,
         registration: &Registration<'_>,
@@ -93,6 +99,7 @@ impl Registry {
         if request.version != 0 || registration.looked_for == Some(candidate.keys().hash) {
             return Ok(None);
         }
+
         let id = registration.import.or(reads.ids.current());
         let lookup = registration.lookup.row().cloned();
         let read = ContentRead { state: state.clone(), candidate: candidate.clone(), lookup };
@@ -107,12 +114,13 @@ impl Registry {
     async fn find_latest(&self, read: &ContentRead, request: &SchemaRequest) -> Result<Option<FoundVersion>, Abort> {
         let head = &read.state.head;
         let keys = read.candidate.keys();
-        let Some(version) = head.latest.filter(|_| head.live > 0) else { return Ok(None) };
+        let Some(version) = latest_live_version(head) else { return Ok(None) };
         let row = self.store.version(&read.state.subject, version).await?.ok_or(Abort::Conflict)?;
         restart_unless(row.created_at_revision <= head.revision)?;
-        let filed = row.equality == keys.equality || row.inlined == Some(keys.equality);
-        let same = filed && keys.discriminator.finds(&row.discriminator, row.version);
-        if !same || request.id.is_some_and(|id| id != row.id) {
+
+        let has_same_key = row.equality == keys.equality || row.inlined == Some(keys.equality);
+        let has_content = has_same_key && keys.discriminator.finds(&row.discriminator, row.version);
+        if !has_content || request.id.is_some_and(|id| id != row.id) {
             return Ok(None);
         }
         Ok(Some(FoundVersion::row(row, false)))
@@ -129,6 +137,7 @@ impl Registry {
         if version == found.version {
             return Ok(Some(found));
         }
+
         let row = self.store.version(&read.state.subject, version).await?;
         let same = |row: &VersionRow| {
             row.is_live(&read.state.head) && row.id == found.id && row.hash == read.candidate.keys().hash
@@ -136,7 +145,8 @@ impl Registry {
         Ok(row.filter(same).map(|row| FoundVersion::row(row, true)))
     }
 
-    /// Built from the request if the content is the very same, else from the stored row.
+    /// Builds the response from the request if its content is exactly the stored one, and otherwise from the stored
+    /// row.
     async fn existing_response(
         &self,
         read: &ContentRead,
@@ -147,6 +157,7 @@ impl Registry {
             let answer = read.candidate.registered(found.id, found.version, &options.format)?;
             return Ok(Registered { state: found.state, ..answer });
         }
+
         let subject = &read.state.subject;
         let row = self.found_row(subject, found).await?;
         let mut content = row.content.ok_or(InvalidSchema::Empty)?;

@@ -1,7 +1,7 @@
 //! What an accepted version does to the records of the version before it (`docs/guides/data-loss.md`).
 //!
-//! The search uses the version that the compatibility check has read, so it makes no table call. It has a budget of its own, so no
-//! verdict depends on it.
+//! The search uses the version that the compatibility check has read, so it makes no table call. It has a budget of its
+//! own, so no verdict depends on it.
 
 use super::registration::Registration;
 use crate::checking::ComparedVersion;
@@ -19,7 +19,8 @@ const STEPS_PER_BYTE: u64 = 2;
 const MAX_BYTES: usize = 400_000;
 
 impl Registry {
-    /// Returns `None` for a version that loses nothing. A report whose `count` is 0 means that the search could not be completed.
+    /// Returns `None` for a version that loses nothing. A report whose `count` is 0 means that the search could not be
+    /// completed.
     pub(super) fn find_losses(
         &self,
         registration: &Registration<'_>,

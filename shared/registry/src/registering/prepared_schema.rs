@@ -13,14 +13,14 @@ use registrar_model::{Mode, SchemaContent, Subject};
 #[derive(Debug)]
 pub(super) struct PreparedSchema {
     pub(super) incoming: IncomingSchema,
-    /// The revision of the head beside which other versions were read for the text. The registration starts again if the
-    /// head has another one.
+    /// The revision of the head beside which other versions were read for the text. The registration starts again if
+    /// the head has another one.
     pub(super) head_revision: Option<u64>,
     pub(super) normalize: Normalize,
 }
 
 impl Registry {
-    /// Resolves references and makes the text.
+    /// Resolves the references, and builds the text to register by applying the request's changes of tags.
     pub(super) async fn prepare_schema(
         &self,
         subject: &Subject,
@@ -32,6 +32,9 @@ impl Registry {
             let incoming = if request.tags.has_edits() { incoming.tagged(&request.tags.edits())? } else { incoming };
             return Ok(PreparedSchema { incoming, head_revision: None, normalize });
         }
+
+        // The request takes its text or its tags from the latest version, so the caller must be allowed to read that
+        // version.
         self.require_permission(Action::ReadSubject, Resource::Subject(subject))?;
         // There is nothing to look up yet, so the mode is checked first.
         let state = self.subject_state(subject).await?;
@@ -40,6 +43,7 @@ impl Registry {
             self.confirm_unchanged(&state).await?;
             return Err(denied.into());
         }
+
         // An import is stored as it was given.
         let latest = if state.mode().takes_ids() { None } else { self.latest_row(subject).await? };
         let latest = latest.and_then(|row| row.content);
@@ -48,6 +52,7 @@ impl Registry {
             None if request.is_blank() => return Err(InvalidSchema::Empty.into()),
             _ => self.incoming(subject, request).await?,
         };
+
         if request.tags.has_edits() {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
@@ -57,6 +62,7 @@ impl Registry {
                 incoming = self.with_tags_of(subject, incoming, &before).await?;
             }
         }
+
         Ok(PreparedSchema { incoming, head_revision: Some(state.head.revision), normalize })
     }
 

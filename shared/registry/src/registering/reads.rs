@@ -1,8 +1,12 @@
-//! The second read of a registration, after the head: all that the decision and the transaction rest on, in one round
-//! trip (a batch and a query side by side if every version counts).
+//! The second read of a registration, which follows the read of the subject's head. It fetches all that the decision
+//! and the transaction depend on in one round trip: a batch, and in parallel a query if all versions are needed.
+//!
+//! The *lookup row* maps a content to its version in the subject. See `docs/internals/storage.md#terms` for the other
+//! terms.
 
 use super::registration::{FirstLookup, Registration};
 use crate::Registry;
+use crate::protocol::latest_live_version;
 use crate::retry::{Abort, restart_unless};
 use futures_util::future::try_join;
 use registrar_model::{Level, SchemaId, Sha256Hash, Version};
@@ -21,7 +25,8 @@ pub(crate) struct RegistrationReads {
     pub(crate) ids: ContentIds,
     /// Soft-deleted versions with the id of the new one, which replaces those that nothing refers to.
     pub(crate) replaced: Vec<VersionRow>,
-    /// The hash of the content that already has the wanted id. That id is named by an import, or was drawn by an earlier attempt.
+    /// The hash of the content that already has the wanted id. That id is named by an import, or was drawn by an
+    /// earlier attempt.
     pub(crate) taken_by: Option<Sha256Hash>,
     /// The version that an import writes over.
     pub(crate) overwritten: Option<VersionRow>,
@@ -40,6 +45,7 @@ impl Registry {
             registration.inherit_contract(None)?;
             return self.read_for_registration(registration).await;
         }
+
         let mut reads = self.read_for_registration(registration).await?;
         let disabled = self.disabled_predecessor(&registration.state.subject, &registration.state.head).await?;
         let latest = match (disabled, reads.latest.take()) {
@@ -50,13 +56,15 @@ impl Registry {
             }
             (None, None) => None,
         };
+
         if registration.inherit_contract(latest.as_ref())? {
             reads = self.read_for_registration(registration).await?;
         }
         Ok(reads)
     }
 
-    /// Reads the lookup row, the content's ids and the versions to compare. Returns `Abort::Conflict` if they show an outdated head.
+    /// Reads the lookup row, the content's ids and the versions to compare. Returns `Abort::Conflict` if they show an
+    /// outdated head.
     pub(super) async fn read_for_registration(
         &self,
         registration: &Registration<'_>,
@@ -65,14 +73,15 @@ impl Registry {
         if registration.reads_all() {
             let all = self.store.versions(&registration.state.subject);
             let (fetched, all) = try_join(self.store.fetch(keys), all).await?;
-            return self.reads(registration, &fetched, Some(all));
+            return self.decode_reads(registration, &fetched, Some(all));
         }
         let fetched = self.store.fetch(keys).await?;
-        self.reads(registration, &fetched, None)
+        self.decode_reads(registration, &fetched, None)
     }
 
-    /// Decodes the fetched items and checks them against the head. `all` has every version of the subject, if they had to be read.
-    fn reads(
+    /// Decodes the fetched items and checks them against the head. `all` has every version of the subject, if they had
+    /// to be read.
+    fn decode_reads(
         &self,
         registration: &Registration<'_>,
         fetched: &FetchedItems,
@@ -84,20 +93,29 @@ impl Registry {
         let hash = candidate.keys().hash;
         let context = subject.context();
         self.store.check_ids(fetched)?;
+
         let lookup = fetched.lookup(subject, candidate.keys().equality)?;
         // Another writer wrote the row if it is newer than the head, or not the one that was read before.
-        let is_new =
-            |lookup: &Lookup| lookup.created_at_revision > head.revision || registration.is_registered_since(lookup);
-        restart_unless(self.store.confirms(ProtocolStep::LookupAgain, !lookup.as_ref().is_some_and(is_new)))?;
+        let is_overtaken = lookup.as_ref().is_some_and(|lookup| {
+            lookup.created_at_revision > head.revision || registration.is_registered_since(lookup)
+        });
+        restart_unless(self.store.confirms(ProtocolStep::LookupAgain, !is_overtaken))?;
+
         let earlier_versions = self.earlier_versions_among(registration, fetched, all.as_deref())?;
         let latest = match registration.latest() {
             Some(latest) => Some(fetched.version(subject, latest)?.ok_or(Abort::Conflict)?),
             None => None,
         };
         restart_unless(latest.as_ref().is_none_or(|row| !row.state.is_disabled()))?;
+
         let ids = ContentIds::read(fetched, subject, hash, registration.import)?;
-        let taken_by = registration.claimed_id().map(|id| fetched.schema_hash(context, id)).transpose()?.flatten();
+        let taken_by = match registration.claimed_id() {
+            Some(id) => fetched.schema_hash(context, id)?,
+            None => None,
+        };
         let overwritten = if registration.import.is_some() { fetched.version(subject, *version)? } else { None };
+
+        // The new version replaces older, soft-deleted versions that have its id and its content.
         let candidates = match (all, &lookup) {
             (Some(rows), _) => rows,
             (None, Some(lookup)) => fetched.version(subject, lookup.version)?.into_iter().collect(),
@@ -109,6 +127,7 @@ impl Registry {
             .filter(|row| Some(row.id) == id && row.version < *version && !row.is_live(head))
             .filter(|row| row.hash == hash && row.created_at_revision <= head.revision)
             .collect();
+
         let before = overwritten.as_ref().or(latest.as_ref()).map(|row| row.hash);
         Ok(RegistrationReads { lookup, earlier_versions, latest, before, ids, replaced, taken_by, overwritten })
     }
@@ -125,10 +144,11 @@ impl Registry {
             let live = all.unwrap_or_default().iter().filter(|row| row.is_live(head)).cloned().collect();
             return self.snapshot(head, live, false);
         }
+
         let compares = registration.reads_earlier_versions() && (config.level != Level::None || config.validate_fields);
-        match registration.latest().filter(|_| compares) {
-            Some(latest) => Ok(vec![fetched.version(&state.subject, latest)?.ok_or(Abort::Conflict)?]),
-            None => Ok(Vec::new()),
+        match registration.latest() {
+            Some(latest) if compares => Ok(vec![fetched.version(&state.subject, latest)?.ok_or(Abort::Conflict)?]),
+            _ => Ok(Vec::new()),
         }
     }
 }
@@ -145,7 +165,10 @@ impl Registration<'_> {
 
     /// The latest live version, for the comparison and for its metadata and rules.
     fn latest(&self) -> Option<Version> {
-        self.state.head.latest.filter(|_| self.state.head.live > 0 && self.import.is_none())
+        if self.import.is_some() {
+            return None;
+        }
+        latest_live_version(&self.state.head)
     }
 
     fn keys(&self) -> Vec<Key> {
@@ -153,12 +176,15 @@ impl Registration<'_> {
         let context = subject.context();
         let hash = self.candidate.keys().hash;
         let version = |version: Version| Key::Version(subject.clone(), version);
+
         let mut keys = ContentIds::keys(subject, hash, self.import);
         keys.push(Key::Lookup(subject.clone(), self.candidate.keys().equality));
         keys.push(Key::Layout);
         keys.extend(self.latest().map(version));
         keys.extend(self.lookup.row().map(|lookup| version(lookup.version)));
-        keys.extend(self.import.map(|_| version(self.version)));
+        if self.import.is_some() {
+            keys.push(version(self.version));
+        }
         keys.extend(self.claimed_id().map(|id| Key::Schema(context.clone(), id)));
         keys
     }

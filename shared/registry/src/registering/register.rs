@@ -1,7 +1,8 @@
 //! Registers a schema (rest-api.md §6.1), with optimistic concurrency control.
 //!
-//! An attempt reads the subject, decides, and commits one transaction on the condition that what it read is unchanged. If another
-//! writer was faster, the attempt ends with `Abort::Conflict` and `Registry::retry` starts a new one. The steps are marked below:
+//! An attempt reads the subject, decides, and commits one transaction on the condition that what it read is unchanged.
+//! If another writer was faster, the attempt ends with `Abort::Conflict` and `Registry::retry` starts a new one. The
+//! steps are marked below:
 //!
 //! 1. Resolve the references.
 //! 2. Look the schema up. Serializers mostly register what exists, and get their id here after one round trip.
@@ -10,12 +11,14 @@
 //! 5. Apply the content rules and the compatibility check, and look for lost data.
 //! 6. Draw an id and commit.
 //!
-//! For example, two processes both read version 3 and prepare version 4. One commits. The other's condition on the subject's head
-//! fails, so it starts again, compares its schema with the new version 4, and commits version 5.
+//! For example, two processes both read version 3 and prepare version 4. One commits. The other's condition on the
+//! subject's head fails, so it starts again, compares its schema with the new version 4, and commits version 5.
 //!
-//! A refusal commits nothing, so no condition protects it. The `confirm_…` calls therefore read again before an attempt refuses,
-//! and restart it if its reads came from different moments. `Store::confirms` passes its argument through, except in the race
-//! tests, which switch off one `ProtocolStep` at a time to show that it is needed.
+//! A refusal commits nothing, so no condition protects it. The `confirm_…` calls therefore read again before an attempt
+//! refuses, and restart it if its reads came from different moments. `Store::confirms` passes its argument through,
+//! except in the race tests, which switch off one `ProtocolStep` at a time to show that it is needed.
+//!
+//! See `docs/internals/storage.md#terms` for head, revision, row and sweep.
 
 use super::losses::record_losses;
 use super::prepared_schema::{PreparedSchema, check_mode};
@@ -32,8 +35,9 @@ use registrar_settings::declared::REGISTRAR_REJECT_EMPTY_SUBJECT;
 use registrar_store::{ProtocolStep, ResponseKind, VersionRow};
 
 impl Registry {
-    /// Registers a schema, or returns the version that already has its content. When this returns, the schema is stored under
-    /// the returned id. A new one was compatible, at its commit, with every version that the compatibility level compares.
+    /// Registers a schema, or returns the version that already has its content. When this returns, the schema is stored
+    /// under the returned id. A new one was compatible, at its commit, with every version that the compatibility level
+    /// compares.
     pub async fn register(
         &self,
         subject: &Subject,
@@ -44,8 +48,9 @@ impl Registry {
         if let Some(rules) = &request.rule_set {
             rules.validate().map_err(RegistryError::InvalidRuleSet)?;
         }
+
         let registered = match self.check_name(subject) {
-            Ok(()) => Box::pin(self.register_named(subject, &request, options)).await,
+            Ok(()) => Box::pin(self.register_with_retries(subject, &request, options)).await,
             Err(error) => Err(error),
         };
         match registered {
@@ -62,7 +67,7 @@ impl Registry {
         Ok(())
     }
 
-    async fn register_named(
+    async fn register_with_retries(
         &self,
         subject: &Subject,
         request: &SchemaRequest,
@@ -80,6 +85,7 @@ impl Registry {
                 Box::pin(self.try_register(subject, request, options, reservations)).await
             }
         });
+
         self.release_reservations(reservations, response.await).await
     }
 
@@ -94,12 +100,14 @@ impl Registry {
         if let RegisterPurpose::Validate(log) = &options.purpose {
             log.replace(Vec::new());
         }
+
         let normalize = Normalize::asked(options.normalize);
         let registered = async {
             // Step 1: resolve the references.
             let prepared = Box::pin(self.prepare_schema(subject, request, normalize)).await?;
             Box::pin(self.register_prepared(subject, &prepared, request, options, reservations)).await
         };
+
         match registered.await {
             Err(Abort::Failed(error @ RegistryError::InvalidSchema(_))) => {
                 Box::pin(self.check_mode_first(subject, request)).await?;
@@ -134,11 +142,14 @@ impl Registry {
         reservations: &Reservations,
     ) -> Result<Registered, Abort> {
         let resolved = &prepared.incoming.resolved;
+
         // Step 2: look the schema up. One batch reads the head, the settings and the lookup row.
         let read = self.read_content(subject, &prepared.incoming, prepared.normalize).await?;
         let head = &read.state.head;
         self.check_alias(subject, head)?;
-        // Step 1 may have read this subject too, to copy its latest text or to resolve a reference to it. Both reads must agree.
+
+        // Step 1 may have read this subject too, to copy its latest text or to resolve a reference to it. Both reads
+        // must agree.
         let same_head = prepared.head_revision.is_none_or(|revision| revision == head.revision);
         restart_unless(self.store.confirms(ProtocolStep::CopyHead, same_head))?;
         restart_unless(self.store.confirms(ProtocolStep::OwnTarget, resolved.agrees_with(subject, head)))?;
@@ -153,15 +164,16 @@ impl Registry {
             }
         }
 
-        // Releases 0.1.0 and 0.2.0 stored Protobuf descriptors without their `features` options, so that form is looked up too.
+        // Releases 0.1.0 and 0.2.0 stored Protobuf descriptors without their `features` options, so that form is looked
+        // up too.
         if let Some(existing) = Box::pin(self.existing_without_features(&read, prepared, request, options)).await? {
             self.confirm_latest(resolved).await?;
             return Ok(existing);
         }
 
-        // Step 3: lock the subject, finish an interrupted delete, and check the mode.
-        // The lock is taken only if it is free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run
-        // writes nothing, so it needs no lock.
+        // Step 3: lock the subject, finish an interrupted delete, and check the mode. The lock is taken only if it is
+        // free. If not, this attempt ends; the next one waits for the lock and reads again. A dry run writes nothing,
+        // so it needs no lock.
         restart_unless(!options.purpose.commits() || reservations.lock.try_hold())?;
         if !options.purpose.validates() {
             Box::pin(self.sweep_first(subject, head)).await?;
@@ -181,8 +193,10 @@ impl Registry {
         if !may_exist {
             self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
         }
-        // Known to be missing, so it is not looked up again.
+
+        // Step 2 found no version with this hash, so later steps need not look it up again.
         let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys().hash);
+
         // Step 4: parse strictly and number the version. `register_new` goes on to read the earlier versions.
         let registration =
             Box::pin(self.start_registration(prepared, read, request, options, looked_for, reservations)).await?;
@@ -192,6 +206,7 @@ impl Registry {
     /// Registers a content that was not found.
     async fn register_new(&self, mut registration: Registration<'_>) -> Result<Registered, Abort> {
         let mut reads = self.inherit_and_read_versions(&mut registration).await?;
+
         // Inherited metadata and rules change the content, which may exist in that form.
         let has_unread_version = registration.take_lookup(reads.lookup.as_ref());
         let existing = self.existing_since(&registration, &reads).await?;
@@ -200,11 +215,13 @@ impl Registry {
             self.confirm_latest(&registration.incoming.resolved).await?;
             return Ok(Registered { state: existing.state, ..registration.respond(existing.id, existing.version)? });
         }
+
         self.check_strict_name(&registration.state.subject)?;
         self.check_type_enabled(registration.incoming.schema_type)?;
         if has_unread_version {
             reads = self.read_for_registration(&registration).await?;
         }
+
         // Step 5: content rules and compatibility can refuse. A loss of data only warns.
         let warnings = Box::pin(self.check_content_rules(&mut registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
@@ -212,15 +229,17 @@ impl Registry {
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
         let losses = compared.and_then(|earlier| self.find_losses(&registration, &earlier));
+
+        // Step 6: commit, unless the response would be too large to report it.
         let response = |id| {
             let response = registration.respond(id, registration.version)?;
             Ok::<_, RegistryError>(Registered { is_new: true, warnings: warnings.clone(), ..response })
         };
-        // Step 6: commit, unless the response would be too large to report it.
         self.check_response_size(|| Ok(PendingResponse::Registered(response(SchemaId::MAX)?.into())))?;
         if registration.options.purpose.validates() {
             Box::pin(self.dry_run_commit(&registration, &reads)).await?;
         }
+
         let id = if registration.options.purpose.commits() {
             let id = Box::pin(self.commit_registration(&registration, reads)).await?;
             if let Some(report) = &losses {
@@ -231,10 +250,12 @@ impl Registry {
             // A dry run gives out no id.
             reads.ids.current().unwrap_or(SchemaId::MAX)
         };
+
         Ok(Registered { losses, ..response(id)? })
     }
 
-    /// Refuses an incompatible schema. Otherwise returns the newest version that was compared, which `find_losses` needs.
+    /// Refuses an incompatible schema. Otherwise returns the newest version that was compared, which `find_losses`
+    /// needs.
     async fn check_compatible(
         &self,
         registration: &mut Registration<'_>,
@@ -247,11 +268,13 @@ impl Registry {
             }
             return Ok(None);
         }
+
         let Registration { state, candidate, config, incoming, .. } = &*registration;
         let conflict = self.incompatibilities(&state.subject, candidate, earlier_versions, config).await?;
         if conflict.messages.is_empty() {
             return Ok(conflict.compared);
         }
+
         self.confirm_unchanged(state).await?;
         self.confirm_latest(&incoming.resolved).await?;
         count_verdict(config.level, false);
@@ -265,8 +288,8 @@ impl Registry {
     }
 }
 
-/// Whether a registration begins with a lookup of the schema as it was sent (rest-api.md §6.1 B). Not if tags or the
-/// configuration change it.
+/// Whether a registration begins with a lookup of the schema as it was sent (rest-api.md §6.1 B). It does not if tags
+/// or the configuration change the schema.
 fn is_looked_up(state: &SubjectState, request: &SchemaRequest) -> bool {
     !request.is_blank() && !request.tags.is_any() && state.contract().is_empty()
 }

@@ -34,8 +34,9 @@ impl FirstLookup {
     }
 }
 
-/// All that is decided about a registration. `Registry::start_registration` makes it from the first read, `Registry::inherit_and_read_versions` adds
-/// metadata and rules, the checks refuse it, and `Registry::commit_registration` writes it.
+/// All that is decided about a registration. `Registry::start_registration` makes it from the first read,
+/// `Registry::inherit_and_read_versions` adds metadata and rules, the checks refuse it, and
+/// `Registry::commit_registration` writes it.
 pub(super) struct Registration<'a> {
     pub(super) request: &'a SchemaRequest,
     pub(super) options: &'a RegisterOptions,
@@ -143,11 +144,13 @@ impl Registry {
         let config = self.config_for_registration(&state);
         let imports = state.mode().takes_ids();
         let as_new = request.id.is_none() && !imports && config.validate_new_schemas;
+
         let targets = incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
         check_room(&targets)?;
         if imports {
             incoming.check_remote(&looked_up)?;
         }
+
         let candidate = reparse(incoming, &looked_up, imports, as_new, prepared.normalize.is_on(config.normalize))?;
         if let Some(subject) = incoming.resolved.strongly_associated() {
             return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
@@ -156,6 +159,7 @@ impl Registry {
             // An import is never normalized, so the first read may have looked for another text.
             lookup = self.store.lookup(&state.subject, candidate.keys().equality).await?;
         }
+
         let (version, wrong_version) = version_for(&state, request, imports);
         Ok(Registration {
             request,
@@ -172,7 +176,7 @@ impl Registry {
             wrong_version,
             compares: !imports && !options.force,
             forced_past: Vec::new(),
-            import: request.id.filter(|_| imports),
+            import: if imports { request.id } else { None },
         })
     }
 }
@@ -185,13 +189,14 @@ fn check_room(targets: &[ReferenceTarget]) -> Result<(), Limit> {
     if bytes > MAX_TARGET_BYTES { Err(Limit::TargetBytes(MAX_TARGET_BYTES)) } else { Ok(()) }
 }
 
-/// `confluent:version` is written for a request that names a version, and kept up if it is there (rest-api.md §6.1 C4d).
+/// `confluent:version` is written for a request that names a version, and kept up if it is there (rest-api.md §6.1
+/// C4d).
 fn numbering(request: &SchemaRequest, version: Version) -> Numbering {
     if request.version == 0 { Numbering::Kept(version) } else { Numbering::Set(version) }
 }
 
-/// The first parse was lenient, as lookups are. A new schema is parsed again by the strict rules; an import is stored as it
-/// was given, never normalized.
+/// The first parse was lenient, as lookups are. A new schema is parsed again by the strict rules; an import is stored
+/// as it was given, never normalized.
 fn reparse(
     incoming: &IncomingSchema,
     looked_up: &Candidate,

@@ -55,9 +55,11 @@ impl Reservations {
     /// The intent of an earlier attempt, if it has written all that `wanted` would.
     fn same_as(&self, wanted: &Intent, targets: &[ReferenceTarget]) -> Option<Intent> {
         let taken = self.taken();
-        let earlier = taken.intent.clone().filter(|_| taken.pinned.as_deref() == Some(targets))?;
-        ((earlier.schema, earlier.hash, earlier.chunks) == (wanted.schema, wanted.hash, wanted.chunks))
-            .then_some(earlier)
+        let earlier = taken.intent.clone()?;
+        let has_same_pins = taken.pinned.as_deref() == Some(targets);
+        let has_same_schema =
+            (earlier.schema, earlier.hash, earlier.chunks) == (wanted.schema, wanted.hash, wanted.chunks);
+        (has_same_pins && has_same_schema).then_some(earlier)
     }
 
     /// Attempts follow each other, so the mutex never waits.
@@ -91,8 +93,11 @@ impl Registry {
     /// Removes the pins and chunks of an earlier attempt.
     pub(super) async fn give_up_intent(&self, reservations: &Reservations) -> Result<(), StoreError> {
         reservations.taken().pinned = None;
-        let intent = reservations.taken().intent.take().filter(|_| self.store.enabled(ProtocolStep::ClearOwn));
+        let intent = reservations.taken().intent.take();
         let Some(intent) = intent else { return Ok(()) };
+        if !self.store.enabled(ProtocolStep::ClearOwn) {
+            return Ok(());
+        }
         Box::pin(self.store.clear_intent(&intent)).await
     }
 

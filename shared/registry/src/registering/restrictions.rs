@@ -1,4 +1,5 @@
-//! Settings that refuse only new versions. A producer that registers an existing schema goes on when one is switched on.
+//! Settings that refuse only new versions. A producer that registers an existing schema goes on when one is switched
+//! on.
 
 use crate::{DraftError, InvalidSchema, Registry, RegistryError};
 use registrar_access::{Action, Resource};
@@ -21,8 +22,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Refuses a caller who may not approve drafts, if the settings require approval. It is the last check of a new version, so
-    /// that a dry run tells an author of every other fault.
+    /// Refuses a caller who may not approve drafts, if the settings require approval. It is the last check of a new
+    /// version, so that a dry run tells an author of every other fault.
     pub(super) fn check_approval(&self, subject: &Subject) -> Result<(), RegistryError> {
         if self.pending.as_ref().is_some_and(|pending| pending.by_permitted_writer) {
             return Ok(());

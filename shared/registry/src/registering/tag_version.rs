@@ -10,8 +10,8 @@ use registrar_model::{RuleSet, SchemaContent, Subject, Version, VersionSpec};
 use registrar_store::Head;
 
 impl Registry {
-    /// Registers the copy under the subject. Atomic as [`Registry::register`] is: the version copied and the rules taken
-    /// over are those at the moment of the commit.
+    /// Registers the copy under the subject. Atomic as [`Registry::register`] is: the version copied and the rules
+    /// taken over are those at the moment of the commit.
     pub async fn tag_version(
         &self,
         subject: &Subject,
@@ -66,8 +66,8 @@ impl Registry {
         Box::pin(self.register_prepared(subject, &prepared, &copy, &RegisterOptions::default(), reservations)).await
     }
 
-    /// The rule set of the copy: the one given, or that of the version before with what is to change; `None` to take the
-    /// latest version's as it is.
+    /// The rule set of the copy: the one given, or that of the version before with what is to change; `None` to take
+    /// the latest version's as it is.
     async fn rules_after(
         &self,
         subject: &Subject,

@@ -1,5 +1,5 @@
-//! Making a soft-deleted version live again (`docs/guides/version-states.md`). It keeps its number, id and state, and is checked as a
-//! registration is: by the mode, by its targets, and against the live versions.
+//! Making a soft-deleted version live again (`docs/guides/version-states.md`). It keeps its number, id and state, and
+//! is checked as a registration is: by the mode, by its targets, and against the live versions.
 
 use super::prepared_schema::stored_references;
 use super::reservations::Reservations;
@@ -13,8 +13,8 @@ use registrar_model::{ChangeKind, Subject, Version, VersionSpec};
 use registrar_store::{Effect, Intent, IntentId, ReferenceTarget, Undelete, VersionRow, undelete_version};
 
 impl Registry {
-    /// Undeletes a version, also one that was deleted with its whole subject. If it is live, nothing is written, whatever the
-    /// mode. `force` skips the compatibility check.
+    /// Undeletes a version, also one that was deleted with its whole subject. If it is live, nothing is written,
+    /// whatever the mode. `force` skips the compatibility check.
     pub async fn undelete_version(
         &self,
         subject: &Subject,
@@ -68,6 +68,7 @@ impl Registry {
         if state.mode().is_read_only() {
             return Err(DeniedOperation::ReadOnly(Some(state.subject.clone())).into());
         }
+
         let content = row.content.as_ref().ok_or_else(|| no_content(row))?;
         let request = SchemaRequest {
             schema: Some(content.text.clone()),
@@ -78,12 +79,14 @@ impl Registry {
             ..SchemaRequest::default()
         };
         let incoming = self.incoming(&state.subject, &request).await?;
+
         let imports = state.mode().takes_ids();
         let as_new = !imports && state.effective(&self.settings).validate_new_schemas;
         let targets = incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
         if let Some(subject) = incoming.resolved.strongly_associated() {
             return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
         }
+
         Box::pin(self.check_undeleted(state, &incoming)).await?;
         incoming.check_target_states(state)?;
         if !imports && !force {
@@ -92,7 +95,8 @@ impl Registry {
         Ok(targets)
     }
 
-    /// The version must be able to follow the live versions below it, and those above it must be able to follow the version.
+    /// The version must be able to follow the live versions below it, and those above it must be able to follow the
+    /// version.
     async fn check_among_live(
         &self,
         state: &SubjectState,
@@ -123,7 +127,9 @@ impl Registry {
     ) -> Result<(), Abort> {
         let subject = &state.subject;
         let lookup = self.store.lookup(subject, row.equality).await?;
-        // The pins of a soft-deleted row do not stop a soft delete of their targets. New pins do, as those of a registration.
+
+        // The pins of a soft-deleted row do not stop a soft delete of their targets, so new pins are written, as in a
+        // registration.
         let intent = match Intent::of_row(subject, row) {
             Some(held) => {
                 let wanted = Intent { id: IntentId::new(self.store.runtime()), ..held };
@@ -131,6 +137,7 @@ impl Registry {
             }
             None => None,
         };
+
         let plan = undelete_version(&Undelete {
             seen: state.seen(),
             row,
@@ -145,6 +152,7 @@ impl Registry {
             detail: force.then(|| "without a compatibility check".to_owned()),
             ..Effect::new(subject, ChangeKind::VersionUndeleted)
         };
+
         self.commit_change(plan, vec![effect]).await?;
         reservations.committed();
         Ok(())

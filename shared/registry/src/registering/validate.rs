@@ -39,8 +39,8 @@ impl ViolationLog {
 }
 
 impl Registry {
-    /// Says what [`Registry::register`] would answer now, and writes nothing. It fails only if the table fails, or the subject
-    /// is an alias.
+    /// Says what [`Registry::register`] would answer now, and writes nothing. It fails only if the table fails, or the
+    /// subject is an alias.
     pub async fn validate(
         &self,
         subject: &Subject,

@@ -1,8 +1,8 @@
 //! Work on schema texts that repeats: parsing, validating, hashing, comparing.
 //!
-//! Each result follows from its input alone and is kept under the SHA-256 of that input. So no write, of this process or another,
-//! can make it untrue. Refusals are not kept, and neither are the results for a text that comes for the first time: most texts that
-//! builds check never come again.
+//! Each result follows from its input alone and is kept under the SHA-256 of that input. So no write, of this process
+//! or another, can make it untrue. Refusals are not kept, and neither are the results for a text that comes for the
+//! first time: most texts that builds check never come again.
 
 use crate::LIGHT_BYTES;
 use registrar_formats::{NamedText, Schema, SchemaError, Strictness, parse_once, source_hash};

@@ -1,6 +1,6 @@
-//! A parsed schema with its content and hashes, and the metadata and rules that are added to it (rest-api.md §6.1 C4c, C4d):
-//! what a request does not give at all comes from the latest live version, and the configuration has defaults under it and
-//! overrides over it.
+//! A parsed schema with its content and hashes, and the metadata and rules that are added to it (rest-api.md §6.1 C4c,
+//! C4d): what a request does not give at all comes from the latest live version, and the configuration has defaults
+//! under it and overrides over it.
 
 use super::cache::{Canonical, LazySchema};
 use crate::{Registered, RegistryError};
@@ -58,7 +58,10 @@ impl Candidate {
 
     /// The same text by the rules for new schemas, if it is known to pass them.
     pub(super) fn as_new(&self) -> Option<Self> {
-        let form = self.form.as_new().filter(|_| self.is_strict)?;
+        let form = self.form.as_new()?;
+        if !self.is_strict {
+            return None;
+        }
         Some(Self { form, is_strict: true, content: self.content.clone(), keys: self.keys.clone() })
     }
 

@@ -68,14 +68,21 @@ impl Registry {
     ) -> Result<ContentRead, RegistryError> {
         let plain = incoming.parse(Strictness::Existing)?;
         let asked = (normalize == Normalize::Always).then(|| incoming.normalize(&plain));
-        let guess = normalize == Normalize::AsConfigured && self.expects_normalizing();
-        let expected = if guess { incoming.normalize(&plain).ok() } else { None };
-        let first = asked.as_ref().and_then(|normalized| normalized.as_ref().ok()).unwrap_or(&plain);
-        let hashes =
-            [Some(first), expected.as_ref()].map(|candidate| candidate.map(|candidate| candidate.keys().equality));
+
+        // The key of the lookup row depends on the setting `normalize`, which the same batch reads. If the process
+        // expects that setting to be on, it fetches the row of the normalized form too.
+        let expects_normalizing = normalize == Normalize::AsConfigured && self.expects_normalizing();
+        let expected = if expects_normalizing { incoming.normalize(&plain).ok() } else { None };
+
+        let first = match &asked {
+            Some(Ok(normalized)) => normalized,
+            _ => &plain,
+        };
+        let hashes = [Some(first.keys().equality), expected.as_ref().map(|candidate| candidate.keys().equality)];
         let keys = hashes.into_iter().flatten().map(|hash| Key::Lookup(subject.clone(), hash));
         let fetched = self.store.fetch_with_configs(keys.chain(SubjectState::keys(subject))).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
+
         let configured = state.effective(&self.settings).normalize;
         self.saw_normalizing(configured);
         let candidate = match asked {
@@ -85,6 +92,7 @@ impl Registry {
             None if normalize.is_on(configured) => incoming.normalize(&plain)?,
             None => plain,
         };
+
         let hash = candidate.keys().equality;
         let lookup = if hashes.contains(&Some(hash)) {
             fetched.lookup(subject, hash)?
@@ -94,8 +102,8 @@ impl Registry {
         Ok(ContentRead { state, candidate, lookup })
     }
 
-    /// The same read of the content that the schema becomes by the configuration and after the latest live version; `None`
-    /// if it stays the same, or if there is no such version (rest-api.md §6.2 "Full lookup").
+    /// The same read of the content that the schema becomes by the configuration and after the latest live version;
+    /// `None` if it stays the same, or if there is no such version (rest-api.md §6.2 "Full lookup").
     pub(crate) async fn populated_read(&self, read: &ContentRead) -> Result<Option<ContentRead>, RegistryError> {
         let state = &read.state;
         if state.head.live == 0 {

@@ -65,8 +65,9 @@ impl FoundVersion {
 }
 
 impl Registry {
-    /// The version that the lookup row means, if it is one of `wanted`, or another one filed under its key, or one with
-    /// references whose inlined form is the content asked for.
+    /// Finds a version that has the content and that `wanted` admits. It tries the version in the lookup row, other
+    /// versions under that row's key, and the content's alternative hashes. Last, it looks for a version whose inlined
+    /// form is the content or, if the content has references, searches by id.
     pub(crate) async fn find(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let keys = read.candidate.keys();
         if let Some(lookup) = read.lookup.as_ref().filter(|lookup| wanted.admits_any(lookup, &read.state.head)) {
@@ -84,6 +85,7 @@ impl Registry {
                 return Ok(Some(found(false)));
             }
         }
+
         if read.lookup.is_none() && read.state.head.total > 0 && !read.state.mode().takes_ids() {
             for equality in read.candidate.alternative_hashes() {
                 let lookup = self.store.lookup(&read.state.subject, equality).await?;
@@ -97,6 +99,7 @@ impl Registry {
                 }
             }
         }
+
         if read.candidate.content.references.is_empty() {
             return if read.state.head.has_references { self.find_inlined(read, wanted).await } else { Ok(None) };
         }
@@ -132,8 +135,8 @@ impl Registry {
         Ok(newest.map(|newest| FoundVersion::row(rows.swap_remove(newest), exact.is_some())))
     }
 
-    /// A schema without references also finds a version with references whose inlined form it is, if no version has exactly
-    /// that text. This is rare, so it may read every version.
+    /// A schema without references also finds a version with references whose inlined form it is, if no version has
+    /// exactly that text. This is rare, so it may read every version.
     async fn find_inlined(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let keys = read.candidate.keys();
         let rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;

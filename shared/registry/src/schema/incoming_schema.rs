@@ -39,11 +39,13 @@ impl Registry {
         if request.references.len() > self.settings.max_references {
             return Err(Limit::References(self.settings.max_references).into());
         }
+
         let SchemaRequest { version, id, .. } = *request;
         let metadata = request.metadata.clone();
         let rule_set = request.rule_set.clone();
         let mut content =
             SchemaContent { schema_type, text, references: posted_references(request), metadata, rule_set };
+
         let refusal = |details| {
             unparsable(RequestExcerpt { subject: subject.clone(), version, id, content: content.clone() }, details)
         };
@@ -52,10 +54,12 @@ impl Registry {
             resolved = Box::pin(self.resolve(subject.context(), &request.references, refusal)).await?;
             content.references.clone_from(&resolved.references);
         }
+
         let source = Source::new(content, std::mem::take(&mut resolved.texts), Arc::clone(&self.schemas));
         let keeps_text = self.original.is_some() && id.is_some();
         let incoming =
             IncomingSchema { subject: subject.clone(), version, id, schema_type, source, keeps_text, resolved };
+
         self.check_pending(schema_type)?;
         self.check_extent(&incoming)?;
         self.check_edition(&incoming)?;
@@ -127,8 +131,8 @@ impl IncomingSchema {
         if self.keeps_text { candidate.with_stored_text(&self.source.content.text) } else { Ok(candidate) }
     }
 
-    /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result. Validation has
-    /// decided before whether a text that is only tolerated may be registered.
+    /// Parses by the rules for new schemas, unless the lenient reading of this text has shown their result. Validation
+    /// has decided before whether a text that is only tolerated may be registered.
     pub(crate) fn parse_as_new(&self, lenient: &Candidate) -> Result<Candidate, RegistryError> {
         match lenient.as_new().map_or_else(|| self.parse(Strictness::New), Ok) {
             Err(_) if lenient.schema()?.is_only_tolerated(false) => Ok(lenient.clone()),
@@ -149,8 +153,8 @@ impl IncomingSchema {
         self.candidate(candidate.form.normalized(), references, |error| self.unsound(error.to_string()))
     }
 
-    /// A Protobuf text of comments alone may become empty when it is normalized. A response cannot show that, and sent back it
-    /// would not be a schema.
+    /// A Protobuf text of comments alone may become empty when it is normalized. A response cannot show that, and sent
+    /// back it would not be a schema.
     fn candidate(
         &self,
         form: LazySchema,

@@ -1,5 +1,5 @@
-//! A schema that a request brings: its references, its parsed form and hashes, the metadata and rules that are added to it,
-//! and the version of a subject that has it already.
+//! A schema that a request brings: its references, its parsed form and hashes, the metadata and rules that are added to
+//! it, and the version of a subject that has it already.
 
 mod cache;
 mod candidate;

@@ -1,10 +1,10 @@
 //! The referenced versions that one pass over a subject's history has read.
 //!
-//! The versions of a subject mostly share their imports. With 300 versions and imports five levels deep, following each version's
-//! references by itself would take 1,500 round trips instead of five.
+//! The versions of a subject mostly share their imports. With 300 versions and imports five levels deep, following each
+//! version's references by itself would take 1,500 round trips instead of five.
 //!
-//! A cache lasts for one attempt at an operation, and serves only stored schemas. The references of a request are always read
-//! anew, because its transaction has conditions on their state.
+//! A cache lasts for one attempt at an operation, and serves only stored schemas. The references of a request are
+//! always read anew, because its transaction has conditions on their state.
 
 use super::references::{KnownRow, ReferenceError};
 use crate::scheduler::content_bytes;

@@ -1,6 +1,7 @@
 //! References of a schema: from what a client wrote to texts a parser can use (rest-api.md §6.9).
 
 use super::reference_cache::ReferenceCache;
+use crate::protocol::latest_live_version;
 use crate::retry::{Abort, restart_unless};
 use crate::{Limit, PendingSchema, ReferenceRequest, Registry, RegistryError};
 use registrar_access::Action;
@@ -70,8 +71,8 @@ impl<E: Into<RegistryError>> From<E> for ReferenceError {
 }
 
 impl ResolvedReferences {
-    /// The targets whose state the transaction checks. If the schema is validated as new, a target that is not live counts as
-    /// missing.
+    /// The targets whose state the transaction checks. If the schema is validated as new, a target that is not live
+    /// counts as missing.
     pub(crate) fn targets(&self, as_new: bool) -> Result<Vec<ReferenceTarget>, String> {
         let dead = self.targets.iter().find(|found| as_new && !found.live);
         if let Some(found) = dead {
@@ -106,8 +107,8 @@ impl ResolvedReferences {
             .any(|found| found.live && found.target.subject == *subject && found.target.version == version)
     }
 
-    /// Whether the targets in a subject agree with its head: the latest version, and the live ones. A schema may refer to its
-    /// own subject, whose head is read later, and the transaction only checks the revision of that head.
+    /// Whether the targets in a subject agree with its head: the latest version, and the live ones. A schema may refer
+    /// to its own subject, whose head is read later, and the transaction only checks the revision of that head.
     pub(crate) fn agrees_with(&self, subject: &Subject, head: &Head) -> bool {
         let latest = |found: &FoundLatest| found.subject != *subject || head.latest == Some(found.version);
         let live = |found: &FoundTarget| {
@@ -167,7 +168,8 @@ pub(super) struct KnownRow {
 
 impl Registry {
     /// Follows references to their texts, level by level: one round trip a level, one more if −1 is used. Soft-deleted
-    /// versions resolve; see [`ResolvedReferences::targets`]. `refusal` is the error for a reference that has no target.
+    /// versions resolve; see [`ResolvedReferences::targets`]. `refusal` is the error for a reference that has no
+    /// target.
     pub(crate) async fn resolve(
         &self,
         referrer: &ContextName,
@@ -192,13 +194,13 @@ impl Registry {
         let mut known = VersionsRead::default();
         match self.read_targets(referrer, &mut references, &mut known).await {
             Ok(()) => {
-                // A row that is not live was deleted after the head was read. Then another version is the latest, or the
-                // subject has no live version.
+                // A row that is not live was deleted after the head was read. Then another version is the latest, or
+                // the subject has no live version.
                 restart_unless(self.store.confirms(ProtocolStep::LatestReference, known.has_live_latest()))?;
             }
             Err(ReferenceError::Missing(details)) => {
-                // A latest version may be deleted after its number was found. It is not missing then: another version is the
-                // latest.
+                // A latest version may be deleted after its number was found. It is not missing then: another version
+                // is the latest.
                 restart_unless(self.is_latest(&known.latest).await?)?;
                 return Err(refusal(details).into());
             }
@@ -299,34 +301,40 @@ impl Registry {
         if subjects.is_empty() {
             return Ok(());
         }
+
         let fetched = self.store.fetch(subjects.iter().cloned().map(Key::Head)).await?;
         for reference in references.iter_mut().filter(|reference| reference.version == LATEST) {
             let subject = reference.target(referrer);
             let head = fetched.head(&subject)?;
-            let latest = head.latest.filter(|_| head.live > 0 && self.may_refer_to(&subject));
-            let version = latest.ok_or_else(|| ReferenceError::Missing(missing(&subject, "-1")))?;
+            let version = match latest_live_version(&head) {
+                Some(version) if self.may_refer_to(&subject) => version,
+                _ => return Err(ReferenceError::Missing(missing(&subject, "-1"))),
+            };
             reference.version = i32::try_from(version.get()).unwrap_or(i32::MAX);
             known.latest.push(FoundLatest { subject, version, revision: head.revision });
         }
         Ok(())
     }
 
-    /// The frontier is sorted, so that of several versions that are missing the same one is named every time.
+    /// Reads the versions in `frontier`, and all that they refer to, into `known`, one level of references at a time.
+    /// The frontier is sorted, so that an error always names the same one of several missing versions.
     async fn read_closure(
         &self,
         mut frontier: BTreeSet<(Subject, Version)>,
         known: &mut VersionsRead,
     ) -> Result<(), ReferenceError> {
-        let mut left = self.settings.max_referenced_bytes;
+        let mut bytes_left = self.settings.max_referenced_bytes;
         while !frontier.is_empty() {
             if known.rows.len() + known.pending.len() + frontier.len() > self.settings.max_reference_closure {
                 return Err(Limit::ReferenceClosure(self.settings.max_reference_closure).into());
             }
+
             let mut rows = known.cache.take(&mut frontier);
             let keys = frontier
                 .iter()
                 .flat_map(|(subject, version)| [Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]);
             let fetched = self.store.fetch(keys).await?;
+
             for (subject, version) in std::mem::take(&mut frontier) {
                 let head: Head = fetched.head(&subject)?;
                 let pending =
@@ -335,14 +343,21 @@ impl Registry {
                     && !known.is_stored
                     && self.may_refer_to(&subject)
                 {
-                    left = left
+                    bytes_left = bytes_left
                         .checked_sub(schema.text.len())
                         .ok_or(Limit::ReferencedBytes(self.settings.max_referenced_bytes))?;
                     frontier.extend(pointers(subject.context(), &schema.references));
                     known.pending.insert((subject, version), (schema.clone(), head.strong > 0));
                     continue;
                 }
-                let row = fetched.version(&subject, version)?.filter(|_| head.purge_revision.is_none());
+
+                let mut row = fetched.version(&subject, version)?;
+                if head.purge_revision.is_some() {
+                    // The subject is deleted permanently, even if the sweep has not removed this row yet.
+                    row = None;
+                }
+
+                // A version that is hidden from the caller gets the same error as one that never existed.
                 let may_see = known.is_stored || self.may_refer_to(&subject);
                 if may_see && row.is_none() && Some(version) <= head.lost_through {
                     let missing = missing(&subject, &version.to_string());
@@ -350,21 +365,27 @@ impl Registry {
                         "{missing}: it was lost in a restore or a repair, unless it was deleted"
                     )));
                 }
-                let row = if may_see { row } else { None };
-                let row = row.ok_or_else(|| ReferenceError::Missing(missing(&subject, &version.to_string())))?;
+                let row = match row {
+                    Some(row) if may_see => row,
+                    _ => return Err(ReferenceError::Missing(missing(&subject, &version.to_string()))),
+                };
+
                 let live = row.is_live(&head);
                 rows.push((
                     subject,
                     KnownRow { row, live, strong: head.strong > 0, deleted_through: head.deleted_through },
                 ));
             }
-            let empty = rows.iter_mut().map(|(subject, known)| (subject.context().clone(), &mut known.row));
-            if !self.fill_texts_within(empty, &mut left).await? {
+
+            let rows_to_fill = rows.iter_mut().map(|(subject, known)| (subject.context().clone(), &mut known.row));
+            if !self.fill_texts_within(rows_to_fill, &mut bytes_left).await? {
                 return Err(Limit::ReferencedBytes(self.settings.max_referenced_bytes).into());
             }
+
             for (subject, found) in rows {
-                let nested = found.row.content.as_ref().map_or(&[][..], |content| &content.references);
-                frontier.extend(pointers(subject.context(), nested));
+                if let Some(content) = &found.row.content {
+                    frontier.extend(pointers(subject.context(), &content.references));
+                }
                 known.rows.insert((subject, found.row.version), found);
             }
             frontier.retain(|pointer| !known.rows.contains_key(pointer) && !known.pending.contains_key(pointer));
@@ -372,7 +393,8 @@ impl Registry {
         Ok(())
     }
 
-    /// Depth first in list order; a name that was seen is skipped. On a stack of our own: chains may be long.
+    /// Lists the referenced texts depth first, in the order of the references, and each name only once. It does not
+    /// recurse, because chains of references may be long.
     fn in_order(
         &self,
         referrer: &ContextName,
@@ -391,6 +413,7 @@ impl Registry {
                 }
                 Visit::Enter(context, reference) => (context, reference),
             };
+
             if let Some(&other) = seen.get(&reference.name) {
                 if self.settings.strict_reference_versions && other != reference.version {
                     let name = &reference.name;
@@ -402,12 +425,14 @@ impl Registry {
                 continue;
             }
             seen.insert(reference.name.clone(), reference.version);
+
             let is_known = |pointer: &_| known.rows.contains_key(pointer) || known.pending.contains_key(pointer);
             let Some(pointer) = pointer(context, reference).filter(is_known) else {
                 let subject = reference.target(context);
                 return Err(ReferenceError::Missing(missing(&subject, &reference.version.to_string())));
             };
             let Some((subject, text, references)) = known.content(&pointer) else { continue };
+
             stack.push(Visit::Emit(NamedText { name: reference.name.clone(), text: text.clone() }));
             stack.extend(references.iter().rev().map(|nested| Visit::Enter(subject.context(), nested)));
         }
@@ -453,6 +478,7 @@ fn direct_targets(
         })?;
         targets.insert(pointer);
     }
+
     let found = |(subject, version)| {
         if let Some(&(_, strong)) = known.pending.get(&(Subject::clone(&subject), version)) {
             let target = Target { subject, version };
@@ -465,6 +491,7 @@ fn direct_targets(
                 deleted_through: 0,
             });
         }
+
         let &KnownRow { ref row, live, strong, deleted_through } =
             known.rows.get(&(Subject::clone(&subject), version))?;
         let created_at_revision = row.created_at_revision;
@@ -478,5 +505,6 @@ fn direct_targets(
             deleted_through,
         })
     };
+
     Ok(targets.into_iter().filter_map(found).collect())
 }

@@ -1,5 +1,5 @@
-//! Texts that Confluent stores in another way than registrar. An imported version has Confluent's spelling, and its producer
-//! must still find it.
+//! Texts that Confluent stores in another way than registrar. An imported version has Confluent's spelling, and its
+//! producer must still find it.
 
 use super::candidate::{Candidate, keys_of};
 use registrar_model::{SchemaType, Sha256Hash};

@@ -1,4 +1,5 @@
-//! Versions that 0.1.0 and 0.2.0 stored without the features of their descriptors. Their producers must still find them.
+//! Versions that 0.1.0 and 0.2.0 stored without the features of their descriptors. Their producers must still find
+//! them.
 
 use super::content_read::{ContentRead, Normalize};
 use super::find::{FoundVersion, VersionFilter};
@@ -8,8 +9,8 @@ use crate::protocol::SubjectState;
 use crate::retry::Abort;
 
 impl Registry {
-    /// The version that an earlier release made of this descriptor, with the read that found it. The text of a later version is
-    /// whole, so a descriptor with further features is another schema.
+    /// The version that an earlier release made of this descriptor, with the read that found it. The text of a later
+    /// version is whole, so a descriptor with further features is another schema.
     pub(crate) async fn find_without_features(
         &self,
         state: &SubjectState,

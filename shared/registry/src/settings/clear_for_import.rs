@@ -1,8 +1,8 @@
 //! The switch to IMPORT (rest-api.md §6.5 step 6): its scope must have no live version, and soft-deleted versions are
 //! deleted permanently.
 //!
-//! For one subject it is one write, together with the mode. For a wider scope all subjects are checked before any is cleared,
-//! and the mode changes last. A registration that commits before that stays, as it would have with `force`.
+//! For one subject it is one write, together with the mode. For a wider scope all subjects are checked before any is
+//! cleared, and the mode changes last. A registration that commits before that stays, as it would have with `force`.
 
 use super::SettingTarget;
 use crate::protocol::{Referrer, SubjectState};
@@ -20,6 +20,7 @@ impl Registry {
             SettingTarget::Context(subject) => vec![subject.context().clone()],
             _ => self.all_contexts().await?,
         };
+
         let mut deleted = Vec::new();
         for context in contexts {
             for entry in self.store.directory(&context, "").await? {
@@ -30,16 +31,18 @@ impl Registry {
                 }
             }
         }
+
         // A refusal names the subject, so it has to be readable, too.
         for action in [Action::DeletePermanently, Action::ReadSubject] {
             deleted.iter().try_for_each(|subject| self.demand_found(action, subject))?;
         }
         for subjects in deleted.chunks(SIDE_BY_SIDE) {
-            // All are awaited, so that of several refusals the first in order is answered.
+            // All checks are awaited, so that the caller gets the first refusal in order, and not the fastest.
             for checked in join_all(subjects.iter().map(|subject| self.check_unreferenced_subject(subject))).await {
                 checked?;
             }
         }
+
         for subject in &deleted {
             self.clear_in_scope(subject).await?;
         }
@@ -50,7 +53,8 @@ impl Registry {
         self.subject_referred(subject, &self.store.head(subject).await?, blocks).await?.check(subject)
     }
 
-    /// Deletes a subject's soft-deleted versions permanently, and sets its mode; its other settings stay. All in one write.
+    /// Deletes a subject's soft-deleted versions permanently, and sets its mode; its other settings stay. All in one
+    /// write.
     pub(crate) async fn clear_subject(&self, state: &SubjectState, mode: Mode) -> Result<(), Abort> {
         self.check_no_live_version(state).await?;
         self.demand_found(Action::DeletePermanently, &state.subject)?;

@@ -21,8 +21,8 @@ struct ConfigChange {
 }
 
 impl Registry {
-    /// The configuration set at `target`, or, with `default_to_global`, the one in force there. The level is always filled
-    /// in.
+    /// The configuration set at `target`, or, with `default_to_global`, the one in force there. The level is always
+    /// filled in.
     pub async fn config(&self, target: Option<&Subject>, default_to_global: bool) -> Result<Config, RegistryError> {
         Ok(self.stamped_config(target, default_to_global).await?.0)
     }
@@ -39,14 +39,20 @@ impl Registry {
             let stamp = SettingStamp::of_config(settings.own().config.as_deref());
             return Ok((self.scope_config(&target, &settings, default_to_global)?, stamp));
         };
+
         let state = self.subject_state(subject).await?;
         if state.head.config.is_none() && !default_to_global && !subject.context().is_global() {
             return Err(RegistryError::ConfigNotSet(subject.clone()));
         }
-        let own = state.head.config.as_deref().cloned().filter(|_| !default_to_global);
-        let own = own.map(|own| self.with_inherited_level(own, || state.config(&self.settings).level));
-        let in_force = || if default_to_global { state.config(&self.settings) } else { Config::default() };
-        Ok((self.with_level(own.unwrap_or_else(in_force)), SettingStamp::of_config(state.head.config.as_deref())))
+
+        let config = if default_to_global {
+            state.config(&self.settings)
+        } else if let Some(own) = state.head.config.as_deref() {
+            self.with_inherited_level(own.clone(), || state.config(&self.settings).level)
+        } else {
+            Config::default()
+        };
+        Ok((self.with_level(config), SettingStamp::of_config(state.head.config.as_deref())))
     }
 
     fn scope_config(
@@ -59,8 +65,9 @@ impl Registry {
         if let (None, SettingTarget::Context(subject), false) = (&own, target, default_to_global) {
             return Err(RegistryError::ConfigNotSet(subject.clone()));
         }
+
         let own = own.map(|own| self.with_inherited_level(own, || settings.global().config.as_deref()?.level));
-        let inherited = || settings.global().config.as_deref().cloned().filter(|_| default_to_global);
+        let inherited = || if default_to_global { settings.global().config.as_deref().cloned() } else { None };
         if self.settings.inherits_config
             && let Some(global) = inherited()
         {
@@ -136,41 +143,48 @@ impl Registry {
         }
     }
 
-    /// One attempt. Nothing is written if nothing changes.
+    /// Makes one attempt to change the target's own configuration. Nothing is written if it has none before and none
+    /// after.
     async fn change_config(
         &self,
         target: &SettingTarget,
         change: impl Fn(Option<Config>) -> Option<Config>,
     ) -> Result<ConfigChange, Abort> {
+        // The registry and the contexts store their configurations in settings items.
         let SettingTarget::Subject(subject) = target else {
             let settings = self.scope_settings(target).await?;
             let old = settings.own().config.as_deref().cloned();
             self.check_config_precondition(old.as_ref())?;
             let new = change(old.clone());
             check_size(new.as_ref())?;
-            let changes = new.is_some() || old.is_some();
+
+            let needs_write = new.is_some() || old.is_some();
             // The top level always has a configuration that can be removed: the server's defaults.
-            if (changes || *target == SettingTarget::Top) && settings.mode().is_read_only() {
+            if (needs_write || *target == SettingTarget::Top) && settings.mode().is_read_only() {
                 self.confirm_scope_unchanged(&settings).await?;
                 return Err(DeniedOperation::ReadOnly(target.subject()).into());
             }
             self.check_config_response_size(old.as_ref(), new.as_ref())?;
+
             let lost = match (&old, &new, &settings.global().config) {
                 (None, Some(first), Some(global)) => self.lost_members(global, first.clone()),
                 _ => Vec::new(),
             };
-            if changes {
+            if needs_write {
                 let stored = new.clone();
                 let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
                 self.change_scope(settings, effects, |part| part.config = stored.map(Box::new)).await?;
             }
             return Ok(ConfigChange { old, new, lost });
         };
+
+        // A subject stores its configuration in its head.
         let state = self.subject_state(subject).await?;
         let old = state.head.config.as_deref().cloned();
         self.check_config_precondition(old.as_ref())?;
         let new = change(old.clone());
         check_size(new.as_ref())?;
+
         if new.is_none() && old.is_none() {
             return Ok(ConfigChange { old, new, lost: Vec::new() });
         }
@@ -179,8 +193,10 @@ impl Registry {
             return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
         self.check_config_response_size(old.as_ref(), new.as_ref())?;
+
         let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
         self.write_settings(&state, new.as_ref(), state.head.mode, effects).await?;
+
         let lost = match (&old, &new) {
             (None, Some(first)) => self.lost_members(&state.inherited_config(), state.with_global_defaults(first)),
             _ => Vec::new(),

@@ -63,9 +63,10 @@ impl Registry {
         self.retry("delete a context", || self.try_delete_context(name)).await
     }
 
-    /// No transaction can ask whether a context is empty. So its settings move to a new revision first, all values as they
-    /// are: a registration that has read the old revision cannot commit any more, and one that reads the new revision
-    /// notes it in the record. Then the context is looked at, and its record is removed if the new revision is not noted.
+    /// No transaction can ask whether a context is empty. So its settings move to a new revision first, all values as
+    /// they are: a registration that has read the old revision cannot commit any more, and one that reads the new
+    /// revision notes it in the record. Then the context is looked at, and its record is removed if the new revision is
+    /// not noted.
     async fn try_delete_context(&self, name: &ContextName) -> Result<(), Abort> {
         let target = SettingTarget::Context(Subject::new(name.clone(), ""));
         let record = async { Ok(self.store.context(name).await?) };

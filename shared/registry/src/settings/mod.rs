@@ -3,9 +3,9 @@
 mod clear_for_import;
 mod config;
 mod contexts;
+mod delete_unnamed_subject;
 mod effects;
 mod mode;
-mod of_empty_name;
 mod overrides;
 mod precondition;
 mod scope_settings;

@@ -1,7 +1,7 @@
 //! Writes of a configuration or mode that hold only if the setting is as the client has read it.
 //!
-//! Each attempt judges the setting that it has read, and its transaction has the revision of that read as a condition. So of two
-//! writes that rest on one read, the second is refused.
+//! Each attempt judges the setting that it has read, and its transaction has the revision of that read as a condition.
+//! So of two writes that rest on one read, the second is refused.
 
 use crate::{Registry, RegistryError};
 use registrar_model::{Config, Mode};

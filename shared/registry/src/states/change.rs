@@ -37,8 +37,8 @@ impl Registry {
         Ok(StatedVersion::of(subject, &self.addressed_row(subject, version, deleted).await?.0))
     }
 
-    /// Gives a live version a state. If it has that state, nothing is written, whatever the mode. After a version is disabled,
-    /// no schema that refers to it commits, except by an import.
+    /// Gives a live version a state. If it has that state, nothing is written, whatever the mode. After a version is
+    /// disabled, no schema that refers to it commits, except by an import.
     pub async fn set_version_state(
         &self,
         subject: &Subject,
@@ -61,16 +61,20 @@ impl Registry {
         if head.live == 0 {
             return Err(self.no_version(subject, spec, head, false).await.into());
         }
+
         let row = self.row_to_change(&read, spec).await?;
         if !row.is_live(head) {
-            // If it was the last live version, and was deleted after the head was read, the 404 is another one.
+            // If this was the last live version, and it was deleted after the head was read, the right 404 is "subject
+            // not found".
             self.confirm_unchanged(&read).await?;
             return Err(RegistryError::VersionNotFound(spec).into());
         }
+
         let before = StatedVersion::of(subject, &row);
         if row.state.undated() == wanted {
             return Ok(before);
         }
+
         if read.mode().is_read_only() {
             self.confirm_unchanged(&read).await?;
             return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
@@ -78,6 +82,7 @@ impl Registry {
         if row.state.is_disabled() {
             self.check_approval_of_return(subject)?;
         }
+
         let state = row.state.changed_to(wanted, self.written());
         self.commit_state(&read, &row, state).await?;
         Metric::StateChanges.count(&[Label::Name(wanted.name())]);

@@ -1,5 +1,5 @@
-//! The version whose metadata, rules and tags a new one takes over: the highest live one, also if it is disabled. Otherwise
-//! disabling a version would drop its rules, such as one that encrypts, from all later ones.
+//! The version whose metadata, rules and tags a new one takes over: the highest live one, also if it is disabled.
+//! Otherwise disabling a version would drop its rules, such as one that encrypts, from all later ones.
 
 use crate::{Registry, RegistryError};
 use registrar_model::Subject;
@@ -18,7 +18,8 @@ impl Registry {
         }
     }
 
-    /// The same, if it is above the latest version. It reads nothing of a subject in which no version was ever disabled.
+    /// The same, if it is above the latest version. It reads nothing of a subject in which no version was ever
+    /// disabled.
     pub(crate) async fn disabled_predecessor(
         &self,
         subject: &Subject,

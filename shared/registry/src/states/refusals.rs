@@ -1,4 +1,5 @@
-//! The refusals that follow from disabled versions. An import restores what another registry had, so it gets none of them.
+//! The refusals that follow from disabled versions. An import restores what another registry had, so it gets none of
+//! them.
 
 use crate::protocol::SubjectState;
 use crate::retry::{Abort, restart_unless};
@@ -31,9 +32,13 @@ impl From<DisabledUse> for Abort {
 }
 
 impl IncomingSchema {
-    /// Refuses a schema that refers directly to a disabled version. The references of its targets exist already, and stay.
+    /// Refuses a schema that refers directly to a disabled version. The references of its targets exist already, and
+    /// stay.
     pub(crate) fn check_target_states(&self, state: &SubjectState) -> Result<(), RegistryError> {
-        match self.resolved.disabled().filter(|_| !state.mode().takes_ids()) {
+        if state.mode().takes_ids() {
+            return Ok(());
+        }
+        match self.resolved.disabled() {
             Some((target, _)) => Err(RegistryError::TargetDisabled(target.subject.clone(), target.version)),
             None => Ok(()),
         }
@@ -41,8 +46,8 @@ impl IncomingSchema {
 }
 
 impl Registry {
-    /// As [`IncomingSchema::check_target_states`], for a write. Its refusal also rests on the content being new to the subject,
-    /// so subject and target are read again.
+    /// As [`IncomingSchema::check_target_states`], for a write. Its refusal also rests on the content being new to the
+    /// subject, so subject and target are read again.
     pub(crate) async fn refuse_disabled_target(
         &self,
         incoming: &IncomingSchema,

@@ -25,8 +25,8 @@ fn large_referrer() -> SchemaRequest {
     SchemaRequest { schema: Some(record_of(600_000, 1).replace("Reading", "Large")), ..referring("t") }
 }
 
-/// Registers the large referrer under `s`, and lets another process register before its commit. Returns its id, and its calls
-/// after that.
+/// Registers the large referrer under `s`, and lets another process register before its commit. Returns its id, and its
+/// calls after that.
 async fn overtaken_by(at: &InMemory, name: &str, other: SchemaRequest) -> (u32, Vec<Operation>) {
     let mut stop = at.faults.stop_at_nth(Operation::Commit, 1, Point::Before);
     let faster = async {

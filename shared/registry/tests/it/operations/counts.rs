@@ -1,4 +1,5 @@
-//! The counts beside writers, earlier releases and deaths. The audit of every other test compares them with the items, too.
+//! The counts beside writers, earlier releases and deaths. The audit of every other test compares them with the items,
+//! too.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

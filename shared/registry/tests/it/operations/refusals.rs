@@ -80,7 +80,8 @@ async fn no_latest_version_to_refer_to(table: TestTable) {
     assert_eq!(details, "No schema reference found for subject \"t\" and version -1");
 }
 
-/// A subject was deleted permanently, and its process died before the sweep. Its references still count at their target.
+/// A subject was deleted permanently, and its process died before the sweep. Its references still count at their
+/// target.
 async fn no_reference_of_a_deleted_subject(table: TestTable) {
     let at = table.registry(instant_runtime(1)).await;
     let (holder, target) = (subject("holder"), own_subject("topic"));

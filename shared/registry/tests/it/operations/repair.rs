@@ -1,5 +1,6 @@
-//! The promise of the repair: whichever items of a change arrive, the table is sound afterwards, each acknowledged id is readable or
-//! reported as lost, no id gets a second meaning, and a key whose revocation has left any trace is revoked.
+//! The promise of the repair: whichever items of a change arrive, the table is sound afterwards, each acknowledged id
+//! is readable or reported as lost, no id gets a second meaning, and a key whose revocation has left any trace is
+//! revoked.
 
 #![expect(clippy::unwrap_used, reason = "test code")]
 

@@ -1,4 +1,5 @@
-//! Search hints over their life, and searches that meet their bounds. The terms are tested by the conformance cases `se-`.
+//! Search hints over their life, and searches that meet their bounds. The terms are tested by the conformance cases
+//! `se-`.
 
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 

@@ -8,8 +8,8 @@ use registrar_model::Subject;
 use registrar_store::SettingsPart;
 
 impl Registry {
-    /// Removes mode and configuration of the context that `subject` stands for, with the permissions that their own calls need.
-    /// Those of the top level and of `.__GLOBAL` stay.
+    /// Removes mode and configuration of the context that `subject` stands for, with the permissions that their own
+    /// calls need. Those of the top level and of `.__GLOBAL` stay.
     pub(crate) async fn delete_context_settings(&self, subject: &Subject) -> Result<(), Abort> {
         let target @ SettingTarget::Context(_) = SettingTarget::of(Some(subject)) else { return Ok(()) };
         let settings = self.scope_settings(&target).await?;

@@ -8,8 +8,8 @@ use registrar_model::{Level, Subject};
 use registrar_store::VersionRow;
 
 impl Registry {
-    /// Why `later_versions` (oldest first) may not follow `candidate`; without messages if they may. It is one check of the
-    /// candidate in the opposite direction, so it has one budget, and its messages call the candidate "new".
+    /// Why `later_versions` (oldest first) may not follow `candidate`; without messages if they may. It is one check of
+    /// the candidate in the opposite direction, so it has one budget, and its messages call the candidate "new".
     pub(crate) async fn incompatibilities_of_later(
         &self,
         subject: &Subject,
