@@ -65,12 +65,13 @@ impl AuditOptions {
 
 /// A second place for events.
 pub trait AuditSink {
-    /// Stores events durably. They are in order, each with its JSON in one line. A batch comes again after a failure, also one
-    /// that follows this call.
+    /// Stores events durably. They are in order, each with its JSON in one line. A batch comes again after a failure,
+    /// also one that follows this call.
     fn deliver(&mut self, events: &[(EventId, String)]) -> impl Future<Output = Result<(), String>> + Send;
 }
 
-/// The copy of events to one sink. It reads the items, beside all requests, so a sink neither fails a request nor misses an event.
+/// The copy of events to one sink. It reads the items, beside all requests, so a sink neither fails a request nor
+/// misses an event.
 #[derive(Clone, Debug)]
 pub struct AuditCopy {
     /// The name under which the table notes how far the sink has come.

@@ -1,4 +1,5 @@
-//! The settings of a server, from the values of `registrar-settings`. This module reads those that need a parser or a file.
+//! The settings of a server, from the values of `registrar-settings`. This module reads those that need a parser or a
+//! file.
 
 mod access;
 mod pages;

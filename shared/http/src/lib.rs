@@ -4,8 +4,8 @@
 //! takes the path raw, matches its decoded segments against one [route table](ROUTES), turns the request into the
 //! types of `registrar-registry`, and the response or the error back into JSON. Handlers cannot retry and know no keys.
 //!
-//! From the bottom up: `protocol`, `auth`, `service` (the way of a request, and the place of the web UI), `endpoints` (a folder
-//! for each feature), `openapi`. No folder uses one that uses it.
+//! From the bottom up: `protocol`, `auth`, `service` (the way of a request, and the place of the web UI), `endpoints`
+//! (a folder for each feature), `openapi`. No folder uses one that uses it.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

@@ -50,13 +50,14 @@ impl Authorizer {
         }
     }
 
-    /// Reads the policy and the keys, so that a first request need not wait for them. Returns whether the table has a policy.
+    /// Reads the policy and the keys, so that a first request need not wait for them. Returns whether the table has a
+    /// policy.
     pub(crate) async fn preload(&self, store: &Store) -> Result<bool, RequestError> {
         self.callers.preload(&self.options, store).await
     }
 
-    /// Answers a request by `response`, which gets a registry with the permissions of the caller. It may be called a second time,
-    /// if the first has written nothing.
+    /// Answers a request by `response`, which gets a registry with the permissions of the caller. It may be called a
+    /// second time, if the first has written nothing.
     pub(crate) async fn authorize<F>(
         &self,
         parts: &Parts,
@@ -90,7 +91,8 @@ impl Authorizer {
         Err(self.reject(refusal, parts, registry.store()))
     }
 
-    /// Reads a policy that the request has written or noticed. Without it, no caller could be judged if an outage began now.
+    /// Reads a policy that the request has written or noticed. Without it, no caller could be judged if an outage began
+    /// now.
     async fn keep_policy_current(&self, store: &Store) {
         if !store.has_outage_watch() || !self.callers.is_policy_outdated() || store.is_down() {
             return;
@@ -101,8 +103,8 @@ impl Authorizer {
         }
     }
 
-    /// Lets a known key through without a read, if `accepts` does. That gets the items that it has to confirm. `None` leaves the
-    /// request to [`Authorizer::authorize`], which also gives every refusal.
+    /// Lets a known key through without a read, if `accepts` does. That gets the items that it has to confirm. `None`
+    /// leaves the request to [`Authorizer::authorize`], which also gives every refusal.
     pub(crate) fn authorize_without_read(
         &self,
         parts: &Parts,
@@ -183,6 +185,7 @@ impl Authorizer {
                 None => Box::pin(self.read_caller(proof, store)).await?,
             };
             self.limit(&caller, parts, now)?;
+
             let are_waived = self.options.only_reports();
             let permissions = Arc::new(Permissions {
                 effective: Arc::clone(&caller.permissions),
@@ -191,14 +194,20 @@ impl Authorizer {
             });
             let key = caller.items.key.as_ref().map(|key| key.id);
             let registry = registry.clone().with_store(|_| store.clone()).with_permissions(Arc::clone(&permissions));
-            // The secret is right for the key as the process knows it. The note does no harm if that turns out to be revoked.
+
+            // The secret matches the key that the process has cached. Recording its use does no harm if the key turns
+            // out to be revoked.
             let note = async {
-                if let Some(key) = key.filter(|key| self.next_notes.get(key).is_none_or(|next| now >= next)) {
+                if let Some(key) = key
+                    && self.next_notes.get(&key).is_none_or(|next| now >= next)
+                {
                     Box::pin(self.note_use(key, now, &store)).await;
                 }
             };
             let (outcome, ()) = join(pin!(answer(registry, caller)), note).await;
-            // Without a pending authorization it holds, so there are two rounds at most.
+
+            // Only a cached caller can turn out to be outdated. The next round reads the caller, so there are two
+            // rounds at most.
             if !store.enabled(ProtocolStep::AccessBeforeAnswer) || store.authorization_holds().await? {
                 return Ok(AuthorizedRequest { permissions, outcome });
             }

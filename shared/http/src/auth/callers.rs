@@ -137,7 +137,8 @@ impl CallerCache {
         if options.cache_seconds == 0 || is_recent { known.accept(proof, options, now) } else { None }
     }
 
-    /// The caller for an outage: its key as it was last read, however long ago, under the newest policy that the process has.
+    /// The caller for an outage: its key as it was last read, however long ago, under the newest policy that the
+    /// process has.
     pub(super) fn last_known(&self, proof: &PresentedCredentials, options: &AuthOptions, now: u64) -> Option<Caller> {
         let mut known = self.known.get(&proof.key_id())?;
         if known.items.is_policy_outdated() {

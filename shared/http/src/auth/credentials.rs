@@ -59,6 +59,7 @@ impl AuthOptions {
         if let Some(ui_user) = parts.extensions.get() {
             return self.of_visitor(ui_user);
         }
+
         let peer = parts.extensions.get::<Peer>();
         let trusted = match self.mode {
             Some(AccessMode::Iam) => AuthMethod::Iam,
@@ -71,6 +72,7 @@ impl AuthOptions {
         if trusted != AuthMethod::Owner {
             return Err(RequestError::NoCredentials);
         }
+
         match (single(&parts.headers, "authorization")?, single(&parts.headers, "x-api-key")?) {
             (Some(_), Some(_)) => Err(Unauthenticated("both Authorization and X-API-Key")),
             (None, Some(key)) => whole_key(key),
@@ -85,7 +87,8 @@ impl AuthOptions {
         }
     }
 
-    /// The key of a request that [`AuthOptions::proof`] would find, if that needs no waiting. `None` for all other requests.
+    /// The key of a request that [`AuthOptions::proof`] would find, if that needs no waiting. `None` for all other
+    /// requests.
     pub(super) fn key_at_once(&self, parts: &Parts) -> Option<PresentedCredentials> {
         let is_named = parts.extensions.get::<Peer>().is_some_and(|peer| peer.principal.is_some());
         if self.mode != Some(AccessMode::Keys) || is_named {
@@ -122,9 +125,10 @@ impl AuthOptions {
     }
 
     async fn bearer(&self, token: &str, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
-        let Some(issuers) = self.issuers.as_ref().filter(|_| !token.starts_with(PREFIX)) else {
+        if token.starts_with(PREFIX) {
             return whole_key(token);
-        };
+        }
+        let Some(issuers) = self.issuers.as_ref() else { return whole_key(token) };
         Ok(PresentedCredentials::Principal(Box::pin(issuers.verify(token, now)).await?))
     }
 
@@ -152,10 +156,11 @@ impl AuthOptions {
                 Principal::new(AuthMethod::Proxy, name).ok_or(Unauthenticated("the proxy names no valid user"))?;
             return Ok(principal.in_groups(groups.filter(|group| !group.is_empty())));
         }
+
         // The certificate of a proxy says nothing of the client behind it.
         let is_proxy = address.is_some_and(|address| self.is_proxy(address));
-        match (peer.filter(|_| !is_proxy).and_then(|peer| peer.certificate.as_ref()), &self.certificate_rules) {
-            (Some(certificate), Some(rules)) => Ok(rules.principal(certificate)?),
+        match (peer.and_then(|peer| peer.certificate.as_ref()), &self.certificate_rules) {
+            (Some(certificate), Some(rules)) if !is_proxy => Ok(rules.principal(certificate)?),
             _ if self.anonymous_read => Ok(Principal::anonymous()),
             _ => Err(RequestError::NoCredentials),
         }
@@ -164,7 +169,11 @@ impl AuthOptions {
     /// The address of the client. A proxy that the settings name adds it at the end of `X-Forwarded-For`.
     pub(super) fn source(&self, parts: &Parts) -> Option<IpAddr> {
         let address = parts.extensions.get::<Peer>()?.address?.to_canonical();
-        let forwarded = parts.headers.get_all("x-forwarded-for").iter().next_back().filter(|_| self.is_proxy(address));
+        if !self.is_proxy(address) {
+            return Some(address);
+        }
+
+        let forwarded = parts.headers.get_all("x-forwarded-for").iter().next_back();
         forwarded.and_then(|list| Peer::parse_address(list.to_str().ok()?.rsplit(',').next()?)).or(Some(address))
     }
 

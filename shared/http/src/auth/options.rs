@@ -85,7 +85,8 @@ impl AuthOptions {
             || !self.policy_text.is_empty()
     }
 
-    /// Validates the custom policies of the file now. Otherwise the first request does, and invalid ones forbid everything.
+    /// Validates the custom policies of the file now. Otherwise the first request does, and invalid ones forbid
+    /// everything.
     pub fn check_policy_file(&self) -> Result<(), String> {
         if self.policy_text.is_empty() {
             return Ok(());

@@ -1,5 +1,5 @@
-//! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the authorizer judges it anew for each
-//! call.
+//! The person behind a session of the pages. The pages keep a [`UiUser`] in a signed cookie, and the authorizer judges
+//! it anew for each call.
 
 use super::credentials::PresentedCredentials;
 use super::used_groups::{Memberships, UsedGroups};
@@ -78,9 +78,10 @@ impl NamedPerson {
     /// Fails once the issuer no longer signs people in.
     pub(super) fn credentials(&self, issuers: Option<&Issuers>) -> Result<PresentedCredentials, RequestError> {
         let issuer = self.name.split(':').next().unwrap_or_default();
-        let principal = Principal::new(AuthMethod::Jwt, &self.name)
-            .filter(|_| issuers.is_some_and(|issuers| issuers.sign_in_names().contains(&issuer)));
-        let mut principal = principal.ok_or(Unauthenticated("the issuer of the session is gone"))?;
+        let mut principal = match (Principal::new(AuthMethod::Jwt, &self.name), issuers) {
+            (Some(principal), Some(issuers)) if issuers.sign_in_names().contains(&issuer) => principal,
+            _ => return Err(Unauthenticated("the issuer of the session is gone")),
+        };
         principal.attributes.clone_from(&self.attributes);
 
         Ok(match &self.groups {

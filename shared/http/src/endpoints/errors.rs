@@ -7,6 +7,7 @@ use super::exporters::errors as exporters;
 use super::key_registry::errors as key_registry;
 use super::states::errors as states;
 use crate::protocol::error_response::ErrorResponse;
+use crate::protocol::operation_id;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::response_limit::not_written;
 use crate::service::route::Route;
@@ -195,7 +196,7 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
             let failed = format!("{}: {without_cause}", doing());
             let message = match route.map(|route| route.about.id) {
                 _ if !is_outcome_unknown => format!("{failed}; try again"),
-                Some("deleteVersion") => {
+                Some(operation_id::DELETE_VERSION) => {
                     format!("{failed}; it may have taken effect, and is safe to repeat with the version's number")
                 }
                 _ => format!("{failed}; it may have taken effect, and is safe to repeat"),

@@ -1,8 +1,8 @@
 //! The features of the API, each in one folder.
 //!
-//! A folder has the routes with their handlers and, where the feature needs them, `parameters.rs` for its query parameters,
-//! `bodies.rs` for the readers of its requests and the making of its responses, and `errors.rs` for its own kinds of errors.
-//! `table` lists all routes, and `errors` maps every failure to a code. No feature uses those two.
+//! A folder has the routes with their handlers and, where the feature needs them, `parameters.rs` for its query
+//! parameters, `bodies.rs` for the readers of its requests and the making of its responses, and `errors.rs` for its own
+//! kinds of errors. `table` lists all routes, and `errors` maps every failure to a code. No feature uses those two.
 
 pub(crate) mod access;
 pub(crate) mod associations;

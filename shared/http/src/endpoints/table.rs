@@ -2,12 +2,13 @@
 //!
 //! To add a query parameter to a call:
 //!
-//! 1. Declare it in `parameters.rs` of the feature, or of `protocol` if several share it, and name it in `.query(…)` of the
-//!    route. A handler sees no other parameters.
-//! 2. Read it in the handler, with a function of `protocol/query.rs`: `call.query.flag(&NAME)`, `text`, `integer` or `all`.
-//! 3. If the registry needs the value, add a field to the options in `shared/registry/src/request.rs`, and use it in the
-//!    operation. An operation without options, such as `Registry::subjects`, takes another argument instead. Lists are filtered in
-//!    `shared/registry/src/reading/`.
+//! 1. Declare it in `parameters.rs` of the feature, or of `protocol` if several share it, and name it in `.query(…)` of
+//!    the route. A handler sees no other parameters.
+//! 2. Read it in the handler, with a function of `protocol/query.rs`: `call.query.flag(&NAME)`, `text`, `integer` or
+//!    `all`.
+//! 3. If the registry needs the value, add a field to the options in `shared/registry/src/request.rs`, and use it in
+//!    the operation. An operation without options, such as `Registry::subjects`, takes another argument instead. Lists
+//!    are filtered in `shared/registry/src/reading/`.
 //! 4. Describe it in `tests/spec/rest-api.md`, and name it in the row of the call in `tests/spec/endpoints.tsv` and in
 //!    `tests/conformance/endpoints.tsv`. A list has `[]` after its name.
 //! 5. Add a case to `tests/conformance/cases/` that sends it.

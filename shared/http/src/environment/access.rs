@@ -1,4 +1,5 @@
-//! The settings of authentication and authorization (`docs/security/authorization.md`, `docs/security/authentication.md`).
+//! The settings of authentication and authorization (`docs/security/authorization.md`,
+//! `docs/security/authentication.md`).
 
 use crate::AuthOptions;
 use crate::auth::policy::parse_grants;

@@ -12,8 +12,8 @@ use registrar_api::ErrorCode;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The document, with `answers` as the schemas of the types of `registrar-api`. They are an argument, so that no program
-/// compiles their derivation.
+/// The document, with `answers` as the schemas of the types of `registrar-api`. They are an argument, so that no
+/// program compiles their derivation.
 ///
 /// The error names a route with an example that is no JSON, or with an unknown name in its path.
 pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
@@ -23,6 +23,7 @@ pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
         let method = route.method.as_str().to_ascii_lowercase();
         paths.entry(route.pattern).or_default().insert(method, parts.operation(route)?);
     }
+
     let info = json!({
         "title": "registrar",
         "version": env!("CARGO_PKG_VERSION"),
@@ -53,6 +54,7 @@ pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
         // The empty one is for an open registry.
         "security": [{ "Basic": [] }, { "Bearer": [] }, { "ApiKey": [] }, {}],
     });
+
     document.sort_all_objects();
     Ok(document)
 }
@@ -177,20 +179,35 @@ fn errors(route: &Route) -> BTreeMap<u16, BTreeSet<ErrorCode>> {
         vec![Code::BadRequest, Code::NotAcceptable, Code::BodyTimeout, Code::BodyTooLarge, Code::TooManyRequests];
     codes.push(Code::Internal);
     codes.extend(route.errors);
+
     if route.about.rule.action().is_some() {
         codes.extend([Code::Unauthorized, Code::Forbidden, Code::Unavailable, Code::Store]);
     }
     if let Some(body) = &route.body {
         codes.push(Code::UnsupportedMediaType);
-        codes.extend(body.required.then_some(Code::MissingBody));
+        if body.required {
+            codes.push(Code::MissingBody);
+        }
     }
-    codes.extend(route.writes.then_some(Code::MethodNotAllowed));
-    codes.extend((route.method != Method::GET).then_some(Code::OtherOrigin));
-    codes.extend(route.writes.then_some(Code::Denied));
-    codes.extend((route.is_conditional || route.takes("ifMode")).then_some(Code::PreconditionFailed));
-    codes.extend(route.uses_table.then_some(Code::Store));
-    codes.extend(route.timeout.map(|_| Code::Timeout));
-    codes.extend(takes_numbers(route).then_some(Code::NotFound));
+    if route.writes {
+        codes.extend([Code::MethodNotAllowed, Code::Denied]);
+    }
+    if route.method != Method::GET {
+        codes.push(Code::OtherOrigin);
+    }
+    if route.is_conditional || route.takes("ifMode") {
+        codes.push(Code::PreconditionFailed);
+    }
+    if route.uses_table {
+        codes.push(Code::Store);
+    }
+    if route.timeout.is_some() {
+        codes.push(Code::Timeout);
+    }
+    if takes_numbers(route) {
+        codes.push(Code::NotFound);
+    }
+
     let mut by_status: BTreeMap<u16, BTreeSet<ErrorCode>> = BTreeMap::new();
     for code in codes {
         by_status.entry(code.status().as_u16()).or_default().insert(code);

@@ -1,8 +1,8 @@
 //! HTTP caching of responses to GET and HEAD, and conditional writes of settings (RFC 9110, 8.8.3 and 13.1).
 //!
-//! The tag is a hash of the finished answer. So a 304 rests on the same reads as a 200, and is as current. The tag of a setting
-//! ends with the stamp of what is stored. A write compares only that part, so the tag of any read of the setting will do, whatever
-//! its query and its compression.
+//! The tag is a hash of the finished answer. So a 304 rests on the same reads as a 200, and is as current. The tag of a
+//! setting ends with the stamp of what is stored. A write compares only that part, so the tag of any read of the
+//! setting will do, whatever its query and its compression.
 
 use super::response_headers::add;
 use http::header::{AUTHORIZATION, CACHE_CONTROL, ETAG, IF_MATCH, IF_NONE_MATCH, VARY};
@@ -16,8 +16,8 @@ const VARIES_BY: HeaderValue = HeaderValue::from_static("accept, accept-encoding
 const HALF_DIGITS: usize = 16;
 const PRIVATE: HeaderValue = HeaderValue::from_static("private");
 
-/// Adds the headers of caching to a success whose body is sent as `body`. `max_age` is in seconds, 0 for none. `seed` tells
-/// apart the tags of equal bodies that have different headers.
+/// Adds the headers of caching to a success whose body is sent as `body`. `max_age` is in seconds, 0 for none. `seed`
+/// tells apart the tags of equal bodies that have different headers.
 pub(crate) fn describe(
     request: &HeaderMap,
     body: &[u8],
@@ -63,7 +63,8 @@ pub(crate) fn is_known(request: &HeaderMap, headers: &HeaderMap) -> bool {
         .any(|known| headers.get(ETAG).is_some_and(|tag| known == b"*" || strong(known) == tag.as_bytes()))
 }
 
-/// Reads `If-Match` and `If-None-Match` of a write. A tag that is not one of ours names no state, nor does a weak one in `If-Match`.
+/// Reads `If-Match` and `If-None-Match` of a write. A tag that is not one of ours names no state, nor does a weak one
+/// in `If-Match`.
 pub(crate) fn precondition(request: &HeaderMap) -> Precondition {
     let states = |name: HeaderName, compared: fn(&[u8]) -> &[u8]| {
         let tags: Vec<&[u8]> = listed(request, name).map(compared).collect();
@@ -91,5 +92,8 @@ fn strong(tag: &[u8]) -> &[u8] {
 fn stamp_in(tag: &[u8]) -> Option<SettingStamp> {
     let digits = str::from_utf8(tag).ok()?.strip_prefix('"')?.strip_suffix('"')?;
     let is_ours = digits.len() == 2 * HALF_DIGITS && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
-    u64::from_str_radix(digits.get(HALF_DIGITS..).filter(|_| is_ours)?, 16).ok().map(SettingStamp)
+    if !is_ours {
+        return None;
+    }
+    u64::from_str_radix(digits.get(HALF_DIGITS..)?, 16).ok().map(SettingStamp)
 }

@@ -1,4 +1,5 @@
-//! The conditions that a copier or a forcing command puts on its writes. They are query parameters, which other registries ignore.
+//! The conditions that a copier or a forcing command puts on its writes. They are query parameters, which other
+//! registries ignore.
 
 use super::parameters::{Parameter, text};
 use super::query::Query;

@@ -1,7 +1,7 @@
 //! The context in front of a path: `/contexts/{context}/…` (rest-api.md §2.4).
 //!
-//! The prefix is removed and the rest of the path rewritten before the route is found. The segments are decoded already,
-//! so that a name with a slash stays one segment.
+//! The prefix is removed and the rest of the path rewritten before the route is found. The segments are decoded
+//! already, so that a name with a slash stays one segment.
 
 use super::parameters::{CONTEXT, SUBJECT, SUBJECT_PREFIX};
 use super::query::Query;
@@ -28,8 +28,8 @@ impl BadContext {
     }
 }
 
-/// Removes the prefix and rewrites the rest of the path. The rest stays as it is without a prefix, and under the prefix of
-/// the default context, which only narrows lists. Of several prefixes in a row, the last counts.
+/// Removes the prefix and rewrites the rest of the path. The rest stays as it is without a prefix, and under the prefix
+/// of the default context, which only narrows lists. Of several prefixes in a row, the last counts.
 pub(crate) fn rewrite(mut segments: Vec<String>) -> Result<(Vec<String>, Option<ContextPrefix>), BadContext> {
     let mut context = None;
     while segments.len() > 1 && segments[0] == CONTEXTS {
@@ -100,6 +100,7 @@ impl ContextPrefix {
         if self.0 == DEFAULT {
             return;
         }
+
         match segments.as_slice() {
             ["schemas", "ids", ..] | ["x", "encode" | "decode"] => {
                 let mut subject = query.text(&SUBJECT);

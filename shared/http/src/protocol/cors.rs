@@ -1,7 +1,7 @@
 //! Requests that a browser sends for a web page: which pages may write, and which may read the responses (CORS).
 //!
-//! A browser names the page's origin in `Origin`, and how the page is related to the server in `Sec-Fetch-Site`. A page cannot
-//! change either. Other clients send neither, so nothing here concerns them.
+//! A browser names the page's origin in `Origin`, and how the page is related to the server in `Sec-Fetch-Site`. A page
+//! cannot change either. Other clients send neither, so nothing here concerns them.
 
 use super::request_error::RequestError;
 use super::response_headers::add;
@@ -62,7 +62,12 @@ impl AllowedOrigins {
         if let Self::Only(_) = self {
             add(headers, VARY, HeaderValue::from_static("origin"));
         }
-        let Some(origin) = parts.headers.get(ORIGIN).filter(|_| self.allow(&parts.headers)) else { return };
+
+        let Some(origin) = parts.headers.get(ORIGIN) else { return };
+        if !self.allow(&parts.headers) {
+            return;
+        }
+
         let readers = if *self == Self::All { HeaderValue::from_static("*") } else { origin.clone() };
         headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, readers);
         if headers.contains_key(LINK) {
@@ -71,6 +76,7 @@ impl AllowedOrigins {
         if headers.contains_key(DEPRECATION) {
             add(headers, ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("deprecation, warning"));
         }
+
         if self.is_preflight(parts) {
             headers.insert(ACCESS_CONTROL_ALLOW_METHODS, METHODS);
             headers.insert(ACCESS_CONTROL_MAX_AGE, MAX_AGE);
@@ -100,8 +106,9 @@ fn origin(headers: &HeaderMap) -> Option<&str> {
     headers.get(ORIGIN)?.to_str().ok()
 }
 
-/// Whether the request comes from a page of this server, or from no page at all. `Sec-Fetch-Site` decides where it is sent,
-/// because it is also right behind a proxy that changes `Host`. Browsers leave it out for plain HTTP to other machines.
+/// Whether the request comes from a page of this server, or from no page at all. `Sec-Fetch-Site` decides where it is
+/// sent, because it is also right behind a proxy that changes `Host`. Browsers leave it out for plain HTTP to other
+/// machines.
 fn is_own(headers: &HeaderMap) -> bool {
     if let Some(site) = headers.get(SEC_FETCH_SITE) {
         return matches!(site.as_bytes(), b"same-origin" | b"none");

@@ -1,5 +1,5 @@
-//! What all routes have in common on the wire: paths, queries, media types, the lenient reader of bodies, headers, pagination
-//! and limits. Nothing here knows a route or a caller.
+//! What all routes have in common on the wire: paths, queries, media types, the lenient reader of bodies, headers,
+//! pagination and limits. Nothing here knows a route or a caller.
 
 pub(crate) mod caching;
 pub(crate) mod conditions;
@@ -12,6 +12,7 @@ pub(crate) mod error_response;
 pub(crate) mod in_flight;
 pub(crate) mod media_type;
 pub(crate) mod old_clients;
+pub(crate) mod operation_id;
 pub(crate) mod pagination;
 pub(crate) mod parameters;
 pub(crate) mod path;

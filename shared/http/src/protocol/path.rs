@@ -24,8 +24,8 @@ fn has_broken_escape(text: &str) -> bool {
     text.split('%').skip(1).any(|escape| digits(escape) < 2)
 }
 
-/// The decoded segments of a raw path. Several slashes in front count as one, and one at the end is ignored (rest-api.md
-/// §1.6); `..` and empty segments between others are kept. The error is the segment that does not decode.
+/// The decoded segments of a raw path. Several slashes in front count as one, and one at the end is ignored
+/// (rest-api.md §1.6); `..` and empty segments between others are kept. The error is the segment that does not decode.
 pub(crate) fn segments(path: &str) -> Result<Vec<String>, String> {
     let path = path.trim_start_matches('/');
     let path = path.strip_suffix('/').unwrap_or(path);
@@ -35,8 +35,8 @@ pub(crate) fn segments(path: &str) -> Result<Vec<String>, String> {
     path.split('/').map(|segment| decode(segment, false).ok_or_else(|| segment.to_owned())).collect()
 }
 
-/// The path without the base path, which is empty or has a slash in front and no slash at the end. `None` if the path is
-/// not below it. Both are compared while they are encoded.
+/// The path without the base path, which is empty or has a slash in front and no slash at the end. `None` if the path
+/// is not below it. Both are compared while they are encoded.
 pub fn strip_base<'a>(path: &'a str, base: &str) -> Option<&'a str> {
     path.strip_prefix(base).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }

@@ -1,5 +1,5 @@
-//! Query parameters (rest-api.md §1.6): the first of several values counts, unknown parameters are ignored, booleans never
-//! fail.
+//! Query parameters (rest-api.md §1.6): the first of several values counts, unknown parameters are ignored, booleans
+//! never fail.
 
 use super::parameters::Parameter;
 use super::path::decode;

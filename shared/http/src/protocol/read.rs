@@ -90,12 +90,12 @@ impl<'a> Members<'a> {
         }
     }
 
-    /// A member as it was sent. What the type does not declare is never there, so that no member works that is not
-    /// documented.
+    /// Returns a member as it was sent. A member that the type does not declare counts as absent, so that no
+    /// undocumented member has an effect.
     fn sent(self, name: &str) -> Option<Value<'a>> {
         let is_declared = self.declaration.has(name);
         debug_assert!(is_declared, "{} declares no member {name}", self.declaration.name());
-        self.object.get(name).filter(|_| is_declared)
+        if is_declared { self.object.get(name) } else { None }
     }
 
     /// A member; absent and null are the same.

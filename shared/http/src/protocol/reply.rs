@@ -20,8 +20,8 @@ use registrar_store::{FetchKind, FetchedSchema};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime};
 
-/// An extension of a response: a server holds it back for this long. The service does not wait, since that would take the place
-/// of another request.
+/// An extension of a response: a server holds it back for this long. The service does not wait, since that would take
+/// the place of another request.
 #[derive(Clone, Copy, Debug)]
 pub struct Delay(pub Duration);
 
@@ -236,8 +236,8 @@ impl Reply {
         response
     }
 
-    /// Adds the headers, compresses the body if the client asks for it, and leaves a response to HEAD without a body. The
-    /// operator's headers come first, so that they replace none of the server's own.
+    /// Adds the headers, compresses the body if the client asks for it, and leaves a response to HEAD without a body.
+    /// The operator's headers come first, so that they replace none of the server's own.
     pub(crate) fn response(mut self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
         let rare = self.rare.take().map_or_else(RareParts::default, |rare| *rare);
         let mut headers = HeaderMap::with_capacity(6);
@@ -246,6 +246,7 @@ impl Reply {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static(self.media_type));
         }
         headers.insert(request_id::NAME, request_id::of(&parts.headers));
+
         if let Some(allow) = rare.allow.and_then(|allow| HeaderValue::try_from(allow).ok()) {
             headers.insert(ALLOW, allow);
         }
@@ -261,16 +262,19 @@ impl Reply {
         if let Some(age) = rare.age {
             headers.insert(http::header::AGE, HeaderValue::from(age));
         }
+
         if self.status == StatusCode::SERVICE_UNAVAILABLE {
             headers.insert(http::header::RETRY_AFTER, HeaderValue::from_static("1"));
         }
         if self.status == StatusCode::UNAUTHORIZED {
             headers.insert(WWW_AUTHENTICATE, challenge(rare.token_error));
         }
-        // A cache may keep a 404 unasked, and in a closed registry that depends on the caller.
+        // An HTTP cache may store a 404 by default. If authentication is required, another caller may get another
+        // response.
         if self.is_no_store || (self.status == StatusCode::NOT_FOUND && !options.is_open()) {
             headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
         }
+
         let mut body = self.body;
         if let Some(form) = self.old_form {
             add(&mut headers, VARY, old_clients::VARIES_BY);
@@ -281,21 +285,29 @@ impl Reply {
                 self.compressed = None;
             }
         }
+
         options.allowed_origins().write(parts, &mut headers);
+
         let is_cacheable =
             !self.is_secret && self.status == StatusCode::OK && matches!(parts.method, Method::GET | Method::HEAD);
         if options.gzip() && body.len() >= encoding::MIN_BYTES {
             if !is_cacheable {
                 add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
             }
-            let wanted = encoding::accepts_gzip(&parts.headers);
             let gzip = || encoding::gzip(&body);
-            let compress = || self.compressed.as_ref().map_or_else(gzip, |cached| cached.get_or_init(gzip).clone());
-            if let Some(compressed) = wanted.then(compress).flatten() {
+            let compress = || match &self.compressed {
+                Some(cached) => cached.get_or_init(gzip).clone(),
+                None => gzip(),
+            };
+            if encoding::accepts_gzip(&parts.headers)
+                && let Some(compressed) = compress()
+            {
                 headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
                 body = compressed;
             }
         }
+
+        // The `ETag` describes the bytes that are sent, so it is computed after the compression.
         if is_cacheable {
             let seed = rare.state.map(StateHeaders::seed);
             caching::describe(&parts.headers, &body, seed, self.max_age, options.is_open(), &mut headers);
@@ -304,14 +316,17 @@ impl Reply {
                 web_pages::expose_tag(&mut headers);
             }
         }
+
         if is_cacheable && caching::is_known(&parts.headers, &headers) {
-            (self.status, body) = (StatusCode::NOT_MODIFIED, Bytes::new());
+            self.status = StatusCode::NOT_MODIFIED;
+            body = Bytes::new();
             headers.remove(CONTENT_TYPE);
             headers.remove(CONTENT_ENCODING);
         } else if parts.method == Method::HEAD {
             headers.insert(CONTENT_LENGTH, HeaderValue::from(body.len()));
             body = Bytes::new();
         }
+
         let mut response = Response::new(body);
         *response.status_mut() = self.status;
         *response.headers_mut() = headers;

@@ -1,5 +1,6 @@
-//! The shapes of values, as data. `docs/reference/openapi.json` is made from them, and messages about a body of the wrong shape have their
-//! names. They convert and check no value: the readers of each feature do that for bodies, and handlers for parameters.
+//! The shapes of values, as data. `docs/reference/openapi.json` is made from them, and messages about a body of the
+//! wrong shape have their names. They convert and check no value: the readers of each feature do that for bodies, and
+//! handlers for parameters.
 
 /// A JSON value, or the text of a parameter.
 pub(crate) enum Shape {

@@ -1,13 +1,19 @@
 //! The `Warning` header of a request that is probably a mistake, although Confluent's response does not say so.
 
+use super::operation_id;
 use registrar_formats::review::{DATA_LOSS_RULE, ineffective_attributes};
 use registrar_registry::Registered;
 use registrar_text::shorten;
 use serde::de::IgnoredAny;
 
 /// The operations whose body is a schema in its envelope.
-pub(crate) const TAKING_SCHEMAS: [&str; 5] =
-    ["registerSchema", "lookUpSchema", "checkCompatibility", "checkCompatibilityWithVersion", "validateSchema"];
+pub(crate) const TAKING_SCHEMAS: [&str; 5] = [
+    operation_id::REGISTER_SCHEMA,
+    operation_id::LOOK_UP_SCHEMA,
+    operation_id::CHECK_COMPATIBILITY,
+    operation_id::CHECK_COMPATIBILITY_WITH_VERSION,
+    operation_id::VALIDATE_SCHEMA,
+];
 
 /// Gateways limit the size of headers.
 const MAX_NAMED: usize = 3;

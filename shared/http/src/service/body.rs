@@ -13,11 +13,11 @@ use std::pin::{Pin, pin};
 /// The most memory, in bytes, that is reserved for a body before its bytes arrive.
 pub(crate) const AT_ONCE: usize = 16 << 10;
 
-/// Reads the whole body and counts its bytes in `hold`. A body is refused if its announced or its real length is over the
-/// limit, or if it is not complete when `deadline` ends, or if there is a `refusal` already.
+/// Reads the whole body and counts its bytes in `hold`. A body is refused if its announced or its real length is over
+/// the limit, or if it is not complete when `deadline` ends, or if there is a `refusal` already.
 ///
-/// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the response while it
-/// sends.
+/// The rest of a refused body is read and dropped until `linger` ends, because a client does not read the response
+/// while it sends.
 pub(crate) async fn read<B>(
     request: Request<B>,
     refusal: Option<RequestError>,

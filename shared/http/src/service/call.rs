@@ -80,8 +80,8 @@ impl Call {
         &self.registry
     }
 
-    /// The same request for `subject`, which the requested subject is an alias of. A request by id names its subject in the
-    /// query.
+    /// The same request for `subject`, which the requested subject is an alias of. A request by id names its subject in
+    /// the query.
     pub(crate) fn at(mut self, subject: &Subject) -> Self {
         self.registry = self.registry.without_aliases();
         match self.params.iter_mut().find(|(name, _)| *name == "subject") {
@@ -114,7 +114,8 @@ impl Call {
         self.params.iter().find(|(key, _)| *key == "subject").map(|(_, value)| Subject::parse(value))
     }
 
-    /// Puts the subjects of a body that name no context into that of the request. An empty one stays, and is refused later.
+    /// Puts the subjects of a body that name no context into that of the request. An empty one stays, and is refused
+    /// later.
     pub(crate) fn qualify<'a>(&self, subjects: impl IntoIterator<Item = &'a mut String>) -> Result<(), RequestError> {
         if let Some(context) =
             ContextPrefix::of_query(&self.query).map_err(|bad| RequestError::BadRequest(bad.message()))?

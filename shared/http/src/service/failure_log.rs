@@ -9,7 +9,8 @@ const BURST_LINES: u32 = 5;
 /// The limits of all causes together, for texts that differ each time.
 const ALL_LINES_PER_SECOND: u32 = 5;
 const ALL_BURST_LINES: u32 = 25;
-/// Causes count as the same if they begin with the same letters. Words with digits are left out: they are times, counts and ids.
+/// Causes count as the same if they begin with the same letters. Words with digits are left out: they are times, counts
+/// and ids.
 const COMPARED_LETTERS: usize = 160;
 
 pub(crate) struct FailureLog {

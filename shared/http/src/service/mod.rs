@@ -9,8 +9,8 @@
 //! | `run_with_cache` | the response cache, and stale responses during an outage (`response_cache.rs`) |
 //! | `run_handler` | media types, preconditions and aliases; `Route::run` then checks the permission and calls the handler |
 //!
-//! A Lambda function enters at the top. `serve` first tries `respond_from_cache`, and then enters through `receive.rs`, which stands in
-//! for the first two rows. The web UI makes its own REST calls through `authorize_and_run`.
+//! A Lambda function enters at the top. `serve` first tries `respond_from_cache`, and then enters through `receive.rs`,
+//! which stands in for the first two rows. The web UI makes its own REST calls through `authorize_and_run`.
 
 mod body;
 pub(crate) mod call;
@@ -90,6 +90,7 @@ impl HttpService {
         let in_flight = InFlight::new(options.max_bytes_in_flight);
         let authorizer = (!options.auth.is_open())
             .then(|| Authorizer::new(&options.auth, options.access == RouteSet::All && !options.replica));
+
         let response_cache = ResponseCache::new(&options, registry.store());
         let ResponseCacheOptions { staleness, dropped, .. } = options.response_cache;
         let registry = registry.with_store(|store| {
@@ -99,6 +100,7 @@ impl HttpService {
                 store
             }
         });
+
         let fetches = options.records_usage.then(usage::FetchNotes::new);
         Self {
             shared: Arc::new(ServiceState {
@@ -154,16 +156,19 @@ impl HttpService {
             let (mut parts, body) = request.into_parts();
             let request_id = request_id::of(&parts.headers);
             parts.headers.insert(request_id::NAME, request_id);
+
             // In `serve`, `admit` moves work on many bytes to another thread, so that it delays no small request.
             self.shared.registry.admit(body.len()).await;
             if let Some(ui_request) = self.ui_request(&parts, deadline) {
                 span.mark_page();
                 return Box::pin(ui_request.respond(body)).await;
             }
+
             let registry = self.shared.registry.for_request(deadline);
             let outcome = AssertUnwindSafe(self.authorize_and_run(&parts, body, registry, span)).catch_unwind().await;
             let reply =
                 outcome.unwrap_or_else(|panic| Reply::error(&parts, ErrorResponse::internal(&panic_text(&*panic))));
+
             // Compression takes longer than most handlers.
             self.shared.registry.admit(reply.len()).await;
             reply.finish(&parts, &self.shared.options)
@@ -191,11 +196,13 @@ impl HttpService {
         if options.allowed_origins.is_preflight(parts) {
             return Reply::preflight(parts);
         }
+
         let routed = self.find_route(parts);
         let route = routed.as_ref().ok().map(|routed| routed.route);
         if let Ok(routed) = &routed {
             span.routed(routed.route.about.id, routed.route.pattern, &routed.params);
         }
+
         // Set once a request with a body has been authenticated. The list of refused registrations names this caller.
         let sender = OnceLock::new();
         // The authorizer calls this again if the key or the policy that it had cached turns out to have changed.
@@ -213,6 +220,7 @@ impl HttpService {
                 }
             }
         };
+
         // An unknown path needs credentials too, so that an anonymous client does not learn which paths exist.
         let is_public = route.is_some_and(|route| route.about.rule == AccessRule::Public);
         let outcome = match &self.shared.authorizer {
@@ -222,6 +230,7 @@ impl HttpService {
             }
             _ => run_as(registry, None).await,
         };
+
         // A long poll that has finished waiting runs once more, with a query that does not wait.
         if let Err(RequestError::WaitEnded(query)) = &outcome
             && let Ok(uri) = format!("{}?{query}", parts.uri.path()).parse()
@@ -230,6 +239,7 @@ impl HttpService {
             parts.uri = uri;
             return self.authorize_and_run_again(&parts, span).await;
         }
+
         let refused = match (outcome, &routed, sender.get()) {
             (Ok(reply), ..) => return reply,
             (Err(failure @ RequestError::Registry(_)), Ok(routed), Some(sender)) => {
@@ -241,12 +251,14 @@ impl HttpService {
             }
             (Err(failure), ..) => self.refuse(parts, failure, route),
         };
+
         let takes_schema =
             sender.get().is_some() && route.is_some_and(|route| warnings::TAKING_SCHEMAS.contains(&route.about.id));
         if takes_schema { refused.warning(warnings::about_envelope(&body)) } else { refused }
     }
 
-    /// Responds to a held request as to one that has just arrived, since its caller may have lost key or permissions meanwhile.
+    /// Handles a long poll after its wait as if it had just arrived, since its caller may have lost key or permissions
+    /// meanwhile.
     fn authorize_and_run_again<'a>(
         &'a self,
         parts: &'a Parts,
@@ -262,6 +274,7 @@ impl HttpService {
         let target = self.target(parts).map_err(refuse)?;
         let found =
             self.shared.endpoints.router.find(&target.segments).ok_or_else(|| refuse(RequestError::NotFound))?;
+
         // `Allow` is the same from every function, except for a write sent to the function that reads.
         let anywhere = found.route(&parts.method, RouteSet::All);
         let allow = || found.allow(if anywhere.is_some() { options.access } else { RouteSet::All });
@@ -271,6 +284,7 @@ impl HttpService {
         if options.replica && anywhere.is_some_and(|route| route.writes) {
             return Err(refuse(RequestError::Replica).into());
         }
+
         let route = found
             .route(&parts.method, options.access)
             .ok_or_else(|| refuse(RequestError::MethodNotAllowed).allow(allow()))?;
@@ -304,6 +318,8 @@ impl HttpService {
         if route.is_conditional {
             registry = registry.with_precondition(caching::precondition(&parts.headers));
         }
+
+        // If the subject turns out to be an alias, the handler runs once more, on the alias's target.
         let call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
         let response = match route.run(call()?).await {
             Err(RequestError::Registry(RegistryError::Aliased(subject))) => {
@@ -312,14 +328,20 @@ impl HttpService {
             }
             response => response,
         };
+
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
         let HandlerOutput { body, next, state, stamp, warning, fetch } = response?;
+
         // The link to the next page repeats the query as the client sent it, without the context that `call` adds.
         // `call` has parsed it already, so this cannot fail.
-        let sent =
+        let sent_query =
             || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
         let sealing = if route.scans { scan_cursor_key } else { sealing };
-        let link = next.map(|next| cursor::link(sent(), sealing(caller.as_ref()), next)).transpose()?;
+        let link = match next {
+            Some(next) => Some(cursor::link(sent_query(), sealing(caller.as_ref()), next)?),
+            None => None,
+        };
+
         let reply = Reply::success(route.about.success.status, media_type, body)
             .max_age(max_age)
             .link(link)
@@ -340,7 +362,7 @@ impl HttpService {
         RoutedRequest { route, params, target, .. }: &RoutedRequest,
         parts: &Parts,
         body: Bytes,
-        registry: Registry,
+        mut registry: Registry,
         caller: Option<Caller>,
     ) -> Result<Call, RequestError> {
         let undecodable =
@@ -350,10 +372,16 @@ impl HttpService {
             context.rewrite_query(&parts.method, &target.segments, &mut query);
         }
         let query = query.only(|name| route.takes(name));
-        let registry = if route.writes { crate::protocol::conditions::applied(registry, &query)? } else { registry };
-        let room = if route.writes { ResponseRoom::of(parts, &self.shared.options)? } else { None };
-        let registry =
-            if let Some(room) = room { (self.shared.endpoints.limit_response_size)(room, registry) } else { registry };
+
+        let mut room = None;
+        if route.writes {
+            registry = crate::protocol::conditions::applied(registry, &query)?;
+            room = ResponseRoom::of(parts, &self.shared.options)?;
+        }
+        if let Some(room) = room {
+            registry = (self.shared.endpoints.limit_response_size)(room, registry);
+        }
+
         Ok(Call { shared: Arc::clone(&self.shared), registry, room, caller, params: params.clone(), query, body })
     }
 
@@ -385,10 +413,12 @@ impl HttpService {
             if matches!(failure, RequestError::Unauthenticated(_)) { self.shared.authorizer.as_ref() } else { None };
         let delay = authorizer
             .and_then(|authorizer| authorizer.delay(parts, self.shared.registry.store().runtime().now_millis()));
+
         let token_error = match failure {
             RequestError::Unauthenticated(cause) if registrar_identity::is_about_claims(cause) => Some(cause),
             _ => None,
         };
+
         let reply = Reply::error(parts, self.refusal(failure, route)).delay(delay).token_error(token_error);
         if unsupported { reply.media_type(media_type::of_unsupported(&parts.headers)) } else { reply }
     }

@@ -9,7 +9,8 @@ use std::sync::OnceLock;
 
 static COMMIT: OnceLock<Option<&str>> = OnceLock::new();
 
-/// Names the commit of the program, at the start of `main`. A library that knew it would be compiled again after each commit.
+/// Names the commit of the program, at the start of `main`. A library that knew it would be compiled again after each
+/// commit.
 pub fn set_commit(commit: Option<&'static str>) {
     COMMIT.get_or_init(|| commit);
 }
@@ -67,11 +68,12 @@ pub struct HttpOptions {
     pub max_nesting: usize,
     /// Most values of a body, as [`registrar_formats::Extent`] counts; more are 413.
     pub max_values: usize,
-    /// How many seconds a request may wait for the table, and as many again after each of its commits; longer is 50002 or
+    /// How many seconds a request may wait for the table, and as many again after each of its commits; longer is 50002
+    /// or
     /// 50001. A function takes the time that Lambda leaves it instead.
     pub request_seconds: u64,
-    /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread. Both together
-    /// are its limit by the wall clock, which begins again with each commit; longer is 503.
+    /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread.
+    /// Both together are its limit by the wall clock, which begins again with each commit; longer is 503.
     pub work_seconds: u64,
     /// How many seconds a body may take to arrive; longer is 408. Only `serve` reads bodies in pieces.
     pub body_seconds: u64,
@@ -122,7 +124,8 @@ impl Default for HttpOptions {
 }
 
 impl HttpOptions {
-    /// Takes the settings that cannot be invalid any more. [`crate::ServerSettings::read`] adds those that need a parser or a file.
+    /// Takes the settings that cannot be invalid any more. [`crate::ServerSettings::read`] adds those that need a
+    /// parser or a file.
     pub(crate) fn new(values: &Values) -> Self {
         let limits = |default, max| Limits { default: values.get(default), max: values.get(max) };
         Self {
@@ -183,8 +186,8 @@ pub struct ConnectionLimits {
     pub write_seconds: u64,
     /// Most connections; further ones wait.
     pub max_connections: usize,
-    /// Most requests with bodies that are worked on at a time, and as many that wait for a thread of their own. Further requests
-    /// wait before their bodies are parsed.
+    /// Most requests with bodies that are worked on at a time, and as many that wait for a thread of their own. Further
+    /// requests wait before their bodies are parsed.
     pub max_running: usize,
     /// How many requests may take long at a time, each on a thread of its own.
     pub heavy_threads: usize,

@@ -1,4 +1,5 @@
-//! The entry of `serve`, which reads bodies from a socket and so must bound the memory that requests and responses hold.
+//! The entry of `serve`, which reads bodies from a socket and so must bound the memory that requests and responses
+//! hold.
 
 use super::call::ServiceState;
 use super::{HttpService, body};
@@ -32,8 +33,8 @@ impl BufferedRequest {
 
 impl HttpService {
     /// Reads a body that arrives in pieces. A body is refused at once if its announced or its real length is over the
-    /// limit, and when `deadline` ends if it is not complete. The error is the response; the client may go on sending until
-    /// `linger` ends, and then gets the response.
+    /// limit, and when `deadline` ends if it is not complete. The error is the response; the client may go on sending
+    /// until `linger` ends, and then gets the response.
     pub async fn receive<B>(
         &self,
         request: Request<B>,
@@ -46,14 +47,14 @@ impl HttpService {
     {
         let ServiceState { options, in_flight, authorizer, .. } = &*self.shared;
         let (parts, body) = request.into_parts();
+
         // Credentials are checked before a large body is read, so that an unknown client cannot fill the memory.
-        let refusal = match authorizer
-            .as_ref()
-            .filter(|_| body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64))
-        {
-            Some(authorizer) => self.check_credentials(authorizer, &parts).await.err(),
-            None => None,
+        let may_be_large = body.size_hint().upper().is_none_or(|bytes| bytes > body::AT_ONCE as u64);
+        let refusal = match authorizer {
+            Some(authorizer) if may_be_large => self.check_credentials(authorizer, &parts).await.err(),
+            _ => None,
         };
+
         let mut hold = in_flight.hold();
         let request = Request::from_parts(parts.clone(), body);
         match body::read(request, refusal, options, &mut hold, deadline, linger).await {
@@ -89,8 +90,8 @@ impl HttpService {
         }
     }
 
-    /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a request
-    /// that writes.
+    /// Copies a request that only reads, with the same deadline, so that it can be restarted at any time; `None` for a
+    /// request that writes.
     pub fn copy_if_read_only(&self, received: &BufferedRequest) -> Option<BufferedRequest> {
         let reads = matches!(received.parts.method, Method::GET | Method::HEAD) && !received.has_body();
         let hold = self.shared.in_flight.hold();

@@ -3,6 +3,7 @@
 use super::RoutedRequest;
 use crate::auth::KEY_USE;
 use crate::protocol::error_response::ErrorResponse;
+use crate::protocol::operation_id;
 use crate::protocol::request_error::RequestError;
 use crate::{HttpService, UiUser};
 use http::request::Parts;
@@ -35,6 +36,7 @@ fn described(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -
                 | Code::InvalidSchema
         );
     let keeps_message = matches!(code, Code::Denied | Code::Disabled | Code::SchemaTooLarge);
+
     let message = match lint_rules {
         Some(names) => format!("{}: {names}", code.meaning()),
         None if keeps_message => refusal.message.clone(),
@@ -42,13 +44,15 @@ fn described(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -
     };
     let mut request = RefusedRequest { error_code: code.number(), message, ..RefusedRequest::default() };
     let mut bytes = request.message.len();
+
     if keeps_text
         && body.len() <= MAX_BODY_BYTES
         && let Ok(sent) = serde_json::from_slice::<Sent>(body)
     {
         request.had_metadata = sent.metadata.is_some() || sent.rule_set.is_some();
         request.schema_type = Some(sent.schema_type.unwrap_or_else(|| SchemaType::Avro.name().to_owned()));
-        (request.schema, request.references) = (Some(sent.schema), sent.references.unwrap_or_default());
+        request.schema = Some(sent.schema);
+        request.references = sent.references.unwrap_or_default();
         bytes += body.len() + request.references.len() * size_of::<SchemaReference<'_>>();
     }
     (request, bytes)
@@ -65,7 +69,8 @@ struct Sent {
 }
 
 impl HttpService {
-    /// The web UI and the commands that search a registry leave no note.
+    /// Records a refused registration or lookup, unless it came from the web UI or from a command that searches a
+    /// registry.
     pub(super) fn note_refusal(
         &self,
         routed: &RoutedRequest,
@@ -76,8 +81,8 @@ impl HttpService {
         lint_rules: Option<String>,
     ) {
         let (operation, subject) = match (routed.route.about.id, routed.params.first()) {
-            ("registerSchema", Some((_, subject))) => ("registration", subject),
-            ("lookUpSchema", Some((_, subject))) => ("lookup", subject),
+            (operation_id::REGISTER_SCHEMA, Some((_, subject))) => ("registration", subject),
+            (operation_id::LOOK_UP_SCHEMA, Some((_, subject))) => ("lookup", subject),
             _ => return,
         };
         if !refusal.code.status().is_client_error()
@@ -86,25 +91,34 @@ impl HttpService {
         {
             return;
         }
+
         // The note shows a schema of the subject that refused it, so it belongs to the readers of that subject.
         let subject = &routed.alias_target.get().map_or_else(|| subject.clone(), ToString::to_string);
         let anonymous = AuthMethod::Anonymous.name();
         let principal = sender.map_or(anonymous, Principal::name);
         let normalize =
             parts.uri.query().unwrap_or_default().split('&').any(|pair| pair.eq_ignore_ascii_case("normalize=true"));
+
         let (mut request, bytes) = described(body, refusal, lint_rules);
-        (request.operation, request.principal, request.normalize) =
-            (operation.to_owned(), principal.to_owned(), normalize);
+        operation.clone_into(&mut request.operation);
+        principal.clone_into(&mut request.principal);
+        request.normalize = normalize;
+
         // Only what is kept is hashed, so that the id tells nothing about the rest.
         let mut hasher = Xxh3Default::new();
         serde_json::json!(request).to_string().hash(&mut hasher);
         let hash = hasher.finish();
         let now = self.shared.registry.store().runtime().now_millis();
         request.id = format!("{:08x}", hash >> 32);
+
         let mut entries = self.shared.refusals.lock();
         entries.count(Subject::parse(subject), hash, now, request, bytes);
+
         let is_stored = self.shared.options.stores_refusals && !self.shared.options.replica && principal != anonymous;
-        let Some(note) = is_stored.then(|| entries.due()).flatten() else { return };
+        if !is_stored {
+            return;
+        }
+        let Some(note) = entries.due() else { return };
         if self.stores_fetches() {
             entries.pending.push_back(note);
         } else {

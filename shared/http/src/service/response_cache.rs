@@ -1,7 +1,7 @@
 //! Responses that are cached, by the bytes of their requests (`docs/internals/storage.md#the-response-cache`).
 //!
-//! `run_with_cache` looks a response up after authentication, and confirms it with one read of the table. `serve` first tries
-//! `respond_from_cache`, which succeeds only if neither the response nor the caller needs such a read.
+//! `run_with_cache` looks a response up after authentication, and confirms it with one read of the table. `serve` first
+//! tries `respond_from_cache`, which succeeds only if neither the response nor the caller needs such a read.
 
 mod entries;
 
@@ -71,7 +71,8 @@ struct CachedResponse {
 }
 
 impl CachedResponse {
-    /// `None` also if the process has seen a change since, so that the response is made anew and serves in an outage again.
+    /// `None` also if the process has seen a change since, so that the response is made anew and serves in an outage
+    /// again.
     fn confirmable(&self) -> Option<&CacheDependencies> {
         if self.last_good.as_ref().is_none_or(LastGood::holds) { self.dependencies.as_ref() } else { None }
     }
@@ -87,7 +88,8 @@ pub(crate) struct ResponseCache {
 }
 
 impl ResponseCache {
-    /// `None` if nothing is cached. A replica caches only for an outage: the items of a transaction reach it one by one, and at any time.
+    /// `None` if nothing is cached. A replica caches only for an outage: the items of a transaction reach it one by
+    /// one, and at any time.
     pub(crate) fn new(options: &HttpOptions, store: &Store) -> Option<Self> {
         let bytes = options.response_cache.bytes;
         let outage = if store.has_outage_watch() { options.response_cache.outage } else { Duration::ZERO };
@@ -115,7 +117,8 @@ impl ResponseCache {
             return None;
         }
         Metric::StaleResponses.count(&[]);
-        let confirmed = cached.dependencies.as_ref().map_or(last_good.made, CacheDependencies::confirmed_at);
+        let confirmed =
+            cached.dependencies.as_ref().map_or(last_good.read_started_millis, CacheDependencies::confirmed_at);
         Some(cached.reply.clone().age(store.runtime().now_millis().saturating_sub(confirmed) / 1_000))
     }
 
@@ -135,20 +138,22 @@ impl ResponseCache {
     }
 }
 
-/// All that a response depends on in a request, besides its caller and its media type. No path or query has a line break.
+/// All that a response depends on in a request, besides its caller and its media type. No path or query has a line
+/// break.
 fn key<'a>(parts: &'a Parts, body: &[u8]) -> Option<Cow<'a, [u8]>> {
     let target = parts.uri.path_and_query()?.as_str().as_bytes();
     Some(if parts.method == Method::POST { [target, b"\n", body].concat().into() } else { target.into() })
 }
 
 impl HttpService {
-    /// The response to a GET without a body, if its response is cached and neither that nor its caller needs a read. Otherwise the request
-    /// is untouched, and takes the usual way.
+    /// The response to a GET without a body, if its response is cached and neither that nor its caller needs a read.
+    /// Otherwise the request is untouched, and takes the usual way.
     pub fn respond_from_cache(&self, parts: &Parts) -> Option<Response<Bytes>> {
         if parts.method == Method::GET { self.respond_without_read(parts, &[]) } else { None }
     }
 
-    /// As [`HttpService::respond_from_cache`], for a POST whose body has arrived, such as the registration of an existing schema.
+    /// As [`HttpService::respond_from_cache`], for a POST whose body has arrived, such as the registration of an
+    /// existing schema.
     pub fn respond_to_post_from_cache(&self, request: &BufferedRequest) -> Option<Response<Bytes>> {
         let BufferedRequest { parts, body, .. } = request;
         let is_acceptable = parts.method == Method::POST
@@ -185,7 +190,8 @@ impl HttpService {
         Some(span.end(reply.finish(parts, &shared.options)))
     }
 
-    /// Responds from a cached response that is still true. Otherwise it runs the route, and caches the response if that is possible.
+    /// Responds from a cached response that is still true. Otherwise it runs the route, and caches the response if that
+    /// is possible.
     pub(super) async fn run_with_cache(
         &self,
         routed: &RoutedRequest,
@@ -203,13 +209,14 @@ impl HttpService {
         let Some((cache, key)) = cache.and_then(|cache| Some((cache, key(parts, body)?))) else {
             return self.run_handler(routed, parts, body, registry, caller).await;
         };
+
         let admits = |cached: &Arc<CachedResponse>| {
             caller.as_ref().is_none_or(|caller| cached.checks.admits(&caller.permissions))
         };
         let run = || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
         let Some(cached) = cache.entries.get(&key).filter(admits) else {
-            // CI jobs check the compatibility of texts that seldom come again, so such a check is cached only if it is repeated
-            // or the cache is nearly empty.
+            // CI jobs check the compatibility of texts that seldom come again, so such a check is cached only if it is
+            // repeated or the cache is nearly empty.
             if route.about.rule == AccessRule::Subject(Action::CheckCompatibility)
                 && !cache.entries.admits_one_off(&key)
             {
@@ -217,12 +224,14 @@ impl HttpService {
             }
             return run().await;
         };
+
         let media_type = super::media_type_for(route, parts, body)?;
         let outcome = match Box::pin(self.confirm(&cached, registry.store(), caller.as_ref(), parts)).await {
             Ok(true) => return Ok(cached.reply.clone().media_type(media_type)),
             Ok(false) => run().await,
             Err(failure) => Err(failure),
         };
+
         match &outcome {
             Err(failure) if failure.is_table_unavailable() => {
                 if let Some(reply) = cache.in_outage(&cached, registry.store()) {
@@ -230,7 +239,7 @@ impl HttpService {
                     return Ok(reply.media_type(media_type));
                 }
             }
-            // A failure of the table says nothing about the response, but a refusal does.
+            // A failure of the table does not show that the cached response is outdated, but a refusal does.
             Ok(_) | Err(RequestError::Registry(RegistryError::Store(_))) => {}
             Err(_) => cache.entries.remove(&key),
         }
@@ -248,7 +257,8 @@ impl HttpService {
         if !store.confirm(dependencies, !cached.route.writes).await? {
             return Ok(false);
         }
-        // The confirmation has settled this. If the key or the policy has changed, the authorizer discards the response.
+        // The confirmation has settled this. If the key or the policy has changed, the authorizer discards the
+        // response.
         if store.authorization_holds().await? {
             cached.checks.count();
             self.note_fetch(&cached.reply, caller, parts);
@@ -270,11 +280,13 @@ impl HttpService {
         if !route.is_cacheable && !is_for_outage {
             return self.run_handler(routed, parts, body, registry, caller).await;
         }
+
         let store = registry.store().clone();
         let began = store.runtime().now_millis();
         let (store, read_set) = if is_for_outage { store.recording(ReadSet::default()) } else { (store, None) };
         let registry = registry.with_store(|_| store).traced();
         let reply = self.run_handler(routed, parts, body, registry.clone(), caller).await?;
+
         let mut accepted = parts.headers.get_all(ACCEPT).iter();
         // A copy, because the header shares the buffer of its connection.
         let accept = accepted.next().and_then(|accept| HeaderValue::from_bytes(accept.as_bytes()).ok());

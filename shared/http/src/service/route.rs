@@ -225,13 +225,15 @@ impl Route {
         self
     }
 
-    /// Lets cached responses be sent during an outage of the table. Use it for routes that serializers need, except compatibility checks.
+    /// Lets cached responses be sent during an outage of the table. Use it for routes that serializers need, except
+    /// compatibility checks.
     pub(crate) const fn outlasts_outage(mut self) -> Self {
         self.outlasts_outage = true;
         self
     }
 
-    /// Lets this process cache a response if the operation has called `Store::responds_with`. The response must depend on no header.
+    /// Lets this process cache a response if the operation has called `Store::responds_with`. The response must depend
+    /// on no header.
     pub(crate) const fn cacheable(mut self) -> Self {
         self.is_cacheable = true;
         self
@@ -249,7 +251,8 @@ impl Route {
         self
     }
 
-    /// Its responses may hold a key in clear. They are `no-store`, and have no `ETag`, which is a weak hash of the body.
+    /// Its responses may hold a key in clear. They are `no-store`, and have no `ETag`, which is a weak hash of the
+    /// body.
     pub(crate) const fn secret(mut self) -> Self {
         self.is_secret = true;
         self.no_store()

@@ -18,7 +18,8 @@ pub(crate) enum AccessRule {
     Context(Action),
     /// An action on the subject in the path. `permanent` and `force` need a further one.
     Subject(Action),
-    /// The registration in the subject of the path. A caller that may only read it passes, and the handler writes nothing for it.
+    /// The registration in the subject of the path. A caller that may only read it passes, and the handler writes
+    /// nothing for it.
     Registration,
     /// An action on the scope of a setting.
     Scope(Action),
@@ -47,6 +48,7 @@ impl AccessRule {
             let administers = self.action().is_some_and(is_about_access);
             return if administers { Err(RequestError::Open) } else { Ok(()) };
         }
+
         let registry = call.registry();
         Ok(match self {
             Self::Public | Self::EachFound(_) => Ok(()),
@@ -58,12 +60,18 @@ impl AccessRule {
             }
             Self::Scope(action) => registry.require_permission(action, Resource::of_scope(&call.subject())),
             Self::Subject(action) => {
-                let permanent = call.query.flag(&PERMANENT).then_some(Action::DeletePermanently);
-                let unchecked = call.query.flag(&FORCE_REGISTER).then_some(Action::RegisterUnchecked);
-                let mut actions = [Some(action), permanent, unchecked].into_iter().flatten();
-                let evaluate =
+                let require =
                     if action == Action::ManageDeks { Registry::insist } else { Registry::require_permission };
-                actions.try_for_each(|action| evaluate(registry, action, Resource::Subject(&call.subject())))
+                let require_on_subject = |action| require(registry, action, Resource::Subject(&call.subject()));
+
+                require_on_subject(action)?;
+                if call.query.flag(&PERMANENT) {
+                    require_on_subject(Action::DeletePermanently)?;
+                }
+                if call.query.flag(&FORCE_REGISTER) {
+                    require_on_subject(Action::RegisterUnchecked)?;
+                }
+                Ok(())
             }
         }?)
     }

@@ -1,6 +1,8 @@
-//! When a cached response may be sent without a confirmation, because the table is down (`docs/operate/run-books.md#outages`).
+//! When a cached response may be sent without a confirmation, because the table is down
+//! (`docs/operate/run-books.md#outages`).
 
 use super::RoutedRequest;
+use crate::protocol::operation_id;
 use registrar_store::ReadSet;
 use std::sync::Arc;
 
@@ -10,16 +12,17 @@ pub(super) struct LastGood {
     /// Whether a new version can make it untrue.
     follows_latest: bool,
     /// When its reads began, in milliseconds.
-    pub(super) made: u64,
+    pub(super) read_started_millis: u64,
 }
 
 impl LastGood {
-    pub(super) fn new(read_set: Arc<ReadSet>, routed: &RoutedRequest, body: &[u8], made: u64) -> Self {
+    pub(super) fn new(read_set: Arc<ReadSet>, routed: &RoutedRequest, body: &[u8], read_started_millis: u64) -> Self {
         let names_latest =
             routed.params.iter().any(|(name, value)| *name == "version" && value.parse::<u32>().is_err());
-        let follows_latest =
-            names_latest || routed.route.about.id == "getLatestWithMetadata" || may_refer_to_latest(body);
-        Self { read_set, follows_latest, made }
+        let follows_latest = names_latest
+            || routed.route.about.id == operation_id::GET_LATEST_WITH_METADATA
+            || may_refer_to_latest(body);
+        Self { read_set, follows_latest, read_started_millis }
     }
 
     /// Whether the process has seen nothing that makes the response untrue.
@@ -32,7 +35,8 @@ impl LastGood {
     }
 }
 
-/// Whether the body may have a reference to the latest version of a subject. A body that `serde_json` cannot read is assumed to have one.
+/// Whether the body may have a reference to the latest version of a subject. A body that `serde_json` cannot read is
+/// assumed to have one.
 fn may_refer_to_latest(body: &[u8]) -> bool {
     #[derive(serde::Deserialize)]
     struct Sent {

@@ -44,6 +44,8 @@ impl HttpService {
     pub(super) fn note_fetch(&self, reply: &Reply, caller: Option<&Caller>, parts: &Parts) {
         let (Some(notes), Some(fetch @ Fetch { schema, kind })) = (&self.shared.fetches, reply.fetch()) else { return };
         let principal = caller.map_or(AuthMethod::Anonymous.name(), |caller| caller.permissions.principal.name());
+
+        // One note a day is enough for each principal and fetch.
         let mut hasher = Xxh3Default::new();
         (fetch, principal).hash(&mut hasher);
         let key = hasher.finish();
@@ -54,6 +56,7 @@ impl HttpService {
         {
             return;
         }
+
         if self.stores_fetches() {
             let mut pending = notes.pending();
             if pending.len() >= MAX_PENDING {
@@ -74,21 +77,27 @@ impl HttpService {
         self.shared.options.access == RouteSet::All && !self.shared.options.replica
     }
 
-    /// Writes the fetches and refusals that were noted since the last call. After a failure, or if it is dropped, the next call repeats them.
+    /// Writes the fetches and refusals that were noted since the last call. After a failure, or if it is dropped, the
+    /// next call repeats them.
     pub fn store_notes(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.registry.store().is_down() {
                 return;
             }
             self.store_refusals().await;
-            let Some(notes) = self.shared.fetches.as_ref().filter(|_| self.stores_fetches()) else { return };
+
+            let Some(notes) = &self.shared.fetches else { return };
+            if !self.stores_fetches() {
+                return;
+            }
             if let Err(error) = self.write_pending(notes).await {
                 tracing::warn!(%error, "fetches were not recorded; the next attempt repeats them");
             }
         })
     }
 
-    /// Ends the record of fetches if this process could add to it and does not, since the record then lacks the fetches served here.
+    /// Ends the record of fetches if this process could add to it and does not, since the record then lacks the fetches
+    /// served here.
     pub fn end_incomplete_usage(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             if self.shared.fetches.is_some() || !self.stores_fetches() {

@@ -19,7 +19,11 @@ pub(super) struct Collector {
 impl Collector {
     /// Trusts the CA certificates in a PEM file, or else those of the system.
     pub(super) fn new(url: Uri, headers: HeaderMap, ca_file: Option<&Path>) -> Result<Self, String> {
-        let roots = ca_file.filter(|_| url.scheme_str() == Some("https")).map(read_roots).transpose()?;
+        let roots = match ca_file {
+            Some(file) if url.scheme_str() == Some("https") => Some(read_roots(file)?),
+            _ => None,
+        };
+
         let options = ClientOptions::new(roots.into(), Duration::MAX);
         let options = ClientOptions { max_bytes: MAX_RESPONSE_BYTES, connect_timeout: CONNECT_TIMEOUT, ..options };
         let client = HttpsClient::new(options);

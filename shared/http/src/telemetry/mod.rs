@@ -26,8 +26,8 @@ pub struct Telemetry {
 impl Telemetry {
     /// Reads `REGISTRAR_REQUEST_LOG` and the variables of OpenTelemetry.
     ///
-    /// The variables of OpenTelemetry are often set for all programs of a host or a cluster, so one that cannot be followed is no
-    /// error. It switches traces off, and [`Self::log_warning`] names it.
+    /// The variables of OpenTelemetry are often set for all programs of a host or a cluster, so one that cannot be
+    /// followed is no error. It switches traces off, and [`Self::log_warning`] names it.
     pub(crate) fn read(values: &Values) -> Self {
         let otel = otel_settings::read(&|name| values.text(name));
         Self {

@@ -111,6 +111,7 @@ impl RequestSpan<'_> {
         let principal = details.principal.get();
         let subject = details.subject.get();
         let method = details.method.as_str();
+
         if self.telemetry.logs_requests {
             tracing::info!(
                 target: "registrar::request",
@@ -125,6 +126,7 @@ impl RequestSpan<'_> {
                 "answered"
             );
         }
+
         let Some((traces, ids)) = self.telemetry.traces.as_ref().zip(details.span) else { return };
         let pattern = self.route.get().map(|(_, pattern)| *pattern);
         let attributes = [

@@ -27,10 +27,14 @@ impl Sampler {
     pub(super) fn sample(self, traceparent: Option<&str>) -> Option<SpanIds> {
         let parent = traceparent.and_then(Parent::parse);
         let trace = parent.map_or_else(|| fastrand::u128(1..), |parent| parent.trace);
+
         // The last seven bytes of an id are random, so all instances decide alike.
         let [.., a, b, c, d, _, _, _] = trace.to_be_bytes();
         let is_drawn = f64::from(u32::from_be_bytes([a, b, c, d])) < self.ratio * 2_f64.powi(32);
-        let is_sampled = parent.filter(|_| self.follows_parent).map_or(is_drawn, |parent| parent.is_sampled);
+        let is_sampled = match parent {
+            Some(parent) if self.follows_parent => parent.is_sampled,
+            _ => is_drawn,
+        };
         is_sampled.then(|| SpanIds { trace, parent: parent.map(|parent| parent.span), own: fastrand::u64(1..) })
     }
 }

@@ -216,7 +216,8 @@ async fn a_panic_is_500_and_the_next_request_is_served() {
     }
 }
 
-/// A oneof is renamed and a member changes its type. The newest rules report the type; the older rules only a removed oneof.
+/// A oneof is renamed and a member changes its type. The newest rules report the type; the older rules only a removed
+/// oneof.
 #[tokio::test]
 async fn oneofs_are_compared_by_the_rules_that_are_set() {
     for (rules, compatible) in [(ProtobufRules::Newest, false), (ProtobufRules::UpTo8_3_1, true)] {

@@ -1,4 +1,5 @@
-//! Keys, the policy and explanations on the wire. An unknown member is refused: a misspelt one might leave a key without its end.
+//! Keys, the policy and explanations on the wire. An unknown member is refused: a misspelt one might leave a key
+//! without its end.
 
 use crate::auth::policy::GrantTexts;
 use crate::protocol::shape::Shape::{Integer, List, Map, Text};

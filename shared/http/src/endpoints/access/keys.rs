@@ -67,6 +67,7 @@ async fn create(call: Call) -> HandlerResult {
             "Invalid key: give principal and groups without 'key:', which is added".to_owned(),
         ));
     }
+
     let (key, secret) = ApiKey::generate(KeyId(u64::from_be_bytes(random()?)))?;
     let created = call.now();
     let expires = after(&call, expires_in_seconds);
@@ -84,6 +85,7 @@ async fn create(call: Call) -> HandlerResult {
         previous: None,
     };
     check_key(&item)?;
+
     call.registry().begin_policy(random()?).await?;
     call.registry().create_key(&item).await?;
     json(&show_key(&item, Some(key.reveal()), None))

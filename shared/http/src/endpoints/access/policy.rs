@@ -100,15 +100,18 @@ async fn explain(call: Call) -> HandlerResult {
     let caller = call.caller.as_ref().ok_or(RequestError::Open)?;
     let other = other_principal(&call).await?.map(|other| caller.policy.permissions(other, &call.options().auth));
     let permissions = other.as_ref().unwrap_or(&caller.permissions);
+
     let unknown =
         |_| RequestError::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
     let action: Action = call.query.first(&ACTION).map_or(Ok(Action::ReadServer), str::parse).map_err(unknown)?;
+
     let named = Subject::parse(&call.query.text(&RESOURCE));
     // An action on a context or on the registry is judged there, also if a subject is named.
     let kinds = [Resource::of_scope(&named), Resource::Context(named.context()), Resource::Registry];
     let resource = kinds.into_iter().find(|resource| action.applies_to(*resource));
     let resource =
         resource.ok_or_else(|| RequestError::BadRequest(format!("{} needs a subject as 'resource'", action.name())))?;
+
     let mut reasons = permissions.explain(action, resource);
     if call.query.first(&KEY_ID).is_none() && other.is_some() && permissions.principal.method() == AuthMethod::Key {
         reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
@@ -116,6 +119,7 @@ async fn explain(call: Call) -> HandlerResult {
     if call.options().auth.only_reports() {
         reasons.push(api::Explanation::REPORT_ONLY.to_owned());
     }
+
     json(&api::Explanation {
         principal: permissions.principal.name().into(),
         groups: permissions.principal.groups().into(),

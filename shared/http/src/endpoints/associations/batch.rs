@@ -1,7 +1,7 @@
 //! A batch of changes, whose requests commit one after the other and share the room of one answer.
 //!
-//! Each request has room for a short error. It commits only if its result fits into what the earlier results have left. Results
-//! count uncompressed, because only those lengths can be added.
+//! Each request has room for a short error. It commits only if its result fits into what the earlier results have left.
+//! Results count uncompressed, because only those lengths can be added.
 
 use crate::endpoints::common::answers::show_associated;
 use crate::endpoints::common::pending_response::limit_response_size;

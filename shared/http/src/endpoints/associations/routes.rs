@@ -307,7 +307,8 @@ async fn batch_mutate(call: Call) -> HandlerResult {
     results(&call, "creating association", done)
 }
 
-/// Each request of a batch has a response or an error of its own. `doing` is for errors without a code of their own there.
+/// Builds the response to a batch, in which each request has its own result or error. `doing` names the activity in
+/// errors that have no code of their own in a batch.
 fn results(call: &Call, doing: &str, done: Vec<Result<ResourceAssociations, RegistryError>>) -> HandlerResult {
     let mut answers = Vec::new();
     let mut errors = Vec::new();
@@ -323,6 +324,7 @@ fn results(call: &Call, doing: &str, done: Vec<Result<ResourceAssociations, Regi
             }
         }
     }
+
     let answers = answers.iter().map(|(place, response)| {
         (*place, api::AssociationResult { error: None, result: Some(show_associated(response)) })
     });
@@ -330,6 +332,7 @@ fn results(call: &Call, doing: &str, done: Vec<Result<ResourceAssociations, Regi
         errors.into_iter().map(|(place, error)| (place, api::AssociationResult { error: Some(error), result: None }));
     let mut results: Vec<_> = answers.chain(errors).collect();
     results.sort_by_key(|(place, _)| *place);
+
     json(&batch::shorten(
         call.room,
         api::AssociationBatchResponse { results: results.into_iter().map(|(_, result)| result).collect() },
@@ -346,7 +349,8 @@ fn in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     ErrorBody { error_code: Internal.number(), message: format!("Error while {doing}: {message}") }
 }
 
-/// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all of them.
+/// Applies `context` to the subjects that name none. Its form `:.x:`, which the prefix of a path gives, holds for all
+/// of them.
 async fn put_in_context(call: &Call, requests: &mut [AssociationRequest]) -> Result<(), RequestError> {
     let name = call.query.text(&CONTEXT);
     if let Some(context) =

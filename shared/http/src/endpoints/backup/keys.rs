@@ -76,12 +76,14 @@ fn read(key: api::HashedKey) -> Option<KeyItem> {
         let (salt, hash) = bytes.split_first_chunk()?;
         Some(SecretHash { salt: *salt, hash: hash.try_into().ok()? })
     };
+
     let previous = match &key.previous_hash {
         Some(hash) => Some((decode(hash)?, key.previous_expires?)),
         None => None,
     };
     let id = KeyId::parse(&key.id)?;
     let secret = decode(&key.hash)?;
+
     let api::HashedKey { principal, roles, groups, attributes, description, created, expires, .. } = key;
     Some(KeyItem {
         id,

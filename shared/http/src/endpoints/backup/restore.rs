@@ -173,6 +173,7 @@ async fn restore(call: Call) -> HandlerResult {
         call.registry()
             .require_permission(Action::ImportSchema, Resource::Context(Subject::parse(&subject).context()))?;
     }
+
     let value = call.read("restore.request", |body| {
         Ok::<_, RequestError>(body.get("value").map(|value| value.to_text(KeyOrder::Kept)).unwrap_or_default())
     })?;
@@ -181,11 +182,13 @@ async fn restore(call: Call) -> HandlerResult {
             "Invalid number: that of a draft or a policy is at most {MAX_COUNTER}"
         )));
     }
+
     let history = history.map(SentHistory::checked).transpose()?;
     let original = RestoredAttributes { history, number: number.and_then(|number| number.try_into().ok()) };
     let params = vec![("subject", subject), ("name", kek), ("version", number.unwrap_or(0).to_string())];
     let registry = call.registry().without_aliases().restoring(original);
     let call = Call { registry, params, body: value.into(), ..call };
+
     let route = match part {
         Part::Version => &versions::REGISTER,
         Part::State => &states::PUT,
@@ -198,7 +201,7 @@ async fn restore(call: Call) -> HandlerResult {
         Part::Ids => return super::ids::reserve(&call).await.map(|()| HandlerOutput::with("")),
         Part::Key => return keys::restore(&call).await.map(|()| HandlerOutput::with("")),
     };
-    // The response about a DEK may have its key in clear.
+    // The route's response is discarded, because for a DEK it may contain the plaintext key.
     route.run(call).await.map(|_| HandlerOutput::with(""))
 }
 

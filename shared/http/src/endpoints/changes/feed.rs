@@ -56,24 +56,33 @@ async fn list(call: Call) -> HandlerResult {
     if options.replica {
         return Err(RequestError::NoFeedOfReplica);
     }
+
     let limit = call.page(Limits { default: 100, max: 1_000 })?.limit;
     let wait = u64::try_from(call.query.integer(&WAIT, 0)?)
         .map_err(|_| RequestError::BadRequest("Query parameter 'wait' is negative".to_owned()))?;
     let text = call.query.first(&AFTER).filter(|text| !text.is_empty());
     let invalid =
         || RequestError::BadRequest("Query parameter 'after' is neither a cursor of the feed nor now".to_owned());
-    let mut after =
-        text.filter(|&text| text != "now").map(|text| FeedCursor::parse(text).ok_or_else(invalid)).transpose()?;
+    let mut after = match text {
+        None | Some("now") => None,
+        Some(text) => Some(FeedCursor::parse(text).ok_or_else(invalid)?),
+    };
+
     if options.access == RouteSet::All && !options.feed.is_read_only {
         store.number_changes(options.values.get(&declared::REGISTRAR_CHANGES_DAYS), ROUNDS).await?;
     }
     if text == Some("now") {
-        let head = Some(store.feed().await?).filter(|head| head.is_on);
-        after = Some(head.ok_or_else(|| RegistryError::from(FeedError::Off))?.last);
+        let head = store.feed().await?;
+        if !head.is_on {
+            return Err(RegistryError::from(FeedError::Off).into());
+        }
+        after = Some(head.last);
     }
+
     let limit_of_request = (options.request_seconds.saturating_add(options.work_seconds)) / 2;
     let wait = if options.feed.holds_requests { wait.min(LONGEST_WAIT).min(limit_of_request) } else { 0 };
     let FeedPage { changes, cursor, latest } = next_page(&call, after, limit, wait).await?;
+
     let source = options.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
     let changes = changes.iter().map(|entry| show_change(entry, &source)).collect();
     json(&api::Changes { changes, cursor: cursor.to_string(), position: cursor.position, latest })

@@ -39,6 +39,7 @@ async fn list(call: Call) -> HandlerResult {
     let all = store.all_progress(WEBHOOK).await?;
     let mut webhooks = Vec::new();
     let feed = store.feed().await?;
+
     for (name, progress) in all.into_iter().filter(|(_, progress)| progress.revision > 0) {
         let notes = WebhookNotes::of(&progress).map_err(RequestError::Internal)?;
         let state = match notes {
@@ -48,8 +49,10 @@ async fn list(call: Call) -> HandlerResult {
             WebhookNotes { attempts: 1.., .. } => "RETRYING",
             _ => "ACTIVE",
         };
+
         let mut letters = store.dead_letters(&name, 0, MOST_COUNTED).await?;
         letters.retain_mut(|letter| call.registry().screen_change(&mut letter.entry.event.effect));
+
         webhooks.push(api::Webhook {
             dead_letters: letters.len(),
             name,
@@ -109,10 +112,12 @@ async fn dead_letters(call: Call) -> HandlerResult {
     let limit = call.page(Limits { default: 100, max: 1_000 })?.limit;
     let after = cursor::read(&call.query, sealing(call.caller.as_ref()), |text| text.parse().ok())?;
     call.registry().demand_webhook(name).await?;
+
     let mut letters = call.registry().store().dead_letters(name, after.unwrap_or(0), limit + 1).await?;
     let has_more = letters.len() > limit;
     letters.truncate(limit);
-    let next = letters.last().filter(|_| has_more).map(|last| last.entry.cursor.position.to_string());
+    let next = if has_more { letters.last().map(|last| last.entry.cursor.position.to_string()) } else { None };
+
     letters.retain_mut(|letter| call.registry().screen_change(&mut letter.entry.event.effect));
     let source = call.options().values.get(&declared::REGISTRAR_CHANGES_SOURCE);
     let shown = letters.into_iter().map(|letter| api::DeadLetter {

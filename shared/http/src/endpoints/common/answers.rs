@@ -84,8 +84,8 @@ pub(crate) fn show_context_id((context, id): &(ContextName, SchemaId)) -> api::C
     api::ContextId { context: context.as_str().into(), id: id.get() }
 }
 
-/// Only a verbose answer has messages, be it an empty list. Advice comes last, so that the messages before it stay where
-/// clients know them.
+/// Only a verbose answer has messages, be it an empty list. Advice comes last, so that the messages before it stay
+/// where clients know them.
 pub(crate) fn show_verdict(verdict: &CompatibilityResult, verbose: bool) -> api::CompatibilityCheckResponse<'_> {
     let messages = verdict.messages.iter().chain(&verdict.advice).map(Cow::from);
     api::CompatibilityCheckResponse {

@@ -136,7 +136,8 @@ impl Call {
     }
 }
 
-/// Returns the rules for written messages of a version, as any registry has sent it. `referenced` are the texts that it refers to.
+/// Returns the rules for written messages of a version, as any registry has sent it. `referenced` are the texts that it
+/// refers to.
 pub fn write_rules_of<'a>(
     version: &serde_json::Value,
     referenced: impl IntoIterator<Item = &'a str>,

@@ -3,6 +3,7 @@
 use super::parameters::VERBOSE;
 use crate::endpoints::common::answers::show_verdict;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
+use crate::protocol::operation_id;
 use crate::protocol::parameters::NORMALIZE;
 use crate::protocol::shape::Shape::Named;
 use crate::service::call::{Call, HandlerResult, json};
@@ -19,7 +20,7 @@ pub(crate) static ALL: Route = Route::post(
     "/compatibility/subjects/{subject}/versions",
     &all,
     RouteInfo {
-        id: "checkCompatibility",
+        id: operation_id::CHECK_COMPATIBILITY,
         rule: AccessRule::Subject(Action::CheckCompatibility),
         group: GROUP,
         summary: "Check a schema as registration would",
@@ -46,7 +47,7 @@ pub(crate) static ONE: Route = Route::post(
     "/compatibility/subjects/{subject}/versions/{version}",
     &one,
     RouteInfo {
-        id: "checkCompatibilityWithVersion",
+        id: operation_id::CHECK_COMPATIBILITY_WITH_VERSION,
         rule: AccessRule::Subject(Action::CheckCompatibility),
         group: GROUP,
         summary: "Check a schema against one version",

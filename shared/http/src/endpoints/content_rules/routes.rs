@@ -9,7 +9,7 @@ use crate::protocol::parameters::{FORCE_REGISTER, NORMALIZE, Parameter};
 use crate::protocol::read::BodyError;
 use crate::protocol::request_error::RequestError;
 use crate::protocol::shape::Shape::{List, Named, Text};
-use crate::protocol::warnings;
+use crate::protocol::{operation_id, warnings};
 use crate::service::call::{Call, HandlerOutput, HandlerResult, json};
 use crate::service::route::{Route, RouteInfo, Success};
 use crate::service::rule::AccessRule;
@@ -181,7 +181,7 @@ pub(crate) static VALIDATE: Route = Route::post(
     "/subjects/{subject}/validate",
     &validate,
     RouteInfo {
-        id: "validateSchema",
+        id: operation_id::VALIDATE_SCHEMA,
         rule: AccessRule::Subject(Action::CheckCompatibility),
         group: GROUP,
         summary: "Try a registration without making it",

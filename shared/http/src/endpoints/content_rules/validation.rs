@@ -20,7 +20,11 @@ pub(crate) fn show_validation(
         ..api::Validation::default()
     };
     shown.violations = violations.into_iter().map(show_violation).collect();
-    let last_error = without_rules.as_ref().map_or(outcome.as_ref().err(), |rest| rest.as_ref().err());
+
+    let last_error = match &without_rules {
+        Some(rest) => rest.as_ref().err(),
+        None => outcome.as_ref().err(),
+    };
     match last_error.map(RegistryError::plain) {
         Some(RegistryError::Incompatible(_, messages)) => {
             shown.is_compatible = Some(false);
@@ -29,21 +33,24 @@ pub(crate) fn show_validation(
         Some(_) => {}
         None => shown.is_compatible = compares.then_some(true),
     }
-    let is_untold = last_error.is_some() && shown.is_compatible.is_none();
+
+    let has_unlisted_error = last_error.is_some() && shown.is_compatible.is_none();
     match outcome {
-        // Which versions a subject has is for those who may read it.
+        // Only a caller who may read the subject learns which versions it has.
         Ok(_) if !is_readable => {}
         Ok(registered) => {
-            (shown.is_new, shown.version) = (Some(registered.is_new), Some(registered.version.get()));
+            shown.is_new = Some(registered.is_new);
+            shown.version = Some(registered.version.get());
             shown.id = (!registered.is_new).then(|| registered.id.get());
         }
         Err(error) => {
             let ErrorResponse { code, message, .. } = refusal(error.into());
-            if is_untold {
+            if has_unlisted_error {
                 let later = without_rules.and_then(Result::err).map(|error| refusal(error.into()).message);
                 shown.errors.push(later.unwrap_or_else(|| message.clone()));
             }
-            (shown.error_code, shown.message) = (Some(code.number()), Some(message));
+            shown.error_code = Some(code.number());
+            shown.message = Some(message);
         }
     }
     shown

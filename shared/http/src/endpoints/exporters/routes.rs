@@ -204,7 +204,9 @@ pub(crate) static STATUS: Route = Route::get(
 async fn status(call: Call) -> HandlerResult {
     let exporter = stored(&call).await?;
     let progress = call.registry().store().exporter_progress(exporter.instance).await?;
-    // No process can run the exporters of a read-only folder, such as a backup. Those of a replica run in the writing region.
+
+    // No process can run the exporters of a read-only folder, such as a backup. Those of a replica run in the writing
+    // region.
     let cannot_run = call.shared.options.feed.is_read_only && call.shared.options.is_alone;
     let state = if cannot_run { ExporterState::Paused } else { progress.state(&exporter) };
     let state = match state {
@@ -212,8 +214,10 @@ async fn status(call: Call) -> HandlerResult {
         ExporterState::Running => "RUNNING",
         ExporterState::Paused => "PAUSED",
     };
+
     let has_begun = progress.pass == exporter.pass;
     let latest = call.registry().store().feed().await?.last.position;
+
     let mut warnings = Vec::new();
     if cannot_run {
         warnings.push("the data folder is served read-only, so no exporter runs".to_owned());
@@ -230,13 +234,15 @@ async fn status(call: Call) -> HandlerResult {
         let subjects = progress.missing.join(", ");
         warnings.push(format!("the destination keeps copies that it had before, or that are missing here without a known delete, in {subjects}; {remedy}"));
     }
+
     let is_following = has_begun && progress.scan.is_none() && !progress.cursor.is_empty();
+    let has_current_trace = progress.run == exporter.run && !progress.trace.is_empty();
     json(&api::ExporterStatus {
         name: exporter.name.as_str().into(),
         state: state.into(),
         offset: if has_begun { progress.offset.cast_signed() } else { 0 },
         ts: progress.stepped_at / 1_000,
-        trace: (progress.run == exporter.run && !progress.trace.is_empty()).then(|| progress.trace.as_str().into()),
+        trace: has_current_trace.then(|| progress.trace.as_str().into()),
         lag: is_following.then(|| latest.saturating_sub(progress.offset) + progress.waiting.len() as u64),
         warning: (!warnings.is_empty()).then(|| warnings.join(". ").into()),
     })

@@ -105,12 +105,14 @@ async fn decode(call: Call) -> HandlerResult {
         message: bytes("message", message)?,
         header: header.map(|text| bytes("header", text)).transpose()?,
     };
+
     let address = match named(&call, id, guid, version)? {
         Some(address) => address,
         None if bare => in_subject(&call, VersionSpec::Latest)?,
         None => codecs.address(&wire, subject(&call)).map_err(cannot("decode"))?,
     };
     let schema = read_schema(&call, address).await?;
+
     let choices = JsonChoices { avro_json, iso_times, zero_values };
     let decoded = if bare {
         codecs.decode_bare(&schema, &wire.message, message_type.as_deref(), choices)
@@ -118,6 +120,7 @@ async fn decode(call: Call) -> HandlerResult {
         codecs.decode(&schema, &wire, choices)
     };
     let MessageContent { json: text, message_type, unknown_fields } = decoded.map_err(cannot("decode"))?;
+
     let value = RawValue::from_string(text).map_err(|error| RequestError::Internal(error.to_string()))?;
     let schema_type = schema.content.schema_type.name().into();
     let message_type = message_type.map(Into::into);
@@ -167,7 +170,10 @@ async fn infer(call: Call) -> HandlerResult {
 
 fn codecs(call: &Call) -> Result<&'static dyn Codecs, RequestError> {
     let CodecOptions { is_on, built_in } = call.options().codecs;
-    built_in.filter(|_| is_on).ok_or(RequestError::NoCodecs)
+    if !is_on {
+        return Err(RequestError::NoCodecs);
+    }
+    built_in.ok_or(RequestError::NoCodecs)
 }
 
 /// Returns the schema that the body names, if it names one.

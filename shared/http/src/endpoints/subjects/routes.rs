@@ -4,6 +4,7 @@ use super::parameters::{DELETED_ONLY, VALUE};
 use crate::endpoints::common::answers::show_version;
 use crate::endpoints::common::schema_request::{SCHEMA_EXAMPLE, SCHEMA_REQUEST};
 use crate::endpoints::common::timeout::DELETE_SUBJECT;
+use crate::protocol::operation_id;
 use crate::protocol::parameters::{CURSOR, DELETED, FORMAT, KEY, LIMIT, NORMALIZE, OFFSET, PERMANENT, SUBJECT_PREFIX};
 use crate::protocol::shape::Shape::{Integer, List, Named, Text};
 use crate::service::call::{Call, HandlerResult, json, json_page};
@@ -51,7 +52,7 @@ pub(crate) static LOOKUP: Route = Route::post(
     "/subjects/{subject}",
     &lookup,
     RouteInfo {
-        id: "lookUpSchema",
+        id: operation_id::LOOK_UP_SCHEMA,
         rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Look up a schema by its content",
@@ -103,7 +104,7 @@ pub(crate) static WITH_METADATA: Route = Route::get(
     "/subjects/{subject}/metadata",
     &with_metadata,
     RouteInfo {
-        id: "getLatestWithMetadata",
+        id: operation_id::GET_LATEST_WITH_METADATA,
         rule: AccessRule::Subject(Action::ReadSubject),
         group: GROUP,
         summary: "Read the latest version with given metadata properties",

@@ -11,7 +11,7 @@ use crate::protocol::parameters::{
     CURSOR, DELETED, FIND_TAGS, FORCE_REGISTER, FORMAT, LIMIT, NORMALIZE, OFFSET, PERMANENT, REFERENCE_FORMAT,
 };
 use crate::protocol::shape::Shape::{Integer, List, Named};
-use crate::protocol::warnings;
+use crate::protocol::{operation_id, warnings};
 use crate::service::call::{Call, HandlerOutput, HandlerResult, json, json_page};
 use crate::service::route::{Route, RouteInfo, Success};
 use crate::service::rule::AccessRule;
@@ -57,7 +57,7 @@ pub(crate) static REGISTER: Route = Route::post(
     "/subjects/{subject}/versions",
     &register,
     RouteInfo {
-        id: "registerSchema",
+        id: operation_id::REGISTER_SCHEMA,
         rule: AccessRule::Registration,
         group: GROUP,
         summary: "Register a schema",
@@ -88,11 +88,14 @@ pub(crate) static REGISTER: Route = Route::post(
 async fn register(call: Call) -> HandlerResult {
     let registry = call.registry();
     let subject = call.subject();
+
+    // A caller who may not register is told so, rather than what is wrong with the body.
     let request = call.schema("register.request");
     if request.is_err() {
         registry.require_permission(Action::RegisterSchema, Resource::Subject(&subject))?;
     }
     let request = request?;
+
     let options = RegisterOptions {
         normalize: call.query.flag(&NORMALIZE),
         format: call.query.text(&FORMAT),
@@ -105,12 +108,14 @@ async fn register(call: Call) -> HandlerResult {
     } else {
         registry.register(&subject, request, &options).await?
     };
+
     let warning = match text {
         None => warnings::about_envelope(&call.body),
         Some(text) if registered.content.schema_type == SchemaType::Avro => warnings::about_attributes(&text),
         Some(_) => None,
     };
     let warning = warnings::join(warning, warnings::about_losses(&registered));
+
     Ok(HandlerOutput { warning, ..json(&show_registered(&registered))? }
         .about(registered.version, registered.state)
         .using_id(call.subject().context(), registered.id))
@@ -138,8 +143,13 @@ async fn get(call: Call) -> HandlerResult {
     let find_tags = call.query.all(&FIND_TAGS).map(str::to_owned).collect();
     let options = VersionOptions { find_tags, ..options(&call) };
     let found = call.registry().version(&call.subject(), call.version()?, &options).await?;
+
     let mut shown = show_version(&found);
-    shown.created_by = found.created_by.as_deref().filter(|_| call.query.flag(&CREATED_BY)).map(Into::into);
+    if let Some(author) = found.created_by.as_deref()
+        && call.query.flag(&CREATED_BY)
+    {
+        shown.created_by = Some(author.into());
+    }
     Ok(json(&shown)?.about(found.version, found.state).using_id(found.subject.context(), found.id))
 }
 
@@ -203,7 +213,7 @@ pub(crate) static DELETE: Route = Route::delete(
     "/subjects/{subject}/versions/{version}",
     &delete,
     RouteInfo {
-        id: "deleteVersion",
+        id: operation_id::DELETE_VERSION,
         rule: AccessRule::Subject(Action::DeleteVersion),
         group: GROUP,
         summary: "Delete a version",

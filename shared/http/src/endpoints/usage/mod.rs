@@ -1,4 +1,5 @@
-//! When versions were last fetched, and which requests were refused: calls of our own (`docs/guides/version-states.md`).
+//! When versions were last fetched, and which requests were refused: calls of our own
+//! (`docs/guides/version-states.md`).
 
 pub(crate) mod refusals;
 pub(crate) mod routes;

@@ -55,6 +55,7 @@ async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedReques
         registry.insist(Action::RegisterSchema, resource)?;
     }
     registry.require_permission(Action::ReadSubject, resource)?;
+
     let notes =
         if call.options().stores_refusals { call.registry().store().refusals(subject).await? } else { Vec::new() };
     let mut refusals = Vec::new();
@@ -66,6 +67,7 @@ async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedReques
     if call.query.flag(&STORED_ONLY) {
         return Ok(refusals);
     }
+
     // The table may have counted some of these already.
     for request in call.shared.refusals.lock().of(subject) {
         merge(&mut refusals, request, u64::max);

@@ -1,7 +1,7 @@
 //! Answers for a transport that wraps them in JSON of a limited length, as Lambda does.
 //!
-//! A write is refused before its commit if its response would be too long (`room`). Any other success that is too long is
-//! replaced by an error that says how to ask. An error that is too long keeps its code, and its message is cut.
+//! A write is refused before its commit if its response would be too long (`room`). Any other success that is too long
+//! is replaced by an error that says how to ask. An error that is too long keeps its code, and its message is cut.
 
 mod room;
 
@@ -25,7 +25,8 @@ const CUT_MESSAGE_BYTES: usize = 16 << 10;
 pub struct ResponseLimit(pub usize);
 
 impl ResponseLimit {
-    /// Returns an upper bound of the bytes of a response in its envelope. A compressed body is base64 there, any other a string.
+    /// Returns an upper bound of the bytes of a response in its envelope. A compressed body is base64 there, any other
+    /// a string.
     pub fn length(response: &Response<Bytes>) -> usize {
         let headers = response.headers();
         let body = response.body();

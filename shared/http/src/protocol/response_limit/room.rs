@@ -9,8 +9,8 @@ use registrar_api::to_json;
 use registrar_registry::{Limit, RegistryError};
 use serde::Serialize;
 
-/// Room that every write needs, for the responses that are not measured first. The longest is a context: 960 bytes of name and 4,096 of
-/// description, which escapes make at most seven times as long.
+/// Room that every write needs, for the responses that are not measured first. The longest is a context: 960 bytes of
+/// name and 4,096 of description, which escapes make at most seven times as long.
 const SHORT_RESPONSE_BYTES: usize = 36 << 10;
 /// Room for what a pending response lacks: the headers of compression, the default level of a configuration.
 const SPARE_BYTES: usize = 512;

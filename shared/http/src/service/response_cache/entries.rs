@@ -1,6 +1,7 @@
 //! Which responses get room in the cache.
 //!
-//! Small responses may fill all of it. Large ones, such as lists, take up to half of it away from them, but only as they arrive.
+//! Small responses may fill all of it. Large ones, such as lists, take up to half of it away from them, but only as
+//! they arrive.
 
 use registrar_store::{ByteCache, Doorkeeper};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};

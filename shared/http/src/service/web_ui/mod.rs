@@ -1,7 +1,7 @@
 //! The place of the pages for people, `/ui` (`docs/guides/web-ui.md`).
 //!
-//! This crate has no pages itself, so the functions of the API carry none. It hands a request below `/ui` to [`Pages`], with a
-//! [`UiRequest`] by which they call the routes.
+//! This crate has no pages itself, so the functions of the API carry none. It hands a request below `/ui` to [`Pages`],
+//! with a [`UiRequest`] by which they call the routes.
 
 mod response;
 mod ui_request;
@@ -57,7 +57,8 @@ pub struct ServedPages {
     pub pages: &'static dyn Pages,
     /// The key of their sessions.
     pub signing_key: Arc<dyn SigningKey>,
-    /// Whether the service answers no other request. Their function is reachable without the authorization of the gateway.
+    /// Whether the service answers no other request. Their function is reachable without the authorization of the
+    /// gateway.
     pub are_alone: bool,
     /// Whether requests arrive by TLS.
     pub has_tls: bool,

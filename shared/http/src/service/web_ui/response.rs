@@ -29,27 +29,34 @@ fn with_headers(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<B
     let request = ui_request.request();
     let options = ui_request.options();
     let (mut head, mut body) = page.into_parts();
+
     let mut headers = HeaderMap::new();
     options.response_headers.write(&mut headers, SystemTime::now());
     headers.extend(head.headers);
     headers.insert(request_id::NAME, request_id::of(&request.headers));
+
     if options.gzip && body.len() >= encoding::MIN_BYTES {
         add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
-        if let Some(compressed) = encoding::accepts_gzip(&request.headers).then(|| encoding::gzip(&body)).flatten() {
+        if encoding::accepts_gzip(&request.headers)
+            && let Some(compressed) = encoding::gzip(&body)
+        {
             headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
             body = compressed;
         }
     }
+
     if head.status == StatusCode::OK && matches!(request.method, Method::GET | Method::HEAD) {
         headers.extend(caching::tag(&body, None).map(|tag| (ETAG, tag)));
     }
     if caching::is_known(&request.headers, &headers) {
-        (head.status, body) = (StatusCode::NOT_MODIFIED, Bytes::new());
+        head.status = StatusCode::NOT_MODIFIED;
+        body = Bytes::new();
         headers.remove(CONTENT_ENCODING);
     } else if request.method == Method::HEAD {
         headers.insert(CONTENT_LENGTH, HeaderValue::from(body.len()));
         body = Bytes::new();
     }
+
     head.headers = headers;
     Response::from_parts(head, body)
 }

@@ -15,7 +15,8 @@ use registrar_registry::{Registry, Settings};
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
-/// A request for a page. The pages read and change the registry only by [`UiRequest::call`], so every rule of a route holds for them.
+/// A request for a page. The pages read and change the registry only by [`UiRequest::call`], so every rule of a route
+/// holds for them.
 #[derive(Clone)]
 pub struct UiRequest<'a> {
     pub(crate) service: &'a HttpService,
@@ -28,7 +29,8 @@ pub struct UiRequest<'a> {
     pub(crate) condition: Option<(HeaderName, HeaderValue)>,
 }
 
-/// The permissions of a visitor at the start of a request. They decide what a page offers; each call is judged by itself.
+/// The permissions of a visitor at the start of a request. They decide what a page offers; each call is judged by
+/// itself.
 #[derive(Clone, Debug)]
 pub struct UiPermissions(Registry);
 
@@ -92,8 +94,8 @@ impl<'a> UiRequest<'a> {
         self.registry.store().runtime().clock.now()
     }
 
-    /// As [`Registry::admit`], but the page queues with other pages and not with serializers. `usize::MAX` stands for long work
-    /// on texts that were admitted before.
+    /// As [`Registry::admit`], but the page queues with other pages and not with serializers. `usize::MAX` stands for
+    /// long work on texts that were admitted before.
     pub async fn admit(&self, bytes: usize) {
         if bytes > self.settings().long_work_bytes {
             self.registry.admit_browsing().await;
@@ -109,7 +111,8 @@ impl<'a> UiRequest<'a> {
         Self { registry: self.registry.without_aliases(), ..self.clone() }
     }
 
-    /// The same visit, whose writes of a setting hold only if it still has this `ETag`, or with `None` if nothing is set.
+    /// The same visit, whose writes of a setting hold only if it still has this `ETag`, or with `None` if nothing is
+    /// set.
     #[must_use]
     pub fn if_unchanged(&self, tag: Option<&str>) -> Self {
         // A text that is no header value is no tag of ours, so it matches nothing.
@@ -163,8 +166,8 @@ impl<'a> UiRequest<'a> {
         })
     }
 
-    /// Checks a key: its id and its secret, or all of it as `secret`. The error is the response that a call would get, with its
-    /// [`Delay`](crate::protocol::reply::Delay).
+    /// Checks a key: its id and its secret, or all of it as `secret`. The error is the response that a call would get,
+    /// with its [`Delay`](crate::protocol::reply::Delay).
     pub fn sign_in<'c>(&'c self, id: &'c str, secret: &'c str) -> BoxFuture<'c, Result<UiUser, Response<Bytes>>> {
         Box::pin(async move {
             let parts = self.parts(&UiUser::Anonymous);

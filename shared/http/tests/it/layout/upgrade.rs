@@ -1,8 +1,8 @@
 //! The upgrade of a table of layout 1, killed at every step.
 //!
-//! `layout1.jsonl` was recorded from the last version that wrote layout 1: its items, then calls with its answers, from which
-//! times are left out. Two things were made by hand: one small body is cut into chunks, and the subject `unswept` has the head
-//! of a permanent delete with the rows from before it.
+//! `layout1.jsonl` was recorded from the last version that wrote layout 1: its items, then calls with its answers, from
+//! which times are left out. Two things were made by hand: one small body is cut into chunks, and the subject `unswept`
+//! has the head of a permanent delete with the rows from before it.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

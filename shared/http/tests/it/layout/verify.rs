@@ -1,4 +1,5 @@
-//! The verification and the recount, over the table of `upgrade.rs`, which has most kinds of items and an unfinished sweep.
+//! The verification and the recount, over the table of `upgrade.rs`, which has most kinds of items and an unfinished
+//! sweep.
 
 use crate::layout::ask;
 use crate::layout::upgrade::{lines, of_layout_1, upgrade};

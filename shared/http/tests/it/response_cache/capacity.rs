@@ -6,8 +6,8 @@ use registrar_harness::schemas::{record_of, register};
 use registrar_store::SETTLING;
 use serde_json::json;
 
-/// The cache is so small that it is not split by a random hash, so every run evicts the same entries. It is to 50 responses what
-/// the default of 48 MB is to 20,000.
+/// The cache is so small that it is not split by a random hash, so every run evicts the same entries. It is to 50
+/// responses what the default of 48 MB is to 20,000.
 const CACHE_BYTES: usize = 120_000;
 const SUBJECTS: usize = 70;
 
