@@ -32,7 +32,7 @@ impl Codecs for AllCodecs {
         message_type: Option<&str>,
         framing: Framing,
     ) -> Result<WireMessage, String> {
-        let encoded = in_words(codec(schema)?.encode_text(json.as_bytes(), message_type, options(choices)))?;
+        let encoded = with_error_text(codec(schema)?.encode_text(json.as_bytes(), message_type, options(choices)))?;
         let header = (framing == Framing::Header).then(|| encoded.header(SchemaKey::Guid(schema.guid)));
         let message =
             if framing == Framing::Prefix { encoded.with_prefix(SchemaKey::Id(schema.id)) } else { encoded.payload };
@@ -59,29 +59,29 @@ impl Codecs for AllCodecs {
         name: Option<&str>,
         samples: &[Value],
     ) -> Result<(Value, Vec<String>), String> {
-        let mut seen = in_words(infer::Samples::new(schema_type))?;
-        in_words(samples.iter().try_for_each(|sample| seen.add(sample)))?;
-        in_words(seen.schema(name.unwrap_or(DEFAULT_NAME))).map(|made| (made.schema, made.notes))
+        let mut seen = with_error_text(infer::Samples::new(schema_type))?;
+        with_error_text(samples.iter().try_for_each(|sample| seen.add(sample)))?;
+        with_error_text(seen.schema(name.unwrap_or(DEFAULT_NAME))).map(|made| (made.schema, made.notes))
     }
 
     fn infer_table(&self, name: Option<&str>, description: &str) -> Result<(Value, Vec<String>), String> {
         let made = infer::from_table_with(name.unwrap_or(DEFAULT_NAME), description, &infer::TableOptions::default());
-        in_words(made).map(|made| (made.schema, made.notes))
+        with_error_text(made).map(|made| (made.schema, made.notes))
     }
 }
 
 fn frame(wire: &WireMessage) -> Result<(SchemaKey, Frame<'_>), String> {
-    in_words(Frame::read(&wire.message, wire.header.as_deref()))
+    with_error_text(Frame::read(&wire.message, wire.header.as_deref()))
 }
 
 fn codec(schema: &WholeSchema) -> Result<Codec, String> {
-    in_words(Codec::new(schema.content.schema_type, &schema.content.text, &schema.referenced))
+    with_error_text(Codec::new(schema.content.schema_type, &schema.content.text, &schema.referenced))
 }
 
 fn decode(schema: &WholeSchema, frame: Frame<'_>, choices: JsonChoices) -> Result<MessageContent, String> {
     let codec = codec(schema)?;
     let mut json = Vec::new();
-    let printed = in_words(codec.decode_text(frame, None, options(choices), &mut json))?;
+    let printed = with_error_text(codec.decode_text(frame, None, options(choices), &mut json))?;
     let json = String::from_utf8(json).map_err(|error| error.to_string())?;
     Ok(MessageContent {
         json,
@@ -92,7 +92,8 @@ fn decode(schema: &WholeSchema, frame: Frame<'_>, choices: JsonChoices) -> Resul
 
 fn options(choices: JsonChoices) -> JsonOptions {
     let mut options = JsonOptions::default();
-    (options.iso_times, options.zero_values) = (choices.iso_times, choices.zero_values);
+    options.iso_times = choices.iso_times;
+    options.zero_values = choices.zero_values;
     options.avro_json = choices.avro_json.map(|form| match form {
         registrar_http::AvroJson::Plain => AvroJson::Plain,
         registrar_http::AvroJson::Standard => AvroJson::Standard,
@@ -100,7 +101,7 @@ fn options(choices: JsonChoices) -> JsonOptions {
     options
 }
 
-fn in_words<T>(result: Result<T, CodecError>) -> Result<T, String> {
+fn with_error_text<T>(result: Result<T, CodecError>) -> Result<T, String> {
     result.map_err(|error| {
         if error.needs_avro_json() {
             format!("{error}; set 'avroJson' to plain or standard")
