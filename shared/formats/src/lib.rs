@@ -53,8 +53,8 @@
 //! # Where its test goes
 //!
 //! A case is a row of a table in `tests/data`, whose first lines say what its columns are; no Rust is needed for one.
-//! The tables of a language begin with its name, and `tests/<language>/rows.rs` says what they mean. Hostile schemas
-//! are in `tests/<language>/limits.rs`, answers of the reference implementation in `tests/<language>/vectors.rs`.
+//! The tables of a language begin with its name, and `tests/it/<language>/rows.rs` says what they mean. Hostile schemas
+//! are in `tests/it/<language>/limits.rs`, answers of the reference implementation in `tests/<language>/vectors.rs`.
 //! `cargo test -p registrar-formats protobuf::rows` runs the rows of Protobuf.
 
 pub mod avro;

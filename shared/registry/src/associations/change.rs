@@ -224,7 +224,7 @@ impl Registry {
             .filter_map(|subject| read.subjects.get(subject))
             .map(|state| AssociatedSubject {
                 seen: state.seen(),
-                goes: projection.subjects_to_delete.contains(&state.subject),
+                deletes_subject: projection.subjects_to_delete.contains(&state.subject),
             })
             .collect();
 
@@ -267,7 +267,7 @@ fn effect(
     after: &[Association],
 ) -> Effect {
     let outcome = match changed.seen.subject {
-        _ if changed.goes => ChangeKind::SubjectDeletedPermanently,
+        _ if changed.deletes_subject => ChangeKind::SubjectDeletedPermanently,
         subject if after.iter().any(|association| association.subject == *subject) => ChangeKind::AssociationsChanged,
         _ => ChangeKind::AssociationsDeleted,
     };

@@ -33,13 +33,13 @@ pub struct AssociatedSubject<'a> {
     /// The subject as it was read.
     pub seen: SubjectSnapshot<'a>,
     /// Whether the subject is deleted permanently, with all its versions; a sweep removes the rows.
-    pub goes: bool,
+    pub deletes_subject: bool,
 }
 
 /// The transaction: the resource wherever it is found, and the head of every subject concerned.
 pub fn change_associations(change: &AssociationChange<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Associate);
-    if change.subjects.iter().any(|subject| subject.goes) {
+    if change.subjects.iter().any(|subject| subject.deletes_subject) {
         plan.epoch_update = EpochUpdate::Subjects;
     }
     write_resource(&mut plan, change);
@@ -96,16 +96,16 @@ fn write_subject(plan: &mut Plan, change: &AssociationChange<'_>, subject: Assoc
     let (all_after, strong_after) = counts(change.after, seen.subject);
     let associations = (head.associations + all_after).saturating_sub(all_before);
     let strong = (head.strong + strong_after).saturating_sub(strong_before);
-    let mut edits = if subject.goes { purge(plan, seen) } else { Vec::new() };
+    let mut edits = if subject.deletes_subject { purge(plan, seen) } else { Vec::new() };
     edits.extend([count(ASSOCIATIONS, associations), count(STRONG, strong)]);
     if (associations > 0) != (head.associations > 0) {
         let change = if associations > 0 { directory::put_live() } else { Change::Delete };
         plan.push(Key::Associated(seen.subject.clone()), change, Vec::new());
     }
     // A subject with a STRONG association has no referrers, nor has a subject that is deleted.
-    let alone = subject.goes || strong_after > strong_before;
+    let alone = subject.deletes_subject || strong_after > strong_before;
     seen.write_only_head(plan, edits, if alone { unreferenced(seen) } else { Vec::new() });
-    if subject.goes {
+    if subject.deletes_subject {
         seen.unlist(plan);
     }
 }
