@@ -42,7 +42,8 @@ pub enum AcceptForm {
 impl AcceptForm {
     /// Returns the clause that offers entries, and for a file without a list, further lines that can be pasted into it.
     ///
-    /// Scripts take the end of the first line, or all that begins with `{file`. So those lines spell the braces with blanks.
+    /// Scripts take the end of the first line, or all that begins with `{file`. So those lines spell the braces with
+    /// blanks.
     pub fn instruction(self, entries: &[AcceptEntry]) -> String {
         let each =
             |spell: fn([String; 3]) -> String| entries.iter().map(|entry| spell(entry.keys(""))).collect::<Vec<_>>();

@@ -1,7 +1,7 @@
 //! Advice as data, and its sentences.
 //!
-//! A report shows only the safest advice: the policy LENIENT if that is the fix, or else the best edit. Other edits, weaker
-//! levels and a new subject appear with `--verbose`, in JSON and in the web UI.
+//! A report shows only the safest advice: the policy LENIENT if that is the fix, or else the best edit. Other edits,
+//! weaker levels and a new subject appear with `--verbose`, in JSON and in the web UI.
 
 use crate::accept_advice::{AcceptEntry, AcceptForm};
 use crate::explanation::MAX_LINE_CHARS;
@@ -164,7 +164,8 @@ impl Suggestions {
         format!("If this is intended, {}", self.accept_form.instruction(entries))
     }
 
-    /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the schema as it is.
+    /// Keeps the edits that the registry accepts, by its content rules too. `dry_run` is the call that validates the
+    /// schema as it is.
     pub async fn confirm<R: Registry>(&mut self, registry: &R, dry_run: &Call<Validation>) -> Result<(), R::Error> {
         for fix in std::mem::take(&mut self.edits) {
             let mut call = dry_run.clone();

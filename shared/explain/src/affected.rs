@@ -22,6 +22,7 @@ pub async fn referrers<R: Registry>(
         Some(version) => vec![version],
         None => visible(registry, calls::versions(subject)).await?.iter().flatten().rev().map(u32::to_string).collect(),
     };
+
     let mut all = Vec::new();
     for version in versions.iter().take(MAX_NAMED) {
         let ids = visible(registry, calls::referenced_by(subject, version).flag("deleted", with_deleted))
@@ -36,18 +37,24 @@ pub async fn referrers<R: Registry>(
                 unnamed -= 1;
             }
         }
-        names.extend((unnamed > 0).then(|| format!("{unnamed} more schemas")));
+
+        if unnamed > 0 {
+            names.push(format!("{unnamed} more schemas"));
+        }
         let which = if version == "latest" { "the latest version".to_owned() } else { format!("version {version}") };
-        all.extend((!names.is_empty()).then(|| format!("These refer to {which} of {subject}: {}.", names.join(", "))));
+        if !names.is_empty() {
+            all.push(format!("These refer to {which} of {subject}: {}.", names.join(", ")));
+        }
     }
-    all.extend(
-        (versions.len() > MAX_NAMED)
-            .then(|| format!("Only the referrers of the newest {MAX_NAMED} versions were looked for.")),
-    );
+
+    if versions.len() > MAX_NAMED {
+        all.push(format!("Only the referrers of the newest {MAX_NAMED} versions were looked for."));
+    }
     Ok(all)
 }
 
-/// Returns the versions behind an id that refers to `target`. A referrer in another context has none: its id means another schema here.
+/// Returns the versions behind an id that refers to `target`. A referrer in another context has none: its id means
+/// another schema here.
 pub async fn referring_versions<R: Registry>(
     registry: &R,
     target: &Subject,
@@ -68,18 +75,20 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
     if visible(registry, calls::usage(subject).with("limit", 1)).await?.is_none() {
         return Ok(all);
     }
+
     let config = visible(registry, calls::setting(calls::Setting::Config, subject).flag("defaultToGlobal", true))
         .await?
         .unwrap_or_default();
     let policy = CheckConfig::read(&config).policy;
+
     let usage = whole_usage(registry, subject, None).await?;
     let now =
         SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);
     let recent: Vec<_> = usage.recently_fetched(now).into_iter().map(|used| (used.version, users(used, now))).collect();
-    all.extend(
-        (recent.len() > MAX_NAMED)
-            .then(|| format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent.len())),
-    );
+    if recent.len() > MAX_NAMED {
+        all.push(format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent.len()));
+    }
+
     for (version, by) in recent.into_iter().take(MAX_NAMED) {
         let stored: SchemaString<'static> =
             registry.call(calls::version(subject, version).flag("deleted", true).read_as()).await?;

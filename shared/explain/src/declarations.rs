@@ -46,11 +46,13 @@ impl<'a> Declarations<'a> {
                 ends[start] = at;
             }
         }
+
         let notation = match schema_type {
             SchemaType::Protobuf => Notation::Protobuf,
             SchemaType::Avro if tokens.first().is_some_and(|first| !first.is("{") && !first.is("[")) => Notation::Idl,
             SchemaType::Avro | SchemaType::Json => Notation::Json,
         };
+
         let (types, members, fields) = Default::default();
         let mut found = Self { notation, tokens, ends, parents, types, members, fields };
         found.members = (0..found.tokens.len())
@@ -67,7 +69,8 @@ impl<'a> Declarations<'a> {
         at.checked_sub(places).map_or("", |before| self.tokens[before].text)
     }
 
-    /// Some errors have no place, such as that of an unknown type. Then a name near the end of the message is the best guess.
+    /// Some errors have no place, such as that of an unknown type. Then a name near the end of the message is the best
+    /// guess.
     pub fn quoted_in(&self, message: &str) -> Option<usize> {
         let position = |word: &str| self.tokens.iter().position(|token| token.text == word);
         let words = message.split([' ', '\'', '"', '`', ',']).map(|word| word.trim_end_matches([':', '.']));
@@ -80,8 +83,11 @@ impl<'a> Declarations<'a> {
 
     /// Returns the line for which the parser has refused this text.
     pub fn line_of_fault(&self, error: &SchemaError) -> Option<usize> {
-        let token =
-            || error.pointer().map_or_else(|| self.quoted_in(error.message()), |pointer| self.way(pointer).pop());
+        let token = || {
+            error
+                .pointer()
+                .map_or_else(|| self.quoted_in(error.message()), |pointer| self.tokens_along_pointer(pointer).pop())
+        };
         error.line().or_else(|| Some(self.line(token()?)))
     }
 
@@ -178,7 +184,7 @@ impl<'a> Declarations<'a> {
     }
 
     /// Returns the values on the way of a JSON pointer, as far as it leads.
-    pub fn way(&self, pointer: &str) -> Vec<usize> {
+    pub fn tokens_along_pointer(&self, pointer: &str) -> Vec<usize> {
         let mut keys = pointer.split('/').skip(1).map(unescape_pointer_step);
         let next = |&at: &usize| {
             let key = keys.next()?;
@@ -216,7 +222,8 @@ impl<'a> Declarations<'a> {
         self.tokens.get(at).map_or(1, |token| self.key_of(at).map_or(token.line, |key| self.tokens[key].line))
     }
 
-    /// Returns the name of a type or of its field, in JSON the value of its `key`. For a field that was removed, it is the name of the type.
+    /// Returns the name of a type or of its field, in JSON the value of its `key`. For a field that was removed, it is
+    /// the name of the type.
     pub fn find(&self, owner: &str, member: Option<&str>, key: &str) -> Option<usize> {
         let owner = *self.types.get(if self.notation == Notation::Idl { owner.rsplit('.').next()? } else { owner })?;
         let field = member.and_then(|name| self.field(owner, name));

@@ -46,8 +46,11 @@ impl<'a> Focus<'a> {
     /// Returns a message as text. `other` is the same message as the other version has it.
     pub(crate) fn print(&self, value: &Value, other: Option<&Value>) -> String {
         let whole = value.to_string();
+        if whole.chars().count() <= MAX_WHOLE_CHARS {
+            return whole;
+        }
+
         let parts: Vec<_> = match value {
-            _ if whole.chars().count() <= MAX_WHOLE_CHARS => return whole,
             Value::Object(members) => members
                 .iter()
                 .map(|(key, value)| Part { key: Some(key), value, other: other.and_then(|other| other.get(key)) })
@@ -59,16 +62,18 @@ impl<'a> Focus<'a> {
                 .collect(),
             _ => return shorten(&whole, MAX_WHOLE_CHARS),
         };
+
         let is_named =
             |part: &Part<'_>| part.key.is_some_and(|key| self.names.contains(&key) || self.route.contains(&key));
         let holds_field = |part: &Part<'_>| mentions(part.value, &self.names) || mentions(part.value, &self.route);
         let differs = |part: &Part<'_>| other.is_some() && part.other != Some(part.value);
-        // The first of these tests that any part passes chooses the parts.
+        // Try these tests in order, and show the parts that pass the first test with any match.
         let tests: [&dyn Fn(&Part<'_>) -> bool; 3] = [&is_named, &holds_field, &differs];
         let test = tests.into_iter().find(|test| parts.iter().any(test));
         let chosen = parts.iter().filter(|part| test.is_none_or(|test| test(part)));
-        // Of a message that lacks the field, one part shows what sort of message it is.
+        // If the message lacks the field, one part is enough to show what sort of message it is.
         let limit = if test.is_none() && self.field.is_some() { 1 } else { MAX_PARTS };
+
         let mut texts = Vec::new();
         for part in chosen.take(limit) {
             let key = part.key.map(|key| format!("{}:", Value::from(key))).unwrap_or_default();
@@ -77,6 +82,7 @@ impl<'a> Focus<'a> {
         if texts.len() < parts.len() {
             texts.push("…".to_owned());
         }
+
         if value.is_array() { format!("[{}]", texts.join(",")) } else { format!("{{{}}}", texts.join(",")) }
     }
 }

@@ -155,10 +155,12 @@ impl Explanation {
         let Some(Example { message, message_type, reading, .. }) = &self.example else {
             return vec!["No message that shows this was found, although there may be one.".to_owned()];
         };
+
         let (reader, writer) = self.direction.arrange("new", "old");
         let name = message_type.as_ref().and_then(|name| name.rsplit('.').next());
         let name = name.map(|name| format!("{name} ")).unwrap_or_default();
         let focus = Focus::of(&self.cause);
+
         let lines = match reading {
             ReadOutcome::ReadAs(value) => [
                 format!("The {writer} version writes {name}{}", focus.print(message, Some(value))),
@@ -258,7 +260,8 @@ impl ExampleSearch {
             }
         }
 
-        // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim that message.
+        // In JSON Schema, a change can make a message fail in another place than its own. Of several, none could claim
+        // that message.
         if let [only] = explanations
             && only.example.is_none()
             && !only.is_harmless
@@ -292,7 +295,8 @@ impl Explainer {
         self.policy = Some(policy);
     }
 
-    /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to [`ExampleSearch`].
+    /// Explains the `differences` that a check has found in one direction, which may be none. Examples are left to
+    /// [`ExampleSearch`].
     ///
     /// `latest` is given if `old` is a version before it. Such a version has only breaks, since its losses are those of
     /// earlier changes, or drift.

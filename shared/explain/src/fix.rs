@@ -70,7 +70,8 @@ fn hunks(old: &str, new: &str, context: usize) -> String {
     TextDiff::from_lines(old, new).unified_diff().context_radius(context).missing_newline_hint(false).to_string()
 }
 
-/// Returns the diff for programs and that for people. A serializer sends its schema on one line, in which nobody would find the edit.
+/// Returns the diff for programs and that for people. A serializer sends its schema on one line, in which nobody would
+/// find the edit.
 pub(crate) fn diffs(schema_type: SchemaType, old: &str, new: &str) -> (String, String) {
     let diff = hunks(old, new, 0);
     if diff.lines().all(|line| line.len() <= MAX_LINE_CHARS) {
@@ -85,7 +86,8 @@ pub fn with_line_breaks(schema_type: SchemaType, text: &str) -> String {
 }
 
 impl Fix {
-    /// Returns the bytes of a file after the edit, in its own encoding and with its line ends. `text` is the file as it was checked.
+    /// Returns the bytes of a file after the edit, in its own encoding and with its line ends. `text` is the file as it
+    /// was checked.
     pub fn applied_to(&self, file: &[u8], text: &str) -> Vec<u8> {
         let diff = TextDiff::from_lines(text, &self.schema);
         let edits = diff.iter_all_changes().map(|change| match change.tag() {

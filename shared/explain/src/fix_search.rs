@@ -1,9 +1,10 @@
-//! Edits are applied to a copy, which then takes the whole check: each version that the level regards, in each of its directions.
+//! Edits are applied to a copy, which then takes the whole check: each version that the level regards, in each of its
+//! directions.
 
+use crate::closed_all_of::with_open_objects;
 use crate::edits;
 use crate::explanation::Version;
 use crate::fix::{Fix, FixCaveat, diffs, join_clauses, remove_repeats};
-use crate::opened::with_open_objects;
 use crate::planned_edit::{AllowedEdits, EditKind, EditSummary, PlannedEdit};
 use crate::rename::Rename;
 use crate::request::AdviceRequest;
@@ -62,7 +63,8 @@ impl CandidateFix {
         planned_edits
     }
 
-    /// An edit can also have an effect that nobody has meant: with an alias, a field may read old values in another unit.
+    /// An edit can also have an effect that nobody has meant: with an alias, a field may read old values in another
+    /// unit.
     fn side_effects(&self, original: &Self) -> Vec<String> {
         let known: HashSet<_> = original.causes.iter().map(|(_, cause)| (cause.kind, &cause.site)).collect();
         let losses =
@@ -144,6 +146,7 @@ impl<'a> FixSearch<'a> {
                 if differences.is_empty() && direction == Direction::Forward {
                     continue;
                 }
+
                 let found = causes_in_history(
                     (schema, &new.references),
                     (&old.schema, &old.references),
@@ -154,12 +157,14 @@ impl<'a> FixSearch<'a> {
                 );
                 // The search for losses ends in silence at the end of the budget, so it counts only if some is left.
                 self.spend(schema.text().len() + old.schema.text().len())?;
+
                 all.extend(found.breaks.into_iter().map(|cause| (age, cause)));
                 if direction == Direction::Backward {
                     all.extend(found.losses.into_iter().map(|cause| (age, cause)));
                 }
             }
         }
+
         all.retain(|(age, cause)| !self.question.approved.contains(*age, cause));
         Some(all)
     }
@@ -232,7 +237,8 @@ impl<'a> FixSearch<'a> {
         self.apply_edits(original, planned_edits).filter(|draft| draft.planned_edits.len() == count)
     }
 
-    /// Undoing a change is no advice. A union with the old type does that if the new type is only a part of the old one.
+    /// Undoing a change is no advice. A union with the old type does that if the new type is only a part of the old
+    /// one.
     fn undoes_change(&mut self, draft: &CandidateFix) -> bool {
         let Some(latest) = self.question.earlier.first() else { return false };
         if draft.schema.text() == latest.schema.text() {
@@ -337,6 +343,7 @@ impl<'a> FixSearch<'a> {
         } else {
             None
         };
+
         let (diff, shown) = diffs(schema_type, &original.text, &draft.text);
         let planned_edits = draft
             .planned_edits
@@ -348,6 +355,7 @@ impl<'a> FixSearch<'a> {
             .iter()
             .filter(|planned_edit| matches!(planned_edit.edit_kind, EditKind::SetNumber { .. }));
         let renumbered = renumbered.map(|planned_edit| planned_edit.site.clone()).collect();
+
         let is_of_file = self.question.is_as_written;
         Fix {
             schema: draft.text,

@@ -1,7 +1,9 @@
-//! Why a registry refuses or does not find a schema, and what fixes that. The commands and the web UI show these values.
+//! Why a registry refuses or does not find a schema, and what fixes that. The commands and the web UI show these
+//! values.
 //!
-//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. An [`AdviceRequest`] tries edits and other settings, and
-//! returns those that pass as [`Advice`]. [`missing`] and [`affected`] search a [`Registry`] with the caller's own permissions.
+//! An [`Explainer`] turns the differences of a check into [`Explanation`]s. An [`AdviceRequest`] tries edits and other
+//! settings, and returns those that pass as [`Advice`]. [`missing`] and [`affected`] search a [`Registry`] with the
+//! caller's own permissions.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 
@@ -9,6 +11,7 @@ mod accept_advice;
 mod advice;
 pub mod affected;
 mod check_config;
+mod closed_all_of;
 mod declarations;
 mod edits;
 mod example_text;
@@ -18,7 +21,6 @@ mod fix_search;
 pub mod hazards;
 mod language;
 pub mod missing;
-mod opened;
 mod order;
 mod planned_edit;
 mod refusal_text;

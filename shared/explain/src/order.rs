@@ -1,4 +1,5 @@
-//! The order of upgrades. It follows from the breaks and losses alone, so whatever makes it stricter than the verdict has a warning.
+//! The order of upgrades. It follows from the breaks and losses alone, so whatever makes it stricter than the verdict
+//! has a warning.
 
 use crate::explanation::Explanations;
 use registrar_formats::review::{Cause, Direction, LossKind};

@@ -1,4 +1,5 @@
-//! That an Avro field or type continues one of another name. Only the author knows that, so only the author's word makes an alias.
+//! That an Avro field or type continues one of another name. Only the author knows that, so only the author's word
+//! makes an alias.
 
 use crate::planned_edit::{EditKind, PlannedEdit};
 use registrar_formats::review::{Cause, Declaration, Edit, Outline, Site, TypeCategory, TypeOutline};

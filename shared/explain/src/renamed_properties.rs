@@ -1,7 +1,7 @@
 //! Finds the properties of a JSON Schema that seem to be renamed.
 //!
-//! In an open schema, the check sees only the new name, which the policy LENIENT accepts. Consumers would then miss the values
-//! of all old records, because JSON Schema has no aliases.
+//! In an open schema, the check sees only the new name, which the policy LENIENT accepts. Consumers would then miss the
+//! values of all old records, because JSON Schema has no aliases.
 
 use crate::rename::Rename;
 use registrar_formats::review::{Declaration, Outline, SubschemaRole, outline};

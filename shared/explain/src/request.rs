@@ -131,6 +131,7 @@ impl AdviceRequest<'_> {
         if !renamed_properties.is_empty() {
             ways_out.push(advise_both_names(&renamed_properties));
         }
+
         // LENIENT would hide a rename. It is offered once the old property is back.
         let is_fixed_by_lenient = renamed_properties.is_empty() && search.is_fixed_by_lenient();
         if is_fixed_by_lenient {
@@ -141,6 +142,7 @@ impl AdviceRequest<'_> {
                 "--lenient",
             ));
         }
+
         let level = self.other_level(search);
         let ends_checks = level == Level::None;
         if ends_checks && let SettingSources { subject: Some(subject), file, flags, .. } = self.situation {
@@ -149,6 +151,7 @@ impl AdviceRequest<'_> {
                 Advice::run("A new topic can use this schema as it is", command, Action::RegisterSchema, subject);
             ways_out.push(Advice::Fallback { advice: Box::new(advice), is_on_request: false });
         }
+
         // A project lets one break pass with `accept`. NONE would end the checks of all its subjects.
         if !(ends_checks && matches!(self.situation.level, SettingPlace::Project(..))) {
             // A flag changes nothing in the registry, and a level is made transitive for the sake of old records.
@@ -156,6 +159,7 @@ impl AdviceRequest<'_> {
                 ends_checks || self.level.is_transitive() || matches!(self.situation.level, SettingPlace::Flag);
             ways_out.push(Advice::Fallback { advice: Box::new(self.change_level(level)), is_on_request });
         }
+
         Suggestions { ways_out, is_fixed_by_lenient, renamed_properties, ..Suggestions::default() }
     }
 

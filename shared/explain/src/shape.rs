@@ -1,5 +1,5 @@
-//! What a JSON document is, by its members. Nearly every document is a valid JSON Schema that accepts everything, so a folder's
-//! documents count only if they look like schemas.
+//! What a JSON document is, by its members. Nearly every document is a valid JSON Schema that accepts everything, so a
+//! folder's documents count only if they look like schemas.
 
 use registrar_formats::json_text::{Json, JsonKind, JsonSyntax, Value};
 

@@ -60,6 +60,7 @@ pub fn tokens(text: &str) -> Vec<Token<'_>> {
     let mut depth = 0_usize;
     let mut all = Vec::new();
     let is_word = |one: char| one.is_alphanumeric() || "_$-".contains(one);
+
     while let Some(first) = text[start..].chars().next() {
         let rest = &text[start..];
         let is_quote = matches!(first, '"' | '\'' | '`');
@@ -75,6 +76,7 @@ pub fn tokens(text: &str) -> Vec<Token<'_>> {
                 if is_word(first) { rest.find(|one| !is_word(one)).unwrap_or(rest.len()) } else { first.len_utf8() };
             (end, (!first.is_whitespace()).then(|| &rest[..end]))
         };
+
         depth = depth.saturating_sub(matches!(first, '}' | ']').into());
         all.extend(word.map(|text| Token {
             text,
@@ -83,6 +85,7 @@ pub fn tokens(text: &str) -> Vec<Token<'_>> {
             depth,
             bytes: start..start + length,
         }));
+
         depth += usize::from(matches!(first, '{' | '['));
         line += rest[..length].matches('\n').count();
         start += length;

@@ -1,7 +1,8 @@
 //! Tells which finding a registry's violation of a `Lint` rule stands for, so that a report has it once.
 //!
-//! A released [`Violation`] can gain no member, and older servers would not send one. So this is the one place that reads
-//! its message, which has the form `SENTENCE (CHECK[, compared with version N])[; if this is intended, WAY FORWARD]`.
+//! A released [`Violation`] can gain no member, and older servers would not send one. So this is the one place that
+//! reads its message, which has the form
+//! `SENTENCE (CHECK[, compared with version N])[; if this is intended, WAY FORWARD]`.
 
 use registrar_api::{Validation, Violation};
 use registrar_formats::review::{Cause, DATA_LOSS_RULE, LintRule, LossKind};

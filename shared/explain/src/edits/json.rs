@@ -11,7 +11,7 @@ fn property(pointer: &str) -> Option<(&str, String)> {
 
 impl File<'_> {
     fn at(&self, pointer: &str) -> Option<usize> {
-        self.parts.way(pointer).get(pointer.matches('/').count()).copied()
+        self.parts.tokens_along_pointer(pointer).get(pointer.matches('/').count()).copied()
     }
 
     /// Returns the list `required`, and the item in it that names a property.

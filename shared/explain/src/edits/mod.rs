@@ -14,7 +14,8 @@ use file::{File, Splice};
 use registrar_formats::{Budget, Exceeded, SchemaType};
 use std::collections::{HashMap, HashSet};
 
-/// Returns the edited text, and the fixes that it has. The others are of a declaration that is not found or cannot be edited.
+/// Returns the edited text, and the fixes that it has. The others are of a declaration that is not found or cannot be
+/// edited.
 pub(crate) fn applied(
     schema_type: SchemaType,
     text: &str,
@@ -26,12 +27,14 @@ pub(crate) fn applied(
     let mut done = Vec::new();
     let mut old_files = HashMap::new();
     let mut renumbered = HashMap::new();
+
     // Each pass makes the edits that do not touch each other.
     while !waiting.is_empty() {
         budget.spend(text.len() + waiting.len().pow(2) / 2)?;
         let file = File::new(schema_type, &text);
         let mut splices = Vec::new();
         let mut sites = HashSet::new();
+
         for planned_edit in std::mem::take(&mut waiting) {
             let old = old_files
                 .entry(planned_edit.age)
@@ -45,6 +48,7 @@ pub(crate) fn applied(
             ) else {
                 continue;
             };
+
             if own.iter().any(|one| splices.iter().any(|other| touch(one, other)))
                 || !sites.insert(planned_edit.site.clone())
             {
@@ -54,6 +58,7 @@ pub(crate) fn applied(
                 done.push(planned_edit);
             }
         }
+
         text = spliced(&text, splices);
     }
     Ok((text, done))

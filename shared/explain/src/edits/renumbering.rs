@@ -37,13 +37,16 @@ fn plan_type(
     if moved.is_empty() {
         return None;
     }
+
     let restored: HashSet<_> = moved.values().copied().collect();
     let staying = new.fields.iter().filter(|field| !moved.contains_key(field.name.as_str()));
     let old_fields = history.iter().flat_map(|version| &version.fields);
     let mut highest = staying.chain(old_fields).filter_map(|field| field.number).max()?;
+
     // The first constant of an enum is its default, so new constants must not stay in front of it.
     let first_name = &old.fields.first()?.name;
     let first_position = new.fields.iter().position(|field| field.name == *first_name).unwrap_or(0);
+
     let mut planned_edits = Vec::new();
     for (position, field) in new.fields.iter().enumerate() {
         let is_moved_last = new.category() == TypeCategory::Enum && position < first_position;

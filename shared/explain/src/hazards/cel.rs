@@ -1,8 +1,8 @@
 //! Finds the CEL rules that name a field which the schema lacks.
 //!
-//! An expression is read as tokens, since its functions differ between clients. Two forms name a field: a selection such as
-//! `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`. A rule within the
-//! schema selects from `this`.
+//! An expression is read as tokens, since its functions differ between clients. Two forms name a field: a selection
+//! such as `message.address.city` or `message['city']`, and a guard of a field rule such as `name == 'city'`. A rule
+//! within the schema selects from `this`.
 
 use super::contract::{has_type, rule_name};
 use super::hazard::{Hazard, HazardKind};
@@ -91,10 +91,12 @@ fn missing_selections(
         if *word != Name(variable.name) || before.ends_with(&[Sign(".")]) {
             continue;
         }
+
         let path = selected_path(&words[index + 1..]);
         if before.ends_with(&[Name("has"), Sign("(")]) {
             tested.push(path.clone());
         }
+
         let types = variable.types.clone();
         let had_field = |name: &&String| old.is_some_and(|old| resolves(old, name, &path));
         let former_types: Vec<_> = types.iter().copied().filter(had_field).collect();

@@ -99,8 +99,8 @@ impl Rules {
         self.rule_set.iter().flat_map(RuleSet::rules)
     }
 
-    /// Returns what a registration with these members stores after the version `previous`, under the subject's configuration
-    /// (rest-api.md §6.1 C4).
+    /// Returns what a registration with these members stores after the version `previous`, under the subject's
+    /// configuration (rest-api.md §6.1 C4).
     pub fn effective(&self, previous: Option<&Self>, config: &Value) -> Result<Self, Error> {
         let defaults = Self::read(&config["defaultMetadata"], &config["defaultRuleSet"])?;
         let overrides = Self::read(&config["overrideMetadata"], &config["overrideRuleSet"])?;
@@ -121,12 +121,13 @@ impl Rules {
     }
 }
 
-/// A registry takes a number or a boolean where it expects a text, and a text for the flag `disabled` of a rule. `is_item`
-/// says whether the value stands in a list, as only rules and texts do.
+/// A registry takes a number or a boolean where it expects a text, and a text for the flag `disabled` of a rule.
+/// `is_item` says whether the value stands in a list, as only rules and texts do.
 fn with_texts(value: &Value, is_item: bool) -> Value {
     let member = |(key, value): (&String, &Value)| {
         let read = with_texts(value, false);
-        let flag = read.as_str().filter(|_| is_item && key == "disabled").and_then(|text| text.parse().ok());
+        let is_flag = is_item && key == "disabled";
+        let flag = if is_flag { read.as_str().and_then(|text| text.parse().ok()) } else { None };
         (key.clone(), flag.map_or(read, Value::Bool))
     };
     match value {

@@ -43,7 +43,8 @@ pub fn find_selected_fields(contract: Contract<'_>) -> Result<Vec<SelectedField<
     Ok(selected)
 }
 
-/// Returns why a rule encrypts nothing in a version, as the end of a sentence; `None` if it selects a field or the payload.
+/// Returns why a rule encrypts nothing in a version, as the end of a sentence; `None` if it selects a field or the
+/// payload.
 pub fn why_rule_is_idle(contract: Contract<'_>, rule: &Rule) -> Result<Option<String>, SchemaError> {
     if rule.disabled {
         return Ok(Some("it is disabled".to_owned()));

@@ -17,8 +17,9 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
     if was_encrypted.is_empty() {
         return Vec::new();
     }
-    let leaves_clients = old.contract.runs_in_clients() && !new.contract.runs_in_clients();
-    let is_encrypted = if leaves_clients { EncryptedFields::new() } else { encrypted_fields(new) };
+
+    let stops_in_clients = old.contract.runs_in_clients() && !new.contract.runs_in_clients();
+    let is_encrypted = if stops_in_clients { EncryptedFields::new() } else { encrypted_fields(new) };
     let mut hazards = Vec::new();
     let pairs = pair_fields(&old.graph, &new.graph);
     for &(before, after) in &pairs {
@@ -26,27 +27,33 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
         if is_encrypted.contains_key(after.full_name.as_str()) {
             continue;
         }
+
         let formerly =
             if before.full_name == after.full_name { String::new() } else { format!(" as {}", before.full_name) };
         let message = format!(
             "{} was encrypted{formerly} by the rule {}, and producers would now write it as plain text; {}.",
             after.full_name,
             rule_name(rule),
-            if leaves_clients { "enable the rules in clients again".to_owned() } else { remedy(new, after, rule) }
+            if stops_in_clients { "enable the rules in clients again".to_owned() } else { remedy(new, after, rule) }
         );
         hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, after, message));
     }
+
     if !new.contract.active_rules().any(|rule| encrypts(rule, "ENCRYPT_PAYLOAD")) {
         hazards.extend(check_undeclared(&old.graph, &new.graph, &was_encrypted));
         hazards.extend(check_removed_numbers(&old.graph, &pairs, &was_encrypted));
     }
+
     let unions = pairs.iter().map(|(before, after)| (&before.types, &after.types));
     // The roots of Protobuf are no union, since a producer names its message.
     let is_avro = new.contract.schema.schema_type() == SchemaType::Avro;
     for (before, after) in unions.chain(is_avro.then_some((&old.graph.roots, &new.graph.roots))) {
-        let known = shadowing_fields(&old.graph, before, &was_encrypted);
+        let already_shadowing = shadowing_fields(&old.graph, before, &was_encrypted);
         for (name, (plain, hidden)) in shadowing_fields(&new.graph, after, &is_encrypted) {
-            if !known.contains_key(name) && !was_encrypted.contains_key(name) && was_encrypted.contains_key(hidden) {
+            if !already_shadowing.contains_key(name)
+                && !was_encrypted.contains_key(name)
+                && was_encrypted.contains_key(hidden)
+            {
                 let message = format!(
                     "{name} comes before the encrypted {hidden} in a union, so producers that choose a branch by its fields, as \
                      Python's does, can write the value as plain text; tag it too, or put its record last."
@@ -55,6 +62,7 @@ pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazar
             }
         }
     }
+
     hazards
 }
 
@@ -74,7 +82,8 @@ pub(super) fn newly_encrypted(old: Option<Contract<'_>>, new: Contract<'_>) -> R
     Ok(fields.into_keys().map(str::to_owned).collect())
 }
 
-/// Returns, by full name, each plain field of a union's record that has an encrypted namesake in a later one, with that namesake.
+/// Returns, by full name, each plain field of a union's record that has an encrypted namesake in a later one, with that
+/// namesake.
 fn shadowing_fields<'a>(
     graph: &'a FieldGraph,
     branches: &[String],
@@ -124,7 +133,8 @@ fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &Encrypte
     hazards
 }
 
-/// A Protobuf producer writes all fields of its own class, and encrypts only those whose numbers the latest version has.
+/// A Protobuf producer writes all fields of its own class, and encrypts only those whose numbers the latest version
+/// has.
 fn check_removed_numbers(
     old: &FieldGraph,
     pairs: &[(&FieldNode, &FieldNode)],
@@ -220,10 +230,12 @@ enum FieldKey<'a> {
     Number(i32),
 }
 
-/// Returns each field that stays, old and new. Records are a pair if they have one name, or if a pair of fields leads to them.
+/// Returns each field that stays, old and new. Records are a pair if they have one name, or if a pair of fields leads
+/// to them.
 pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(&'a FieldNode, &'a FieldNode)> {
     let mut records: Vec<_> = old.records.keys().rev().map(|name| (name, name)).collect();
     records.extend(pair_types(&old.roots, &new.roots, new));
+
     let mut seen = HashSet::new();
     let mut pairs = Vec::new();
     while let Some((old_name, new_name)) = records.pop() {
@@ -233,11 +245,13 @@ pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(
         if !seen.insert((old_name, new_name)) {
             continue;
         }
+
         let mut old_fields = HashMap::new();
         for field in &old_record.fields {
             old_fields.insert(FieldKey::Name(&field.name), field);
             old_fields.extend(field.number.map(|number| (FieldKey::Number(number), field)));
         }
+
         for after in &new_record.fields {
             let names = std::iter::once(&after.name).chain(&after.aliases).map(|name| FieldKey::Name(name));
             for before in names.chain(after.number.map(FieldKey::Number)).filter_map(|key| old_fields.get(&key)) {

@@ -1,4 +1,5 @@
-//! Changes that harm a topic although every record stays readable. The name of a subject tells whether it belongs to a topic.
+//! Changes that harm a topic although every record stays readable. The name of a subject tells whether it belongs to a
+//! topic.
 
 use super::contract::Contract;
 use super::hazard::{Hazard, HazardKind};

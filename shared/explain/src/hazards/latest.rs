@@ -121,7 +121,8 @@ impl LatestChange {
     }
 }
 
-/// Returns a sentence if the subject encrypts fields. A producer that is only helped to find its schema would write plain text.
+/// Returns a sentence if the subject encrypts fields. A producer that is only helped to find its schema would write
+/// plain text.
 pub async fn encryption_reminder<R: Registry>(registry: &R, subject: &Subject) -> Result<Option<String>, R::Error> {
     let Some(latest) = RuledVersion::latest(registry, subject).await? else { return Ok(None) };
     let fields = encrypted_by(registry, subject, &latest).await?;

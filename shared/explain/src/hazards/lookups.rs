@@ -1,7 +1,7 @@
 //! The live versions that producers no longer find once a subject has other metadata or rules.
 //!
-//! A producer sends only a text. That finds a version without metadata and rules, or one with exactly those that the request
-//! inherits from the latest version and the configuration (rest-api.md §6.2).
+//! A producer sends only a text. That finds a version without metadata and rules, or one with exactly those that the
+//! request inherits from the latest version and the configuration (rest-api.md §6.2).
 
 use super::{Hazard, HazardKind, RuledVersion, Rules};
 use crate::fix::list_names;
@@ -29,7 +29,8 @@ impl InheritedRules {
         Ok(Self { rules: without_number(&rules), number })
     }
 
-    /// The same for a version that is not stored yet. It gets its own number if it inherits one, or if its request names a version.
+    /// The same for a version that is not stored yet. It gets its own number if it inherits one, or if its request
+    /// names a version.
     #[must_use]
     pub fn of_next_version(self, names_version: bool) -> Self {
         Self { number: (names_version || self.number.is_some()).then_some(u32::MAX), ..self }
@@ -45,7 +46,8 @@ fn without_number(rules: &Rules) -> Rules {
     Rules { metadata: Metadata::filed(rules.metadata.as_ref()), rule_set: rules.rule_set.clone() }
 }
 
-/// Returns a hazard if a text is found before a change and not after it. `added` is the schema of the version that it adds.
+/// Returns a hazard if a text is found before a change and not after it. `added` is the schema of the version that it
+/// adds.
 pub async fn find_unfindable<R: Registry>(
     registry: &R,
     subject: &Subject,

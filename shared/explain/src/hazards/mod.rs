@@ -1,8 +1,8 @@
-//! Mistakes that no compatibility level sees (`docs/guides/data-loss.md`): tags and rules that do not fit the schema, and changes
-//! that harm a Kafka topic although every record stays readable.
+//! Mistakes that no compatibility level sees (`docs/guides/data-loss.md`): tags and rules that do not fit the schema,
+//! and changes that harm a Kafka topic although every record stays readable.
 //!
-//! For example, the metadata tag `hotel.Guest.passport` as `PII`, and a rule encrypts that tag. Renaming the field with an alias is
-//! compatible, but the path then matches nothing, and producers write plain text.
+//! For example, the metadata tag `hotel.Guest.passport` as `PII`, and a rule encrypts that tag. Renaming the field with
+//! an alias is compatible, but the path then matches nothing, and producers write plain text.
 
 mod cel;
 mod contract;
@@ -45,7 +45,8 @@ pub fn find_hazards(subject: Option<&str>, old: Option<Contract<'_>>, new: Contr
     hazards
 }
 
-/// Returns a warning for each field that `latest` lacks, and that `new` brings back without the encryption that it has in `older`.
+/// Returns a warning for each field that `latest` lacks, and that `new` brings back without the encryption that it has
+/// in `older`.
 pub fn find_returned_fields(older: &[Contract<'_>], latest: Contract<'_>, new: Contract<'_>) -> Vec<Hazard> {
     encryption::check_returned(older, latest, new).unwrap_or_else(|error| unchecked(HazardKind::RulesUnchecked, &error))
 }

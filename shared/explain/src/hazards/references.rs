@@ -1,4 +1,5 @@
-//! Finds an Avro type that a schema's references reach in two versions. The registry uses the first, and some clients the last.
+//! Finds an Avro type that a schema's references reach in two versions. The registry uses the first, and some clients
+//! the last.
 
 use super::hazard::{Hazard, HazardKind};
 use crate::registry::{Registry, visible};
@@ -28,6 +29,7 @@ pub async fn find_version_conflicts<R: Registry>(
     let mut seen = HashSet::new();
     let mut definitions: HashMap<String, Definition> = HashMap::new();
     let mut hazards = Vec::new();
+
     while let Some((target, version)) = unread.pop() {
         let label = format!("{target}@{version}");
         if !seen.insert(label.clone()) {
@@ -38,12 +40,14 @@ pub async fn find_version_conflicts<R: Registry>(
             hazards.push(Hazard::of_schema(HazardKind::TypeInTwoVersions, message));
             break;
         }
+
         let call = calls::version(&target, version).flag("deleted", true).read_as::<SchemaString<'static>>();
         let Some(schema) = visible(registry, call).await? else { continue };
         if SchemaType::parse(&schema.schema_type) != Some(SchemaType::Avro) {
             continue;
         }
         unread.extend(targets(&target, &schema.references));
+
         let outermost = links(SchemaType::Avro, &schema.schema).into_iter().flat_map(|links| links.defined).next();
         let Some(name) = outermost else { continue };
         let definition = || Definition { label: label.clone(), text: schema.schema.to_string() };

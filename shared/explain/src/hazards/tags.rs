@@ -33,7 +33,8 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> R
     Ok(hazards)
 }
 
-/// `registrar tag` changes only the registered text, so the next version from a file lacks its tags. `known` may explain a field already.
+/// `registrar tag` changes only the registered text, so the next version from a file lacks its tags. `known` may
+/// explain a field already.
 pub(super) fn check_dropped(old: &TaggedFields<'_>, new: &TaggedFields<'_>, known: &[Hazard]) -> Vec<Hazard> {
     let explained: HashSet<_> = known.iter().map(|hazard| &hazard.name).collect();
     let mut hazards = Vec::new();
@@ -63,6 +64,7 @@ fn check_stray_tag(fields: &TaggedFields<'_>, stray: &StrayTags, tag: &str) -> O
     if fields.has_tag(owner, tag) {
         return None;
     }
+
     let rule = fields.rule_with_tag(tag).map(rule_name);
     let message = match &stray.place {
         StrayPlace::UnderKey(key) => {
@@ -81,6 +83,7 @@ fn check_stray_tag(fields: &TaggedFields<'_>, stray: &StrayTags, tag: &str) -> O
             rule?
         ),
     };
+
     let kind =
         if matches!(stray.place, StrayPlace::UnderKey(_)) { HazardKind::TagCase } else { HazardKind::TagMisplaced };
     Some(Hazard { kind, name: owner.clone(), site: stray.site.clone(), message })
@@ -146,7 +149,8 @@ fn check_unmatched_path(
     Ok(is_mistake.then(|| Hazard { name: path.to_owned(), ..hazard }))
 }
 
-/// Many subjects can share their metadata, so a path such as `**.ssn`, or one into another schema's record, need not match here.
+/// Many subjects can share their metadata, so a path such as `**.ssn`, or one into another schema's record, need not
+/// match here.
 fn is_about_schema(fields: &TaggedFields<'_>, path: &str) -> bool {
     let Some((owners, _)) = path.rsplit_once('.') else { return !path.contains('*') };
     fields.graph.records.keys().any(|record| owners.split('.').any(|owner| owner == simple_name(record)))

@@ -15,7 +15,8 @@ const MAX_TERMS: usize = 12;
 const MAX_TERM_BYTES: usize = 60;
 
 impl FailedLookup {
-    /// Explains an incompatible registration that no edit of the schema should mend: a usual mistake, or the type of another subject.
+    /// Explains an incompatible registration that no edit of the schema should mend: a usual mistake, or the type of
+    /// another subject.
     pub async fn misdirected<R: Registry>(&self, registry: &R) -> Result<Option<Advice>, R::Error> {
         if let Some(mistake) = self.usual_mistake(registry).await? {
             return Ok(Some(mistake));
@@ -90,7 +91,8 @@ impl FailedLookup {
         Ok(None)
     }
 
-    /// Returns the subjects that are worth a lookup. The indexes find them among any number, but other registries have only the list.
+    /// Returns the subjects that are worth a lookup. The indexes find them among any number, but other registries have
+    /// only the list.
     async fn candidates<R: Registry>(
         &self,
         registry: &R,

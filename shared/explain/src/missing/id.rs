@@ -16,14 +16,17 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
             scope(subject.context())
         )
     });
+
     let mut events = visible(registry, calls::access::audit().flag("newestFirst", true).with("limit", MAX_EVENTS))
         .await?
         .unwrap_or_default();
     events.retain(|one| Subject::parse(&one.subject).context() == context);
     let deleted = events.iter().find(|one| one.id == Some(id));
+
     if holder.is_some_and(|(subject, _)| subject.context() == context) {
         return Ok(elsewhere.unwrap_or_default());
     }
+
     if deleted.is_none()
         && let Some(floor) = floor(registry).await?
         && id < floor
@@ -33,6 +36,7 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
         );
         return Ok([lost].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "));
     }
+
     let cause = match deleted {
         Some(event) => format!(
             "The audit trail has the id {id} in {}, so it was deleted permanently, unless you may not read that subject.",
@@ -50,6 +54,7 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
             None => "Check that the producer uses the same registry and context.".to_owned(),
         },
     };
+
     // Each context counts from 1, so the same number in another one does not rule out a delete.
     Ok([cause].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "))
 }

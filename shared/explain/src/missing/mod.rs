@@ -49,8 +49,8 @@ fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
     schema.references.iter().cloned().map(Reference::from).collect()
 }
 
-/// Returns the subjects that the latest version of `subject` imports, at any depth, for which requests were refused. A serializer asks for
-/// those first, and its error does not say which one has failed.
+/// Returns the subjects that the latest version of `subject` imports, at any depth, for which requests were refused. A
+/// serializer asks for those first, and its error does not say which one has failed.
 pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Result<Vec<Advice>, R::Error> {
     let mut subjects = vec![subject.clone()];
     let mut sentences = Vec::new();
@@ -58,7 +58,9 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
         let Some(next) = subjects.get(at).cloned() else { break };
         let name = next.to_string();
         if at > 0 && visible(registry, calls::refusals(&name)).await?.is_some_and(|found| !found.refusals.is_empty()) {
-            sentences.extend(built_in_text(next.name()).map(|_| mistakes::skip_built_in(next.name())));
+            if built_in_text(next.name()).is_some() {
+                sentences.push(mistakes::skip_built_in(next.name()));
+            }
             sentences.push(Advice::run(
                 "Requests for an import were refused",
                 Command::new("why", &[&name]),
@@ -66,6 +68,7 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
                 &name,
             ));
         }
+
         let latest = visible(registry, calls::version(&next, "latest").read_as::<SchemaString<'static>>()).await?;
         for target in latest.iter().flat_map(|latest| imported_subjects(&next, latest)) {
             if !subjects.contains(&target) {
@@ -73,6 +76,7 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
             }
         }
     }
+
     if subjects.len() > MAX_PLACES + 1 {
         sentences.push(Advice::Note(format!("Only the first {MAX_PLACES} imports were asked.")));
     }
