@@ -1,8 +1,9 @@
 //! The `accept` entries of `registrar.toml`.
 //!
-//! The `change` of an entry is a list of words with `_` between them. A word of ten digits is the id of a finding. A word of twelve
-//! is a digest of the old text and of the new one with its imports, and covers all of that one step. Releases up to 0.7.0 wrote only
-//! digests. Now they are for a revert, and for a list of findings that is cut or undecided.
+//! The `change` of an entry is a list of words with `_` between them. A word of ten digits is the id of a finding. A
+//! word of twelve is a digest of the old text and of the new one with its imports, and covers all of that one step.
+//! Releases up to 0.7.0 wrote only digests. Now they are for a revert, and for a list of findings that is cut or
+//! undecided.
 
 use crate::text::LinkedSchema;
 use crate::tree::relative;

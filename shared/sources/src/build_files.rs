@@ -53,16 +53,18 @@ impl BuildFolders {
             self.excluded.extend(paths(folder, &config["build"]["excludes"]));
             return;
         };
+
         let mut roots = Vec::new();
         let mut included = Vec::new();
         for module in modules {
             let root = without_dots(&folder.join(module["path"].as_str().unwrap_or(".")));
-            let own: Vec<_> = paths(folder, &module["includes"]).collect();
-            included.extend(if own.is_empty() { vec![root.clone()] } else { own });
+            let listed: Vec<_> = paths(folder, &module["includes"]).collect();
+            included.extend(if listed.is_empty() { vec![root.clone()] } else { listed });
             self.excluded.extend(paths(folder, &module["excludes"]));
             roots.push(root);
         }
-        // A project has only exclusions, so it gets the largest folders beside the `includes`.
+
+        // `registrar.toml` cannot express Buf's `includes`, so exclude the largest folders that lie outside them.
         let is_below = |file: &Path, folders: &[PathBuf]| folders.iter().any(|one| file.starts_with(one));
         for file in files.iter().filter(|file| file.extension().is_some_and(|ending| ending == "proto")) {
             if is_below(file, &roots) && !is_below(file, &included) {
@@ -70,6 +72,7 @@ impl BuildFolders {
                 self.excluded.extend(beside.last().map(Path::to_owned));
             }
         }
+
         self.roots.extend(roots);
     }
 }

@@ -64,7 +64,11 @@ impl FileSearch {
 
     /// Names the Avro and Protobuf files that lie outside the `roots`, as those of a new module do.
     pub fn note_files_outside_roots(&self, reporter: &dyn Reporter) -> Result<(), Error> {
-        let Some(top) = self.project.folder().filter(|_| !self.project.roots().is_empty()) else { return Ok(()) };
+        let Some(top) = self.project.folder() else { return Ok(()) };
+        if self.project.roots().is_empty() {
+            return Ok(());
+        }
+
         let is_outside = |file: &PathBuf| {
             Syntax::of(file).is_some_and(|syntax| syntax.language() != SchemaType::Json)
                 && self.find_omitting_key(file, top) == Some("roots")
@@ -83,13 +87,16 @@ impl FileSearch {
         Ok(())
     }
 
-    /// Counts the excluded files, and warns of an incomplete checkout and of each rule that has no effect. `paths` are those of the command.
+    /// Counts the excluded files, and warns of an incomplete checkout and of each rule that has no effect. `paths` are
+    /// those of the command.
     pub fn report_project(&self, paths: &[PathBuf], reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
         let paths = paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut annotations = self.report_checkout(&paths, reporter);
-        let Some(top) = self.project.folder().filter(|_| self.project.has_rules_or_exclusions()) else {
+        let Some(top) = self.project.folder() else { return Ok(annotations) };
+        if !self.project.has_rules_or_exclusions() {
             return Ok(annotations);
-        };
+        }
+
         let files = self.list_project_files(top, &paths)?;
         self.warn_of_unnumbered_versions(&files, top, reporter);
 

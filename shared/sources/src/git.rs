@@ -10,7 +10,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 use std::rc::Rc;
 
-/// The digits by which a commit is named. A partial clone fetches a file only by its whole id, so git prints all of them.
+/// The digits by which a commit is named. A partial clone fetches a file only by its whole id, so git prints all of
+/// them.
 const SHORT_ID: usize = 12;
 
 pub(crate) struct Repository {
@@ -147,7 +148,8 @@ impl Repository {
             && git(&self.top, &["symbolic-ref", "--quiet", "HEAD"]).is_ok()
     }
 
-    /// Returns each file by its absolute path, also those of submodules that are checked out. Before the first commit, `HEAD` has none.
+    /// Returns each file by its absolute path, also those of submodules that are checked out. Before the first commit,
+    /// `HEAD` has none.
     pub(crate) fn files(&self, revision: &str) -> Result<Rc<Blobs>, Error> {
         if let Some((_, files)) = self.listed.borrow().as_ref().filter(|(listed, _)| listed == revision) {
             return Ok(Rc::clone(files));
@@ -238,11 +240,13 @@ impl Repository {
         Ok(())
     }
 
-    /// Returns the commits up to `revision` that change one of `paths` or any schema, the newest first. It reads no file.
+    /// Returns the commits up to `revision` that change one of `paths` or any schema, the newest first. It reads no
+    /// file.
     pub(crate) fn history(&self, revision: &str, paths: &[PathBuf]) -> Result<Vec<Commit>, Error> {
         if self.is_unborn(revision) {
             return Ok(Vec::new());
         }
+
         let schemas = ["av*", "proto", "json", "y*ml"].map(|extension| format!(":(icase)*.{extension}"));
         let paths: Vec<_> = paths.iter().map(|path| format!(":(literal){}", path.display())).chain(schemas).collect();
         let revision = self.resolve(revision)?;
@@ -252,6 +256,7 @@ impl Repository {
                 .collect();
         log.extend(["--end-of-options", &revision, "--"].into_iter().chain(paths.iter().map(String::as_str)));
         let log = output(&self.top, &log)?;
+
         let mut words = log.split(|&byte| byte == 0);
         let mut commits = Vec::<Commit>::new();
         while let Some(word) = words.next() {
@@ -280,8 +285,8 @@ impl Repository {
     }
 }
 
-/// Returns the files and folders below `folder` that git ignores. Outside a repository there are none, and so in a folder that is
-/// ignored as a whole, since the user has named it.
+/// Returns the files and folders below `folder` that git ignores. Outside a repository there are none, and so in a
+/// folder that is ignored as a whole, since the user has named it.
 pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
     let listing = git(folder, &["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]);
     if listing.is_err() || git(folder, &["check-ignore", "-q", "."]).is_ok() {
@@ -290,7 +295,8 @@ pub(crate) fn ignored(folder: &Path) -> Vec<PathBuf> {
     listing.iter().flat_map(|all| all.split_terminator('\0')).map(|path| folder.join(path)).collect()
 }
 
-/// Returns the submodules below `folder` that are not checked out. Unlike [`ignored`], it fails if git does within a repository.
+/// Returns the submodules below `folder` that are not checked out. Unlike [`ignored`], it fails if git does within a
+/// repository.
 pub(crate) fn empty_submodules(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     let is_checkout = |folder: &Path| folder.join(".git").exists();
     let mut waiting = Vec::from_iter(folder.ancestors().any(is_checkout).then(|| folder.to_owned()));

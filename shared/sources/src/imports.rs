@@ -1,4 +1,5 @@
-//! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where it is used.
+//! Reads schema files, and finds the files that they use. A name without a file is left to the parser, which says where
+//! it is used.
 
 mod draft_7;
 
@@ -185,10 +186,11 @@ impl<'a> Reader<'a> {
     /// Returns what a schema uses directly or not, dependencies first.
     pub(crate) fn all_imports(&mut self, own: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
         // Avro refuses a second definition; JSON Schema needs a document under each name that refers to it.
-        let settled =
+        let avro_names =
             |one: &SchemaText| if one.schema_type == SchemaType::Avro { one.links.defined.clone() } else { Vec::new() };
-        let mut known = settled(own).into_iter().collect::<HashSet<_>>();
+        let mut known = avro_names(own).into_iter().collect::<HashSet<_>>();
         let mut all = Vec::new();
+
         let top = Import { name: String::new(), schema: Rc::clone(own) };
         let mut open = vec![(top, self.direct_imports(own)?, 0)];
         while let Some((user, direct, next)) = open.last_mut() {
@@ -196,16 +198,18 @@ impl<'a> Reader<'a> {
                 all.extend(open.pop().map(|(done, ..)| done));
                 continue;
             };
+
             *next += 1;
             let name = user.name_of(name);
             if !known.contains(&name) {
                 let schema = Rc::clone(schema);
                 known.insert(name.clone());
-                known.extend(settled(&schema));
+                known.extend(avro_names(&schema));
                 let inner = self.direct_imports(&schema)?;
                 open.push((Import { name, schema }, inner, 0));
             }
         }
+
         // The last one is the schema itself.
         all.pop();
         Ok(all)
@@ -257,13 +261,15 @@ impl<'a> Reader<'a> {
         Ok(schemas.into_iter().next())
     }
 
-    /// Prefers the first root, then a definition at the top of its file, then the folder of the user, then a plain file.
+    /// Prefers the first root, then a definition at the top of its file, then the folder of the user, then a plain
+    /// file.
     fn definer(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
         let resolved = user.resolved(name);
         let definitions = self.definitions_of(&resolved)?;
         let rank = |one: &Definition| {
             (one.root, one.is_nested, one.schema.path().parent() != user.path().parent(), one.schema.is_converted())
         };
+
         let mut found: Vec<_> = definitions.iter().filter(|one| one.schema.schema_type == user.schema_type).collect();
         if found.len() > 1 {
             let files: Vec<_> = found.iter().map(|one| one.schema.path()).collect();
@@ -271,12 +277,14 @@ impl<'a> Reader<'a> {
                 self.tree.link_target(one.schema.path()).is_none_or(|target| !files.contains(&target.as_path()))
             });
         }
+
         // A name that all versions of a series define means the newest.
         let versions: Vec<_> = found.iter().filter_map(|one| self.version_of(one.schema.path())).collect();
         found.retain(|one| {
             self.version_of(one.schema.path())
                 .is_none_or(|own| !versions.iter().any(|other| other.series == own.series && other.number > own.number))
         });
+
         // An old commit cannot be repaired, so there the copy that still exists counts.
         found.sort_by_key(|one| (rank(one), !one.schema.path().exists()));
         match found[..] {

@@ -64,12 +64,14 @@ impl SubjectFolder {
 }
 
 impl Layout {
-    /// Finds the folders of subjects among `files`. With `needs_manifest`, files such as `v1.proto` alone do not make one.
+    /// Finds the folders of subjects among `files`. With `needs_manifest`, files such as `v1.proto` alone do not make
+    /// one.
     pub(crate) fn find(reader: &Reader<'_>, files: &[PathBuf], needs_manifest: bool) -> Result<Self, Error> {
         let mut folders = BTreeMap::<&Path, Vec<&PathBuf>>::new();
         for file in files.iter().filter(|file| Syntax::of(file).is_some()) {
             folders.entry(file.parent().unwrap_or(file)).or_default().push(file);
         }
+
         let mut layout = Self::default();
         for (folder, all) in folders {
             let files: BTreeMap<_, _> =
@@ -79,11 +81,13 @@ impl Layout {
             if files.len() + usize::from(has_manifest) < all.len() || (needs_manifest && !has_manifest) {
                 continue;
             }
+
             let mut manifest = Value::Null;
             if has_manifest {
                 let text = reader.tree.read(&path).map_err(|error| unreadable(&path, &error))?.into_text();
                 manifest = serde_json::from_str(&text).map_err(|error| format!("{}: {error}", reader.label(&path)))?;
             }
+
             let is_member =
                 |key: &String| ["subject", "settings", "versions", "highestId", "entries"].contains(&key.as_str());
             if manifest.as_object().is_none_or(|members| members.keys().all(is_member)) {

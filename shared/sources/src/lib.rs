@@ -1,8 +1,8 @@
 //! Schema files as teams keep them. Results are values, which the caller prints.
 //!
-//! A [`FileSearch`] finds the schemas at a path: `tree` has the files of the disk or of a git revision, `input` turns a file into
-//! schemas, `imports` links them, and `project` is `registrar.toml`. [`review`] compares them with earlier versions, [`push`]
-//! registers them, and [`pull`] writes registered ones as files.
+//! A [`FileSearch`] finds the schemas at a path: `tree` has the files of the disk or of a git revision, `input` turns a
+//! file into schemas, `imports` links them, and `project` is `registrar.toml`. [`review`] compares them with earlier
+//! versions, [`push`] registers them, and [`pull`] writes registered ones as files.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

@@ -178,8 +178,8 @@ fn merged(base: Option<Map<String, Value>>, over: Option<Map<String, Value>>) ->
     Some(base)
 }
 
-/// Whether a file has only settings of `serve --config`, for which people choose the same name. One that cannot be read counts as
-/// that of a project, so that its error is reported.
+/// Whether a file has only settings of `serve --config`, for which people choose the same name. One that cannot be read
+/// counts as that of a project, so that its error is reported.
 pub(crate) fn is_of_server(file: &Path) -> bool {
     let text = registrar_text::read(file, Comments::Hash, registrar_text::MAX_BYTES);
     let is_setting = |key: &String| declared::all().any(|one| one.about().is_for_serve() && one.about().key() == *key);
@@ -200,7 +200,8 @@ fn at_or_above(path: &Path) -> Option<PathBuf> {
 }
 
 impl Project {
-    /// Reads `file`, or else the nearest `registrar.toml` at or above `near` within its repository, or in the working directory.
+    /// Reads `file`, or else the nearest `registrar.toml` at or above `near` within its repository, or in the working
+    /// directory.
     pub fn find(file: Option<&Path>, near: &Path, environment: Option<&str>) -> Result<Self, Error> {
         let nearest = at_or_above(&real_path(near)?).or_else(|| file_in(Path::new("")));
         match (file.or(nearest.as_deref()), environment) {
@@ -240,7 +241,8 @@ impl Project {
         Ok(Self { folder: Some(folder), section, file, text, environment, ..Self::default() })
     }
 
-    /// Returns the configuration that a revision has in the place of this one. Its folders and the environment need not exist.
+    /// Returns the configuration that a revision has in the place of this one. Its folders and the environment need not
+    /// exist.
     pub(crate) fn as_in(&self, revision: &FileTree<'_>) -> Result<Self, Error> {
         let excluded = self.excluded.clone();
         let Some(file) = self.file.as_ref().filter(|file| revision.has(file)) else {
@@ -364,8 +366,8 @@ impl Project {
         self.section.context.as_ref().map_or_else(ContextName::default_context, |context| context.0.clone())
     }
 
-    /// A pattern may begin at the folder of `registrar.toml`, at one of its `roots`, or at the folder that the command reads. Without a
-    /// `registrar.toml`, the working directory takes the place of its folder.
+    /// A pattern may begin at the folder of `registrar.toml`, at one of its `roots`, or at the folder that the command
+    /// reads. Without a `registrar.toml`, the working directory takes the place of its folder.
     fn relative_paths(&self, file: &Path, root: &Path) -> Vec<RelativePath> {
         let top = self.folder.clone().or_else(|| std::env::current_dir().ok());
         let roots = self.root_index.get_or_init(|| self.roots().iter().cloned().collect());
@@ -427,7 +429,8 @@ impl Project {
         rule.name_subjects(&Names { path: &relative(&version.series, base), record: names.record }, Some(&version))
     }
 
-    /// Returns the language that a rule gives a file. Errors quote texts, so it never holds for a hidden file or one outside the project.
+    /// Returns the language that a rule gives a file. Errors quote texts, so it never holds for a hidden file or one
+    /// outside the project.
     pub(crate) fn language_of(&self, file: &Path, root: &Path) -> Option<SchemaType> {
         // Most files of a repository are program code, and few projects need a rule for any of them.
         if !self.declares_languages.get_or_init(|| self.section.subjects.iter().any(|rule| rule.language.is_some())) {
@@ -461,10 +464,12 @@ impl Project {
         let target = target.into();
         let file = target.file;
         let name = self.folder.as_ref().map(|folder| relative(file, folder));
+
         let rule = self.rule(target, root);
         let all = &self.section;
         let level = rule.and_then(|rule| rule.level.as_ref()).or(all.level.as_ref());
         let policy = rule.and_then(|rule| rule.policy.as_ref()).or(all.policy.as_ref());
+
         Settings {
             level: level.map(|level| level.get_ref().0),
             policy: policy.map(|policy| policy.get_ref().0),

@@ -101,6 +101,7 @@ impl RequestedSchema {
     fn placed(language: SchemaType, mut own: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
         own.file = with_extension(&names::make_safe_path(Subject::parse(&own.subject).name()), language);
         check_inside(Path::new(&own.file), &own.source)?;
+
         let mut needed = Vec::new();
         if language == SchemaType::Json {
             let texts: Vec<_> =
@@ -123,10 +124,12 @@ impl RequestedSchema {
                 needed.push(RequiredFile { pulled, url: None, is_found_by_id: false });
             }
         }
+
         Ok(Self { language, own, imports: needed })
     }
 
-    /// Returns its text with the documents inside that a validator would fetch, unless the user has asked for those too.
+    /// Returns its text with the documents inside that a validator would fetch, unless the user has asked for those
+    /// too.
     fn bundle(&self, asked: &HashSet<&String>) -> Result<Option<String>, Error> {
         if self.imports.iter().all(|one| one.url.is_none() || asked.contains(&one.pulled.subject)) {
             return Ok(None);
@@ -171,7 +174,8 @@ fn check_inside(path: &Path, source: &str) -> Result<(), Error> {
 }
 
 impl<'a> Pull<'a> {
-    /// Nothing is called yet. With `is_tree`, the files are meant to be pushed again, so each subject gets one file and a rule.
+    /// Nothing is called yet. With `is_tree`, the files are meant to be pushed again, so each subject gets one file and
+    /// a rule.
     pub fn new(client: &'a RegistryClient, reporter: &'a dyn Reporter, is_tree: bool) -> Self {
         Self { client, reporter, files: BTreeMap::new(), asked: Vec::new(), is_tree, has_numbered_version: false }
     }
@@ -183,6 +187,7 @@ impl<'a> Pull<'a> {
         let mut found = Vec::new();
         let mut seen = HashSet::new();
         let mut language = SchemaType::Avro;
+
         while let Some((name, subject, version)) = waiting.pop() {
             // As in the registry, the first use of a name decides.
             if !seen.insert(name.clone()) {
@@ -191,6 +196,7 @@ impl<'a> Pull<'a> {
             if found.len() == MAX_FILES {
                 return Err(format!("the schema refers to more than {MAX_FILES} others").into());
             }
+
             let call =
                 calls::version(&subject, &version).flag("deleted", !found.is_empty()).read_as::<SchemaString<'_>>();
             let Whole { typed: answer, json } = self
@@ -203,6 +209,7 @@ impl<'a> Pull<'a> {
             if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
                 self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
             }
+
             let own = Rc::new(registered::text_of(&answer, source.clone())?);
             let references = answer.references;
             if found.is_empty() {
@@ -211,6 +218,7 @@ impl<'a> Pull<'a> {
             for one in references.iter().rev().cloned().map(Reference::from) {
                 waiting.push((Some(one.name.clone()), one.target(subject.context()), one.version.to_string()));
             }
+
             let text = self.file_text(own, &subject, references).await?;
             found.push(PulledFile {
                 file: name.unwrap_or_default(),
@@ -222,6 +230,7 @@ impl<'a> Pull<'a> {
                 ..PulledFile::default()
             });
         }
+
         self.asked.push(RequestedSchema::placed(language, found.remove(0), found)?);
         Ok(())
     }
@@ -263,6 +272,7 @@ impl<'a> Pull<'a> {
                 if pulled.version >= latest.version || pulled.text == latest.text {
                     continue;
                 }
+
                 if !outdated.contains(&pulled.source) && self.is_spelling_of(latest, pulled).await? {
                     latest.take_text_of(pulled);
                     continue;
@@ -274,6 +284,7 @@ impl<'a> Pull<'a> {
                 ));
             }
         }
+
         for RequestedSchema { own, imports, .. } in asked {
             for pulled in imports.iter_mut().map(|import| &mut import.pulled).chain([own]) {
                 if let Some(text) = chosen.get(&pulled.subject) {
@@ -296,19 +307,21 @@ impl<'a> Pull<'a> {
                 self.keep(pulled.clone()).await?;
             }
         }
+
         for RequestedSchema { language, own, .. } in asked {
             // A file that is also imported is written once, since protoc refuses a second definition.
-            let defines = *language == SchemaType::Protobuf
+            let has_definitions = *language == SchemaType::Protobuf
                 && ["message ", "enum ", "service ", "extend "].iter().any(|word| own.text.contains(word));
             let is_tree = self.is_tree;
             let is_same_file = |other: &&mut PulledFile| {
-                (defines || (is_tree && other.subject == own.subject)) && other.text == own.text
+                (has_definitions || (is_tree && other.subject == own.subject)) && other.text == own.text
             };
             match self.files.values_mut().filter(is_same_file).min_by_key(|other| other.subject != own.subject) {
                 Some(other) => other.add_subjects(&own.subjects),
                 None => self.keep(own.clone()).await?,
             }
         }
+
         let subjects = asked.iter().map(|one| &one.own.subject).collect();
         for one in asked {
             if let Some((text, file)) = one.bundle(&subjects)?.zip(self.files.get_mut(Path::new(&one.own.file))) {
@@ -393,6 +406,7 @@ impl<'a> Pull<'a> {
             self.is_tree = self.is_tree
                 || asked.iter().any(|schema| owners.iter().any(|unit| unit.subjects.contains(&schema.own.subject)));
         }
+
         if self.is_tree {
             self.align_imports(&mut asked).await?;
             names::separate_names(&mut asked);
@@ -402,6 +416,7 @@ impl<'a> Pull<'a> {
         if self.is_tree && destination.search.project.exists() {
             Box::pin(self.place_in_project(&asked, &owners, destination)).await?;
         }
+
         let imports = asked.iter().flat_map(|schema| &schema.imports).map(|import| &import.pulled);
         let sources: HashMap<_, _> = imports
             .chain(asked.iter().map(|schema| &schema.own))
@@ -443,41 +458,51 @@ impl<'a> Pull<'a> {
         let files: Vec<_> = self.files.values().collect();
         // Without rules, two files with one record would have one subject, and could not even be checked.
         let rules = destination.plan_rules(&files, self.is_tree || self.repeats_a_record())?;
-        let at = |path: &Path, why: &dyn std::fmt::Display| Error::from(format!("{}: {why}", path.display()));
+
+        // Every target is checked first, so that a refusal leaves the folder as it was.
+        let error_at = |path: &Path, why: &dyn std::fmt::Display| Error::from(format!("{}: {why}", path.display()));
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             let target = folder.join(path);
-            for above in path.ancestors().filter(|above| above.file_name().is_some()) {
-                if folder.join(above).is_symlink() {
-                    return Err(at(
-                        &folder.join(above),
+            for ancestor in path.ancestors().filter(|ancestor| ancestor.file_name().is_some()) {
+                if folder.join(ancestor).is_symlink() {
+                    return Err(error_at(
+                        &folder.join(ancestor),
                         &"it is a link, which may lead out of the folder; nothing is written",
                     ));
                 }
-                if above != path && (self.files.contains_key(above) || folder.join(above).is_file()) {
-                    return Err(at(&folder.join(above), &"it would be a file and a folder; nothing is written"));
+                if ancestor != path && (self.files.contains_key(ancestor) || folder.join(ancestor).is_file()) {
+                    return Err(error_at(
+                        &folder.join(ancestor),
+                        &"it would be a file and a folder; nothing is written",
+                    ));
                 }
             }
-            let may_go = replaces && target.is_file() && (pulled.is_of_project || Syntax::of(path).is_some());
+
+            let may_overwrite = replaces && target.is_file() && (pulled.is_of_project || Syntax::of(path).is_some());
             if target.exists()
-                && !may_go
-                && fs::read(&target).map_err(|error| at(&target, &error))? != pulled.text.as_bytes()
+                && !may_overwrite
+                && fs::read(&target).map_err(|error| error_at(&target, &error))? != pulled.text.as_bytes()
             {
-                return Err(at(&target, &"it exists with different content; --replace overwrites schema files"));
+                return Err(error_at(&target, &"it exists with different content; --replace overwrites schema files"));
             }
         }
+
         for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
             let target = folder.join(path);
-            fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| at(&target, &error))?;
-            self.write_file(&target, pulled, &selection).map_err(|error| at(&target, &error))?;
+            fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| error_at(&target, &error))?;
+            self.write_file(&target, pulled, &selection).map_err(|error| error_at(&target, &error))?;
         }
+
         names::warn_of_case_collisions(&files, self.reporter);
         destination.warn_of_lost_subjects(&files, self.reporter);
+
         if let Some((path, text)) = rules {
             let partial = path.with_added_extension("part");
             let written = fs::File::create_new(&partial).and_then(|mut file| file.write_all(text.as_bytes()));
-            written.and_then(|()| fs::rename(&partial, &path)).map_err(|error| at(&partial, &error))?;
+            written.and_then(|()| fs::rename(&partial, &path)).map_err(|error| error_at(&partial, &error))?;
             self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);
         }
+
         if self.is_tree {
             self.warn_of_other_levels(&destination).await;
         }

@@ -101,13 +101,14 @@ fn unless_missing<T>(response: Result<T, Error>) -> Result<Option<T>, Error> {
     }
 }
 
-/// Returns whether a registry denies or lacks a route. A key may be allowed to register although it may not read all that
-/// a check needs, so such a check ends with a warning.
+/// Returns whether a registry denies or lacks a route. A key may be allowed to register although it may not read all
+/// that a check needs, so such a check ends with a warning.
 pub fn is_denied_or_missing(error: &Error) -> bool {
     error.is_forbidden() || error.is_not_found() || matches!(error.kind, ErrorKind::UnknownRoute(_))
 }
 
-/// Makes a call that names a version of `subject`. A registry also looks in other contexts, and such a version does not count.
+/// Makes a call that names a version of `subject`. A registry also looks in other contexts, and such a version does not
+/// count.
 pub(crate) async fn find(
     client: &RegistryClient,
     subject: &str,

@@ -57,7 +57,8 @@ pub(crate) struct Entry {
     pub(crate) earlier_files: Option<Vec<LinkedSchema>>,
     /// Whether its subject has a file with a higher version number.
     pub(crate) has_later_file: bool,
-    /// Whether the schema is not among those that the command checks, and was read only as an earlier version of one of them.
+    /// Whether the schema is not among those that the command checks, and was read only as an earlier version of one of
+    /// them.
     pub(crate) is_history_only: bool,
 }
 
@@ -268,7 +269,8 @@ impl FileSearch {
         let has_vanished =
             |file: &PathBuf| Syntax::of(file).is_some() && !file.exists() && !self.project.excludes(file, top);
         for file in tree.files_below(top)?.into_iter().filter(has_vanished) {
-            // These files are not asked for, so one that is no text or cannot be linked must not fail the command by itself.
+            // These files are not asked for, so one that is no text or cannot be linked must not fail the command by
+            // itself.
             let schemas = match reader.read(&file, ReadReason::Found) {
                 Err(error) if tree::is_no_text(&error) => continue,
                 schemas => schemas.map_err(|error| unreadable(&file, &error))?,
@@ -282,7 +284,8 @@ impl FileSearch {
         Ok(())
     }
 
-    /// A folder with one of the `asked` paths never comes from the disk, since a file would then be its own earlier version.
+    /// A folder with one of the `asked` paths never comes from the disk, since a file would then be its own earlier
+    /// version.
     pub(crate) fn tree_at<'a>(
         &self,
         repository: &'a Repository,
@@ -323,10 +326,12 @@ impl FileSearch {
         if is_folder {
             return self.list_folder(self.reader(tree, origin, path, &real)?, &real);
         }
+
         let folder = real.parent().unwrap_or(&real);
         let reader = self.reader(tree, origin, path.parent().unwrap_or(path), folder)?;
         let label = format!("{origin}{}", path.display());
         let text = Self::text_of(tree, path, &real).map_err(|error| format!("cannot read {label}: {error}"))?;
+
         // A link may lead to a file of another name, and the name that the user gave decides the syntax.
         let file = if Syntax::of(&real) == Syntax::of(path) {
             real.clone()
@@ -335,6 +340,7 @@ impl FileSearch {
         };
         let mut schemas = reader
             .schemas_of(SourceFile { path: file, label: label.clone(), text }, ReadReason::Named(self.language))?;
+
         if let Some(name) = member {
             schemas = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
             let is_named = |full: &String| is_name_of(name, full);
@@ -343,11 +349,15 @@ impl FileSearch {
                 return Err(format!("{label} has no type {name}").into());
             }
         }
+
         let mut layout = Layout::default();
         if number_of(&real).is_some() {
             // Only a manifest can name the folders beside this one.
-            let around = folder.parent().filter(|_| tree.has(&folder.join(MANIFEST))).unwrap_or(folder);
-            layout = Layout::find(&reader, &tree.files_below(around)?, self.project.exists())?;
+            let layout_root = match folder.parent() {
+                Some(parent) if tree.has(&folder.join(MANIFEST)) => parent,
+                _ => folder,
+            };
+            layout = Layout::find(&reader, &tree.files_below(layout_root)?, self.project.exists())?;
         }
         Ok(Listing { reader, layout, schemas, rest: SchemaSet::default() })
     }
@@ -366,21 +376,27 @@ impl FileSearch {
         let tree = reader.tree;
         let mut files = tree.files_below(root)?;
         files.retain(|file| !file.ends_with(MANIFEST) || !self.project.excludes(file, root));
-        let around = root.parent().filter(|_| tree.has(&root.join(MANIFEST))).map(|above| tree.files_below(above));
-        let layout = Layout::find(&reader, around.transpose()?.as_ref().unwrap_or(&files), self.project.exists())?;
+        let files_of_parent = match root.parent() {
+            Some(parent) if tree.has(&root.join(MANIFEST)) => Some(tree.files_below(parent)?),
+            _ => None,
+        };
+        let layout = Layout::find(&reader, files_of_parent.as_ref().unwrap_or(&files), self.project.exists())?;
         files.retain(|file| tree.wants(file) && !self.project.excludes(file, root) && !layout.passes_over(file));
+
         let mut schemas = Vec::new();
         let mut rest = SchemaSet { is_folder: true, ..SchemaSet::default() };
         for file in files {
             let syntax = reader.syntax_of(&file);
             let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
             let label = reader.label(&file);
+
             let is_version = syntax.is_some() && reader.version_of(&file).is_some();
             if is_version
                 && tree.link_target(&file).is_some_and(|target| reader.version_of(&target) == reader.version_of(&file))
             {
                 continue;
             }
+
             let is_declared =
                 syntax.is_some() && (self.project.lists_subjects_of(&file, root) || reader.is_broken_version(&file));
             let reason = if is_declared || layout.version(&file).is_some() {
@@ -411,12 +427,14 @@ impl FileSearch {
             };
             rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
         }
+
         self.drop_links(tree, root, &mut schemas);
         for own in std::mem::take(&mut schemas) {
             if reader.resolve_copy(Rc::clone(&own))?.path() == own.path() {
                 schemas.push(own);
             }
         }
+
         for file in tree.hidden_below(root).into_iter().filter(|file| tree.wants(file)) {
             if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut reader, &file) {
                 let label = reader.label(&file);
@@ -425,6 +443,7 @@ impl FileSearch {
                 rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
             }
         }
+
         Ok(Listing { reader, layout, schemas, rest })
     }
 
@@ -444,7 +463,8 @@ impl FileSearch {
         });
     }
 
-    /// Hidden folders are full of settings, often with comments, so JSON and YAML count only with the keywords of a schema.
+    /// Hidden folders are full of settings, often with comments, so JSON and YAML count only with the keywords of a
+    /// schema.
     fn is_hidden_schema(&self, reader: &mut Reader<'_>, file: &Path) -> bool {
         let Some(syntax) = Syntax::of(file) else { return is_of_other_syntax(reader.tree, file) };
         let is_data_format = matches!(syntax, Syntax::Json | Syntax::Yaml);
@@ -456,20 +476,25 @@ impl FileSearch {
     fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Error> {
         let Listing { mut reader, layout, schemas, rest: mut set } = listing;
         let root = reader.roots[0].clone();
-        let asked = schemas.first().filter(|_| !set.is_folder).map(|one| one.path().to_owned());
-        let mut beside = Vec::new();
-        for file in asked.iter().flat_map(|file| layout.versions_before(file)) {
-            beside.extend(reader.read(file, ReadReason::Named(None)).map_err(|error| unreadable(file, &error))?);
+
+        let named_file = if set.is_folder { None } else { schemas.first().map(|one| one.path().to_owned()) };
+        let mut earlier_versions = Vec::new();
+        for file in named_file.iter().flat_map(|file| layout.versions_before(file)) {
+            earlier_versions
+                .extend(reader.read(file, ReadReason::Named(None)).map_err(|error| unreadable(file, &error))?);
         }
+
         let is_single = !set.is_folder && schemas.len() == 1;
-        for own in schemas.into_iter().chain(beside) {
+        for own in schemas.into_iter().chain(earlier_versions) {
             let (file, member) = own.identity();
-            let is_history_only = asked.as_ref().is_some_and(|asked| *asked != file);
-            let below = file.strip_prefix(&root).unwrap_or(&file);
-            let key = if set.is_folder || is_history_only { below.to_owned() } else { PathBuf::new() };
+            let is_history_only = named_file.as_ref().is_some_and(|named_file| *named_file != file);
+            let relative_path = file.strip_prefix(&root).unwrap_or(&file);
+            let key = if set.is_folder || is_history_only { relative_path.to_owned() } else { PathBuf::new() };
+
             let schema = layout.link(&mut reader, own)?;
             let version = layout.version(&file);
-            let start = self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(below);
+            let start =
+                self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(relative_path);
             let names = Names { path: &with_slashes(start), record: &|| record_of(&schema) };
             // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
             let mut subjects = self.project.subjects(&*schema.own, &root, &names).unwrap_or_default();
@@ -478,16 +503,19 @@ impl FileSearch {
                 // The whole series has these subjects, so they do not tell which old file this one was.
                 subjects.clear();
             }
+
             let mut settings = self.project.settings(&*schema.own, &root);
             if let Some(level) = version.as_ref().and_then(|one| one.level) {
                 settings.level = Some(level);
                 settings.level_place = Some(SettingPlace::Manifest);
             }
+
             let member = if is_single { None } else { member };
             let has_later_file = !reader.link_later_files(&schema, 1)?.is_empty();
             let entry = Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_history_only };
             set.entries.insert((key, member), entry);
         }
+
         set.imported = reader.imported.take();
         Ok(set)
     }

@@ -21,13 +21,13 @@ pub(crate) fn record_of(schema: &LinkedSchema) -> Option<String> {
         return schema.own.record_name().map(str::to_owned);
     }
     let outline = schema.outline().ok()?;
-    let package = outline.namespace.filter(|_| outline.schema_type == SchemaType::Protobuf);
+    let package = if outline.schema_type == SchemaType::Protobuf { outline.namespace } else { None };
     outline.name.map(|name| package.map_or_else(|| name.clone(), |package| format!("{package}.{name}")))
 }
 
 /// Returns the folder that `path` lies in if it ends with `rest`.
 fn before<'a>(path: &'a Path, rest: &Path) -> Option<&'a Path> {
-    path.ancestors().nth(rest.components().count()).filter(|_| path.ends_with(rest))
+    if path.ends_with(rest) { path.ancestors().nth(rest.components().count()) } else { None }
 }
 
 fn deepest<'a>(folders: impl IntoIterator<Item = &'a PathBuf>, file: &Path) -> Option<&'a Path> {
@@ -36,7 +36,11 @@ fn deepest<'a>(folders: impl IntoIterator<Item = &'a PathBuf>, file: &Path) -> O
 
 impl ImportRoots {
     pub(crate) fn learn(&mut self, user: &SchemaText, imports: &[Import]) {
-        for Import { name, schema } in imports.iter().filter(|_| user.schema_type == SchemaType::Protobuf) {
+        if user.schema_type != SchemaType::Protobuf {
+            return;
+        }
+
+        for Import { name, schema } in imports {
             let Some(root) = before(schema.path(), Path::new(name)) else { continue };
             self.all.insert(root.to_owned());
             self.by_file.insert(schema.path().to_owned(), root.to_owned());
@@ -46,8 +50,8 @@ impl ImportRoots {
         }
     }
 
-    /// Returns the folder at which the path of a file begins. For Protobuf without configured roots, the imports and then the package
-    /// show it, so that it is the same from whichever folder the command is run.
+    /// Returns the folder at which the path of a file begins. For Protobuf without configured roots, the imports and
+    /// then the package show it, so that it is the same from whichever folder the command is run.
     pub(crate) fn root_of(&self, schema: &LinkedSchema, project: &Project, reader: &Reader<'_>) -> PathBuf {
         let file = schema.own.path();
         let by_package = || before(file.parent()?, Path::new(&schema.outline().ok()?.namespace?.replace('.', "/")));

@@ -110,7 +110,11 @@ impl SchemaText {
 
     /// Returns the types of its file, if that is a list of Avro definitions.
     pub(crate) fn listed_types(&self) -> Option<Vec<Rc<Self>>> {
-        let file = self.file.as_ref().filter(|_| self.schema_type == SchemaType::Avro)?;
+        if self.schema_type != SchemaType::Avro {
+            return None;
+        }
+
+        let file = self.file.as_ref()?;
         Some(type_list::split(&file.text)?.into_iter().map(|named| Rc::new(Self::of_file(file, named))).collect())
     }
 

@@ -62,8 +62,8 @@ impl FileTree<'_> {
         real.filter(exists).map_or_else(|| real_path(path), Ok)
     }
 
-    /// Reads a file that a checkout names, maybe by a link or an import. It must be a schema file: the errors of a parser quote the
-    /// text, so a pull request could otherwise print a secret of the job that checks it.
+    /// Reads a file that a checkout names, maybe by a link or an import. It must be a schema file: the errors of a
+    /// parser quote the text, so a pull request could otherwise print a secret of the job that checks it.
     pub(crate) fn read(&self, path: &Path) -> io::Result<Content> {
         let Some((repository, blobs)) = self.revision_of(path) else {
             let real = path.canonicalize()?;
@@ -130,7 +130,8 @@ impl FileTree<'_> {
         }
     }
 
-    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect. Its text is never shown.
+    /// Returns whether a file of any extension may be a schema written in JSON, YAML or a dialect. Its text is never
+    /// shown.
     pub(crate) fn may_hold_schema(&self, path: &Path) -> bool {
         let content = match self.revision_of(path) {
             Some(_) => self.read(path),

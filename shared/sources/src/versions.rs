@@ -1,7 +1,7 @@
 //! A file for each version, under a rule with `versions = true`.
 //!
-//! The files whose paths differ only in a version number are a series, and share a subject. Each is compared with the earlier files
-//! of its major version:
+//! The files whose paths differ only in a version number are a series, and share a subject. Each is compared with the
+//! earlier files of its major version:
 //!
 //! | File | Series | Compared with |
 //! |---|---|---|
@@ -9,8 +9,9 @@
 //! | `click/1.1.0.yaml` | `click` | `1.0.0.yaml` |
 //! | `click/2.0.0.yaml` | `click` | nothing |
 //!
-//! `check` and `push` share one invariant: a subject gets its files in the order of their numbers, so its latest version is the
-//! newest file. An older file stays as it was registered, even if its imports change, and adding or editing one is refused.
+//! `check` and `push` share one invariant: a subject gets its files in the order of their numbers, so its latest
+//! version is the newest file. An older file stays as it was registered, even if its imports change, and adding or
+//! editing one is refused.
 
 mod own_text;
 
@@ -158,7 +159,8 @@ impl Reader<'_> {
         Ok(schemas.into_iter().find(|schema| schema.member == own.member))
     }
 
-    /// Repositories keep one version as YAML, as JSON and as a link. Returns the one file that stands for all such copies.
+    /// Repositories keep one version as YAML, as JSON and as a link. Returns the one file that stands for all such
+    /// copies.
     pub(crate) fn resolve_copy(&mut self, own: Rc<SchemaText>) -> Result<Rc<SchemaText>, Error> {
         let Some(version) = self.version_of(own.path()) else { return Ok(own) };
         let original = match self.files_of_series(&version)?.get(&version.number) {

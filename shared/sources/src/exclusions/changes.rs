@@ -29,6 +29,7 @@ impl FileSearch {
     ) -> Result<Vec<Annotation>, Error> {
         let project = &self.project;
         let Some(top) = project.folder().filter(|top| top.starts_with(&repository.top)) else { return Ok(Vec::new()) };
+
         let files = FileTree::Disk.files_below(top)?;
         let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![top.to_owned()]);
         let other_projects: Vec<_> = files
@@ -38,9 +39,10 @@ impl FileSearch {
             .filter(|folder| *folder != top)
             .collect();
         let series_folders = self.find_series_folders(&files, top);
-        let read: HashSet<_> = checked.entries.keys().map(|(file, _)| file).chain(&checked.imported).collect();
+        let checked_files: HashSet<_> = checked.entries.keys().map(|(file, _)| file).chain(&checked.imported).collect();
+
         let mut left_out = Vec::new();
-        for file in files.iter().filter(|file| !read.contains(file) && reader.syntax_of(file).is_some()) {
+        for file in files.iter().filter(|file| !checked_files.contains(file) && reader.syntax_of(file).is_some()) {
             let is_alias =
                 is_version_alias(file) && file.parent().is_some_and(|folder| series_folders.contains(folder));
             if !is_alias && !other_projects.iter().any(|folder| file.starts_with(folder)) {
@@ -50,13 +52,15 @@ impl FileSearch {
         if left_out.is_empty() {
             return Ok(Vec::new());
         }
-        let known = repository.files(revision)?;
+
+        let base_files = repository.files(revision)?;
         let edited = repository.list_edited_files(revision)?;
-        let here = real_path(Path::new("."))?;
+        let current_folder = real_path(Path::new("."))?;
+
         let mut annotations = Vec::new();
         let mut names_by_key = BTreeMap::<_, Vec<_>>::new();
         for (key, file) in left_out {
-            let is_changed = edited.contains(file) || !known.contains_key(file);
+            let is_changed = edited.contains(file) || !base_files.contains_key(file);
             // A file that cannot be read may be a schema.
             if is_changed
                 && !is_of_helm_chart(file, top)
@@ -64,13 +68,14 @@ impl FileSearch {
             {
                 names_by_key.entry(key).or_default().push(relative(file, top));
                 annotations.push(Annotation {
-                    file: relative(file, &here),
+                    file: relative(file, &current_folder),
                     line: None,
                     kind: "NOT_CHECKED",
                     message: NOT_CHECKED.to_owned(),
                 });
             }
         }
+
         for (key, names) in names_by_key {
             reporter
                 .warn(&format!("changed, but not checked because of `{key}` in {PROJECT_FILE}: {}", name_some(&names)));

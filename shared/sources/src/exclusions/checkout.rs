@@ -1,4 +1,5 @@
-//! Warns where a checkout has other files than its repository: an empty submodule, or ignored files that Git cannot name.
+//! Warns where a checkout has other files than its repository: an empty submodule, or ignored files that Git cannot
+//! name.
 
 use crate::annotation::Annotation;
 use crate::git;

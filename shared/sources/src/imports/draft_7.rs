@@ -1,9 +1,9 @@
 //! The further names under which the parser of drafts 4 to 7 looks for imported documents.
 //!
-//! That parser resolves each `$ref` against the URI of its document, and each `$id` against the URI by which the document
-//! was found. So `./c.json` in `b.json` is looked up as `c.json`, and `c.json` in a file `rum/b.json` whose `$id` is that
-//! path is looked up as `rum/rum/c.json`. A schema gets these names only if it is invalid without them, because the
-//! references are part of what producers look up.
+//! That parser resolves each `$ref` against the URI of its document, and each `$id` against the URI by which the
+//! document was found. So `./c.json` in `b.json` is looked up as `c.json`, and `c.json` in a file `rum/b.json` whose
+//! `$id` is that path is looked up as `rum/rum/c.json`. A schema gets these names only if it is invalid without them,
+//! because the references are part of what producers look up.
 
 use super::Reader;
 use crate::text::{Import, LinkedSchema, SchemaText};
@@ -44,7 +44,8 @@ impl Reader<'_> {
         Ok(Vec::new())
     }
 
-    /// Returns each import under the URIs by which it is looked up. A `$ref` with a pointer bypasses the `$id` of its target.
+    /// Returns each import under the URIs by which it is looked up. A `$ref` with a pointer bypasses the `$id` of its
+    /// target.
     fn lookups(&mut self, own: &Rc<SchemaText>, has_pointers: bool) -> Result<Vec<Import>, Error> {
         let mut found = Vec::new();
         let mut seen = HashSet::new();

@@ -1,6 +1,7 @@
 //! What a Gradle script says to `kafka-schema-registry-gradle-plugin`.
 //!
-//! The script is not run. Only calls with literal arguments count, such as `subject("orders-value", "avro/order.avsc")`.
+//! The script is not run. Only calls with literal arguments count, such as
+//! `subject("orders-value", "avro/order.avsc")`.
 
 use super::listed::{ListedSubject, PluginSettings};
 use registrar_explain::{Token, tokens};

@@ -44,7 +44,8 @@ fn read_error(file: &Path) -> Option<String> {
     }
 }
 
-/// Returns the files that repeat the `$id` or the record of another. Two that differ both stay, unless a third has to choose.
+/// Returns the files that repeat the `$id` or the record of another. Two that differ both stay, unless a third has to
+/// choose.
 pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> LeftOut {
     let undecided = schemas.iter().filter(|one| reader.direct_imports(one).is_err());
     let ambiguous: HashSet<_> =
@@ -72,7 +73,8 @@ pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> Left
             if reader.version_of(one.path()).is_some() || reader.project.rule(one.path(), &reader.roots[0]).is_some() {
                 continue;
             }
-            // The copy of another module is edited by itself, so it must be checked. A key and a value need a rule each.
+            // The copy of another module is edited by itself, so it must be checked. A key and a value need a rule
+            // each.
             let role = |schema: &SchemaText| {
                 let is_key = is_named_as_key(&schema.path().file_stem().unwrap_or_default().to_string_lossy());
                 (module_of(schema.path(), top).map(Path::to_owned), is_key)
@@ -137,8 +139,8 @@ pub(super) fn unlinked(Listing { mut reader, schemas, layout, .. }: Listing<'_>)
     found
 }
 
-/// Returns the files that every registry would refuse, and those that import one. A file that lacks an import stays, since it
-/// would be checked no more once the import is supplied. So does a pulled file, which a registry has already.
+/// Returns the files that every registry would refuse, and those that import one. A file that lacks an import stays,
+/// since it would be checked no more once the import is supplied. So does a pulled file, which a registry has already.
 pub(super) fn refused(graph: &mut ImportGraph, missing: &MissingImports) -> LeftOut {
     graph.refuse_shared_subjects();
     let mut units: Vec<_> = graph.units.iter().collect();

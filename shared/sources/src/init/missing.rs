@@ -71,7 +71,8 @@ impl MissingImports {
         missing
     }
 
-    /// Returns the folder that supplies the most. An import for which the repository has different texts is not guessed.
+    /// Returns the folder that supplies the most. An import for which the repository has different texts is not
+    /// guessed.
     pub(super) fn find_supplier(&self, files: &[PathBuf], known: &BTreeSet<PathBuf>) -> Option<PathBuf> {
         let mut counts = BTreeMap::<&Path, usize>::new();
         for name in self.names.iter().map(Path::new).filter(|name| name.is_relative() && name.extension().is_some()) {

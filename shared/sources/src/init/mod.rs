@@ -56,8 +56,8 @@ pub struct InitOptions {
     pub versions: bool,
 }
 
-/// Returns a configuration for `folder`. The files may have been pushed or pulled already, so it keeps the subjects that
-/// `registrar push FOLDER` gives them, and `reporter` takes a line for each that must change.
+/// Returns a configuration for `folder`. The files may have been pushed or pulled already, so it keeps the subjects
+/// that `registrar push FOLDER` gives them, and `reporter` takes a line for each that must change.
 pub fn first_project_file(
     folder: &Path,
     options: &InitOptions,
@@ -70,6 +70,7 @@ pub fn first_project_file(
     draft.prefer_originals()?;
     draft.find_versions(options.versions)?;
     draft.sort_out_files()?;
+
     let missing = draft.find_imports()?;
     draft.named_files = NamedFiles::find(&draft.search()?.list(&FileTree::Disk, "", folder)?, &draft.build_subjects);
     for find in [left_out::repeated, left_out::unlinked] {
@@ -86,9 +87,11 @@ pub fn first_project_file(
         let units = found.units;
         let (inside, outside): (Vec<_>, Vec<_>) =
             units.iter().partition(|unit| unit.schema.own.path().starts_with(&draft.top));
+
         let text = draft.text(&inside, &outside, &breaks);
         let search = draft.search_by(&text)?;
         let mut graph = read_tree(&search, &search.project.default_paths(), &Silent)?;
+
         let mut refused = left_out::refused(&mut graph, &missing);
         refused.retain(|file, _| file.starts_with(&draft.top) && !draft.left_out.contains_key(file));
         let stays = |file: &Path| !refused.contains_key(file) && !search.project.excludes(file, &draft.top);
@@ -98,6 +101,7 @@ pub fn first_project_file(
             note_unimported(&inside, &graph.units, reporter);
             draft.note_layout(&inside);
             draft.note_proposals(&inside, &breaks);
+
             let changes = draft.changed_subjects(&units, &subjects_of(&graph.units))?;
             let (candidate_rules, next_steps) = NextSteps {
                 project: &search.project,
@@ -112,6 +116,7 @@ pub fn first_project_file(
             let text = text + &comment_on_changes(&changes) + &candidate_rules;
             return Ok(ProjectFile { text, next_steps, schema_count: inside.len(), replaces: draft.replaces });
         }
+
         draft.leave_out(refused);
     }
 }
@@ -249,6 +254,7 @@ impl<'a> ProposedConfig<'a> {
         let listed = search.list(&FileTree::Disk, "", self.folder)?.schemas;
         let mut schemas: BTreeSet<_> = listed.iter().map(|own| own.path().to_owned()).collect();
         schemas.retain(|file| !search.project.lists_subjects_of(file, &self.top));
+
         self.versions = VersionRules::find(&self.files, &schemas, is_asked);
         if is_asked && self.versions.is_empty() {
             return Err(ErrorKind::Usage
@@ -257,6 +263,7 @@ impl<'a> ProposedConfig<'a> {
         if !self.versions.is_active {
             return Ok(());
         }
+
         let is_beside_versions =
             |file: &Path| file.parent().is_some_and(|folder| self.versions.folders.contains(folder));
         let aliases: Vec<_> =
@@ -265,6 +272,7 @@ impl<'a> ProposedConfig<'a> {
             let pattern = self.patterns.of(file);
             self.excluded_patterns.insert(pattern, "the numbered files beside it are the versions");
         }
+
         if !aliases.is_empty() {
             let names: Vec<_> = aliases.iter().map(|file| path_below(file, &self.top)).collect();
             self.reporter.warn(&format!(
@@ -286,12 +294,14 @@ impl<'a> ProposedConfig<'a> {
             self.include.insert(folder);
             missing = list(self)?;
         }
+
         // A hidden or ignored folder has downloads, whatever its name is.
         let is_of_others = |folder: &&PathBuf| {
             folder.strip_prefix(&self.top).is_ok_and(is_vendored)
                 || !self.files.iter().any(|file| file.starts_with(folder))
         };
         self.vendored = self.include.iter().filter(is_of_others).cloned().collect();
+
         for folder in self.vendored.clone() {
             // A vendored package often lacks the imports of the files that nobody here uses.
             if missing.users.keys().any(|user| user.starts_with(&folder)) {
@@ -383,7 +393,8 @@ impl<'a> ProposedConfig<'a> {
         }
     }
 
-    /// Compares with the subjects of a push without the new file. Only a project around the folder has probably made one.
+    /// Compares with the subjects of a push without the new file. Only a project around the folder has probably made
+    /// one.
     fn changed_subjects(&self, units: &[SchemaNode], after: &Subjects) -> Result<Vec<String>, Error> {
         let compare = |search: &FileSearch| match read_tree(search, &[self.folder.to_owned()], &Silent) {
             Ok(graph) => changed_subjects(&subjects_of(&graph.units), after),

@@ -86,13 +86,15 @@ impl ProposedConfig<'_> {
             + &rules_for_shared_subjects(inside, &self.top, &self.patterns)
     }
 
-    /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project is pushed.
+    /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project
+    /// is pushed.
     fn head(&self, inside: &[&SchemaNode], outside: &[&SchemaNode]) -> String {
         let top = &self.top;
         let own: Vec<_> = inside.iter().copied().filter(|unit| !self.vendored.contains(&unit.root)).collect();
         let (mut roots, above): (BTreeSet<_>, BTreeSet<_>) =
             roots_of(&own, top).into_iter().partition(|root| root.starts_with(top));
         roots.extend(self.replaces.iter().filter_map(|file| file.parent()).map(Path::to_owned));
+
         // Another module of the repository must be a root, or it would count as a copy and lose the project's settings.
         let has_modules = !self.build.roots.is_empty() || !roots.is_disjoint(&self.include);
         let has_roots = has_modules || !self.has_nested_subject(inside);
@@ -100,12 +102,14 @@ impl ProposedConfig<'_> {
         if !above.is_empty() {
             roots.clear();
         }
+
         let names = |roots: &BTreeSet<PathBuf>| roots.iter().map(|root| relative(root, top)).collect();
         let roots_line = if has_roots {
             line("roots", names(&roots), ".")
         } else {
             format!("{WITHOUT_ROOTS}# {}", line("roots", names(&likely_roots(&own, top)), "."))
         };
+
         let include = outside
             .iter()
             .map(|unit| &unit.root)

@@ -168,7 +168,8 @@ pub(crate) fn is_schema_by_chance(text: &str) -> bool {
     })
 }
 
-/// Returns whether YAML with a syntax error was meant as a schema. Templates, such as those of Helm, are no valid YAML either.
+/// Returns whether YAML with a syntax error was meant as a schema. Templates, such as those of Helm, are no valid YAML
+/// either.
 fn has_yaml_keyword(path: &Path, text: &str) -> bool {
     let is_object = |line: &str| line.strip_prefix("type:").is_some_and(|kind| kind.contains("object"));
     text.contains("json-schema.org") || (!is_example(path) && text.lines().any(is_object))
@@ -204,30 +205,37 @@ fn of_json(
     reason: ReadReason,
     may_be_other: bool,
 ) -> Result<Vec<Converted>, InvalidText> {
-    let one = |schema_type| Ok(vec![Converted { member: None, schema_type, text: text.to_owned() }]);
-    let told = if let ReadReason::Named(told) = reason { told } else { None };
-    let language = told.unwrap_or(syntax.language());
+    let single_schema = |schema_type| Ok(vec![Converted { member: None, schema_type, text: text.to_owned() }]);
+    let given_language = if let ReadReason::Named(given_language) = reason { given_language } else { None };
+    let language = given_language.unwrap_or(syntax.language());
+
     let Ok(json) = json::read(text) else {
-        // The parser of the language reports the syntax error. Settings with comments have a `$schema` too, so that says nothing.
+        // The parser of the language reports the syntax error. Settings with comments have a `$schema` too, so that
+        // says nothing.
         let has_keyword =
             ["json-schema.org", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key));
-        return if may_be_other && (!has_keyword || is_example(path)) { Ok(Vec::new()) } else { one(language) };
+        return if may_be_other && (!has_keyword || is_example(path)) {
+            Ok(Vec::new())
+        } else {
+            single_schema(language)
+        };
     };
-    let is_open = told.is_none() && language == SchemaType::Json;
+
+    let may_be_avro = given_language.is_none() && language == SchemaType::Json;
     match shape::of(json.root()) {
         Shape::Envelope | Shape::Envelopes | Shape::LikelyJsonSchema if may_be_other && is_example(path) => {
             Ok(Vec::new())
         }
-        Shape::Envelope => unwrapped(json.root(), told),
+        Shape::Envelope => unwrapped(json.root(), given_language),
         Shape::Envelopes => Err("it is a list of a registry's responses; save each schema as a file".into()),
-        Shape::Avro if is_open => one(SchemaType::Avro),
-        Shape::Protocol if is_open || language == SchemaType::Avro => protocol::of_protocol(text),
+        Shape::Avro if may_be_avro => single_schema(SchemaType::Avro),
+        Shape::Protocol if may_be_avro || language == SchemaType::Avro => protocol::of_protocol(text),
         Shape::Other if may_be_other => Ok(Vec::new()),
         Shape::Other if language == SchemaType::Json && json.root().get("schema").is_some() => {
             Err("it has a member \"schema\" and no keyword, so it would accept everything; save the schema alone"
                 .into())
         }
-        _ => one(language),
+        _ => single_schema(language),
     }
 }
 

@@ -1,5 +1,5 @@
-//! The types of Avro IDL and of protocols as schemas that stand alone, as generated classes have them: each type is defined
-//! where it is first used.
+//! The types of Avro IDL and of protocols as schemas that stand alone, as generated classes have them: each type is
+//! defined where it is first used.
 
 use super::idl::{self, IdlFile};
 use super::json::{self, list, object, quoted};
@@ -37,17 +37,19 @@ pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Ve
     let own = declared_in_idl(&file)?;
     let main = file.main.as_deref().map(json::read).transpose()?;
     let main = main.map(|json| Declared { json, namespace: file.namespace.clone() });
+
     let mut seen = HashSet::<PathBuf>::from([path.to_owned()]);
     let mut imported = Vec::new();
     let mut waiting = vec![(path.to_owned(), file.imports)];
-    while let Some((user, imports)) = waiting.pop() {
+    while let Some((importing_file, imports)) = waiting.pop() {
         for one in imports {
-            let line = (user == path).then_some(one.line);
+            let line = (importing_file == path).then_some(one.line);
             let within = |cause| InvalidText::Import { path: one.path.clone(), line, cause: Box::new(cause) };
-            let (found, text) = import(&user, &one.path).map_err(within)?;
+            let (found, text) = import(&importing_file, &one.path).map_err(within)?;
             if !seen.insert(found.clone()) {
                 continue;
             }
+
             if one.is_idl {
                 let file = idl::parse(&text).map_err(within)?;
                 imported.push(declared_in_idl(&file).map_err(within)?);
@@ -57,6 +59,7 @@ pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Ve
             }
         }
     }
+
     schemas(&own, &imported, main.as_ref())
 }
 

@@ -23,6 +23,7 @@ pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
     let mut whole = None;
     // Aliases and anchors copy, so a small file could fill the memory.
     let mut copied = 0;
+
     for event in Parser::new_from_str(text) {
         let (event, span) = event.map_err(|error| InvalidText::at_line(error.marker().line(), error.info()))?;
         let at = |why: &str| InvalidText::at_line(span.start.line(), why);
@@ -57,6 +58,7 @@ pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
             Event::StreamEnd => break,
             _ => continue,
         };
+
         if anchor != 0 {
             copied += json.len() as u64;
             anchors.insert(anchor, json.clone());
@@ -64,12 +66,14 @@ pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
         if copied > MAX_FILE_BYTES {
             return Err(at("the aliases make the document too large"));
         }
+
         match open.last_mut() {
             Some(parent) => parent.parts.push(json),
             None if whole.is_some() => return Err(at("a schema is one document, but a second one ends")),
             None => whole = Some(json),
         }
     }
+
     whole.ok_or_else(|| "the file is empty".into())
 }
 

@@ -1,4 +1,5 @@
-//! The lines of the values of a YAML document. An alias leads to the lines of its anchor, where an author would make the change.
+//! The lines of the values of a YAML document. An alias leads to the lines of its anchor, where an author would make
+//! the change.
 
 use super::yaml::MERGE;
 use saphyr_parser::{Event, Parser};
@@ -22,6 +23,7 @@ impl YamlLines {
         let mut nodes = Vec::<Node>::new();
         let mut open = Vec::<usize>::new();
         let mut anchors = HashMap::new();
+
         for (event, span) in Parser::new_from_str(text).map_while(Result::ok) {
             let node = match &event {
                 Event::Scalar(_, _, anchor, _) | Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
@@ -37,6 +39,7 @@ impl YamlLines {
                 Event::StreamEnd => break,
                 _ => continue,
             };
+
             if let Some(&parent) = open.last() {
                 nodes[parent].add(&event, span.start.line(), node);
             }

@@ -1,5 +1,5 @@
-//! The tables `metadata` and `rules` of `registrar.toml`. They are read into the server's types when the file is loaded, so
-//! that no later check meets one that it cannot read.
+//! The tables `metadata` and `rules` of `registrar.toml`. They are read into the server's types when the file is
+//! loaded, so that no later check meets one that it cannot read.
 
 use registrar_explain::strict_contract;
 use serde::{Deserialize, Deserializer, Serialize, de};

@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 
 const WILDCARDS: [char; 4] = ['*', '?', '[', ']'];
 
-/// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that is in it.
+/// A pattern of paths. One without a slash matches a name at any depth, and one that matches a folder matches all that
+/// is in it.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "String")]
 pub struct Glob {
@@ -76,8 +77,8 @@ pub(super) struct RelativePath {
     pub(super) is_from_top: bool,
 }
 
-/// Trying every pattern on every file would take quadratic time. So a pattern with wildcards is filed under the rarest three
-/// bytes of its literal parts, and is tried only on the paths that contain them.
+/// Trying every pattern on every file would take quadratic time. So a pattern with wildcards is filed under the rarest
+/// three bytes of its literal parts, and is tried only on the paths that contain them.
 #[derive(Default)]
 pub(super) struct GlobIndex {
     globs: Vec<Glob>,

@@ -21,7 +21,7 @@ const MAX_FULL_SEARCHES: usize = 20;
 
 /// Why no rule can have an effect on a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Unread {
+enum SkipReason {
     /// This key of `registrar.toml` leaves it out.
     OmittedBy(&'static str),
     UnknownExtension,
@@ -34,7 +34,7 @@ struct Row<'a> {
     type_name: Option<String>,
     /// The positions of the matching rules, of which the first applies.
     rules: Vec<usize>,
-    unread: Option<Unread>,
+    unread: Option<SkipReason>,
 }
 
 /// What is said about a rule without an effect.
@@ -121,14 +121,15 @@ impl<'a> RuleTable<'a> {
         let is_singled_out = patterns.iter().any(|pattern| pattern.glob.spells_out(file));
 
         let reader = self.reader.get_mut();
-        let mut unread = omitting_key.map(Unread::OmittedBy);
+        let mut unread = omitting_key.map(SkipReason::OmittedBy);
         let mut type_names = vec![None];
         if reader.syntax_of(file).is_none() && self.project.language_of(file, root).is_none() {
-            unread = Some(Unread::UnknownExtension);
+            unread = Some(SkipReason::UnknownExtension);
         } else if names_types || (is_singled_out && !self.project.lists_subjects_of(file, root)) {
-            // The command itself reports a file that is unreadable or invalid. Its types are unknown, so each rule counts as right.
+            // The command itself reports a file that is unreadable or invalid. Its types are unknown, so each rule
+            // counts as right.
             match reader.read(file, ReadReason::Found) {
-                Ok(schemas) if schemas.is_empty() => unread = unread.or(Some(Unread::NoSchema)),
+                Ok(schemas) if schemas.is_empty() => unread = unread.or(Some(SkipReason::NoSchema)),
                 _ if !names_types => {}
                 Ok(schemas) if schemas.iter().all(|schema| schema.fault.is_none()) => {
                     let names = schemas.iter().map(|schema| RuleTarget::from(&**schema).type_name);
@@ -166,7 +167,7 @@ impl<'a> RuleTable<'a> {
     pub(crate) fn singled_out(&self) -> Vec<String> {
         let is_singled_out = |row: &&Row<'_>| {
             let Some(&position) = row.rules.first() else { return false };
-            row.unread == Some(Unread::OmittedBy("exclude"))
+            row.unread == Some(SkipReason::OmittedBy("exclude"))
                 && self.rule(position).gives_subjects()
                 && !self.rule(position).versions
                 && self.project.configured_exclusion(row.file, self.top).is_some_and(|glob| glob.spells_out(row.file))
@@ -230,18 +231,18 @@ impl<'a> RuleTable<'a> {
         };
 
         for key in ["exclude", "roots"] {
-            if let Some(names) = named(Unread::OmittedBy(key)) {
+            if let Some(names) = named(SkipReason::OmittedBy(key)) {
                 return RuleWarning::plain(format!(
                     "has no effect, because `{key}` leaves out {names}; change `{key}`, or remove the rule"
                 ));
             }
         }
-        if let Some(names) = named(Unread::NoSchema) {
+        if let Some(names) = named(SkipReason::NoSchema) {
             return RuleWarning::plain(format!(
                 "has no effect, because {names} contains no schema; correct the file, or remove the rule"
             ));
         }
-        if let Some(names) = named(Unread::UnknownExtension) {
+        if let Some(names) = named(SkipReason::UnknownExtension) {
             return RuleWarning::plain(format!(
                 "matches no {EXTENSIONS} file; to read {names}, add `type = \"json\"`, \"avro\" or \"protobuf\""
             ));

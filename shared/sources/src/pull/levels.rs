@@ -26,6 +26,7 @@ impl Pull<'_> {
                             .warn(&format!("the levels of the subjects are not compared with {PROJECT_FILE}: {why}"));
                     }
                 };
+
                 if let Some(level) = CheckConfig::read(&config).level
                     && level != settings.level.unwrap_or(Level::Backward)
                 {
@@ -39,6 +40,7 @@ impl Pull<'_> {
                 }
             }
         }
+
         for ((key, value), subjects) in subjects_by_setting {
             self.reporter.warn(&format!(
                 "the registry has the {key} {value} for {}; for `check --git` to use it, add `{key} = \"{value}\"` to their rules, once `init` has written {PROJECT_FILE}",

@@ -39,7 +39,8 @@ pub(super) fn separate_names(asked: &mut [RequestedSchema]) {
     }
 }
 
-/// Imports, and subjects that are named one by one, keep their file names, because other files and scripts rely on them.
+/// Imports, and subjects that are named one by one, keep their file names, because other files and scripts rely on
+/// them.
 pub(super) fn warn_of_case_collisions(files: &[&PulledFile], reporter: &dyn Reporter) {
     let mut seen = HashMap::new();
     for PulledFile { file, .. } in files {

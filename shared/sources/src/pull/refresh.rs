@@ -123,6 +123,7 @@ impl Pull<'_> {
         let own = &unit.schema.own;
         let mut file = PulledFile { is_of_project: true, is_kept: true, ..PulledFile::default() };
         let mut schema = unit.schema.clone();
+
         for (position, subject) in unit.subjects.iter().enumerate() {
             let Some(pulled) = by_subject.get(subject) else {
                 if !file.is_kept {
@@ -130,6 +131,7 @@ impl Pull<'_> {
                 }
                 continue;
             };
+
             if let Some(version) = self.read_if_different(pulled, &schema).await? {
                 let is_editable = !own.is_converted()
                     && unit.settings.version.is_none()
@@ -155,6 +157,7 @@ impl Pull<'_> {
                     ));
                 }
             }
+
             file.subjects.push(subject.clone());
         }
         Ok(file)

@@ -124,8 +124,8 @@ impl Destination {
         Ok(Self { folder, search: FileSearch { project, ..FileSearch::default() } })
     }
 
-    /// Returns the project's schemas in the folder, and of a series only the newest. A folder below a root may be meant for
-    /// copies, so there only the files count whose rules name subjects.
+    /// Returns the project's schemas in the folder, and of a series only the newest. A folder below a root may be meant
+    /// for copies, so there only the files count whose rules name subjects.
     pub(super) fn read_owners(&self) -> Result<Vec<SchemaNode>, Error> {
         let project = &self.search.project;
         let Some(top) = project.folder() else { return Ok(Vec::new()) };
@@ -230,33 +230,36 @@ impl Destination {
         !pulled.subjects.is_empty() && pulled.subjects.iter().all(is_given)
     }
 
-    /// Returns the path and the new text of `registrar.toml`, if it needs rules. An existing file gets them only if the pull goes
-    /// to its own folder, or refreshes an earlier pull. Other files are copies, such as those of another team.
+    /// Returns the path and the new text of `registrar.toml`, if it needs rules. An existing file gets them only if the
+    /// pull goes to its own folder, or refreshes an earlier pull. Other files are copies, such as those of another
+    /// team.
     pub(super) fn plan_rules(
         &mut self,
         files: &[&PulledFile],
         may_create: bool,
     ) -> Result<Option<(PathBuf, String)>, Error> {
-        let astray: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
+        let needing_rules: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
         let top = self.search.project.folder().unwrap_or(&self.folder);
         let path = top.join(PROJECT_FILE);
         let below = relative(&self.folder, top);
+
         let text = if self.search.project.exists() {
             let is_refresh = files.iter().any(|file| {
                 file.is_of_project || self.search.project.lists_subjects_of(&self.folder.join(&file.file), top)
             });
-            if astray.is_empty() || path.is_symlink() || !(is_refresh || (may_create && top == self.folder)) {
+            if needing_rules.is_empty() || path.is_symlink() || !(is_refresh || (may_create && top == self.folder)) {
                 return Ok(None);
             }
-            self.extend_text(astray, &below)
+            self.extend_text(needing_rules, &below)
         } else {
             // The default subject of a JSON Schema depends on the folder that is pushed.
             let has_json = files.iter().any(|file| Syntax::of(Path::new(&file.file)) == Some(Syntax::Json));
-            if !may_create || (astray.is_empty() && !has_json) || path.symlink_metadata().is_ok() {
+            if !may_create || (needing_rules.is_empty() && !has_json) || path.symlink_metadata().is_ok() {
                 return Ok(None);
             }
             PulledRules::of_files(files).to_text()
         };
+
         // TOML cannot append a table to a list that is written as `subjects = [...]`.
         if text == self.search.project.text() || text.parse::<toml::Table>().is_err() {
             return Ok(None);

@@ -1,8 +1,9 @@
 //! JSON references that are named by their URLs.
 //!
-//! A reference has the name that its `$ref` has. From draft 2019-09 on, a registry loads a document once for each name, and refuses
-//! a second document with one `$id`. So a schema that reaches `money.json` also as `../common/money.json` is valid only if it and
-//! its imports name that file by its URL. All other schemas keep the written names, which their producers look up.
+//! A reference has the name that its `$ref` has. From draft 2019-09 on, a registry loads a document once for each name,
+//! and refuses a second document with one `$id`. So a schema that reaches `money.json` also as `../common/money.json`
+//! is valid only if it and its imports name that file by its URL. All other schemas keep the written names, which their
+//! producers look up.
 
 use super::graph::ImportGraph;
 use crate::text::SchemaText;

@@ -14,6 +14,7 @@ pub(super) fn changed_defaults(unit: &SchemaNode) -> Vec<String> {
     {
         return all;
     }
+
     if let Some(schema) = unit.normalized_text().and_then(|_| unit.schema.parsed().ok()) {
         for name in enums_with_moved_default(&schema) {
             all.push(format!(
@@ -24,6 +25,7 @@ pub(super) fn changed_defaults(unit: &SchemaNode) -> Vec<String> {
             all.push(format!("normalizing rounds the default of {name} to {value}; `normalize = false` keeps it"));
         }
     }
+
     for [name, sign, value] in tokens(&own.text).array_windows() {
         if (name.text, sign.text) == ("default", "=") && escapes_high_byte(value.text) {
             all.push(format!(

@@ -1,7 +1,8 @@
-//! The verdicts before the first write. A registrar gives them with the code that registers; for other registries they are made here.
+//! The verdicts before the first write. A registrar gives them with the code that registers; for other registries they
+//! are made here.
 
 use super::defaults::changed_defaults;
-use super::forcing::{RegistryVerdict, Trial};
+use super::forcing::{DryRunKind, RegistryVerdict};
 use super::step::ForcedPast;
 use super::{FoundVersion, Push, Step};
 use crate::registered;
@@ -202,7 +203,7 @@ impl Push<'_> {
         Ok(())
     }
 
-    pub(super) fn validation(&self, step: &Step, trial: Trial) -> Call<Validation> {
+    pub(super) fn validation(&self, step: &Step, trial: DryRunKind) -> Call<Validation> {
         let unit = &self.graph.units[step.unit];
         let mut body = self.body(step);
         let mut pending = Value::from(step.config());
@@ -210,8 +211,8 @@ impl Push<'_> {
         if unit.settings.version.is_some() {
             pending["compatibility"] = Level::None.name().into();
         }
-        pending["force"] = (step.is_forced() || trial != Trial::AsPlanned).into();
-        pending["permittedWriter"] = (self.options.is_dry_run || trial == Trial::Forced).into();
+        pending["force"] = (step.is_forced() || trial != DryRunKind::AsPlanned).into();
+        pending["permittedWriter"] = (self.options.is_dry_run || trial == DryRunKind::Forced).into();
         body["pending"] = pending;
         rules::validate(&step.subject, body).flag("normalize", unit.is_normalized())
     }
@@ -219,7 +220,7 @@ impl Push<'_> {
     /// Returns `None` unless the registry has tried what the push would do.
     async fn ask(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
         let unit = &self.graph.units[step.unit];
-        let call = self.validation(step, Trial::AsPlanned);
+        let call = self.validation(step, DryRunKind::AsPlanned);
         let verdict = if step.is_forced() {
             // Without the permission to force, the push must end before its first write.
             Some(self.client.typed().call(call).await?)
@@ -266,12 +267,14 @@ impl Push<'_> {
         };
         let check = SubjectCheck {
             settings,
-            dry_run: Some(self.validation(step, Trial::AsPlanned)),
+            dry_run: Some(self.validation(step, DryRunKind::AsPlanned)),
             ..SubjectCheck::new(self.client, &step.subject, &self.review)
         };
+
         if let Some(refusal) = verdict.filter(|verdict| !verdict.is_valid) {
             return Ok(check.explain_dry_run(&unit.schema, refusal).await);
         }
+
         if let Err(why) = unit.schema.validated() {
             // The configuration can turn the strict rules off.
             let is_readable = unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok());
@@ -279,6 +282,7 @@ impl Push<'_> {
                 return Ok(SchemaReport::invalid_with_imports(&unit.schema, &why));
             }
         }
+
         if step.latest.is_none() {
             return Ok(SchemaReport::default());
         }

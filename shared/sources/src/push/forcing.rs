@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 /// Which registration a dry run tries.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Trial {
+pub(super) enum DryRunKind {
     AsPlanned,
     /// A forced one, by someone who may force.
     Forced,
@@ -50,7 +50,7 @@ impl Push<'_> {
     pub(super) async fn can_force(&self, step: &Step, verdict: Option<&Validation>) -> Result<bool, Error> {
         match verdict {
             Some(verdict) if breaks_rules(verdict) => {
-                Ok(self.client.typed().call(self.validation(step, Trial::Forced)).await?.is_valid)
+                Ok(self.client.typed().call(self.validation(step, DryRunKind::Forced)).await?.is_valid)
             }
             _ => Ok(verdict.is_some_and(|verdict| verdict.is_compatible == Some(false))),
         }
@@ -117,8 +117,8 @@ impl Push<'_> {
         ]
     }
 
-    /// Returns the version on top of which a step may be forced, or 0 for none. It is an earlier file's if this push has
-    /// written that. Servers before 0.8.0 ignore the condition, so it is tested here too.
+    /// Returns the version on top of which a step may be forced, or 0 for none. It is an earlier file's if this push
+    /// has written that. Servers before 0.8.0 ignore the condition, so it is tested here too.
     pub(super) async fn compared_version(&self, step: &Step) -> Result<Option<u32>, Error> {
         if !step.is_forced() {
             return Ok(None);

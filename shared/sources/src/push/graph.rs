@@ -64,6 +64,7 @@ impl ImportGraph {
         context: ContextName,
     ) -> Result<Self, Error> {
         Reader::share_definitions(readers);
+
         let mut graph = Self { units: Vec::new(), context };
         let mut places = HashMap::new();
         let mut roots = ImportRoots::default();
@@ -73,9 +74,12 @@ impl ImportGraph {
                 units.len() - 1
             })
         };
+
         for (reader, own) in schemas {
             place_of(&mut graph.units, reader, readers[reader].resolve_copy(own)?);
         }
+
+        // The list grows during the loop, because `place_of` appends each file that it has not seen.
         let mut next = 0;
         while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(next) {
             let own = Rc::clone(&schema.own);
@@ -83,6 +87,7 @@ impl ImportGraph {
             let settings = project.settings(&*own, &readers[reader].roots[0]);
             let is_inline = own.schema_type == SchemaType::Avro && settings.inline == Some(true);
             let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
+
             let previous = readers[reader].read_earlier_versions(&own)?.pop();
             graph.units[next].previous = previous.map(|previous| place_of(&mut graph.units, reader, previous));
             graph.units[next].settings = settings;
@@ -91,10 +96,12 @@ impl ImportGraph {
             let imports =
                 imports.into_iter().map(|one| (one.name, place_of(&mut graph.units, reader, one.schema))).collect();
             graph.units[next].imports = imports;
+
             graph.units[next].schema = readers[reader].link(own)?;
             graph.units[next].later_files = readers[reader].link_later_files(&graph.units[next].schema, usize::MAX)?;
             next += 1;
         }
+
         graph.order();
         graph.name(readers, project, &roots);
         graph.settle_references();
@@ -115,6 +122,8 @@ impl ImportGraph {
                 self.units[place].depth = Some(depth);
             }
         }
+
+        // A file that still has no depth is part of a circle of references, or depends on one.
         for place in 0..self.units.len() {
             let mut chain = Vec::new();
             let mut at = Some(place).filter(|&place| self.units[place].depth.is_none());
@@ -124,6 +133,7 @@ impl ImportGraph {
                     .find(|&to| self.units[to].depth.is_none() && !chain.contains(&here));
                 chain.push(here);
             }
+
             if !chain.is_empty() {
                 let labels: Vec<_> = chain.iter().map(|&one| self.units[one].schema.own.label.as_str()).collect();
                 let is_to_itself = matches!(chain[..], [.., one, other] if one == other);
@@ -133,6 +143,7 @@ impl ImportGraph {
                     "put these types into one file"
                 };
                 let why = format!("a registry cannot store circular references: {}; {remedy}", labels.join(" -> "));
+
                 let unit = &mut self.units[place];
                 let next = unit.imports.iter().find(|(_, to)| Some(to) == chain.get(1));
                 let place = next.and_then(|(name, _)| place_of_import(&unit.schema.own, name));
@@ -145,13 +156,17 @@ impl ImportGraph {
         // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
         let mut import_paths = BTreeMap::<usize, Vec<String>>::new();
         for unit in self.units.iter().filter(|unit| unit.schema.own.schema_type == SchemaType::Protobuf) {
-            unit.imports.iter().for_each(|(name, to)| import_paths.entry(*to).or_default().push(name.clone()));
+            for (name, to) in &unit.imports {
+                import_paths.entry(*to).or_default().push(name.clone());
+            }
         }
+
         for (place, unit) in self.units.iter_mut().enumerate() {
             let reader = &readers[unit.reader];
             let file = unit.schema.own.path();
             unit.root = roots.root_of(&unit.schema, project, reader);
             unit.has_listed_subjects = project.lists_subjects_of(&*unit.schema.own, &reader.roots[0]);
+
             let path = path_below(file, &unit.root);
             let named = project.subjects(
                 &*unit.schema.own,
@@ -160,11 +175,13 @@ impl ImportGraph {
             );
             let mut names = named.unwrap_or_else(|why| {
                 let message = format!("its rule in registrar.toml gives it no subject: {why}");
-                // An invalid schema has no name either, and that is the better report.
-                unit.fault =
-                    unit.fault.take().or(unit.schema.parsed().is_ok().then(|| Finding::new("NO_SUBJECT", message)));
+                // An invalid schema has no name either. Its syntax error helps the user more than this finding.
+                if unit.schema.parsed().is_ok() && unit.fault.is_none() {
+                    unit.fault = Some(Finding::new("NO_SUBJECT", message));
+                }
                 Vec::new()
             });
+
             if !unit.has_listed_subjects {
                 names.extend(import_paths.remove(&place).unwrap_or_default());
             }
@@ -175,6 +192,7 @@ impl ImportGraph {
             if names.is_empty() {
                 names.push(unit.schema.own.record_name().map_or(path, str::to_owned));
             }
+
             let mut seen = HashSet::new();
             unit.subjects = names
                 .iter()
@@ -184,8 +202,8 @@ impl ImportGraph {
         }
     }
 
-    /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so the order of
-    /// the references decides whether every name leads to the right file.
+    /// A registry keeps one text for each name, the first that it meets. Two folders may each have a `common.json`, so
+    /// the order of the references decides whether every name leads to the right file.
     pub(super) fn settle_references(&mut self) {
         let mut order: Vec<_> = (0..self.units.len()).filter(|&place| self.units[place].depth.is_some()).collect();
         order.retain(|&place| !self.units[place].is_inline);
@@ -310,7 +328,8 @@ impl SchemaNode {
         self.imports.iter().map(|(_, to)| *to).chain(self.previous)
     }
 
-    /// The versions of a series share their subject. So do equal files that `pull` has written for two names of a reference.
+    /// The versions of a series share their subject. So do equal files that `pull` has written for two names of a
+    /// reference.
     pub(crate) fn may_share_subject(&self, other: &Self) -> bool {
         if self.schema.own.label == other.schema.own.label {
             return true;
@@ -373,7 +392,8 @@ impl SchemaNode {
         self.settings.normalize.unwrap_or_else(|| self.normalized_text().is_some())
     }
 
-    /// Names the Protobuf imports that no file supplies. A registry does not miss one that only gives options, but `protoc` does.
+    /// Names the Protobuf imports that no file supplies. A registry does not miss one that only gives options, but
+    /// `protoc` does.
     pub(crate) fn missing_imports(&self) -> Option<Finding> {
         let own = &self.schema.own;
         let is_missing = |name: &&str| self.imports.iter().all(|(found, _)| found != name);
@@ -398,8 +418,8 @@ impl SchemaNode {
     }
 }
 
-/// Returns the direct imports. The `$ref` of an imported document is resolved from the top, so the top also names the documents that
-/// have another name from there.
+/// Returns the direct imports. The `$ref` of an imported document is resolved from the top, so the top also names the
+/// documents that have another name from there.
 pub(super) fn references_of(reader: &mut Reader<'_>, own: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
     let mut direct = reader.direct_imports(own)?.to_vec();
     if own.schema_type != SchemaType::Json {

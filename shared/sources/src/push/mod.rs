@@ -3,15 +3,15 @@
 //! `single` does the same for one file and a given subject.
 
 mod by_url;
+mod context_move;
 mod copies;
 mod defaults;
 mod dry_run;
 mod encryption;
+mod explicit_references;
 mod forcing;
-mod given;
 pub(crate) mod graph;
 mod named_files;
-mod namesakes;
 mod pending;
 mod read_back;
 mod revert;
@@ -22,7 +22,7 @@ mod status;
 mod step;
 mod warnings;
 
-pub use given::GivenReference;
+pub use explicit_references::GivenReference;
 pub(crate) use series::is_compatible;
 pub use single::Submission;
 pub(crate) use status::VERSION_PROPERTY;
@@ -52,7 +52,8 @@ pub struct Push<'a> {
     graph: ImportGraph,
     /// The version of each registered schema, by the place of its unit and its subject.
     versions: RefCell<HashMap<(usize, String), u32>>,
-    /// The last request that this push has sent to each subject, with its result. Two modules may have copies of one file.
+    /// The last request that this push has sent to each subject, with its result. Two modules may have copies of one
+    /// file.
     registrations: RefCell<HashMap<Subject, (Registration, FoundVersion)>>,
     /// The versions of each subject that has a series of files.
     alignments: RefCell<HashMap<String, Rc<series::SeriesAlignment>>>,
@@ -267,6 +268,7 @@ impl<'a> Push<'a> {
         let subject = step.subject.clone();
         let config = registered::config(self.client, &subject).await;
         step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
+
         if unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject)) {
             // The first file of a series creates and configures the subject.
             step.action = Action::Update;
@@ -277,6 +279,7 @@ impl<'a> Push<'a> {
                 step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
             }
         }
+
         let found = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
         step.expected_rules = encryption::expected_rules(unit, found.as_ref().map(|found| &found.json), config.ok());
         let Some(Whole { typed: latest, json }) = found else { return Ok(()) };
@@ -284,6 +287,7 @@ impl<'a> Push<'a> {
         step.had_references = !latest.references.is_empty();
         step.had_rules = json["ruleSet"].is_object();
         step.action = Action::Update;
+
         let status = Box::pin(self.lookup(step).status(&latest)).await?;
         if unit.settings.version.is_some() && !unit.is_copy {
             Box::pin(self.apply_status_in_series(step, status)).await?;
@@ -294,6 +298,7 @@ impl<'a> Push<'a> {
         if is_found && step.action == Action::Unchanged {
             self.check_unchanged(step, &json)?;
         }
+
         if step.version.is_some()
             && let Some(finding) = unit.missing_imports()
         {
@@ -366,7 +371,8 @@ impl<'a> Push<'a> {
             }
             (response, _) => response.map_err(cause_first)?.json,
         };
-        // A registrar gives a caller who may only read the version in another spelling.
+
+        // If the caller may only read, registrar returns the existing version that differs only in spelling.
         if let Some(found) = step.equivalent
             && response["id"] == found.id
         {
@@ -377,11 +383,13 @@ impl<'a> Push<'a> {
             );
             return Ok(());
         }
+
         step.is_written = true;
         step.pass_on(
             response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str),
             self.options.reporter,
         );
+
         let number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
         let found = match number("version").zip(number("id")) {
@@ -389,6 +397,7 @@ impl<'a> Push<'a> {
             None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
             None => self.find_registered(step, number("id")).await?,
         };
+
         self.registrations.borrow_mut().insert(step.target(), (registration, found));
         self.record_version(step, found);
         Box::pin(self.read_back(step, found, &response)).await

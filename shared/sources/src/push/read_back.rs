@@ -135,7 +135,8 @@ impl Push<'_> {
         rules_of(&stored.json, subject)
     }
 
-    /// Checks the latest version when a lookup has taken it for the file, so that a second push says what the first said.
+    /// Checks the latest version when a lookup has taken it for the file, so that a second push says what the first
+    /// said.
     pub(super) fn check_unchanged(&self, step: &mut Step, latest: &Value) -> Result<(), Error> {
         let settings = &self.graph.units[step.unit].settings;
         if !self.is_push_command || (settings.rules.is_none() && settings.metadata.is_none()) {

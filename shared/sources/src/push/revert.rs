@@ -25,6 +25,7 @@ impl Push<'_> {
         let version = found.version;
         let latest = step.latest.unwrap_or(version);
         let unit = &self.graph.units[step.unit];
+
         let before = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
         if let Some(reason) = unit.settings.acceptance(before.as_ref(), &unit.schema) {
             step.revert_reason = Some(reason.to_owned());
@@ -32,12 +33,14 @@ impl Push<'_> {
             step.restores = Some(version);
             return Ok(());
         }
+
         self.record_version(step, found);
         if self.options.allows_older || unit.is_copy {
             step.action = Action::Older;
         } else {
             // Its importers will refer to the restored text, so they are no reverts and need no entries.
             self.versions.borrow_mut().remove(&(step.unit, step.subject.clone()));
+
             let origin = self.origin_of_latest(&step.subject).await?;
             let remedy = if unit.settings.version.is_some() {
                 "add that version as a file with a higher number".to_owned()
@@ -55,6 +58,7 @@ impl Push<'_> {
                 remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
                 ..Finding::new("OLDER_VERSION", why)
             };
+
             let check = SubjectCheck {
                 settings: unit.settings.clone(),
                 ..SubjectCheck::new(self.client, &step.subject, &self.review)

@@ -1,7 +1,8 @@
 //! Pushes a file that is one version of a series (see `versions`).
 //!
-//! A registry compares a new version with its latest one, or with all. A file is to be compared only within its major version.
-//! So the verdict is made here, and the version is forced if the registry would refuse it for an earlier major version alone.
+//! A registry compares a new version with its latest one, or with all. A file is to be compared only within its major
+//! version. So the verdict is made here, and the version is forced if the registry would refuse it for an earlier major
+//! version alone.
 
 mod alignment;
 
@@ -74,15 +75,18 @@ impl Push<'_> {
         if unit.schema.parsed().is_err() {
             return Ok(());
         }
+
         let alignment = self.align(step).await?;
         let registered = alignment.position_of(&unit.schema).map(|position| alignment.stored[position].found);
         let newer = unit.later_files.iter().rfind(|file| alignment.position_of(file).is_some());
+
         match (status, registered, newer) {
             (FileStatus::Older(found), None, Some(_)) => self.keep_version(step, found),
             (_, None, Some(newer)) => self.skip_or_refuse(step, newer).await?,
             // A rollback: a new file with the text of an older one.
             (FileStatus::Older(found), None, None) => step.restores = Some(found.version),
-            // The file before it is still to be registered, so the version that a lookup finds will not stay the latest.
+            // The file before it is still to be registered, so the version that a lookup finds will not stay the
+            // latest.
             (_, None, None) if !self.pending_files_before(step, &alignment).is_empty() => {}
             // References lead to the file's own spelling, which may come after a producer's.
             (FileStatus::Older(found), Some(first), _)

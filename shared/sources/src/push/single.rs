@@ -1,8 +1,8 @@
 //! One file for a given subject, as `register`, `lookup` and `check --subject` send it, with the files that it uses.
 
 use super::by_url::resolve_names;
-use super::forcing::Trial;
-use super::given::{GivenReference, numbered};
+use super::explicit_references::{GivenReference, numbered};
+use super::forcing::DryRunKind;
 use super::graph::{ImportGraph, references_of};
 use super::status::{FileLookup, FileStatus, FoundVersion};
 use super::step::{Action, Step};
@@ -70,6 +70,7 @@ impl<'a> Submission<'a> {
         let listing = search.list(&FileTree::Disk, "", path)?;
         let own = only_schema(&listing)?;
         let mut reader = listing.reader;
+
         let given = numbered(client, subject, given).await?;
         let mut schema = LinkedSchema::new(Rc::clone(&own), Vec::new());
         let is_given = |name: &String| given.iter().any(|one| one.name == name.as_str());
@@ -82,6 +83,7 @@ impl<'a> Submission<'a> {
             );
             is_complete = schema.validated().is_ok();
         }
+
         let mut imports: Vec<Import> = if is_complete { Vec::new() } else { references_of(&mut reader, &own)? };
         imports.retain(|one| !is_given(&one.name));
         let settings = search.project.settings_of(&own);
@@ -89,6 +91,7 @@ impl<'a> Submission<'a> {
             schema = reader.link(Rc::clone(&own))?;
             imports.clear();
         }
+
         let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
         let context = Subject::parse(subject).context().clone();
         let mut series = None;
@@ -103,8 +106,9 @@ impl<'a> Submission<'a> {
                 series = Some(Push::of_graph(client, graph, options));
             }
         }
-        let tops = imports.iter().map(|one| (0, Rc::clone(&one.schema))).collect();
-        let mut graph = ImportGraph::new(&mut [reader], tops, &search.project, context)?;
+
+        let direct_imports = imports.iter().map(|one| (0, Rc::clone(&one.schema))).collect();
+        let mut graph = ImportGraph::new(&mut [reader], direct_imports, &search.project, context)?;
         let place_of =
             |one: &Import| graph.units.iter().position(|unit| unit.schema.own.identity() == one.schema.identity());
         let mut local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
@@ -112,17 +116,21 @@ impl<'a> Submission<'a> {
             resolve_names(&own, &mut local);
             graph.name_references_by_url(local.iter().map(|(_, place)| *place).collect());
         }
-        let known = if local.is_empty() { None } else { registered::latest(client, subject).await? };
+
+        let latest_version = if local.is_empty() { None } else { registered::latest(client, subject).await? };
         for (name, place) in &local {
             // An import stays in the subject from which the latest version takes it.
-            let before = known.iter().flat_map(|latest| &latest.references).find(|one| one.name == name.as_str());
-            let before =
-                before.map(|one| Reference::from(one.clone()).target(Subject::parse(subject).context()).to_string());
-            graph.use_as_import(*place, name, before);
+            let reference =
+                latest_version.iter().flat_map(|latest| &latest.references).find(|one| one.name == name.as_str());
+            let previous_subject =
+                reference.map(|one| Reference::from(one.clone()).target(Subject::parse(subject).context()).to_string());
+            graph.use_as_import(*place, name, previous_subject);
         }
+
         graph.refuse_shared_subjects();
         graph.mark_copies(search, local.iter().map(|(_, to)| (own.path().to_owned(), *to)).collect())?;
         let schema = schema.and_imports(&graph.texts_behind(&local));
+
         let imports = Push { is_push_command: false, ..Push::of_graph(client, graph, options) };
         Ok(Self {
             subject: subject.to_owned(),
@@ -206,7 +214,8 @@ impl<'a> Submission<'a> {
         Settings { level: None, policy: None, metadata: None, rules: None, ..self.settings.clone() }
     }
 
-    /// Returns the losses and hazards that a registration would bring. There are none if the schema is a version already, or is invalid.
+    /// Returns the losses and hazards that a registration would bring. There are none if the schema is a version
+    /// already, or is invalid.
     pub async fn warnings(&mut self) -> Result<Vec<Finding>, Error> {
         let mut schema = self.linked().await?;
         if schema.parsed().is_err() {
@@ -239,7 +248,7 @@ impl<'a> Submission<'a> {
         self.plan_silently().await?;
         let schema = self.linked().await?;
         let mut check = SubjectCheck::new(self.imports.client, &self.subject, &self.imports.review);
-        let call = calls::rules::validate(&self.subject, self.trial_body(&check, Trial::AsPlanned))
+        let call = calls::rules::validate(&self.subject, self.trial_body(&check, DryRunKind::AsPlanned))
             .flag("normalize", normalize);
         let verdict = self.dry_run(&call).await?;
         check.dry_run = Some(call);
@@ -281,7 +290,7 @@ impl<'a> Submission<'a> {
             SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
         if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
             self.imports.plan().await?;
-            check.dry_run = Some(self.validation(&check, Trial::AsPlanned));
+            check.dry_run = Some(self.validation(&check, DryRunKind::AsPlanned));
         }
         let verdict = match &check.dry_run {
             Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await?,
@@ -307,7 +316,7 @@ impl<'a> Submission<'a> {
         }
 
         let can_force = verdict.as_ref().is_some_and(breaks_rules)
-            && self.dry_run(&self.validation(&check, Trial::Forced)).await?.is_some_and(|forced| forced.is_valid);
+            && self.dry_run(&self.validation(&check, DryRunKind::Forced)).await?.is_some_and(|forced| forced.is_valid);
         // The dry run of a known version compares nothing.
         let mut report = match verdict {
             Some(verdict) if known.is_none() => check.explain_dry_run(&schema, &verdict).await,
@@ -321,21 +330,22 @@ impl<'a> Submission<'a> {
         Ok(report)
     }
 
-    fn validation(&self, check: &SubjectCheck<'_>, trial: Trial) -> Call<Validation> {
+    fn validation(&self, check: &SubjectCheck<'_>, trial: DryRunKind) -> Call<Validation> {
         calls::rules::validate(&self.subject, self.trial_body(check, trial))
             .flag("normalize", self.is_normalized_by_push())
     }
 
-    fn trial_body(&self, check: &SubjectCheck<'_>, trial: Trial) -> Value {
+    fn trial_body(&self, check: &SubjectCheck<'_>, trial: DryRunKind) -> Value {
         let mut body = check.settings.complete(self.pending_body());
         body["pending"] = check.pending();
-        body["pending"]["force"] = (trial != Trial::AsPlanned).into();
-        body["pending"]["permittedWriter"] = (trial != Trial::ForcedByCaller).into();
+        body["pending"]["force"] = (trial != DryRunKind::AsPlanned).into();
+        body["pending"]["permittedWriter"] = (trial != DryRunKind::ForcedByCaller).into();
         body["pending"]["schemas"] = self.imports.pending_schemas(&self.subject, &self.local);
         body
     }
 
-    /// Returns `None` if the registry has no dry run, or if that says nothing about compatibility, as in a read-only copy.
+    /// Returns `None` if the registry has no dry run, or if that says nothing about compatibility, as in a read-only
+    /// copy.
     async fn dry_run(&self, call: &Call<Validation>) -> Result<Option<Validation>, Error> {
         let client = self.imports.client.typed();
         let verdict = client.read(call, &client.respond(call).await?).ok();
@@ -354,8 +364,8 @@ impl<'a> Submission<'a> {
             && matches!(find(false).await, Ok(None))
     }
 
-    /// Returns the body of a request that only reads, or `None` if the registry lacks an import. Avro needs none, since a schema
-    /// equals the one that has its imports inside.
+    /// Returns the body of a request that only reads, or `None` if the registry lacks an import. Avro needs none, since
+    /// a schema equals the one that has its imports inside.
     async fn body_for_reading(&mut self) -> Result<Option<Value>, Error> {
         if !self.local.is_empty() && self.schema.own.schema_type == SchemaType::Avro {
             return Ok(self.schema.parsed().ok().map(|whole| json!({"schema": whole.formatted("resolved")})));
@@ -479,7 +489,7 @@ impl<'a> Submission<'a> {
     /// Forcing takes a permission of its own, and does not pass every content rule.
     async fn check_forced(&self, check: &SubjectCheck<'_>) -> Result<(), Error> {
         let client = self.imports.client.typed();
-        let call = self.validation(check, Trial::ForcedByCaller);
+        let call = self.validation(check, DryRunKind::ForcedByCaller);
         let response = client.respond(&call).await?;
         if is_unknown_route(&response) {
             return Ok(());

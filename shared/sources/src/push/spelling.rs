@@ -62,7 +62,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// A registry treats an Avro schema with its types inline as the one with references, unless the request names a new version.
+    /// A registry treats an Avro schema with its types inline as the one with references, unless the request names a
+    /// new version.
     pub(super) async fn next_version(&self, subject: &str) -> Result<u32, Error> {
         let numbers = self.client.list(calls::versions(subject).flag("deleted", true)).await?;
         Ok(numbers.into_iter().max().unwrap_or_default().saturating_add(1))
@@ -103,8 +104,8 @@ impl Push<'_> {
         Ok(None)
     }
 
-    /// Returns the version that an accepted change must follow: the latest, as its author has spelled it, since git has that text.
-    /// Without a `registrar.toml`, nothing is accepted.
+    /// Returns the version that an accepted change must follow: the latest, as its author has spelled it, since git has
+    /// that text. Without a `registrar.toml`, nothing is accepted.
     pub(super) async fn predecessor(
         &self,
         subject: &str,
@@ -114,11 +115,13 @@ impl Push<'_> {
         if settings.name.is_none() {
             return Ok(None);
         }
+
         let lowest = Cell::new(u64::MAX);
         let is_unread = |version: &Value| {
             let number = version["version"].as_u64().unwrap_or_default();
             number < lowest.replace(number.min(lowest.get()))
         };
+
         let mut found = None::<LinkedSchema>;
         for _ in 0..MAX_READ {
             let Some(earlier) =
@@ -131,6 +134,7 @@ impl Push<'_> {
             {
                 break;
             }
+
             found = Some(earlier);
             if settings.acceptance(found.as_ref(), file).is_some() {
                 break;

@@ -1,8 +1,8 @@
 //! Whether a registered version is a given file. `push`, `check`, `diff` and `pull` all ask here.
 //!
-//! A producer registers a file in its own spelling: Java adds `avro.java.string`, and a Protobuf serializer prints a descriptor.
-//! Such a version means the same as the file, but a lookup of the file does not find it. With the file F, a producer's spelling
-//! P of it, and another schema X:
+//! A producer registers a file in its own spelling: Java adds `avro.java.string`, and a Protobuf serializer prints a
+//! descriptor. Such a version means the same as the file, but a lookup of the file does not find it. With the file F, a
+//! producer's spelling P of it, and another schema X:
 //!
 //! | Versions | Status | `push` |
 //! |---|---|---|
@@ -83,7 +83,8 @@ pub fn has_java_strings(file: &LinkedSchema) -> bool {
     file.own.text.contains(JAVA_STRING) || file.imports.iter().any(|import| import.schema.text.contains(JAVA_STRING))
 }
 
-/// The metadata and rules of a version, as far as the project sets them. A new version inherits the others, so no push can remove them.
+/// The metadata and rules of a version, as far as the project sets them. A new version inherits the others, so no push
+/// can remove them.
 fn contract(version: &Value, settings: &Settings) -> Value {
     let metadata = if settings.metadata.is_some() { &version["metadata"] } else { &Value::Null };
     let rules = if settings.rules.is_some() { &version["ruleSet"] } else { &Value::Null };
@@ -124,7 +125,8 @@ impl FileLookup<'_> {
         })
     }
 
-    /// Prefers the form that a push writes, so that the references to a file stay the same after a producer has registered it.
+    /// Prefers the form that a push writes, so that the references to a file stay the same after a producer has
+    /// registered it.
     pub(super) async fn find(&self) -> Result<Option<FoundVersion>, Error> {
         let found = self.look_up(self.normalize).await?;
         if found.is_some() || !self.normalize {

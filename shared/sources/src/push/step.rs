@@ -254,6 +254,7 @@ impl Step {
         let Self { subject, file, .. } = self;
         let version = self.version.unwrap_or_default();
         let latest = self.latest.unwrap_or_default();
+
         let from =
             if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
         let what = match self.action {
@@ -264,10 +265,12 @@ impl Step {
             Action::Refused if from.is_empty() => Some("refused".to_owned()),
             Action::Refused => Some(format!("refused: {file}")),
         };
+
         let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };
         let settings = settings.into_iter().map(|setting| format!("set the {setting}"));
         let restores = self.restores.map(|version| format!("the text of version {version} becomes the latest again"));
         let accepted = self.accepted.as_ref().map(|reason| format!("{}, and accepted: {reason}", self.forced_past));
+
         // GitHub would obey the name of a subject that starts with `::`.
         let start = if style == Style::Github { "subject " } else { "" };
         let heads = settings
@@ -275,6 +278,7 @@ impl Step {
             .chain(restores)
             .chain(accepted)
             .map(|line| printable_line(&format!("{start}{subject}: {line}")).into_owned());
+
         let revert = self.restores.zip(self.revert_reason.clone()).map(|(version, reason)| Finding {
             reason: Some(reason),
             ..Finding::new("OLDER_VERSION", format!("The file returns to version {version}."))

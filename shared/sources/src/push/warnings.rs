@@ -1,4 +1,5 @@
-//! What an accepted version would harm: old values, the encryption of a field, or consumers that cannot follow references.
+//! What an accepted version would harm: old values, the encryption of a field, or consumers that cannot follow
+//! references.
 
 use super::forcing::RegistryVerdict;
 use super::graph::SchemaNode;
@@ -43,6 +44,7 @@ impl Push<'_> {
         let unchecked = |what: &str, why: &Error| {
             self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
+
         // A refused version has been compared already, and so has one of a series.
         if step.latest.is_some() && unit.settings.version.is_none() && verdict == RegistryVerdict::Passes {
             match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
@@ -50,6 +52,7 @@ impl Push<'_> {
                 losses => step.report.warnings = losses?,
             }
         }
+
         let names_version = step.restores.is_some() || step.explicit_version.is_some();
         let contract =
             match review_contract(self.client, &step.subject, &unit.schema, &unit.settings, names_version).await {
@@ -60,6 +63,7 @@ impl Push<'_> {
                 contract => contract?,
             };
         step.newly_encrypted = contract.newly_encrypted;
+
         let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
         let (ended, others): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
         step.report.warnings.extend(others);
@@ -67,8 +71,8 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// A Protobuf serializer looks up each import without metadata or rules. If a version has none, it gets that one, and then
-    /// finds no importer that refers to a later version with the same text.
+    /// A Protobuf serializer looks up each import without metadata or rules. If a version has none, it gets that one,
+    /// and then finds no importer that refers to a later version with the same text.
     pub(super) async fn warn_of_plain_import(&self, step: &Step) -> Result<(), Error> {
         let SchemaNode { schema, settings, .. } = &self.graph.units[step.unit];
         let has_contract = settings.metadata.is_some() || settings.rules.is_some();

@@ -1,7 +1,8 @@
 //! Applies the `accept` entries to a report, and offers entries for the rest. No other code decides that.
 //!
-//! A report passes if each finding is approved. An entry is for the file that has the changed element, and so serves all the
-//! schemas that import it. An offered entry has the ids of what its report prints, with the warnings, and nothing else.
+//! A report passes if each finding is approved. An entry is for the file that has the changed element, and so serves
+//! all the schemas that import it. An offered entry has the ids of what its report prints, with the warnings, and
+//! nothing else.
 
 use super::finding::{Finding, offered_entries};
 use super::report::{SchemaReport, SchemaResult};

@@ -99,7 +99,8 @@ impl<'a> Comparer<'a> {
         self.comparisons.push((comparison, Some(found)));
     }
 
-    /// A change can break an older version alone, as by removing a default, so the age does not tell whether a break is new.
+    /// A change can break an older version alone, as by removing a default, so the age does not tell whether a break is
+    /// new.
     fn mark_inherited(&self, Comparison { old, direction, .. }: Comparison<'_>, breaks: &mut [Finding]) {
         let Some(latest) = self.latest.filter(|latest| latest.schema.schema_type() == old.schema.schema_type()) else {
             return;
@@ -167,8 +168,8 @@ impl<'a> Comparer<'a> {
         Ok(())
     }
 
-    /// The order depends on both directions at every level. An approved break that is inherited was rolled out long ago,
-    /// and counts in neither.
+    /// The order depends on both directions at every level. An approved break that is inherited was rolled out long
+    /// ago, and counts in neither.
     pub(super) fn upgrade_order(mut self, rolled_out: &ApprovedCauses) -> Option<UpgradeOrder> {
         for (comparison, found) in std::mem::take(&mut self.comparisons) {
             let Comparison { age, direction, .. } = comparison;

@@ -1,7 +1,7 @@
 //! Adds to a refusal what the other commands would find in the same change.
 //!
-//! `check` fails for breaks, `lint` for its rules and losses, and a registry for its content rules. But one entry, or `--force`,
-//! gets past them all. So a refusal shows the rest as warnings, and the author decides once.
+//! `check` fails for breaks, `lint` for its rules and losses, and a registry for its content rules. But one entry, or
+//! `--force`, gets past them all. So a refusal shows the rest as warnings, and the author decides once.
 
 use super::finding::Finding;
 use super::history::History;

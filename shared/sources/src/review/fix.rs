@@ -80,25 +80,29 @@ fn replace(file: &SourceFile, fix: &Fix) -> Result<(), FixError> {
     let reads_as = |bytes: &[u8], text: &str| {
         registrar_text::decode(bytes, Syntax::comments(Syntax::of(&path))).is_ok_and(|read| read == text)
     };
+
     let bytes = fs::read(&path)?;
     if !reads_as(&bytes, &file.text) {
         return Err(FixError::Changed);
     }
+
     let edited = fix.applied_to(&bytes, &file.text);
     if !reads_as(&edited, &fix.schema) {
         return Err(FixError::Encoding);
     }
+
     let permissions = fs::metadata(&path)?.permissions();
     if permissions.readonly() {
         return Err(io::Error::other("it is read-only").into());
     }
-    let beside = path.with_extension(format!("fix{}", std::process::id()));
-    let mut new = fs::File::create_new(&beside)?;
+
+    let temporary_path = path.with_extension(format!("fix{}", std::process::id()));
+    let mut new = fs::File::create_new(&temporary_path)?;
     let mut write = || {
         new.set_permissions(permissions.clone())?;
         new.write_all(&edited)?;
         new.sync_all()?;
-        fs::rename(&beside, &path)
+        fs::rename(&temporary_path, &path)
     };
-    Ok(write().or_else(|error| fs::remove_file(&beside).and(Err(error)))?)
+    Ok(write().or_else(|error| fs::remove_file(&temporary_path).and(Err(error)))?)
 }

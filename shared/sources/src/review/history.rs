@@ -1,10 +1,11 @@
 //! Gives each new schema its earlier versions.
 //!
-//! A [`Comparison`] starts with the new schemas, and takes earlier sets of schemas from the newest to the oldest. The first set
-//! is the *base*: only there are files paired by similarity, and removed or unreadable files reported.
+//! A [`Comparison`] starts with the new schemas, and takes earlier sets of schemas from the newest to the oldest. The
+//! first set is the *base*: only there are files paired by similarity, and removed or unreadable files reported.
 //!
-//! For example, `check v3 --against v1 v2` adds `v2` as the base and then `v1`. At a transitive level, both decide the verdict.
-//! Otherwise `v1` is kept only to warn of drift. With `--git`, the revision is the base, and `HistoryReader` adds older commits.
+//! For example, `check v3 --against v1 v2` adds `v2` as the base and then `v1`. At a transitive level, both decide the
+//! verdict. Otherwise `v1` is kept only to warn of drift. With `--git`, the revision is the base, and `HistoryReader`
+//! adds older commits.
 
 use super::history_gaps::{HistoryGaps, syntax_error_in};
 use super::pairing::{FormerKeys, pair};
@@ -167,7 +168,8 @@ impl History {
         }
     }
 
-    /// In the layout of `apply`, a new or edited version follows the files before it and the latest version of the base.
+    /// In the layout of `apply`, a new or edited version follows the files before it and the latest version of the
+    /// base.
     fn add_folder_versions(&mut self, entry: &Entry, new: &SchemaSet, base: &SchemaSet, needs_all: bool) {
         let Some(version) = &entry.version else { return };
         let files = find_version_files(new, &version.subject);

@@ -26,8 +26,8 @@ pub(super) struct HistoryGaps {
 }
 
 impl HistoryGaps {
-    /// Notes a `file` of `old` that is not among the `paired` ones because it cannot be read or parsed. Such a file does
-    /// not show its types, by which IDL, protocols and returning records are paired.
+    /// Notes a `file` of `old` that is not among the `paired` ones because it cannot be read or parsed. Such a file
+    /// does not show its types, by which IDL, protocols and returning records are paired.
     pub(super) fn add_if_unreadable(
         &mut self,
         new: &SchemaText,

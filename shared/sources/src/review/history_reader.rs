@@ -8,11 +8,13 @@
 //! | its version in the base revision is invalid | the last valid version |
 //! | the base revision lacks it | the last version of a deleted file, which a registry still has |
 //!
-//! One `git log` names the files of each commit. The commits are then visited from the newest, and a [`Trail`] for each schema
-//! says which of them matter. Listing a commit's tree is the expensive step, so it is avoided where a file's own text suffices.
+//! One `git log` names the files of each commit. The commits are then visited from the newest, and a [`Trail`] for each
+//! schema says which of them matter. Listing a commit's tree is the expensive step, so it is avoided where a file's own
+//! text suffices.
 //!
-//! For example, a change adds `v3/cluster.proto`, and `v2/cluster.proto` was deleted long ago after 300 edits. The deletion makes
-//! that file a candidate. Its last version declares other types, so it is dropped, and the other 299 are never read.
+//! For example, a change adds `v3/cluster.proto`, and `v2/cluster.proto` was deleted long ago after 300 edits. The
+//! deletion makes that file a candidate. Its last version declares other types, so it is dropped, and the other 299 are
+//! never read.
 
 use super::history::{Comparison, History, Purpose};
 use super::history_gaps::{Gap, HistoryGaps, syntax_error_in};
@@ -59,8 +61,8 @@ impl Trail {
         })
     }
 
-    /// A commit that adds the file may have renamed any file that it deletes. A file that is new today may also have been
-    /// deleted in another folder.
+    /// A commit that adds the file may have renamed any file that it deletes. A file that is new today may also have
+    /// been deleted in another folder.
     fn add_candidates(&mut self, commit: &Commit, history: &History) {
         let may_rename = commit.files_with(Edit::Added).any(|file| self.files.contains(file));
         let own = &history.new.own;
@@ -72,7 +74,7 @@ impl Trail {
     }
 }
 
-/// Makes `order_paid.avsc` and `OrderPaid.avsc` namesakes.
+/// Gives `order_paid.avsc` and `OrderPaid.avsc` the same name.
 fn simplify_stem(file: &Path) -> Option<String> {
     Some(file.file_stem()?.to_string_lossy().to_lowercase().replace(['-', '_'], ""))
 }
@@ -81,6 +83,7 @@ impl HistoryReader<'_> {
     pub(super) fn add_versions(mut self, comparison: &mut Comparison) -> Result<(), Error> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut trails = self.start_trails(comparison, &roots)?;
+
         let histories = &comparison.histories;
         // A shallow clone is enough for a new file, so that the usual checkout of CI can add one.
         if histories.values().any(|history| self.purpose.needs_all_versions(history))
@@ -91,6 +94,7 @@ impl HistoryReader<'_> {
         if trails.is_empty() {
             return Ok(());
         }
+
         for commit in self.repository.history(self.revision, &roots)? {
             self.visit(&commit, &mut trails, comparison)?;
             if trails.is_empty() {
@@ -102,6 +106,7 @@ impl HistoryReader<'_> {
                 }
             }
         }
+
         if !trails.is_empty() && self.repository.is_shallow()? {
             let labels: Vec<_> = trails.keys().map(|key| &comparison.histories[key].new.own.label).collect();
             comparison.reporter.warn(&format!(
@@ -299,7 +304,8 @@ fn match_versions<'a>(
     matches
 }
 
-/// Returns whether an old Protobuf file has a field whose number returns with another type. Its own may be an imported one.
+/// Returns whether an old Protobuf file has a field whose number returns with another type. Its own may be an imported
+/// one.
 fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
     match_versions(old, concerned, comparison).into_iter().any(|(key, old_keys)| {
         let history = &comparison.histories[key];
@@ -308,8 +314,8 @@ fn has_reused_number(old: &SchemaSet, concerned: &SchemaSet, comparison: &Compar
     })
 }
 
-/// Returns whether texts without their imports already show that they are no versions of the concerned schemas. They cannot
-/// show that for a schema whose subject a rule names, or whose import they may be.
+/// Returns whether texts without their imports already show that they are no versions of the concerned schemas. They
+/// cannot show that for a schema whose subject a rule names, or whose import they may be.
 fn is_unrelated(old: &SchemaSet, concerned: &SchemaSet, comparison: &Comparison) -> bool {
     concerned
         .entries

@@ -1,7 +1,7 @@
 //! `lint`: the changes that pass the compatibility check and still do harm.
 //!
-//! A schema fails for a lint rule of `formats`, for a loss of values (the rule `data-loss`), and for the end of a field's
-//! encryption. Other hazards are warnings.
+//! A schema fails for a lint rule of `formats`, for a loss of values (the rule `data-loss`), and for the end of a
+//! field's encryption. Other hazards are warnings.
 
 use super::approval::Approval;
 use super::finding::Finding;
@@ -181,7 +181,9 @@ impl<'a> Linter<'a> {
                 None => losses.extend(loss),
                 // Teams allow the rules on reuse for the sake of renames, which must not hide a real reuse.
                 Some((lint, _)) if self.is_exempt(history, lint.rule.into(), &lint.path) => {
-                    losses.extend(loss.filter(|_| lint.rule.is_reuse()));
+                    if lint.rule.is_reuse() {
+                        losses.extend(loss);
+                    }
                 }
                 // An id or a time has no sensible default.
                 Some(_) if facts.needs_no_default && knows_new_records => {}

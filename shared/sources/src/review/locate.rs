@@ -1,5 +1,5 @@
-//! The line of a finding. The parsed models have no positions, so its path is followed in the text of the file, as far as it leads:
-//! what was removed is reported at what contained it.
+//! The line of a finding. The parsed models have no positions, so its path is followed in the text of the file, as far
+//! as it leads: what was removed is reported at what contained it.
 
 use super::finding::{Finding, Place};
 use crate::input::Syntax;
@@ -20,6 +20,7 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
         let text = import.unwrap_or(&schema.own);
         let is_in_import = import.is_some();
         finding.import = included_file_with(finding, text).or(import.map(SchemaText::path)).map(Path::to_owned);
+
         let kind = finding.cause().map_or(finding.kind, |cause| cause.kind);
         let key = finding.site().map(|site| (site.clone(), kind));
         if let Some((key, file)) = key.as_ref().zip(text.file.as_ref())
@@ -28,6 +29,7 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
             finding.place = Some(Place { is_in_import, ..Place::new(file, *line, excerpt) });
             continue;
         }
+
         let Some(source) = sources.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
         let token = match (finding.site(), &finding.path) {
             (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
@@ -35,6 +37,7 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
             (None, Some(path)) => source.path(path),
             (None, None) => None,
         };
+
         let place = source.place(token);
         text.located.borrow_mut().extend(key.map(|key| (key, (place.line, place.excerpt.clone()))));
         finding.place = Some(Place { is_in_import, ..place });
@@ -73,7 +76,7 @@ pub(super) fn place_of_fault(schema: &SchemaText, fault: &InvalidText) -> Option
             source.parts.line_of_fault(error).map_or_else(|| source.place(None), |line| source.at_line(line))
         }
         InvalidText::Schema(error) => match error.pointer() {
-            Some(pointer) if source.yaml.is_some() => source.place(source.parts.way(pointer).pop()),
+            Some(pointer) if source.yaml.is_some() => source.place(source.parts.tokens_along_pointer(pointer).pop()),
             _ => source.place(source.parts.quoted_in(error.message())),
         },
         InvalidText::Import { .. } | InvalidText::Whole(_) => source.place(source.parts.quoted_in(&fault.to_string())),
@@ -137,7 +140,7 @@ impl<'a> Source<'a> {
     }
 
     fn subschema(&self, pointer: &str, part: Option<ChangedPart>) -> Option<usize> {
-        let mut way = self.parts.way(pointer);
+        let mut way = self.parts.tokens_along_pointer(pointer);
         let is_found = way.len() > pointer.matches('/').count();
         // The path of such a difference is that of the property.
         if is_found && way.len() > 2 && part == Some(ChangedPart::Type) && pointer.ends_with("/type") {
@@ -148,7 +151,7 @@ impl<'a> Source<'a> {
             && part == Some(ChangedPart::Requirement)
             && let Some((object, _)) = pointer.rsplit_once("/properties/")
         {
-            way = self.parts.way(&format!("{object}/required"));
+            way = self.parts.tokens_along_pointer(&format!("{object}/required"));
         }
         way.pop()
     }
@@ -159,7 +162,7 @@ impl<'a> Source<'a> {
             return self.parts.package();
         }
         if path.starts_with(['#', '/']) && self.schema.schema_type != SchemaType::Protobuf {
-            return self.parts.way(path).pop();
+            return self.parts.tokens_along_pointer(path).pop();
         }
         let name = path.trim_start_matches(['#', '/']).replace('/', ".");
         let in_owner = |(dot, _)| self.parts.find(&name[..dot], Some(&name[dot + 1..]), "name");

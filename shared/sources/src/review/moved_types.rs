@@ -41,29 +41,33 @@ fn top_level_types(schema: &LinkedSchema) -> BTreeSet<(Option<String>, String)> 
 }
 
 pub(super) fn find_type_moves(histories: &Histories) -> Vec<TypeMove> {
-    let mut arrivals = HashMap::new();
+    let mut added_types = HashMap::new();
     for (position, history) in histories.all.iter().enumerate().filter(|(_, history)| !history.is_unchanged) {
         let before = history.earlier.back().map(top_level_types).unwrap_or_default();
-        arrivals.extend(top_level_types(&history.new).difference(&before).map(|name| (name.clone(), position)));
+        added_types.extend(top_level_types(&history.new).difference(&before).map(|name| (name.clone(), position)));
     }
-    if arrivals.is_empty() {
+    if added_types.is_empty() {
         return Vec::new();
     }
+
     let mut moves = Vec::new();
     for old in &histories.replaced {
-        let follows = |history: &History| history.earlier.back().is_some_and(|last| Rc::ptr_eq(&last.own, &old.own));
-        let from = histories.all.iter().position(follows);
+        let is_successor =
+            |history: &History| history.earlier.back().is_some_and(|last| Rc::ptr_eq(&last.own, &old.own));
+        let from = histories.all.iter().position(is_successor);
         let successor = from.map(|position| &histories.all[position]);
         let kept = successor.map(|history| top_level_types(&history.new)).unwrap_or_default();
+
         let mut destinations = BTreeMap::<_, BTreeSet<_>>::new();
         for full_name in top_level_types(old).difference(&kept) {
-            if let Some(&to) = arrivals.get(full_name) {
+            if let Some(&to) = added_types.get(full_name) {
                 destinations.entry(to).or_default().insert(full_name.1.clone());
             }
         }
         if destinations.is_empty() || old.validated().is_err() {
             continue;
         }
+
         for (to, names) in destinations {
             let earlier = successor.map_or_else(|| vec![old.clone()], |history| history.earlier.clone().into());
             moves.push(TypeMove { to, from, earlier, names });

@@ -15,7 +15,8 @@ pub(super) type Pairs<'a> = BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>>;
 /// The other keys that schemas are known to have had, by their new keys. An empty set says that a file is no rename.
 pub(super) type FormerKeys = BTreeMap<SchemaKey, BTreeSet<SchemaKey>>;
 
-/// Pairs by configured subject, by former key, by path, by the names of types, and with `guesses` by similar fields or keywords, or the title.
+/// Pairs by configured subject, by former key, by path, by the names of types, and with `guesses` by similar fields or
+/// keywords, or the title.
 pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys, guesses: bool) -> Pairs<'a> {
     let mut pairs = Pairs::new();
     let mut owners = BTreeMap::<_, Vec<_>>::new();
@@ -24,6 +25,7 @@ pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKe
             owners.entry(subject).or_default().push(key);
         }
     }
+
     for (key, entry) in new.asked() {
         let sharing: BTreeSet<_> =
             entry.subjects.iter().filter_map(|subject| owners.get(subject)).flatten().copied().collect();
@@ -39,6 +41,7 @@ pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKe
             pairs.insert(key, found);
         }
     }
+
     by_marks(&mut pairs, new, old, names, |shared, _| shared > 0);
     if guesses {
         by_marks(&mut pairs, new, old, features, |shared, all| shared > 0 && 2 * shared >= all);
@@ -63,7 +66,8 @@ fn has_traded_places(entry: &Entry, before: &Entry, new: &SchemaSet, old: &Schem
         && (has(old, name) || has(new, old_name))
 }
 
-/// Events share many fields, so a schema with another name is a rename only if it has an alias, the same `$id` or all the same fields.
+/// Events share many fields, so a schema with another name is a rename only if it has an alias, the same `$id` or all
+/// the same fields.
 fn is_another_type(entry: &Entry, before: &Entry) -> bool {
     let [new, old] = [entry, before].map(|one| crate::subjects::record_of(&one.schema));
     let is_renamed = new.zip(old).is_some_and(|(new, old)| new.rsplit('.').next() != old.rsplit('.').next());
@@ -99,6 +103,7 @@ fn by_marks<'a>(
         if entry.earlier_files.is_some() {
             continue;
         }
+
         let own = marks(entry);
         for (old_key, before, theirs) in &olds {
             let shared = own.intersection(theirs).count();
@@ -114,6 +119,7 @@ fn by_marks<'a>(
             }
         }
     }
+
     candidates.sort();
     let mut taken = BTreeSet::new();
     for (_, _, key, old_key) in candidates {
@@ -164,16 +170,21 @@ fn features(entry: &Entry) -> IdentifyingNames {
     let Ok(json) = json::read(&own.text) else { return IdentifyingNames::new() };
     let root = json.root();
     let title = root.get("title").or(root.get("name")).and_then(Value::as_str).and_then(|name| name.rsplit('.').next());
-    let file = own.path().file_stem().and_then(|stem| stem.to_str()).filter(|_| own.member.is_none());
+    let file = if own.member.is_none() { own.path().file_stem().and_then(|stem| stem.to_str()) } else { None };
     let marks = fields(entry).into_iter().map(|name| format!("field {name}"));
     marks.chain(title.map(|name| format!("title {name}"))).chain(file.map(|name| format!("file {name}"))).collect()
 }
 
-/// Returns the paths of the values of a JSON Schema, each alone and with its value, without those that most schemas have.
+/// Returns the paths of the values of a JSON Schema, each alone and with its value, without those that most schemas
+/// have.
 fn keywords(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
     let mut marks = IdentifyingNames::new();
-    let Some(json) = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json) else { return marks };
+    if own.schema_type != SchemaType::Json {
+        return marks;
+    }
+    let Ok(json) = json::read(&own.text) else { return marks };
+
     let mut open = vec![(String::new(), json.root())];
     while let Some((path, value)) = open.pop() {
         let before = open.len();
@@ -190,7 +201,11 @@ fn keywords(entry: &Entry) -> IdentifyingNames {
 
 fn title(entry: &Entry) -> IdentifyingNames {
     let own = &entry.schema.own;
-    let json = json::read(&own.text).ok().filter(|_| own.schema_type == SchemaType::Json);
+    if own.schema_type != SchemaType::Json {
+        return IdentifyingNames::new();
+    }
+
+    let json = json::read(&own.text).ok();
     json.and_then(|json| Some(json.root().get("title")?.as_str()?.to_owned())).into_iter().collect()
 }
 

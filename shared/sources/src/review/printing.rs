@@ -1,8 +1,8 @@
 //! Findings as text, for people, for logs and for GitHub.
 //!
-//! A finding has its cause, its line and an example. The best fix follows once for each file. Without `--verbose`, findings
-//! that follow from one mistake are printed as one, and so are three or more breaks of one kind. Only the first
-//! finding of each kind has an example and the safe steps.
+//! A finding has its cause, its line and an example. The best fix follows once for each file. Without `--verbose`,
+//! findings that follow from one mistake are printed as one, and so are three or more breaks of one kind. Only the
+//! first finding of each kind has an example and the safe steps.
 
 use super::finding::{Finding, Place, REFUSED, offered_entries};
 use registrar_client::Reporter;
@@ -110,6 +110,7 @@ impl<'a> Paragraph<'a> {
         if finding.hazard.is_some() && finding.is_warning && !is_verbose {
             return vec![heading(&self.sentence)];
         }
+
         let mut lines = Vec::new();
         if style.is_for_person() {
             if is_verbose || self.needs_code() {
@@ -124,6 +125,7 @@ impl<'a> Paragraph<'a> {
             lines.push(heading(&finding.code()));
             self.details.insert(0, self.sentence);
         }
+
         if let Some(Place { file, line, excerpt, .. }) = &finding.place {
             lines.push(format!("    {} {}", style.paint(CYAN, &format!("{file}:{line}:")), printable_line(excerpt)));
         }
@@ -257,6 +259,7 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
     // A field that has moved shows a renumbering best, unless that would turn an error into a warning.
     let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
     let mut paragraph = Paragraph::new(shown.unwrap_or(group[0]), has_example, advice);
+
     // Whoever can override a refusal sees every field that it is about.
     let is_overridable = is_overridable(advice);
     let limit = if is_overridable { usize::MAX } else { MAX_FIELDS };
@@ -264,6 +267,7 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
         paragraph.details.push(describe_similar(&group[1..], limit));
         return paragraph;
     }
+
     let causes = group.iter().filter_map(|finding| finding.cause());
     let mut names: Vec<&str> = causes.map(|cause| cause.site.member.as_deref().unwrap_or(&cause.name)).collect();
     if is_overridable {
@@ -275,6 +279,7 @@ fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggest
     if names.len() < 2 {
         return paragraph;
     }
+
     if let Some(name) = &group[0].renumbered_type {
         let names = list(&names, limit);
         paragraph.sentence =
@@ -327,7 +332,8 @@ fn advice_lines(findings: &[&Finding], advice: &Suggestions) -> Vec<String> {
     lines
 }
 
-/// Returns the lines that stand below the name of the schema `source`, which are none if all its causes are shown elsewhere.
+/// Returns the lines that stand below the name of the schema `source`, which are none if all its causes are shown
+/// elsewhere.
 pub(crate) fn explained_lines<'a>(
     source: &str,
     findings: impl Iterator<Item = &'a Finding>,
@@ -339,7 +345,8 @@ pub(crate) fn explained_lines<'a>(
     [accepted_lines(source, accepted, advice.is_verbose, style), open_lines(source, &open, advice, style)].concat()
 }
 
-/// At a transitive level, an approved break returns in each later change. One line for those lets a new approval stand out.
+/// At a transitive level, an approved break returns in each later change. One line for those lets a new approval stand
+/// out.
 fn accepted_lines(source: &str, accepted: Vec<&Finding>, is_verbose: bool, style: Style) -> Vec<String> {
     let (past, mut shown): (Vec<_>, Vec<_>) = accepted.into_iter().partition(|finding| is_past(finding));
     if is_verbose {

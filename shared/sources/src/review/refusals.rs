@@ -10,8 +10,8 @@ use registrar_client::{Error, Reporter};
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
-/// Returns the reports of the files at `paths` that `push` would refuse. A tree without a `registrar.toml` may be registered in
-/// another way, so there a fault that the earlier versions have too is only a warning.
+/// Returns the reports of the files at `paths` that `push` would refuse. A tree without a `registrar.toml` may be
+/// registered in another way, so there a fault that the earlier versions have too is only a warning.
 pub fn refusals(
     search: &FileSearch,
     paths: &[PathBuf],
@@ -24,8 +24,10 @@ pub fn refusals(
         let history = histories.get(&unit.schema.own.identity());
         history.is_some_and(|one| !one.earlier.back().is_some_and(|old| is_same(old, &one.new)))
     };
+
     let newly_named = units.iter().filter(|unit| differs(unit, has_same_name));
     let new_subjects: BTreeSet<_> = newly_named.flat_map(|unit| unit.subjects.clone()).collect();
+
     let mut reports = Vec::new();
     // Faults of files that nobody has edited share one line.
     let mut old_faults = Vec::new();
@@ -38,6 +40,7 @@ pub fn refusals(
                 old_faults.push(line);
             }
         };
+
         if let Some(finding) = unit.missing_imports() {
             if is_edited && search.project.exists() && unit.schema.validated().is_ok() {
                 reports.push(SchemaReport::failed(&unit.schema.own.label, SchemaResult::Refused, finding));
@@ -45,6 +48,7 @@ pub fn refusals(
             }
             warn(format!("push would refuse a new version of {}: {}", unit.schema.own.label, finding.message));
         }
+
         let Some(finding) = unit.fault.take() else { continue };
         let is_new = if finding.kind == SUBJECT_TAKEN {
             unit.subjects.iter().any(|subject| new_subjects.contains(subject))
@@ -58,6 +62,7 @@ pub fn refusals(
             warn(format!("push would refuse {label}: {}", finding.message));
         }
     }
+
     match &old_faults[..] {
         [] => {}
         [only] => reporter.warn(only),

@@ -1,5 +1,5 @@
-//! Earlier versions that are invalid. No registry has accepted them, and an old commit cannot be changed, so they must not
-//! fail the commit that repairs them.
+//! Earlier versions that are invalid. No registry has accepted them, and an old commit cannot be changed, so they must
+//! not fail the commit that repairs them.
 
 use super::history::History;
 use super::history_gaps::{Gap, HistoryGaps};
@@ -10,7 +10,8 @@ use std::rc::Rc;
 /// Fails for an earlier version of `new` that no registry would have accepted.
 pub(super) fn check_valid(old: &LinkedSchema, new: &LinkedSchema) -> Result<(), Error> {
     let schema = old.parsed()?;
-    // A text that was read without its imports has unknown types. Validating every unedited importer would double the work.
+    // A text that was read without its imports has unknown types. Validating every unedited importer would double the
+    // work.
     if old.is_of_file() && old.own.text != new.own.text {
         schema.validate(false).map_err(|error| old.invalid(&error))?;
     }
@@ -21,8 +22,8 @@ pub(super) fn has_valid_version(history: &History) -> bool {
     history.earlier.iter().any(|old| check_valid(old, &history.new).is_ok())
 }
 
-/// Removes the invalid versions, each with a warning. One that only lacks a valid import is still compared, because Git may
-/// never have had that import, such as a generated file.
+/// Removes the invalid versions, each with a warning. One that only lacks a valid import is still compared, because Git
+/// may never have had that import, such as a generated file.
 pub(super) fn remove_invalid_versions(history: &mut History, gaps: &mut HistoryGaps) {
     if history.is_unchanged && history.earlier.iter().all(|old| old.has_texts_of(&history.new)) {
         return;

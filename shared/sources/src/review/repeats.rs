@@ -1,4 +1,5 @@
-//! Marks the findings that another one stands for: in an importer, against a further version, or in the other direction.
+//! Marks the findings that another one stands for: in an importer, against a further version, or in the other
+//! direction.
 
 use super::finding::{Finding, INVALID_SCHEMA, SCHEMA_TYPE_CHANGED};
 use registrar_formats::review::FindingId;
@@ -81,7 +82,8 @@ impl Finding {
     }
 }
 
-/// Leaves one finding of each cause to be printed, if possible that of the changed file. Each comes with the label of its schema.
+/// Leaves one finding of each cause to be printed, if possible that of the changed file. Each comes with the label of
+/// its schema.
 pub(super) fn mark_repeats<'a>(findings: impl Iterator<Item = (&'a str, &'a mut Finding)>) {
     let mut findings: Vec<_> = findings.filter(|(_, finding)| !finding.is_repeat).collect();
     findings.sort_by_key(|(_, one)| {

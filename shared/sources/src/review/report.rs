@@ -90,7 +90,8 @@ impl SchemaReport {
         Self::failed(&schema.label, SchemaResult::Invalid, finding)
     }
 
-    /// The same, but a syntax error in an imported file is reported at its own line, so that all importers share one finding.
+    /// The same, but a syntax error in an imported file is reported at its own line, so that all importers share one
+    /// finding.
     pub(crate) fn invalid_with_imports(schema: &LinkedSchema, why: &InvalidText) -> Self {
         let mut imports = schema.imports.iter().map(|import| &import.schema);
         if !has_syntax_error(&schema.own)
@@ -142,7 +143,8 @@ impl SchemaReport {
         }
     }
 
-    /// Adds findings and warnings, except for the harms that it reports already. A finding takes the place of a warning.
+    /// Adds findings and warnings, except for the harms that it reports already. A finding takes the place of a
+    /// warning.
     pub(super) fn add_unreported(&mut self, more: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
         let mut all = std::mem::take(&mut self.findings);
         all.append(&mut self.warnings);
@@ -195,7 +197,8 @@ impl SchemaReport {
         self.findings.iter().chain(&self.warnings).chain(&self.accepted)
     }
 
-    /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only says what this report does.
+    /// Returns whether a warning in a registry's response, of the form `RULE: PATH: MESSAGE`, only says what this
+    /// report does.
     pub fn is_repeated_by(&self, warning: &str) -> bool {
         let is_about =
             |cause: &Cause| warning.contains(&format!(": {}: ", cause.path())) && has_check_for(warning, cause);

@@ -29,7 +29,8 @@ struct FindingsJson<'a> {
 }
 
 impl SchemaReport {
-    /// Scripts from before `acceptedFindings` have only entries that are bound to the texts, and find their warnings in `warnings`.
+    /// Scripts from before `acceptedFindings` have only entries that are bound to the texts, and find their warnings in
+    /// `warnings`.
     fn findings_json(&self) -> FindingsJson<'_> {
         let approved = self.accepted.iter().filter(|finding| finding.is_warning && finding.is_approved_by_texts);
         let warnings = approved.chain(&self.warnings).collect();

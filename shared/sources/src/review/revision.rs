@@ -1,4 +1,5 @@
-//! The earlier versions that a git revision has: it is read, its files are paired with the new ones, and then their history is read.
+//! The earlier versions that a git revision has: it is read, its files are paired with the new ones, and then their
+//! history is read.
 
 use super::history::{Comparison, Histories, Purpose};
 use super::history_gaps::Gap;
@@ -38,23 +39,28 @@ impl Revision<'_> {
         let repository = self.repository()?;
         let (mut old, change) = self.read(search, &repository, &new)?;
         let mut annotations = search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
+
         let changes = subject_matches(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
-            // This is only a warning, because the user cannot change the base revision, and `push` would have refused it.
+            // This is only a warning, because the user cannot change the base revision, and `push` would have refused
+            // it.
             reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
             SubjectChanges::default()
         });
         for succession in changes.matches {
             follow(succession, [&mut new, &mut old], &mut former, purpose);
         }
+
         let mut comparison = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
         annotations.extend(changes.lost.warn_of_moves(comparison.histories.values(), reporter));
         self.add_earlier_settings(search, &repository, &mut comparison)?;
         note_present_imports(&search.tree_at(&repository, self.name, self.paths)?, &mut comparison);
+
         let reader =
             HistoryReader { search, repository: &repository, revision: self.name, paths: self.paths.to_vec(), purpose };
         reader.add_versions(&mut comparison)?;
         comparison.histories.values().try_for_each(|history| repository.check_fetched(history.new.own.path()))?;
         comparison.remove_invalid_versions();
+
         let mut histories = comparison.finish();
         histories.annotations.extend(annotations);
         if purpose != Purpose::Lint {
@@ -177,8 +183,8 @@ fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
     }
 }
 
-/// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked if it
-/// has changed, but it is not linted.
+/// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked
+/// if it has changed, but it is not linted.
 fn follow(succession: SubjectMatch, [new, old]: [&mut SchemaSet; 2], former: &mut FormerKeys, purpose: Purpose) {
     let SubjectMatch { new: after, old: before, settings } = succession;
     let key = new.key_of(&after);

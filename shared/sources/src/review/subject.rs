@@ -1,5 +1,5 @@
-//! A new schema against a subject. The registry gives the verdict, since it may have rules of its own. It stops at the first
-//! incompatible version, so the explanation is made here.
+//! A new schema against a subject. The registry gives the verdict, since it may have rules of its own. It stops at the
+//! first incompatible version, so the explanation is made here.
 
 use super::finding::REFUSED;
 use super::subject_history::ConfiguredSubject;
@@ -107,6 +107,7 @@ impl<'a> SubjectCheck<'a> {
         let (Some(body), None, None) = (body, self.level(), self.policy()) else {
             return self.check_locally(new).await;
         };
+
         let call = calls::check_compatibility(self.subject, body);
         let response = self.client.typed().respond(&call).await?;
         let answer = match self.client.typed().read(&call, &response) {
@@ -123,6 +124,7 @@ impl<'a> SubjectCheck<'a> {
             }
             answer => answer?,
         };
+
         // Unlike a registration, that route does not inherit the group of the latest version.
         if registered::config(self.client, self.subject)
             .await
@@ -130,6 +132,7 @@ impl<'a> SubjectCheck<'a> {
         {
             return self.check_locally(new).await;
         }
+
         let messages: Vec<_> = answer.messages.iter().flatten().map(ToString::to_string).collect();
         Ok(self.explain(new, answer.is_compatible, &messages, &[]).await)
     }
@@ -208,6 +211,7 @@ impl<'a> SubjectCheck<'a> {
         });
         report.advice.confirm(&self.client.typed(), &dry_run).await?;
         report.name_remedies();
+
         if report.verdict == SchemaResult::Incompatible {
             let schema = SchemaString {
                 schema_type: new.own.schema_type.name().into(),
@@ -220,6 +224,7 @@ impl<'a> SubjectCheck<'a> {
                 report.advice.ways_out.insert(0, mistake);
             }
         }
+
         for_caller(
             &self.client.typed(),
             &self.review.reporter.given_flags(&REGISTRY_FLAGS),

@@ -1,4 +1,5 @@
-//! Which version `push` would have a schema follow: the one that had its subject in a revision, by that revision's `registrar.toml`.
+//! Which version `push` would have a schema follow: the one that had its subject in a revision, by that revision's
+//! `registrar.toml`.
 
 mod lost;
 mod series;
@@ -22,7 +23,8 @@ use std::path::PathBuf;
 pub(super) enum Change {
     /// No edit can give a subject to another file, or comes of an import from outside the paths.
     Local,
-    /// An edit changes a record name, a namespace or the imports that a file needs, or may come from an import outside the paths.
+    /// An edit changes a record name, a namespace or the imports that a file needs, or may come from an import outside
+    /// the paths.
     Texts,
     /// The revision lacks at least one of the schemas.
     NewFiles,
@@ -91,6 +93,7 @@ fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
     let before = owners(old);
     let mut series = HashMap::new();
     let mut changes = SubjectChanges { lost: LostSubjects::find(new, old), ..SubjectChanges::default() };
+
     for unit @ SchemaNode { schema, subjects, settings, .. } in new {
         let mut refusal = None;
         for subject in subjects {
@@ -106,6 +109,7 @@ fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
                 // `push` refuses a subject that several files have.
                 if newest.len() == 1 && now[subject].len() == 1 { Some(&newest[0].schema) } else { None }
             };
+
             if let Some(old) = predecessor
                 && (old.own.identity() != schema.own.identity() || old.own.text != schema.own.text)
             {

@@ -39,7 +39,8 @@ pub struct AddedVersions {
 }
 
 impl AddedVersions {
-    /// Returns what producers need for the fields that the last version begins to encrypt, with the rules of the review.
+    /// Returns what producers need for the fields that the last version begins to encrypt, with the rules of the
+    /// review.
     pub fn encryption_note(&self) -> Result<Option<String>, Error> {
         let Some((schema, rules)) = self.added.last() else { return Ok(None) };
         Ok(encryption_note(&self.newly_encrypted(schema, rules)?))

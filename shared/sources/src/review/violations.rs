@@ -1,7 +1,8 @@
 //! Turns a registry's violations of content rules into findings.
 //!
-//! A violation has only a path and a sentence. For a `Lint` rule, the same review is made here, which gives it an example and
-//! the ids that an entry approves. A violation that this review does not find has no id, so only its texts can be approved.
+//! A violation has only a path and a sentence. For a `Lint` rule, the same review is made here, which gives it an
+//! example and the ids that an entry approves. A violation that this review does not find has no id, so only its texts
+//! can be approved.
 
 use super::finding::{Finding, REFUSED};
 use super::history::History;
@@ -52,8 +53,9 @@ fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, 
     Ok(candidates)
 }
 
-/// A rule lists only its first violations. Which checks it has is not known here, so the others of those that it has named count
-/// if they are as many as it says. Otherwise, all count, but only the named checks are put down to the rule.
+/// A rule lists only its first violations. Which checks it has is not known here, so the others of those that it has
+/// named count if they are as many as it says. Otherwise, all count, but only the named checks are put down to the
+/// rule.
 fn unlisted(count: &Violation, listed: &[&Violation], mut left: Vec<Finding>) -> Vec<Finding> {
     let checks: HashSet<_> = listed.iter().filter_map(|violation| check_in(&violation.message)).collect();
     let expected = count_of_others(count).unwrap_or_default();

@@ -32,6 +32,7 @@ fn replace_definitions(schema: &mut Value, namespace: &str, names: &[&String]) {
         }
         return;
     }
+
     let mut namespace = schema["namespace"].as_str().unwrap_or(namespace).to_owned();
     if let Some(name) = schema["name"].as_str() {
         let full =
@@ -42,11 +43,13 @@ fn replace_definitions(schema: &mut Value, namespace: &str, names: &[&String]) {
         }
         full.rsplit_once('.').map_or("", |(start, _)| start).clone_into(&mut namespace);
     }
+
     for key in ["items", "values"] {
         if let Some(inner) = schema.get_mut(key) {
             replace_definitions(inner, &namespace, names);
         }
     }
+
     let fields = schema.get_mut("fields").and_then(Value::as_array_mut).into_iter().flatten();
     for inner in fields.filter_map(|field| field.get_mut("type")) {
         replace_definitions(inner, &namespace, names);

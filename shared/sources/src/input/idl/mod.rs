@@ -150,11 +150,13 @@ impl Parser {
             self.file.main = Some(self.full_type()?.with_default(None));
             self.sign(';')?;
         }
+
         let mut is_in_protocol = false;
         while self.next.kind != Kind::End {
             if is_in_protocol && self.takes('}') {
                 return if self.next.kind == Kind::End { Ok(()) } else { self.expected("the end of the file") };
             }
+
             let doc = self.next.doc.take();
             let annotations = self.annotations()?;
             if !is_in_protocol && self.takes_word("protocol") {
@@ -172,6 +174,7 @@ impl Parser {
                 return self.expected("a protocol, an import, a record, an enum or a fixed type");
             }
         }
+
         if is_in_protocol { self.expected("`}`") } else { Ok(()) }
     }
 

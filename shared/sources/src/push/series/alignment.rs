@@ -1,8 +1,8 @@
 //! Which version of a subject each file of a series has become.
 //!
-//! A registry does not store the names of files, so files and versions are matched in order by their own texts. With the files
-//! A, B and C, the versions `A, B, X` give A the version 1 and B the version 2. C is still to be registered, and X is a
-//! producer's schema or the former text of a file.
+//! A registry does not store the names of files, so files and versions are matched in order by their own texts. With
+//! the files A, B and C, the versions `A, B, X` give A the version 1 and B the version 2. C is still to be registered,
+//! and X is a producer's schema or the former text of a file.
 
 use crate::push::status::{FoundVersion, compare_spelling};
 use crate::registered;

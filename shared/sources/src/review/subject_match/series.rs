@@ -1,4 +1,5 @@
-//! The rules of `push` for a series of version files (see `versions`), with a Git revision in the place of the registry.
+//! The rules of `push` for a series of version files (see `versions`), with a Git revision in the place of the
+//! registry.
 
 use crate::push::graph::SchemaNode;
 use crate::review::SchemaReport;
@@ -37,7 +38,8 @@ impl<'a> NumberedFiles<'a> {
         (has_other_imports && !may_break).then_some(newest)
     }
 
-    /// Refuses a file that is added or edited below one that the revision has. A repair passes, since nothing was pushed.
+    /// Refuses a file that is added or edited below one that the revision has. A repair passes, since nothing was
+    /// pushed.
     pub(super) fn check_order(&self, unit: &SchemaNode) -> Option<SchemaReport> {
         let old = self.0.get(&number_of(&unit.schema));
         if old.is_some_and(|old| has_own_text_of(old, &unit.schema) || old.validated().is_err())
