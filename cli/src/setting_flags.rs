@@ -34,7 +34,7 @@ pub(crate) fn typed(matches: &ArgMatches) -> Flags {
 
 fn description(setting: &dyn AnySetting) -> String {
     let about = setting.about();
-    let default = setting.default_text().filter(|_| about.flag_value != Some(""));
+    let default = if about.flag_value == Some("") { None } else { setting.default_text() };
     let default = default.map(|text| format!(" [default: {text}]"));
     let confluent = about.confluent.map(|name| format!(" [Confluent: {name}]"));
     [Some(about.meaning().replace('`', "")), default, confluent].into_iter().flatten().collect()

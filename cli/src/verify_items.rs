@@ -42,24 +42,28 @@ impl ItemFlags {
     pub(crate) async fn verify(&self, place: &DataLocation, output: Output) -> Result<(), Failure> {
         let failed = |error| format!("{place}: {}", with_remedy(&error));
         let store = self.open(place).await?;
+
         let repair = if self.repair {
             Some(Box::pin(registrar_server::repair(&store, self.dry_run)).await.map_err(failed)?)
         } else {
             None
         };
         let found = store.verify().await.map_err(failed)?;
+
         // A table without a layout stays empty.
         let recounts = self.recount && found.violations.is_empty() && found.items > 0;
         if recounts {
             let is_folder = matches!(place, DataLocation::Folder(_));
             if is_folder { recount_folder(&store).await } else { store.recount().await }.map_err(failed)?;
         }
+
         let mut reindexed = None;
         if self.reindex && found.violations.is_empty() {
             let corrected = store.reindex_all(&found.hints, hint_of).await.map_err(failed)?;
             reindexed = Some(corrected + store.complete_hints(hint_of).await.map_err(failed)?);
             store.index_drafts().await.map_err(failed)?;
         }
+
         let mut result = response(&found, recounts, reindexed);
         let mut lines = Vec::new();
         if let Some(repair) = &repair {
@@ -69,14 +73,20 @@ impl ItemFlags {
         }
         lines.push(text(&found, recounts, reindexed));
         output.print(&result, &lines.join("\n"))?;
+
         if found.violations.is_empty() {
             return Ok(());
         }
-        Err(Exit::Finding.because(match repair {
-None => "nothing is written; if the registry was being written to, verify again; --repair mends partial transactions",
-Some(repair) if repair.remaining.is_empty() && self.dry_run => "nothing is written; --repair without --dry-run mends all of it",
-Some(_) => "the repair cannot mend all findings",
-}))
+        let advice = match repair {
+            None => {
+                "nothing is written; if the registry was being written to, verify again; --repair mends partial transactions"
+            }
+            Some(repair) if repair.remaining.is_empty() && self.dry_run => {
+                "nothing is written; --repair without --dry-run mends all of it"
+            }
+            Some(_) => "the repair cannot mend all findings",
+        };
+        Err(Exit::Finding.because(advice))
     }
 
     async fn open(&self, place: &DataLocation) -> Result<Store, String> {

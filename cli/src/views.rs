@@ -45,5 +45,10 @@ impl Output {
 }
 
 fn cell(name: &str, value: &Value) -> String {
-    value.as_u64().filter(|_| TIMES.contains(&name)).and_then(date_time).unwrap_or_else(|| plain(value))
+    if TIMES.contains(&name)
+        && let Some(time) = value.as_u64().and_then(date_time)
+    {
+        return time;
+    }
+    plain(value)
 }

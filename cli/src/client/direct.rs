@@ -28,7 +28,7 @@ fn owner() -> Result<Principal, &'static str> {
 }
 
 fn settings() -> Result<ServerSettings, String> {
-    let environment = |name: &str| std::env::var(name).ok().filter(|_| SETTINGS.contains(&name));
+    let environment = |name: &str| if SETTINGS.contains(&name) { std::env::var(name).ok() } else { None };
     ServerSettings::from_environment(environment).map_err(|error| error.to_string())
 }
 

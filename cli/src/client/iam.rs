@@ -16,15 +16,20 @@ pub(crate) async fn iam(partition: &str, region: &str, has_own_endpoint: bool) -
         .with(Setting::CaFile, variable("AWS_CA_BUNDLE").as_deref())
         .with(Setting::Sigv4Region, Some(region));
     let config = load(&profile).await?;
+
     let settings = AwsEndpoint::from_sdk(SERVICE, &config);
-    let of_aws = endpoint(partition, &settings);
-    let url = settings.url.or_else(|| of_aws.filter(|_| !has_own_endpoint).map(|(host, _)| format!("https://{host}")));
+    let aws_endpoint = endpoint(partition, &settings);
+    let mut url = settings.url;
+    if url.is_none() && !has_own_endpoint {
+        url = aws_endpoint.map(|(host, _)| format!("https://{host}"));
+    }
     let url = checked_url(&url.ok_or_else(|| {
         Exit::Usage
             .because("set AWS_ENDPOINT_URL_IAM to the endpoint of IAM, or leave out --create to print the policy")
     })?)?;
+
     let credentials = config.credentials_provider().ok_or("no source of AWS credentials")?;
-    let signer = Signer::new(SERVICE, of_aws.map_or(region, |(_, region)| region).to_owned(), credentials);
+    let signer = Signer::new(SERVICE, aws_endpoint.map_or(region, |(_, region)| region).to_owned(), credentials);
     Ok(Iam::new(https_client(&profile, std::slice::from_ref(&url))?, url, signer))
 }
 

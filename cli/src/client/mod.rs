@@ -4,10 +4,10 @@ mod aws;
 mod direct;
 mod flags;
 mod iam;
+mod missing_registry;
 mod network;
 mod profile;
 mod retained_table;
-mod unnamed;
 
 pub(crate) use aws::aws_reader;
 pub(crate) use direct::direct_author;

@@ -100,20 +100,24 @@ impl Profile {
     /// `prefix` stands before each variable. A second registry has one, such as `SOURCE_`, and has no default profile.
     pub(crate) fn choose(url: Option<&str>, name: Option<&str>, prefix: &'static str) -> Result<Self, Failure> {
         let prefixed = |name: &str| variable(&format!("{prefix}{name}"));
-        let name =
-            name.map(str::to_owned).or_else(|| prefixed(declared::REGISTRAR_PROFILE.name()).filter(|_| url.is_none()));
+        let mut name = name.map(str::to_owned);
+        if name.is_none() && url.is_none() {
+            name = prefixed(declared::REGISTRAR_PROFILE.name());
+        }
         if let Some(name) = name {
             let missing = || Exit::Usage.because(format!("there is no profile {name} in {}", file().display()));
             let profile = Self::read(&name)?.ok_or_else(missing)?.with(Setting::Url, url);
             return Ok(Self { origin: ProfileOrigin::File { name, is_of_source: !prefix.is_empty() }, ..profile });
         }
+
         let values = Setting::VARIANTS.iter().filter_map(|&setting| Some((setting, prefixed(setting.variable())?)));
         let profile =
             Self { values: values.collect(), origin: ProfileOrigin::Environment { prefix } }.with(Setting::Url, url);
         if profile.get(Setting::Url).is_some() || !prefix.is_empty() {
             return Ok(profile);
         }
-        Self::read("default")?.ok_or_else(super::unnamed::no_registry)
+
+        Self::read("default")?.ok_or_else(super::missing_registry::no_registry)
     }
 
     fn read(name: &str) -> Result<Option<Self>, Failure> {

@@ -26,12 +26,14 @@ pub(crate) async fn warn_if_table_is_empty(place: &DataLocation, client: &Regist
             return note(&format!("warning: cannot tell whether table {name} has schemas: {}", failure.message));
         }
     }
+
     let Some(stack) = stack_name(name) else { return };
     let listed = async { TableSetup::connect(name, endpoint.clone(), region.clone()).await?.list_others(stack).await };
     let tables = match listed.await {
         Ok(tables) => tables,
         Err(why) => return note(&format!("warning: cannot look for the table of an earlier stack: {why}")),
     };
+
     for table in tables.iter().filter(|table| stack_name(table) == Some(stack)) {
         let retained = DataLocation::Table {
             name: table.clone(),

@@ -84,6 +84,7 @@ impl Associations {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;
+
         let listed = match self.command {
             AssociationsCommand::List { id: Some(id), .. } => associations::by_id(id),
             AssociationsCommand::List { subject: Some(subject), .. } => {
@@ -106,6 +107,7 @@ impl Associations {
                 return output.show(&json!({"resourceId": id, "deleted": true}), "deleted");
             }
         };
+
         let columns = [
             ("NAMESPACE", "resourceNamespace"),
             ("TOPIC", "resourceName"),

@@ -43,8 +43,10 @@ impl Audit {
 
         let call = access::audit().with_each("subject", subject.as_ref()).with_each("from", self.from);
         let call = call.flag("newestFirst", self.from.is_none());
-        let (events, goes_on) = client.first(call, self.limit.get()).await?;
-        if let Some(subject) = subject.filter(|_| events.is_empty()) {
+        let (events, has_more) = client.first(call, self.limit.get()).await?;
+        if events.is_empty()
+            && let Some(subject) = subject
+        {
             no_effect::note_if_mistaken(&client, subject.as_str(), "it has no events").await;
         }
 
@@ -58,7 +60,7 @@ impl Audit {
             ("DETAIL", "detail"),
         ];
         self.flags.server.output.rows(&events, columns)?;
-        if goes_on {
+        if has_more {
             note("there may be more events; raise --limit to see them");
         }
         Ok(())

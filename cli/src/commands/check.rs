@@ -82,6 +82,7 @@ impl Check {
     /// Names each file that is fixed or left. Returns whether all fixes could be written.
     async fn fix_files(&self, review: &Review) -> Result<bool, Failure> {
         self.history.check_editable()?;
+
         // Only the report after the edits is printed.
         let review = Review {
             renames: review.renames.clone(),
@@ -90,6 +91,7 @@ impl Check {
             reporter: &Silent,
             ..*review
         };
+
         let mut unused = self.rename.clone();
         let mut left = Vec::new();
         let mut edited = HashSet::new();
@@ -114,6 +116,7 @@ impl Check {
                 break;
             }
         }
+
         for (source, why) in &left {
             let state = if edited.contains(source) { "needs more than that edit" } else { "is not fixed" };
             note(&format!("{source} {state}: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
@@ -123,6 +126,7 @@ impl Check {
                 "warning: --rename {rename} has made no alias; it needs a removed and a new Avro name, and an edit that passes"
             ));
         }
+
         Ok(!left.iter().any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding)))
     }
 

@@ -46,9 +46,11 @@ impl Delete {
         let subject = &subject;
         self.check_version_in_name(subject, version)?;
         self.alias.check(&client, subject).await?;
+
         if let Some(count) = self.keep_last {
             return self.prune(&client, subject, count.get()).await;
         }
+
         let version = match version {
             // After the soft delete, `latest` would be another version.
             Some(latest @ VersionName::Latest) => {
@@ -63,19 +65,22 @@ impl Delete {
             }
             None => (calls::delete_subject(subject).read_as(), format!("all versions of {subject}")),
         };
+
         super::usage::warn_of_recent_use(&client, subject, version.as_slice()).await;
         producers::report_removal(&client, subject.as_str(), version).await;
         if self.permanent && !self.yes {
             confirm("a permanent delete", &format!("Permanently delete {what}? Records may become unreadable."))?;
         }
+
         let mut deleted = client.call(call.clone()).await;
-        // What is soft-deleted already counts as not found.
+        // The soft delete fails with "not found" if it was done earlier. The permanent delete can still follow.
         if self.permanent && deleted.as_ref().err().is_none_or(|failure| failure.exit == Exit::NotFound) {
             deleted = client.call(call.flag("permanent", true)).await.map_err(|failure| {
                 let done = if deleted.is_ok() { "only the soft delete is done: " } else { "" };
                 failure.exit.because(format!("{done}{failure}"))
             });
         }
+
         if deleted.as_ref().is_err_and(|failure| failure.exit == Exit::Failed) {
             crate::review::hints::name_referrers(
                 &client,
@@ -85,6 +90,7 @@ impl Delete {
             )
             .await;
         }
+
         let deleted = subject.or_suggest(&client, deleted).await;
         let versions = deleted.map(|response| if response.is_array() { response } else { json!([response]) })?;
         if version.is_none() && !self.permanent && self.server.output.is_for_person() {
@@ -118,6 +124,7 @@ impl Delete {
         let mut older = client.list(calls::versions(subject)).await?;
         older.sort_unstable();
         older.truncate(older.len().saturating_sub(count));
+
         let mut versions = Vec::new();
         for version in older.into_iter().filter(|&version| version != latest) {
             if client.call(calls::referenced_by(subject, version)).await?.is_empty() {
@@ -126,10 +133,12 @@ impl Delete {
                 note(&format!("version {version} stays, because another schema refers to it"));
             }
         }
+
         let result = json!({"subject": subject, "versions": versions, "permanent": false});
         if versions.is_empty() {
             return self.server.output.show(&result, "nothing to delete");
         }
+
         super::usage::warn_of_recent_use(client, subject, &versions).await;
         let what = format!("{subject}, version {}", plain(&result["versions"]));
         note(&format!("to soft-delete: {what}"));
@@ -140,6 +149,7 @@ impl Delete {
         if !self.yes {
             confirm("--keep-last", "Delete them?")?;
         }
+
         for version in versions {
             let deleted = client.call(calls::delete_version(subject, version)).await;
             deleted.map_err(|why| {

@@ -53,6 +53,7 @@ impl Diff {
         old.check_comparable(&new_set)?;
         let old = old.schemas();
         let new = new_set.schemas();
+
         let mut values = Vec::new();
         let mut text = Vec::new();
         for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
@@ -64,6 +65,7 @@ impl Diff {
             {
                 found.extend(between(Some(previous), new)?);
             }
+
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()
             {
@@ -73,6 +75,7 @@ impl Diff {
                     found.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
                 }
             }
+
             let member = member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
             let file = Some(format!("{}{member}", path.display())).filter(|file| !file.is_empty());
             if file.is_some() && !found.is_empty() {
@@ -83,6 +86,7 @@ impl Diff {
                 values.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
             }
         }
+
         self.sources.server.output.show_coloured(&values.into(), &text.join("\n"))?;
         if self.exit_code && !text.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
     }

@@ -87,6 +87,7 @@ impl Drafts {
         let client = self.server.open().await?.uncounted();
         let output = self.server.output;
         let resolver = self.project.resolver(&client)?;
+
         match self.command {
             DraftsCommand::List { subject: None, prefix } => list_all(&client, resolver.prefix(prefix), output).await,
             DraftsCommand::List { subject: Some(subject), .. } => {
@@ -107,32 +108,39 @@ impl Drafts {
                 let subject = resolver.subject(&subject, Intent::Read).await?;
                 let mut json = to_json(&client.extension(drafts::get(&subject, draft)).await?)?;
                 let report = reviewed(&client, &subject.to_string(), &json).await;
+
                 let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
                 let text = format!("{}\n\n{schema}", output.members_table(&json));
                 json["explanation"] = json!(report);
                 output.show(&json, &text)?;
+
                 if matches!(output, Output::Table) {
-                    let telling =
-                        report.iter().filter(|one| one.findings.len() + one.warnings.len() + one.affected.len() > 0);
-                    telling.for_each(hints::note_report);
+                    for one in
+                        report.iter().filter(|one| one.findings.len() + one.warnings.len() + one.affected.len() > 0)
+                    {
+                        hints::note_report(one);
+                    }
                 }
                 Ok(())
             }
             DraftsCommand::Approve { name, normalize, force } => {
                 let subject = resolver.subject(&name.subject, Intent::Change).await?;
                 let call = drafts::approve(&subject, name.draft).flag("normalize", normalize).flag("force", force);
-                // The approval removes the draft, and makes it the version that it would be compared with.
+
+                // Review the draft first: after the approval it is the latest version, and would be compared with itself.
                 let report = match client.extension(drafts::get(&subject, name.draft)).await {
                     Ok(draft) => Ok(reviewed(&client, &subject.to_string(), &json!(draft)).await),
                     Err(failure) => Err(Error::from(failure)),
                 };
                 let earlier = EarlierLatest::read(&client, subject.as_str()).await;
+
                 let version = match client.extension(call).await {
                     Err(failure) if failure.exit == Exit::Finding => {
                         return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
                     }
                     approved => approved?,
                 };
+
                 let warnings = report.map(|report| report.unwrap_or_default().warnings);
                 hints::note_warnings(&hints::accepted_warnings(warnings));
                 version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));

@@ -68,9 +68,11 @@ impl Encode {
         if matches!((self.format, self.server.output), (WrittenAs::Raw, Output::Json)) {
             return Err(Exit::Usage.because("--output json needs --format hex or base64"));
         }
+
         let client = self.server.open().await?;
         self.schema.resolve(&client).await?;
         let mut schema = self.schema.fetch(&client, self.schema.key(None)).await?;
+
         for field in &self.group {
             schema.codec.make_group(field).map_err(|error| Exit::Usage.because(format!("--group: {error}")))?;
         }
@@ -79,6 +81,7 @@ impl Encode {
                 "warning: if the consumers' file declares {field} as a group, they read it only with --group {field}"
             ));
         }
+
         let (refusal, warning) = match &schema.rules {
             Ok(rules) => (rules.refusal(), rules.warning()),
             Err(why) => (Some(why.clone()), Some(why.clone())),
@@ -91,6 +94,7 @@ impl Encode {
         if let Some(warning) = warning {
             note(&format!("warning: {warning}"));
         }
+
         in_one_loop(|_| {
             let mut run = EncodeSession {
                 flags: &self,
@@ -132,10 +136,12 @@ impl EncodeSession<'_> {
         let is_first = std::mem::take(&mut self.is_first);
         let start = self.out.0.len();
         let out = &mut self.out.0;
+
         // All messages have the same header.
         if let (Some(header), Output::Table, true) = (&header, output, is_first) {
             note(&format!("the header __key_schema_id or __value_schema_id is {header}"));
         }
+
         match self.flags.format {
             WrittenAs::Hex => hex::append(out, &message),
             WrittenAs::Base64 => out.extend_from_slice(STANDARD.encode(message).as_bytes()),
@@ -147,6 +153,7 @@ impl EncodeSession<'_> {
                 return Err(Exit::Usage.because("--format raw takes one value, since nothing separates messages"));
             }
         }
+
         if matches!(output, Output::Json) {
             let text = String::from_utf8_lossy(&out.split_off(start)).into_owned();
             let line = json!({"id": self.schema.id.map(SchemaId::get), "message": text, "header": header});

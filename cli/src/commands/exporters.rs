@@ -106,6 +106,7 @@ impl Exporters {
             let response = client.call(call).await?;
             output.show(&response, &format!("exporter {} is {done}", plain(&response["name"])))
         };
+
         match self.command {
             ExportersCommand::List => list(&client, output).await,
             ExportersCommand::Create(exporter) => {

@@ -42,7 +42,8 @@ impl Get {
             Some(name) => {
                 resolver.versioned(name, self.version, Intent::Read).await.map(|(name, at)| (Some(name), at))?
             }
-            None => (resolver.scope().filter(|_| self.id.is_some()), None),
+            None if self.id.is_some() => (resolver.scope(), None),
+            None => (None, None),
         };
         let scope = subject.as_ref().map(ToString::to_string);
 

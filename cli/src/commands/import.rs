@@ -208,16 +208,19 @@ impl Import {
             first_id: self.first_id.map(SchemaId::get),
             note,
         };
+
         let import = registrar_transfer::Import::open(self.workers.open(&self.target.destination()?).await?, options)?;
         if self.abandon {
             let released = import.abandon().await?;
             return output.print(&json!({ "released": released }), &format!("{released} subjects have their old mode"));
         }
+
         let source = self.source.open(self.workers).await?;
         let listen = || {
             let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
             Ok(async move || signals.wait().await)
         };
+
         let began = Instant::now();
         match Box::pin(import.run(source, listen)).await? {
             ImportOutcome::Planned(plan) => print_plan(output, &plan, &advice),

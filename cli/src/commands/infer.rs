@@ -116,6 +116,7 @@ impl Infer {
         let target =
             self.register.as_ref().map(|subject| subject.as_ref().or(self.extend.as_ref()).ok_or_else(unnamed));
         let target = target.transpose()?;
+
         let (made, client) = match &self.extend {
             Some(subject) => {
                 let client = self.server.open().await?;
@@ -124,15 +125,18 @@ impl Infer {
             }
             None => (self.inferred()?, None),
         };
+
         made.notes.iter().take(MAX_NOTES).for_each(|text| note(text));
         if made.notes.len() > MAX_NOTES {
             note(&format!("{} more notes are left out", made.notes.len() - MAX_NOTES));
         }
+
         let Some(subject) = target else { return write_out(format!("{}\n", printable(&made.text)).as_bytes()) };
         let mut body = json!({"schemaType": made.schema_type.name(), "schema": made.text});
         if !made.references.is_null() {
             body["references"] = made.references;
         }
+
         let client = if let Some(client) = client { client } else { self.server.open().await? };
         let resolver = self.project.resolver(&client)?;
         let subject = if self.extend.as_ref() == Some(subject) {

@@ -51,6 +51,7 @@ impl Lint {
             has_revision: self.history.names_revision(),
             reports_only_new: self.history.uses_git(),
         };
+
         let mut reports = if let Some(subject) = &self.history.subject {
             vec![self.against_subject(subject, &linter).await?]
         } else {
@@ -61,6 +62,7 @@ impl Lint {
             self.report.annotate(&histories.annotations, self.history.sources.server.output)?;
             linter.lint_files(histories)?
         };
+
         SchemaReport::merge_causes(&mut reports);
         self.report.conclude(&reports, self.history.sources.server.output)
     }

@@ -38,7 +38,9 @@ impl Locate {
         let subject_column = ("SUBJECT", "subject");
         let version_column = ("VERSION", "version");
         let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), Intent::Read).await?;
-        match (self.id, subject.filter(|_| self.guid.is_none())) {
+
+        let subject = if self.guid.is_some() { None } else { subject };
+        match (self.id, subject) {
             (Some(id), subject) => {
                 let call =
                     calls::versions_of_id(id).with_each("subject", subject.as_ref()).flag("deleted", self.deleted);

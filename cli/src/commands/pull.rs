@@ -99,9 +99,11 @@ async fn expanded(
             all.push((glob.0, *version));
             continue;
         }
+
         let mut names =
             client.list(calls::subjects().with_each("subjectPrefix", glob.0.starts_with(':').then_some(":*:"))).await?;
         let is_name = names.contains(&glob.0);
+
         let everywhere = SubjectGlob(format!(":*:{}", glob.0));
         let is_elsewhere = |name: &&String| name.starts_with(":.") && everywhere.matches(&Subject::parse(name));
         if let Some(name) = names.iter().find(is_elsewhere) {
@@ -110,6 +112,7 @@ async fn expanded(
                 everywhere.0
             ));
         }
+
         names.retain(|name| if is_name { *name == glob.0 } else { glob.matches(&Subject::parse(name)) });
         if names.is_empty() {
             return Err(Exit::NotFound.because(format!("{subject} matches no subject")));

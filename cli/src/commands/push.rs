@@ -40,6 +40,7 @@ impl Push {
         let mut search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
         let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
         paths.iter().try_for_each(|path| search.project.check_covers(path))?;
+
         let client = self.sources.server.open().await?.uncounted().with_reference_cache();
         let resolver = SubjectResolver::new(&client, &search.project);
         resolver.check_target(Intent::SendFile)?;
@@ -59,8 +60,10 @@ impl Push {
         self.report.annotate(&search.report_project(&paths, options.reporter)?, output)?;
         let mut push = push::Push::new(&client, &search, &paths, options)?;
         push.warn_of_files_named_like_subjects(&search.project);
+
         let mut plan = push.plan().await?;
         push.dry_run(&mut plan).await?;
+
         if self.exclusions.exclude.is_empty() && search.reads_whole_project(&paths) {
             push.warn_of_idle_rules(&plan)?;
         }
@@ -70,16 +73,20 @@ impl Push {
             push.note_namesakes(&plan).await;
         }
         Step::merge_causes(&mut plan);
-        let is_whole = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
-        if is_whole {
+
+        let is_whole_project = search.project.exists() && self.paths.is_empty() && self.exclusions.exclude.is_empty();
+        if is_whole_project {
             search.note_files_outside_roots(options.reporter)?;
         }
-        let gone = if is_whole { subjects_without_files(&push, options.reporter).await } else { Vec::new() };
+        let without_files =
+            if is_whole_project { subjects_without_files(&push, options.reporter).await } else { Vec::new() };
+
         let changes = plan.iter().filter(|step| step.is_change()).count();
         let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
         let unchanged = plan.len() - changes - refused;
         let mut total =
             (!self.report.quiet).then(|| format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}"));
+
         if matches!(output, Output::Table) {
             let style = self.report.style();
             // Nobody needs a plan of what the next lines report as written.
@@ -91,11 +98,13 @@ impl Push {
                 print_lines(total.take())?;
             }
         }
+
         let done = match refused {
             0 if self.dry_run => Ok(()),
             0 => push.write(&mut plan).await.map_err(Failure::from),
             _ => Err(Exit::Finding.because("nothing is written")),
         };
+
         let written: Vec<_> = plan.iter().filter_map(Step::written).collect();
         let count = written.len();
         match output {
@@ -104,17 +113,18 @@ impl Push {
             Output::Table => print_lines(written)?,
             Output::Json => {
                 let mut response = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
-                if !gone.is_empty() {
-                    response["withoutFiles"] = gone.into();
+                if !without_files.is_empty() {
+                    response["withoutFiles"] = without_files.into();
                 }
                 output.show(&response, "")?;
             }
         }
-        let partly = |why: Failure| {
+
+        let with_progress = |why: Failure| {
             why.exit.because(format!("{why}; {count} of {changes} changes are written; run push again to continue"))
         };
         let can_continue = refused == 0 && !plan.iter().any(Step::has_dropped_encryption);
-        if can_continue { done.map_err(partly) } else { done }
+        if can_continue { done.map_err(with_progress) } else { done }
     }
 }
 

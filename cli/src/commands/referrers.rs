@@ -72,6 +72,7 @@ async fn print_table(
             }
             users = hints::or_noted("the referring subjects", found);
         }
+
         if users.is_empty() {
             rows.push(json!({"id": id}));
         }
@@ -79,6 +80,7 @@ async fn print_table(
             users.iter().map(|(user, version)| json!({"subject": user.to_string(), "version": version, "id": id})),
         );
     }
+
     Output::Table.rows(&rows, [("SUBJECT", "subject"), ("VERSION", "version"), ("ID", "id")])?;
     if ids.len() > named {
         note(&format!("only the subjects of the first {named} ids were looked up"));

@@ -141,11 +141,13 @@ impl Rules {
                     Err(failure) if rule.is_whole() && matches!(failure.exit, Exit::NotFound | Exit::Denied) => None,
                     before => Some(before?),
                 };
+
                 let stored = if rule.is_whole() { json!({}) } else { json!(before) };
                 let body = rule.body(Some(&name), stored.clone())?;
                 if body == stored {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
                 }
+
                 let changed = client.extension(rules::set(&name, body).with_each("context", context)).await?;
                 patterns::note_rule_coverage(&client, &resolver, &changed).await;
                 if let Some(before) = &before {

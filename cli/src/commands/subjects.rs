@@ -40,7 +40,9 @@ impl Subjects {
         let call = calls::subjects().with("deleted", self.deleted).with_each("subjectPrefix", resolver.prefix(prefix));
         let mut names = client.list(call).await?;
         names.retain(|name| globs.is_empty() || globs.iter().any(|glob| glob.matches(&Subject::parse(name))));
-        if let Some(glob) = globs.first().filter(|_| names.is_empty()) {
+        if names.is_empty()
+            && let Some(glob) = globs.first()
+        {
             no_effect::note_if_unmatched(&client, &glob.0).await;
         }
         self.server.output.list(names)

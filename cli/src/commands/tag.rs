@@ -45,11 +45,13 @@ impl Tag {
         let kind = if self.records { "sr_record" } else { "sr_field" };
         let entry = |(path, tag): &(String, String)| json!({"schemaEntity": {"entityPath": path, "entityType": kind}, "tags": [tag]});
         let [add, remove] = [&self.add, &self.remove].map(|pairs| pairs.iter().map(entry).collect::<Vec<_>>());
+
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
             self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
         let version = version.unwrap_or_default();
         let name = subject.to_string();
+
         let before = SuccessiveVersions::read(&client, &name, None).await;
         let untagged = client.typed().call_uncounted(calls::version(&subject, version)).await;
         // The registry would take a version that the subject lacks from another context.
@@ -57,8 +59,10 @@ impl Tag {
             Err(error) if error.is_not_found() && client.keeps_to_default_context() => return Err(error.into()),
             other => other,
         };
+
         let call = calls::tag(&subject, version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
         let version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
+
         let review = async {
             let mut versions = before?;
             let warnings = versions.add_registered().await?;
@@ -72,6 +76,7 @@ impl Tag {
             warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
         }
         hints::note_warnings(&warnings);
+
         if untagged.is_ok_and(|old| version["schema"] == *old.schema) {
             note(
                 "no tag has changed, because the schema had the added ones and lacked the removed ones; check their spelling",

@@ -82,16 +82,21 @@ impl Unused {
             Err(failure) if failure.exit == Exit::NotFound => return Ok(Vec::new()),
             usage => usage.map_err(explained)?,
         };
+
         if usage.subject != subject {
             note(&format!("{subject} is left out, because it is an alias"));
             return Ok(Vec::new());
         }
+
         // The record lacks the first hours of the day on which it begins.
         if usage.since.is_none_or(|since| since.saturating_add(DAY_MILLIS) > from) {
-            let since =
-                usage.since.map_or("has not begun".into(), |since| format!("begins on {}", plain(&day(Some(since)))));
+            let since = match usage.since {
+                Some(since) => format!("begins on {}", plain(&day(Some(since)))),
+                None => "has not begun".to_owned(),
+            };
             return Err(format!("usage recording {since}, so it does not cover {} days", self.days).into());
         }
+
         let mut unused = Vec::new();
         let is_idle =
             |used: &&VersionUsage<'_>| used.ts <= from && used.last_day.is_none_or(|day| day + DAY_MILLIS <= from);

@@ -37,6 +37,7 @@ impl Validate {
         let (subject, body, mut schema) =
             self.schema.request(&client, &self.project, &self.subject, Intent::PredictWrite).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
+
         let is_about_change = result.is_compatible == Some(false)
             || refusing(&result).any(|violation| check_in(&violation.message).is_some());
         let report = if is_about_change {
@@ -44,20 +45,26 @@ impl Validate {
         } else {
             None
         };
+
         let makes_version = result.is_valid && result.is_new != Some(false);
         let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
+
         // A refusal for the mode or the name has only a message.
-        let errors = result.errors.iter().chain(result.message.as_ref().filter(|_| result.errors.is_empty()));
+        let message = if result.errors.is_empty() { result.message.as_ref() } else { None };
+        let errors = result.errors.iter().chain(message);
         let errors = errors.filter(|error| report.is_none() && !error.starts_with("{oldSchema:"));
         let errors = errors.map(|error| cause_first(error.clone()).message);
-        let of_risks = SchemaReport { warnings: risks.clone(), ..SchemaReport::default() };
+
+        let risk_report = SchemaReport { warnings: risks.clone(), ..SchemaReport::default() };
         let warnings =
-            result.warnings.iter().filter(|warning| !report.as_ref().unwrap_or(&of_risks).is_repeated_by(warning));
+            result.warnings.iter().filter(|warning| !report.as_ref().unwrap_or(&risk_report).is_repeated_by(warning));
         let warnings = warnings.map(|warning| format!("warning: {warning}"));
         let warnings = warnings.chain(hints::warning_lines(&risks));
+
         let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
         let causes = report.iter().flat_map(|report| report.lines(style_within(self.server.output)));
         let text = lines(errors.map(|error| format!("error: {error}")).chain(causes).chain(warnings).chain(verdict));
+
         let mut json = to_json(&result)?;
         if let Some(report) = &report {
             json["explanation"] = to_json(report)?;
@@ -66,6 +73,7 @@ impl Validate {
             json["risks"] = to_json(&risks)?;
         }
         self.server.output.show(&json, &text)?;
+
         if let (Some(false), Some(version)) = (result.is_new, result.version) {
             no_effect::note_if_older(&client, &subject, version).await;
         }

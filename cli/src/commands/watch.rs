@@ -76,16 +76,24 @@ impl Watch {
     }
 
     async fn follow(&self, client: &RegistryClient, hold: u64) -> Result<(), Failure> {
-        let mut saved = self.cursor_file.as_deref().map(read_cursor).transpose()?.flatten();
-        let mut after = saved.clone().or_else(|| Some(self.from.clone()).filter(|from| from != "oldest"));
+        let mut saved = match self.cursor_file.as_deref() {
+            Some(file) => read_cursor(file)?,
+            None => None,
+        };
+        let mut after = saved.clone();
+        if after.is_none() && self.from != "oldest" {
+            after = Some(self.from.clone());
+        }
         let mut has_answered = false;
         let mut is_down = false;
+
         loop {
             let began = Instant::now();
             let wait = (has_answered && !self.once).then_some(hold);
             let page = match self.page(client, after.as_deref(), wait).await {
                 Err(failure) if failure.exit == Exit::Unavailable && wait.is_some() => {
-                    if !std::mem::replace(&mut is_down, true) {
+                    if !is_down {
+                        is_down = true;
                         note(&format!("{failure}; trying again"));
                     }
                     sleep(POLL).await;
@@ -93,18 +101,24 @@ impl Watch {
                 }
                 page => page?,
             };
-            (has_answered, is_down) = (true, false);
+            has_answered = true;
+            is_down = false;
+
             match self.print(&page) {
                 // The reader has not seen this page, so the cursor stays before it.
                 Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(()),
                 printed => printed.map_err(|error| format!("cannot print the changes: {error}"))?,
             }
+
             let Changes { changes, cursor, position, latest } = page.typed;
-            if let Some(file) = self.cursor_file.as_deref().filter(|_| saved.as_ref() != Some(&cursor)) {
+            if let Some(file) = self.cursor_file.as_deref()
+                && saved.as_ref() != Some(&cursor)
+            {
                 save_cursor(file, &cursor).map_err(|error| format!("cannot write {}: {error}", file.display()))?;
                 saved = Some(cursor.clone());
             }
             after = Some(cursor);
+
             if position >= latest && self.once {
                 return Ok(());
             }

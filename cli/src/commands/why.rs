@@ -37,10 +37,12 @@ impl Why {
         let project = self.project.project()?;
         let names = SubjectResolver::new(&client, &project).as_clients_send(&self.subject).await?;
         let (subject, found) = first_with_refusals(&client, names).await?;
+
         if let Some(id) = &self.schema {
             let schema = found.refusals.iter().find(|one| one.id == *id).and_then(RefusedRequest::schema);
             let schema = schema
                 .ok_or_else(|| Exit::NotFound.because(format!("no schema is kept of a request {id} for {subject}")))?;
+
             // With a final line feed, a descriptor would be no base64 any more.
             let is_descriptor =
                 schema.schema_type == SchemaType::Protobuf.name() && !schema.schema.contains(char::is_whitespace);
@@ -49,6 +51,7 @@ impl Why {
             }
             return super::get::show_text(self.server.output, &json!(schema), &schema.schema);
         }
+
         let mut entries = Vec::new();
         let mut text = Vec::new();
         let review = Review::new(&Terminal::Normal);
@@ -59,11 +62,13 @@ impl Why {
             let (causes, report) =
                 explained(&client, &subject, refused, &review, style_within(self.server.output)).await;
             text.extend(causes.iter().map(|line| format!("  {line}")));
+
             let mut entry = json!(refused);
             entry["causes"] = causes.into();
             entry["explanation"] = json!(report);
             entries.push(entry);
         }
+
         let steps = absent::steps(&client, project, &subject, &found.refusals).await;
         if entries.is_empty() {
             let hint =
@@ -72,6 +77,7 @@ impl Why {
         }
         self.server.output.show(&entries.into(), &lines(text))?;
         steps.print();
+
         let encryption = encryption_reminder(&client.typed(), &Subject::parse(&subject)).await;
         if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
             note(&reminder);
@@ -81,6 +87,7 @@ impl Why {
         for line in hints::advice_lines(&client, "the imports", imports).await {
             note(&line);
         }
+
         if !found.stored && found.alone && found.refusals.is_empty() && steps.is_empty() {
             note("the server knows only the refusals since its start");
         } else if !found.stored && !found.alone {

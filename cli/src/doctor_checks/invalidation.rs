@@ -69,10 +69,12 @@ pub(super) async fn check_revocation(
     {
         return Ok(CheckOutcome::left_out("access is report-only, so no key is refused"));
     }
+
     let client = destination.open_with_key(key).await;
     let client =
         client.map_err(|failure| Problem::new(failure.into(), "the profile: it cannot be used with an API key"))?;
     let reader = DoctorClient::new(&client);
+
     let read = match cache_version(scratch, &reader, COMMON).await {
         Err(problem) if problem.code() == Some(ErrorCode::Forbidden) => {
             return Ok(CheckOutcome::left_out("a custom policy does not let the temporary key read"));
@@ -83,6 +85,7 @@ pub(super) async fn check_revocation(
         }
         read => read?,
     };
+
     scratch.revoke_key().await?;
     // Only once, because a server slows down an address that keeps sending wrong credentials.
     match reader.call(read).await {

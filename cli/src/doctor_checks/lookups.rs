@@ -45,11 +45,13 @@ pub(super) async fn check_compatibility(scratch: &ScratchContext<'_>) -> Result<
     const NAME: &str = "compatibility";
     let subject = scratch.named(NAME);
     scratch.register(NAME, "before").await?;
+
     let compatible = scratch.sample.request("after");
     expect_verdict(scratch, &subject, &compatible, true).await?;
     if scratch.is_registrar() {
         scratch.probe.call(calls::rules::validate(&subject, compatible)).await?;
     }
+
     // The inherited level may be NONE. The permanent delete of the subject removes this setting.
     let set_level = calls::set(Setting::Config, &subject, json!({"compatibility": "BACKWARD"}));
     match scratch.probe.call(set_level).await {
@@ -61,6 +63,7 @@ pub(super) async fn check_compatibility(scratch: &ScratchContext<'_>) -> Result<
         }
         result => result?,
     };
+
     let incompatible = scratch.sample.incompatible_request();
     expect_verdict(scratch, &subject, &incompatible, false).await?;
     match scratch.register_request(NAME, incompatible).await {

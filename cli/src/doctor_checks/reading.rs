@@ -40,14 +40,17 @@ pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient]
         }
     };
     let first = began.elapsed();
+
     let one_of = if addresses.is_empty() { "" } else { "one of " };
     report.note("reachability", CheckOutcome::Passed(format!("{one_of}{} responds", probe.urls())));
     report.note("TLS", tls(&probe.urls()));
+
     if let Err(problem) = probe.read(&cheapest(), &response) {
         let is_of_registry = problem.error().is_denied() && problem.body.is_some();
         return report.add(if is_of_registry { "credentials" } else { "registry" }, Err(problem));
     }
     report.note("registry", CheckOutcome::Passed("it reads its storage".to_owned()));
+
     for address in addresses {
         report.add("address", alone(&DoctorClient::new(address)).await);
     }

@@ -28,6 +28,7 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
         }
         Err(problem) => return Err(problem),
     };
+
     let needs_table = !refusals.alone;
     if needs_table {
         if !refusals.stored {
@@ -40,11 +41,13 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
             return Ok(CheckOutcome::left_out("this release of the server does not say which of them are stored"));
         }
     }
+
     match probe.call(calls::look_up(&subject, scratch.sample.request("unregistered")).whole()).await {
         Err(problem) if problem.code() == Some(ErrorCode::SubjectNotFound) => {}
         Err(problem) => return Err(problem),
         Ok(_) => return Err(Problem::wrong("a lookup finds a schema that was never registered", TWO_REGISTRIES)),
     }
+
     let began = Instant::now();
     let list = calls::refusals(&subject).flag("stored", needs_table);
     while !probe.call(list.clone()).await?.refusals.iter().any(RefusedRequest::is_miss) {

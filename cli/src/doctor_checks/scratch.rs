@@ -195,12 +195,13 @@ impl<'a> ScratchContext<'a> {
 
     async fn remove_context(&self) -> Result<CheckOutcome, Problem> {
         let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        // A front that changes names has made other subjects than those that were sent.
+        // If a gateway rewrites names, the registry has other subjects than those that were sent.
         let listed = self.listed().await?;
         let is_scratch = |subject: &String| subject.starts_with(&self.named(""));
         if listed.iter().all(is_scratch) {
             subjects = listed.into_iter().collect();
         }
+
         let mut subjects = Vec::from_iter(subjects);
         subjects.sort_by_key(|subject| !subject.starts_with(&self.named(REFERRER)));
         for subject in subjects {
@@ -218,9 +219,11 @@ impl<'a> ScratchContext<'a> {
                 }
             }
         }
+
         if let Some(subject) = self.listed().await?.into_iter().find(is_scratch) {
             return Err(Problem::wrong(format!("{subject} is still listed after its delete"), FRONT_KEEPS));
         }
+
         let contexts = self.probe.optional(calls::contexts()).await?.unwrap_or_default();
         if contexts.contains(&self.context)
             && self.probe.optional(calls::delete_context(&self.context)).await?.is_none()

@@ -65,6 +65,7 @@ async fn submit_forms(
     const OTHER_ORIGIN: &str = "the web UI accepts them only at another address (REGISTRAR_UI_URL; on AWS, UiUrl)";
     let not_signed_in =
         |why: &str| CheckOutcome::LeftOut(format!("{why}; so the web UI's access to the table is not tested"));
+
     match key {
         ScratchKey::Unavailable(why) => return Ok(not_signed_in(why)),
         ScratchKey::NotNeeded => {}
@@ -74,6 +75,7 @@ async fn submit_forms(
             }
         }
     }
+
     scratch.register("web-ui", "web UI").await?;
     let subject = scratch.named("web-ui");
     let of_context = encode_form(&[("context", &scratch.context)]);
@@ -85,6 +87,7 @@ async fn submit_forms(
         }
         expect_status(&page, StatusCode::OK, path)?;
     }
+
     if !browser.submit(DELETE, &[("subject", &subject), ("confirmation", &subject)]).await? {
         return Ok(CheckOutcome::left_out(OTHER_ORIGIN));
     }

@@ -31,6 +31,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
             return;
         }
     };
+
     // Outside the future, which may first be polled when a write is already on its way.
     let signals = Signals::new();
     let interrupted = async {
@@ -42,6 +43,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
         // The registry finishes a write even if its client has gone, and might do so after the clean-up.
         probe.wait_for_writes().await;
     };
+
     let is_complete = tokio::select! {
         () = Box::pin(scratch.check_all(extras, report)) => true,
         () = interrupted => false,
@@ -53,6 +55,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
         };
         report.note("writes", CheckOutcome::Failed(problem));
     }
+
     report.add("clean-up", scratch.remove().await);
 }
 
@@ -67,8 +70,10 @@ impl ScratchContext<'_> {
             report.note("the other checks", CheckOutcome::left_out("they need a registration that succeeds"));
             return;
         }
+
         // Not earlier, because the write function of a new stack turns the feed on when it first starts.
         let cursor = feed::end(self.probe).await;
+
         report.add("read-your-writes", self.read_your_writes().await);
         report.add("encoded subjects", self.encoded_subjects().await);
         report.add("large schema", self.large_schema().await);
@@ -78,6 +83,7 @@ impl ScratchContext<'_> {
         report.add("compatibility", lookups::check_compatibility(self).await);
         formats::check(self, report).await;
         report.add("deletion", invalidation::check_deletion(self).await);
+
         if self.is_registrar() {
             Box::pin(self.check_extensions(extras, report)).await;
         } else {
@@ -86,6 +92,7 @@ impl ScratchContext<'_> {
                 CheckOutcome::left_out("only a registrar has the search, codecs, refusals, web UI and API keys"),
             );
         }
+
         match cursor {
             Ok(Some(cursor)) => {
                 feed::check(self.probe, cursor, &self.named(TWO_VERSIONS), extras.patience, report).await;
@@ -96,6 +103,7 @@ impl ScratchContext<'_> {
             }
             Err(problem) => report.note("feed", CheckOutcome::Failed(problem)),
         }
+
         // Before the clean-up, so that there are schemas to list.
         if let Some(idle) = &extras.idle {
             report.add("idle", idle.check(self.probe).await);

@@ -48,6 +48,7 @@ impl AliasFlag {
                 return Err(Failure::from(failure).exit.because(why));
             }
         };
+
         let named = Subject::parse(&subject.to_string());
         let alias = members.iter().find_map(|&member| config[member].as_str().filter(|alias| !alias.is_empty()));
         match alias.map(|alias| named.alias_target(alias)).filter(|target| *target != named) {

@@ -40,10 +40,11 @@ impl ScopeFlags {
         let changes = self.reset || change.is_some();
         let intent = if changes { Intent::Change } else { Intent::Read };
         let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
+
         let parsed = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
         let scope = parsed.to_string();
         let name = parsed.name();
-        let meant = if changes { None } else { missing_flag(name) };
+        let intended_flag = if changes { None } else { missing_flag(name) };
         let sets_alias = change.as_ref().is_some_and(|change| change["alias"].is_string());
         let prepares_import = change.as_ref().is_some_and(|change| change["mode"] == "IMPORT");
 
@@ -58,6 +59,7 @@ impl ScopeFlags {
                 contracts.report(&client).await;
             }
         }
+
         // A registrar follows every mode that it accepts.
         if change.as_ref().is_some_and(freeze::is_frozen) && in_force::is_registrar(&client).await != Ok(true) {
             freeze::confirm(&client, &parsed).await?;
@@ -72,6 +74,7 @@ impl ScopeFlags {
         } else if change.is_some() && !sets_alias && reach::note_if_alias(&client, setting, &parsed).await {
             return Ok(());
         }
+
         if let Some(earlier) = earlier_subjects
             && earlier.note_deleted(&client).await
         {
@@ -79,7 +82,7 @@ impl ScopeFlags {
         }
 
         let may_miss = if scope.is_empty() { changes && subject.is_none() } else { !(self.reset || prepares_import) };
-        if let Some(flag) = meant {
+        if let Some(flag) = intended_flag {
             let context = if parsed.context().is_default() {
                 String::new()
             } else {

@@ -47,11 +47,13 @@ impl Submission {
     ) -> Result<(), Failure> {
         let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
         let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
+
         let search = self.sources.search(Some(&file), &[])?;
         let client = self.sources.server.open().await?;
         let subject = SubjectResolver::new(&client, &search.project).subject(&subject, intent).await?.to_string();
         let mut schema =
             push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
+
         let (answer, printed) = match send(&mut schema, self.normalize).await {
             Ok(answer) => answer,
             Err(error) if hints::has_findings(&error) => {
@@ -73,11 +75,13 @@ impl Submission {
                 return Err(error.into());
             }
         };
+
         for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
             if !printed.is_repeated_by(warning) {
                 note(&format!("warning: {warning}"));
             }
         }
+
         if intent == Intent::SendFile
             && let Some(version) = answer["version"].as_u64().and_then(|version| version.try_into().ok())
         {

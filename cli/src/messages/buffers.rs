@@ -36,7 +36,7 @@ pub(crate) struct InputBuffer {
     buffer: Vec<u8>,
     start: usize,
     /// Whether the input has ended.
-    pub(crate) is_all: bool,
+    pub(crate) is_at_end: bool,
 }
 
 impl InputBuffer {
@@ -50,7 +50,7 @@ impl InputBuffer {
             (name, Box::new(file))
         };
         let reader: Box<dyn Read> = if may_be_text { Box::new(TextStream::new(reader)) } else { reader };
-        Ok(Self { name, reader, buffer: Vec::new(), start: 0, is_all: false })
+        Ok(Self { name, reader, buffer: Vec::new(), start: 0, is_at_end: false })
     }
 
     pub(crate) fn bytes(&self) -> &[u8] {
@@ -84,13 +84,13 @@ impl InputBuffer {
             }
         };
         self.buffer.truncate(end + count);
-        self.is_all = count == 0;
+        self.is_at_end = count == 0;
         Ok(count)
     }
 
     /// Waits until so many bytes are there. Returns false if the input has fewer.
     pub(crate) fn has(&mut self, length: usize, out: &mut OutputBuffer) -> Result<bool, Failure> {
-        while self.bytes().len() < length && !self.is_all {
+        while self.bytes().len() < length && !self.is_at_end {
             self.more(out)?;
         }
         Ok(self.bytes().len() >= length)
@@ -103,7 +103,7 @@ impl InputBuffer {
         find: impl Fn(&[u8]) -> Option<usize>,
     ) -> Result<usize, Failure> {
         loop {
-            if let Some(length) = find(self.bytes()).or(self.is_all.then(|| self.bytes().len())) {
+            if let Some(length) = find(self.bytes()).or(self.is_at_end.then(|| self.bytes().len())) {
                 return Ok(length);
             }
             self.more(out)?;

@@ -188,15 +188,15 @@ impl<'a> Decoder<'a> {
     }
 
     /// Returns how far the message at the start of `bytes` reaches; `None` if more bytes are needed.
-    pub(crate) fn extent(&mut self, bytes: &[u8], is_all: bool) -> Result<Option<Extent>, Failure> {
+    pub(crate) fn extent(&mut self, bytes: &[u8], is_at_end: bool) -> Result<Option<Extent>, Failure> {
         let Some(opened) = self.open(bytes, None, false)? else {
-            return if is_all { Err(self.too_short(bytes)) } else { Ok(None) };
+            return if is_at_end { Err(self.too_short(bytes)) } else { Ok(None) };
         };
         if let FramedPayload::Glue(glue::GluePayload { rest: Some(rest), .. }) = opened.content {
             return Ok(Some(Extent::Ends { rest }));
         }
-        match opened.schema.codec.extent(opened.frame(), is_all) {
-            Err(error) if error.is_cut_off() && !is_all => Ok(None),
+        match opened.schema.codec.extent(opened.frame(), is_at_end) {
+            Err(error) if error.is_cut_off() && !is_at_end => Ok(None),
             extent => extent.map(Some).map_err(unfit),
         }
     }
@@ -214,6 +214,7 @@ impl<'a> Decoder<'a> {
         let flags = self.flags;
         let chosen = &self.catalog.flags;
         let header = if is_key { header } else { header.or(flags.header.as_deref()) };
+
         let (named, content) = if flags.bare && !is_key {
             (
                 SchemaSelector::Value(chosen.key(None)),

@@ -124,7 +124,10 @@ impl SchemaFlags {
 
     /// Returns the key to fetch by, for a message that has the key `written`; `None` for a version of the subject.
     pub(crate) fn key(&self, written: Option<SchemaKey>) -> Option<SchemaKey> {
-        self.id.map(SchemaKey::Id).or(self.guid.map(SchemaKey::Guid)).or(written).filter(|_| self.version.is_none())
+        if self.version.is_some() {
+            return None;
+        }
+        self.id.map(SchemaKey::Id).or(self.guid.map(SchemaKey::Guid)).or(written)
     }
 
     pub(crate) async fn fetch(

@@ -91,6 +91,7 @@ async fn check_other_owner(
         }
         Err(failure) => return Err(failure),
     };
+
     let id = id.get();
     if expected.context() != owner.context() {
         return Err(Exit::NotFound.because(format!(

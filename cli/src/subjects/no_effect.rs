@@ -90,7 +90,11 @@ async fn find_similar(client: &RegistryClient, subject: &str, search: Search) ->
         let distance = strsim::osa_distance(&other.name().to_lowercase(), &given.name().to_lowercase());
         if other.context() == given.context() { distance <= 1 } else { distance == 0 && given.context().is_default() }
     };
-    names.iter().find(is_mistyped).or_else(|| nearest(subject, &names).filter(|_| search == Search::Thorough)).cloned()
+    let mut similar = names.iter().find(is_mistyped);
+    if similar.is_none() && search == Search::Thorough {
+        similar = nearest(subject, &names);
+    }
+    similar.cloned()
 }
 
 /// Speaks only if another subject was probably meant, since a new one is no mistake.

@@ -227,8 +227,9 @@ impl<'a> SubjectResolver<'a> {
             self.client.keep_to_default_context();
         }
 
-        let Some(project) = self.of_project.as_ref().filter(|_| !is_qualified(name)) else {
-            return Ok(SubjectName(self.pattern(name)));
+        let project = match self.of_project.as_ref() {
+            Some(project) if !is_qualified(name) => project,
+            _ => return Ok(SubjectName(self.pattern(name))),
         };
         let in_project = within(project, name);
 
@@ -275,9 +276,11 @@ impl<'a> SubjectResolver<'a> {
     }
 
     async fn find_in_project(&self, name: &str) -> Result<Option<String>, Failure> {
-        let Some(project) = self.of_project.as_ref().filter(|_| self.chosen().is_none() && !is_qualified(name)) else {
+        let Some(project) = self.of_project.as_ref() else { return Ok(None) };
+        if self.chosen().is_some() || is_qualified(name) {
             return Ok(None);
-        };
+        }
+
         let subject = within(project, name);
         let has_drafts =
             async || self.client.call(calls::drafts::list(&subject)).await.is_ok_and(|all| !all.is_empty());

@@ -18,7 +18,7 @@ impl ByteBudget {
         let request = ui_request.request();
         let mut encodings = request.headers.get_all(ACCEPT_ENCODING).iter().filter_map(|value| value.to_str().ok());
         let is_compressed = ui_request.options().gzip && encodings.any(|names| names.contains("gzip"));
-        let limit = request.extensions.get::<ResponseLimit>().filter(|_| !is_compressed);
+        let limit = if is_compressed { None } else { request.extensions.get::<ResponseLimit>() };
         let page = limit.map_or(MAX_PAGE_BYTES, |limit| limit.0.min(MAX_PAGE_BYTES));
         Self((page - page / 6).into())
     }

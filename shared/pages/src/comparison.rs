@@ -30,7 +30,7 @@ pub(crate) struct ComparisonRequest<'a> {
     pub(crate) schema: &'a Version,
     pub(crate) metadata: Option<&'a Metadata>,
     pub(crate) summary: &'a Summary,
-    pub(crate) follows: u32,
+    pub(crate) previous_version: u32,
     pub(crate) rules: CheckRules<'a>,
 }
 
@@ -89,11 +89,13 @@ pub(crate) struct Comparison {
 impl Comparison {
     /// Compares the versions that `level` regards. The result serves all levels that are as transitive as `level`.
     pub(crate) async fn of(page: &Page<'_>, request: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
-        let ComparisonRequest { schema, metadata, summary, follows, rules } = request;
+        let ComparisonRequest { schema, metadata, summary, previous_version, rules } = request;
         let api = page.api;
         api.ui_request.admit(usize::MAX).await;
+
         let mut comparison = Self { explainer: Explainer::new(&page.examples), ..Self::default() };
         comparison.explainer.set_policy(rules.config.policy);
+
         let mut budget = Budget::new(api.ui_request.settings().max_check_steps);
         let mut read = 0;
         let mut newest_metadata = None;
@@ -108,8 +110,8 @@ impl Comparison {
 
         let withdrawn = withdrawn_versions(summary);
         let availability = |version| withdrawn.get(&version).copied().unwrap_or(Availability::Live);
-        let below = summary.versions.iter().rev().copied().filter(|other| *other < follows);
-        let versions: Vec<u32> = std::iter::once(follows).chain(below).collect();
+        let below = summary.versions.iter().rev().copied().filter(|other| *other < previous_version);
+        let versions: Vec<u32> = std::iter::once(previous_version).chain(below).collect();
         let wanted = versions
             .iter()
             .copied()
@@ -117,6 +119,7 @@ impl Comparison {
             .take(MOST_READ)
             .collect();
         let mut reader = ReadAhead::new(api, &summary.subject, wanted);
+
         for version in versions {
             let open = comparison.open_directions();
             if open.is_empty() || selector.is_done() {
@@ -126,11 +129,13 @@ impl Comparison {
                 comparison.skipped.push((version, skip));
                 continue;
             }
+
             if read == MOST_READ {
                 comparison.cut =
                     Some("Only the newest hundred versions were read. The Check page compares all versions.".into());
                 break;
             }
+
             let old = reader.take(version).await?;
             let old_metadata = old.content.properties();
             if let Role::Skipped(reason) = selector.select(availability(version), old_metadata.as_ref()) {
@@ -140,6 +145,7 @@ impl Comparison {
                     incompatibilities(api, &mut budget, request, &old, &open, &mut comparison, &mut review).await;
                 comparison.add(version, found)?;
             }
+
             if read == 0 {
                 newest_metadata = old_metadata;
             }

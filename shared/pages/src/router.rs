@@ -56,17 +56,22 @@ async fn routed(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
     if !matches!(request.method, Method::GET | Method::HEAD | Method::POST) {
         return Err(PageError::new(StatusCode::METHOD_NOT_ALLOWED, "The web UI takes GET, HEAD and POST."));
     }
+
     let name = ui_request.path().trim_matches('/');
     if name.is_empty() {
         let context = FormFields::of_query(request.uri.query().unwrap_or_default().as_bytes())?.context();
         return Ok(response::redirect(&site.address(PageName::Subjects).within(&context)));
     }
-    if let Some(asset) = name.strip_prefix("assets/").filter(|_| request.method != Method::POST) {
+    if request.method != Method::POST
+        && let Some(asset) = name.strip_prefix("assets/")
+    {
         return assets::respond(asset, request.uri.query()).ok_or_else(no_page);
     }
+
     let name = name.parse().map_err(|_| no_page())?;
     let signer = Signer::of(ui_request, &site).await?;
     let session = signer.read(Cookie::Session, &request.headers);
+
     if request.method == Method::POST {
         check_origin(ui_request, &site)?;
         let session = session.ok_or_else(|| PageError::new(StatusCode::UNAUTHORIZED, "no session"))?;
@@ -78,10 +83,12 @@ async fn routed(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
         }
         return in_session(name, ui_request, &site, &signer, &session, fields).await;
     }
+
     let fields = FormFields::of_query(request.uri.query().unwrap_or_default().as_bytes())?;
     if let Some(session) = session {
         return in_session(name, ui_request, &site, &signer, &session, fields).await;
     }
+
     // Only GET begins a session. A POST of another site arrives without the cookie, and must not replace it.
     let session = Session::new(UiUser::Anonymous)?;
     let mut response = in_session(name, ui_request, &site, &signer, &session, fields).await?;
@@ -118,6 +125,7 @@ async fn in_session(
         Err(response) if response.status() == StatusCode::UNAUTHORIZED => None,
         Err(response) => return Err(PageError::of(&response)),
     };
+
     let references = ReferenceCache::default();
     let api = Api::new(ui_request, &session.ui_user, &references);
     let token = signer.token(session);
@@ -133,9 +141,11 @@ async fn in_session(
         room: ByteBudget::of(ui_request),
         examples: ExampleSearch::default(),
     };
+
     let is_post = ui_request.request().method == Method::POST;
-    let is_door = matches!(name, PageName::SignIn | PageName::SignOut | PageName::Authorize | PageName::Callback);
-    let response = if page.ui_permissions.is_none() && !is_door {
+    let is_sign_in_or_out =
+        matches!(name, PageName::SignIn | PageName::SignOut | PageName::Authorize | PageName::Callback);
+    let response = if page.ui_permissions.is_none() && !is_sign_in_or_out {
         Err(PageError::new(StatusCode::UNAUTHORIZED, "not signed in"))
     } else {
         handler(&page, is_post).ok_or_else(no_page)?.await

@@ -110,6 +110,7 @@ impl Cursor<'_> {
         if self.take(MAGIC.len())? != MAGIC {
             return Err(unfit("this is not an Avro container file; see --format"));
         }
+
         let mut entries = HashMap::new();
         let mut seen = 0;
         while let (count @ 1.., has_length) = self.size()? {
@@ -123,9 +124,12 @@ impl Cursor<'_> {
             for _ in 0..count {
                 let name = self.sized()?;
                 let value = self.sized()?;
-                entries.extend(matches!(&name[..], b"avro.schema" | b"avro.codec").then_some((name, value)));
+                if matches!(&name[..], b"avro.schema" | b"avro.codec") {
+                    entries.insert(name, value);
+                }
             }
         }
+
         let text = |name: &str| entries.get(name.as_bytes()).map(|value| String::from_utf8_lossy(value));
         let schema = text("avro.schema").ok_or_else(|| unfit("the container file has no schema"))?;
         let codec = Codec::new(SchemaType::Avro, &schema, &[]).map_err(unfit)?;

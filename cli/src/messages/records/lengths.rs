@@ -73,7 +73,7 @@ impl Cursor<'_> {
             let at = self.take(1)?.start;
             let bytes = self.input.bytes();
             if !matches!(bytes[at], b'-' | b'0'..=b'9') || at - start > 10 {
-                let digits = str::from_utf8(&bytes[start..at]).ok().filter(|_| bytes[at].is_ascii());
+                let digits = if bytes[at].is_ascii() { str::from_utf8(&bytes[start..at]).ok() } else { None };
                 let hint = r"it does not begin with its lengths, as after kcat -f '%K %S\n%k%s' with --keys";
                 return digits.and_then(|digits| digits.parse().ok()).ok_or_else(|| unfit(hint));
             }

@@ -28,11 +28,13 @@ pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Dec
         if end == 0 {
             return Ok(());
         }
+
         let width = input.bytes()[..end].trim_ascii().len();
         let mut lines = 1;
         if WIDTHS.contains(&width) && !has_keys && !lack_prefix {
             (end, lines) = wrapped(input, end, format, decoder)?;
         }
+
         let text = &input.bytes()[..end];
         let place = format_args!("{}, line {}", input.name, number + 1);
         if width > 0 || lack_prefix || has_keys && text.contains(&b' ') {
@@ -41,6 +43,7 @@ pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Dec
                 Err(failure) => decoder.refuse(explained(failure, text, input.bytes(), &decoder.origin), place)?,
             }
         }
+
         // After a byte order mark, the line of the file goes on.
         number += lines - usize::from(!matches!(text.last(), Some(b'\n' | b'\r')));
         input.consume(end);
@@ -113,14 +116,19 @@ fn wrapped(
     let mut lines = 1;
     let mut doubts = 0;
     let extent = |text: &[u8], decoder: &mut Decoder<'_>| decoder.extent(&bytes(text, format)?, false);
+
     // A message that ends by itself is printed without waiting for the next line.
     if matches!(extent(&input.bytes()[..end], decoder), Ok(Some(Extent::Ends { .. }))) {
         return Ok((end, lines));
     }
+
     loop {
         let next_end = input.line_end(end, &mut decoder.out)?;
         let next = input.bytes()[end..next_end].trim_ascii();
-        let Some(start) = bytes(next, format).ok().filter(|_| (1..=width).contains(&next.len())) else { break };
+        let Ok(start) = bytes(next, format) else { break };
+        if !(1..=width).contains(&next.len()) {
+            break;
+        }
         if matches!(start[..], [0, 0, _, _, _, ..] | [glue::MAGIC, 0 | 5, ..]) {
             doubts += 1;
             if doubts > MAX_DOUBTS || !matches!(extent(&input.bytes()[..end], decoder), Ok(None)) {

@@ -52,14 +52,17 @@ pub(crate) fn read(path: &Path, format: Option<WrittenAs>, decoder: &mut Decoder
     let is_binary = matches!(format, Some(WrittenAs::Raw | WrittenAs::Length | WrittenAs::Container));
     let input = &mut InputBuffer::open(path, !is_binary)?;
     input.has(if format.is_none() { 4 } else { 1 }, &mut decoder.out)?;
+
     let may_be_raw = format.is_none_or(|format| format == WrittenAs::Raw);
     let format = format.unwrap_or_else(|| WrittenAs::detect(input.bytes()));
     decoder.origin = Origin { file: path.display().to_string(), format };
+
     if may_be_raw && !decoder.flags.lack_prefix() && is_protobuf_after_line_feed(input.bytes()) {
         let failure =
             decoder.origin.read_as(WrittenAs::Raw).guessed(super::unfit("the message names no schema"), input.bytes());
         return decoder.refuse(failure, &input.name);
     }
+
     match format {
         WrittenAs::Raw | WrittenAs::Dump | WrittenAs::Container if decoder.flags.keys => Err(Exit::Usage.because(format!(
             r"{}: this input has no keys that can be told apart; print them with kcat -J, or with kcat -f '%K %S\n%k%s' for --format length",

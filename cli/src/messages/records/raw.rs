@@ -50,10 +50,12 @@ fn next(input: &mut InputBuffer, decoder: &mut Decoder<'_>) -> Result<Result<Len
     }
     loop {
         let bytes = input.bytes();
-        match decoder.extent(bytes, input.is_all) {
+        match decoder.extent(bytes, input.is_at_end) {
             Err(failure) => return Ok(Err(failure)),
-            Ok(Some(Extent::Ends { rest })) if rest > 0 || input.is_all => return Ok(ended(bytes, bytes.len() - rest)),
-            Ok(Some(Extent::Open)) if input.is_all => return Ok(open(bytes, decoder)),
+            Ok(Some(Extent::Ends { rest })) if rest > 0 || input.is_at_end => {
+                return Ok(ended(bytes, bytes.len() - rest));
+            }
+            Ok(Some(Extent::Open)) if input.is_at_end => return Ok(open(bytes, decoder)),
             Ok(_) => input.more(&mut decoder.out)?,
         }
     }

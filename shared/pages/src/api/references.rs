@@ -43,15 +43,17 @@ impl Api<'_> {
         context: &ContextName,
         content: &Content,
     ) -> Result<TransitiveReferences, PageError> {
-        let entered = |context: &ContextName, references: &[Reference], referrer| -> Vec<Step> {
+        let steps_into = |context: &ContextName, references: &[Reference], referrer| -> Vec<Step> {
             references.iter().rev().map(|one| Step::Enter(context.clone(), one.clone(), referrer)).collect()
         };
+
         Box::pin(self.prefetch_references(context, &content.references)).await?;
         let settings = self.ui_request.settings();
+
         let mut closure = TransitiveReferences::default();
         let mut seen = HashSet::new();
         let mut bytes = 0;
-        let mut waiting = entered(context, &content.references, None);
+        let mut waiting = steps_into(context, &content.references, None);
         while let Some(step) = waiting.pop() {
             let (subject, Reference { name, version, .. }, referrer) = match step {
                 Step::Enter(_, reference, _) if !seen.insert(reference.name.clone()) => continue,
@@ -61,14 +63,16 @@ impl Api<'_> {
                     continue;
                 }
             };
+
             let found = self.referenced_version(&subject, version).await?;
             let version = found.as_ref().map_or(version.unsigned_abs(), |found| found.version);
             if let Some(target) = &found {
                 bytes += target.text.len();
                 waiting.push(Step::Leave(NamedText { name: name.clone(), text: target.text.clone() }));
-                waiting.extend(entered(subject.context(), &target.references, Some(closure.targets.len())));
+                waiting.extend(steps_into(subject.context(), &target.references, Some(closure.targets.len())));
             }
             closure.targets.push(Target { name, subject, version, referrer, is_readable: found.is_some() });
+
             if closure.targets.len() > settings.max_reference_closure || bytes > settings.max_referenced_bytes {
                 return Err(PageError::unfit("The references reach more schemas or bytes than the registry allows."));
             }

@@ -47,12 +47,14 @@ pub(crate) fn of(nodes: &[Node], arrows: &[(usize, usize)]) -> Markup {
     let rows = (0..columns).map(|column| count(nodes, column)).max().unwrap_or(1);
     let widths: Vec<_> = (0..columns).map(|column| column_width(nodes, column)).collect();
     let height = (nodes.iter().map(|node| node.lines().len()).fold(1, usize::max) + 1) * LINE + PADDING + 2;
+
     let start = |column| widths[..column].iter().sum::<usize>() + column * GAP_X;
     let step = height + GAP_Y;
     let corner = |at: usize| {
         let column = nodes[at].column;
         (2 + start(column), 2 + count(&nodes[..at], column) * step + (rows - count(nodes, column)) * step / 2)
     };
+
     let arrow = |&(from, to): &(usize, usize)| {
         let (left, top) = corner(from);
         let (x, y) = corner(to);
@@ -63,6 +65,7 @@ pub(crate) fn of(nodes: &[Node], arrows: &[(usize, usize)]) -> Markup {
         let middle = left.midpoint(x);
         format!("M{left} {top}C{middle} {top} {middle} {y} {x} {y}m-7 -5l7 5l-7 5")
     };
+
     html! {
         div.graph role="region" aria-label="Picture of referrers and references" tabindex="0" {
             svg width=(start(columns) - GAP_X + 4) height=((rows - 1) * step + height + 4) {

@@ -31,6 +31,7 @@ pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, c
         (account(page))
         @if page.ui_permissions.is_some() { (navigation(page)) }
     };
+
     let main = html! {
         h1 {
             bdi { (title) }
@@ -42,6 +43,7 @@ pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, c
         }
         (content)
     };
+
     document(page.site, title, &header, &main)
 }
 
@@ -146,6 +148,7 @@ fn navigation(page: &Page<'_>) -> Markup {
     let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
     let scope = Subject::new(context, "");
     let has_destinations = !page.ui_request.settings().exporter_destinations.is_empty();
+
     let daily = [
         (PageName::Subjects, "Subjects", true),
         (PageName::Check, "Check", true),
@@ -163,6 +166,7 @@ fn navigation(page: &Page<'_>) -> Markup {
         (PageName::Audit, "Audit", page.ui_permissions.as_ref().is_some_and(UiPermissions::may_audit)),
         (PageName::Api, "API", page.may(Action::ReadServer, Resource::Registry)),
     ];
+
     let links = |entries: &[(PageName, &str, bool)]| {
         html! {
             @for &(name, label, _) in entries.iter().filter(|(.., is_offered)| *is_offered) {

@@ -62,7 +62,8 @@ impl Render for SuccessNotice {
 }
 
 pub(crate) fn error_notice(page: &Page<'_>, error: &PageError) -> Markup {
-    let code = error.code.filter(|_| page.may(Action::ReadServer, Resource::Registry));
+    let links_to_code = error.code.is_some() && page.may(Action::ReadServer, Resource::Registry);
+    let code = if links_to_code { error.code } else { None };
     html! {
         div.notice.bad role="alert" {
             samp { (cut::line(&error.message)) }

@@ -111,6 +111,7 @@ fn used_by(page: &Page<'_>, mut uses: Vec<&TypeUse>) -> Markup {
         }
         @if uses.len() > MAX_USES { p.uses { "The other uses are left out." } }
     };
+
     html! {
         @if uses.len() > UNFOLDED_USES {
             details.uses {
@@ -136,11 +137,13 @@ pub(crate) fn of(
         .collect();
     let rows = field_tree(outline, &tags).map_err(PageError::unfit)?;
     let types = TypeNames::of(outline, &rows, imported);
+
     for (at, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
         for used in types.used_by(row).into_iter().filter(|used| used.page.is_none()) {
             uses.entry(used.key).or_default().push(TypeUse { version: None, row: at, label: label.to_owned() });
         }
     }
+
     let each = rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses, encryption));
     let shown = TruncatedList::framed(page, rows.len(), large_tree::FRAME_BYTES, each);
     let entries: Vec<_> = rows
@@ -149,6 +152,7 @@ pub(crate) fn of(
         .enumerate()
         .map(|(at, (row, markup))| Entry { at, row, markup, is_type: types.is_defined_by(row) })
         .collect();
+
     Ok(html! {
         (encryption.remarks(&rows))
         (shown.note("types and fields", "The schema text shows everything."))
@@ -191,9 +195,11 @@ fn row(
     let uses: Vec<_> = keys.iter().filter_map(|key| uses.get(key)).flatten().collect();
     // A named type stands right below the field of its first use.
     let is_evident = !types.is_json() && matches!(uses[..], [only] if only.version.is_none() && only.row + 1 == at);
+
     let declared = row.declaration;
     let title = if types.is_json() { title_of_part(row) } else { None };
     let search = |tag: &str| page.to_here(PageName::Subjects).with("q", format!("tag:\"{}\"", tag.replace('"', "")));
+
     html! {
         a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (at) } {
             @if let Some(title) = title { bdi { (cut::line(&title)) } " " }

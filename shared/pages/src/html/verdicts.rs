@@ -45,6 +45,7 @@ pub(crate) fn row(
             },
         ),
     };
+
     [
         html! {
             code { (level.name()) }

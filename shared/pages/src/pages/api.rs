@@ -42,12 +42,14 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let by_path = entries(&document["paths"]).flat_map(|(path, calls)| entries(calls).map(move |call| (path, call)));
     let operations: Vec<_> =
         by_path.map(|(path, (method, about))| Operation { method: method.to_uppercase(), path, about }).collect();
+
     let unknown = || PageError::new(StatusCode::NOT_FOUND, "The API has no such operation, type or error code.");
     let back = html! {
         p {
             a href=(page.to_here(PageName::Api)) { "All operations" }
         }
     };
+
     if let Some(id) = page.fields.given("operation") {
         let operation = operations.iter().find(|one| one.about["operationId"] == id).ok_or_else(unknown)?;
         return Ok(page.show(
@@ -58,6 +60,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             },
         ));
     }
+
     if let Some(name) = page.fields.given("type") {
         let schema = document["components"]["schemas"].get(name).ok_or_else(unknown)?;
         return Ok(page.show(
@@ -69,6 +72,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             },
         ));
     }
+
     if let Some(code) = page.fields.number("error")? {
         return Ok(page.show(
             "An error code",
@@ -78,6 +82,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             },
         ));
     }
+
     Ok(page.show("API", &index(page, &document, &operations)))
 }
 
@@ -139,6 +144,7 @@ fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup 
             prose(text(one, "description")),
         ]
     };
+
     let response = |(status, one): (&String, &Value)| {
         let one = resolved(document, one);
         let body = one["content"][JSON].get("schema").map(|schema| shape(page, schema));
@@ -150,11 +156,13 @@ fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup 
             prose(text(one, "description")),
         ]
     };
+
     let example = parameters.iter().fold((*path).to_owned(), |path, one| {
         let example = one.get("example").map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned));
         example.map_or(path.clone(), |example| path.replace(&format!("{{{}}}", text(one, "name")), &example))
     });
     let body = about["requestBody"]["content"].get(JSON);
+
     html! {
         p.lead {
             (badge(method))

@@ -27,9 +27,11 @@ const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until",
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let ListPage { items, next } = events(page).await?;
+
     let first = FILTERS.iter().fold(page.to(PageName::Audit), |address, name| address.with(name, fields.text(name)));
     let groups = groups(page, &items);
     let has_times = fields.given("since").or(fields.given("until")).is_some();
+
     let why = if page.ui_request.options().audit.days == 0 {
         "The audit is off: REGISTRAR_AUDIT_DAYS is zero."
     } else {
@@ -37,6 +39,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     };
     let outcomes = OUTCOMES.iter().map(|outcome| (*outcome, in_words(outcome)));
     let outcomes = [("", "All".to_owned())].into_iter().chain(outcomes);
+
     Ok(page.show(
         "Audit trail",
         &html! {
@@ -85,12 +88,16 @@ async fn events(page: &Page<'_>) -> Result<ListPage<Event>, PageError> {
     let fields = &page.fields;
     let principal = fields.given("principal");
     let outcome = fields.one_of("outcome", OUTCOMES)?;
+
     let list = calls::access::audit().flag("newestFirst", true).with_each("subject", fields.subject().ok());
     let list = list.with_each("from", fields.number::<u64>("until")?).with_each("cursor", fields.given("cursor"));
     let limit = if principal.or(outcome).is_some() { LOOKED_AT } else { EVENTS };
     let ListPage { mut items, next } = page.api.list::<Event>(list.with("limit", limit)).await?;
+
     let since = fields.number("since")?.unwrap_or(0);
-    let next = next.filter(|_| items.last().is_none_or(|last| last.time >= since));
+    // The newest events come first, so the next page would have only older ones.
+    let has_passed_since = items.last().is_some_and(|last| last.time < since);
+    let next = if has_passed_since { None } else { next };
     items.retain(|event| {
         event.time >= since
             && principal.is_none_or(|name| name == event.principal)

@@ -29,6 +29,7 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
         calls::rules::validate(name_of(&subject), posted.body(page)?).flag("normalize", posted.normalizes(page).await?);
     let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
     let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
+
     let mut unshown = validation.violations.clone();
     let Details { causes, changes } = match &summary {
         _ if is_unparsed(&validation) => {
@@ -49,6 +50,7 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
         },
         None => Details::default(),
     };
+
     Ok(html! {
         @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation, loss.as_deref())) }
         @if !causes.0.is_empty() { (causes) h2 { "Steps of the check" } }
@@ -124,6 +126,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
             details,
         ]
     };
+
     let breaks_rule = refusing(validation).next().is_some();
     if is_unparsed(validation) {
         let skipped = |name| step(name, "not checked", Markup::default());
@@ -133,6 +136,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
     if !validation.is_valid && !breaks_rule && *is_compatible != Some(false) {
         return vec![step("Registration", "failed", message)];
     }
+
     let violation = |one: &Violation| {
         html! {
             p {
@@ -156,6 +160,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
         (rules.note("violations", "Use the API for the full list."))
         @if let Some(way) = way_forward { p { "If this is intended, " samp { (cut::line(way)) } } }
     };
+
     let mut errors = other_errors(validation).to_vec();
     errors.retain(|error| !error.starts_with("{oldSchema:"));
     let messages = html! {
@@ -164,6 +169,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
             (verdicts::messages(page, &errors))
         }
     };
+
     vec![
         step("Parse", "passed", Markup::default()),
         step(

@@ -20,8 +20,10 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let names: Vec<String> = page.api.fetch(calls::contexts().with("offset", offset).with("limit", ROWS + 1)).await?;
     let contexts: Vec<_> = names.iter().take(ROWS).filter_map(|name| ContextName::parse(name)).collect();
     let rows = side_by_side(contexts.iter().map(|context| row(page, context)).collect()).await?;
+
     let first = page.to_here(PageName::Contexts);
     let next = (names.len() > ROWS).then(|| first.clone().with("offset", offset + ROWS));
+
     let may_change = |context: &ContextName| page.may_change(Action::ChangeContext, Resource::Context(context));
     let form = html! {
         div.filters {
@@ -31,6 +33,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         }
     };
     let create = command::curl(page, &calls::create_context(json!({"name": "staging"})));
+
     Ok(page.show_with(
         error.as_ref(),
         "Contexts",
@@ -60,16 +63,19 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
 async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], PageError> {
     let name = context.as_str();
     let scope = Subject::new(context.clone(), "");
+
     let mut description = Value::from("For subjects that name no context.");
     let mut is_deletable = false;
     if !context.is_default() {
         let described: Option<Value> = found(page.api.fetch(calls::context(name)).await)?;
         description = described.unwrap_or_default()["description"].take();
     }
+
     if !context.is_default() && page.may_change(Action::ChangeContext, Resource::Context(context)) {
         let subjects = calls::subjects().with("subjectPrefix", &scope).flag("deleted", true).with("limit", 1);
         is_deletable = page.api.fetch::<Vec<String>>(subjects).await?.is_empty();
     }
+
     let delete = html! {
         (hidden("name", &name))
         button.danger name="delete" value="true" aria-label={ "Delete " (name) } { "Delete" }

@@ -35,6 +35,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 Err(error) => (Some(error.for_form()?), Markup::default()),
             }
         };
+
     let form = html! {
         (long_text_area(page, "Message, as hex or base64", "message", fields.text("message"), 5))
         div.filters {
@@ -61,6 +62,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             button { "Decode" }
         }
     };
+
     Ok(page.show_with(
         error.as_ref(),
         "Decode a message",
@@ -94,11 +96,13 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
     page.ui_request.admit(usize::MAX).await;
     let message = bytes(fields.text("message"), fields.text("format"))?;
     let header = fields.given("header").map(|text| bytes(text, fields.text("format"))).transpose()?;
+
     let guess = if header.is_none() && fields.given("id").is_none() { registrar_codecs::guess(&message) } else { None };
     let guessed = |error: PageError| match &guess {
         Some(guess) => PageError { message: format!("{}; {guess}", error.message), ..error },
         None => error,
     };
+
     let (context, id, frame) = if let Some(id) = fields.number("id")? {
         (fields.context(), id, Frame::bare(&message, None))
     } else {
@@ -107,6 +111,7 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         let (context, id) = place_of(page, key).await?;
         (context, id, frame)
     };
+
     let content: Content = match page.api.fetch(in_context(calls::schema_by_id(id), &context)).await {
         Err(error) if error.status == http::StatusCode::NOT_FOUND && guess.is_none() => {
             let hint = registrar_explain::missing::unknown_id(&page.api, &context, id).await?;
@@ -115,10 +120,13 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         found => found.map_err(guessed)?,
     };
     let codec = page.api.codec(&context, &content).await?;
+
     let mut options = JsonOptions::default();
     let mut json = Vec::new();
     options.avro_json = (fields.text("avro") == "standard").then_some(AvroJson::Standard);
-    (options.iso_times, options.zero_values) = (fields.text("times") == "iso", fields.text("zeros") == "shown");
+    options.iso_times = fields.text("times") == "iso";
+    options.zero_values = fields.text("zeros") == "shown";
+
     let decoded = codec.decode_text(frame, None, options, &mut json).map_err(|error| {
         let cause = if registrar_codecs::has_replaced_bytes(&message) {
             "; the message was probably damaged by a conversion to UTF-8 text"
@@ -127,6 +135,8 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         };
         PageError::unfit(format!("{error}{cause}"))
     })?;
+
+    let address = FIELDS.iter().fold(page.to(PageName::Decode), |address, name| address.with(name, fields.text(name)));
     Ok(html! {
         h2 { "Content" }
         p {
@@ -143,16 +153,7 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
             p.notice { "Fields that the schema does not have are left out: " (decoded.unknown_fields) "." }
         }
         (code::json_text(page, "Content", &json))
-        ({
-            share(
-                &FIELDS
-                    .iter()
-                    .fold(
-                        page.to(PageName::Decode),
-                        |address, name| address.with(name, fields.text(name)),
-                    ),
-            )
-        })
+        (share(&address))
     })
 }
 

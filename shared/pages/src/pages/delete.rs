@@ -21,11 +21,13 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     if version.is_some_and(|version| !summary.all_versions().contains(&version)) {
         return Err(PageError::new(StatusCode::NOT_FOUND, "The subject has no such version."));
     }
+
     let is_permanent = version.map_or(summary.versions.is_empty(), |version| !summary.versions.contains(&version));
     page.require_permission(if version.is_some() { Action::DeleteVersion } else { Action::DeleteSubject }, subject)?;
     if is_permanent {
         page.require_permission(Action::DeletePermanently, subject)?;
     }
+
     let title = if is_permanent { "Delete permanently" } else { "Soft-delete" };
     let back = page.to_subject(subject);
     let recent_use = super::usage::warning(page, subject, version).await?;
@@ -37,6 +39,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         is_permanent,
     )
     .await?;
+
     let form = html! {
         (hidden("subject", subject))
         @if let Some(version) = version { (hidden("version", &version)) }
@@ -52,6 +55,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             a.button.quiet href=(back) { "Cancel" }
         }
     };
+
     Ok(page.show_with(error.as_ref(), title, &html! {
         div.card.narrow {
             p.lead {

@@ -32,6 +32,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let subject = &summary.subject;
     let all = summary.all_versions();
     let title = format!("Difference in {subject}");
+
     let new: u32 = page.fields.number("new")?.or(all.last().copied()).unwrap_or_default();
     let Some(old) = page.fields.number("old")?.or(all.iter().copied().rfind(|other| *other < new)) else {
         let next = html! {
@@ -45,6 +46,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         let register = command::curl(page, &calls::register(name_of(subject), body));
         return Ok(page.show(&title, &command::empty("There is no earlier version.", &next, &register)));
     };
+
     let old = page.api.version(subject, old).await?;
     let new = page.api.version(subject, new).await?;
     let choice = |label, name, chosen: u32| {
@@ -52,6 +54,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         let near = &all[at.saturating_sub(OFFERED)..all.len().min(at + OFFERED + 1)];
         select(label, name, &chosen.to_string(), near.iter().rev().map(|number| (number.to_string(), *number)))
     };
+
     let judged = part(compatibility_report(page, &summary, &old, &new).await)?;
     Ok(page.show(
         &title,
@@ -124,7 +127,8 @@ async fn compatibility_report(
         let metadata = new.content.properties();
         let rules = rules(page, &config);
         let metadata = metadata.as_ref();
-        by_level(page, ComparisonRequest { schema: &schema, metadata, summary, follows: old.version, rules }).await?
+        by_level(page, ComparisonRequest { schema: &schema, metadata, summary, previous_version: old.version, rules })
+            .await?
     } else {
         html! {
             p.notice { "The verdicts depend on the configuration of the subject, which you may not read." }
@@ -159,6 +163,7 @@ async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -
         .iter()
         .map(|change| format!("In version {}, {change}.", new.version))
         .collect();
+
     let moved = after
         .iter()
         .filter_map(|one| Some((before.iter().find(|other| other.name == one.name && *other != one)?, one)));
@@ -176,6 +181,7 @@ async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -
             );
         }
     }
+
     Ok(html! { (verdicts::messages(page, &lines)) @for one in inner { (one) } })
 }
 

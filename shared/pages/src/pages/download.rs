@@ -35,6 +35,7 @@ pub(crate) async fn send(page: &Page<'_>) -> PageResult {
     let context = stored.subject.context();
     let content = &stored.content;
     page.ui_request.admit(content.schema.len()).await;
+
     let extension = match content.schema_type {
         SchemaType::Avro => ".avsc",
         SchemaType::Json => ".json",
@@ -42,6 +43,7 @@ pub(crate) async fn send(page: &Page<'_>) -> PageResult {
     };
     let stem = stored.subject.name().trim_end_matches(extension).replace(|letter| !is_plain(letter), "_");
     let name = format!("{}{extension}", &stem[stem.len().saturating_sub(MAX_NAME - extension.len())..]);
+
     let text = compilable(content.schema_type, &content.schema)?;
     let (name, body) = if !page.fields.flag("imports") {
         (name, text)
@@ -59,6 +61,7 @@ pub(crate) async fn send(page: &Page<'_>) -> PageResult {
         }
         (name + ".tar", archive + &"\0".repeat(2 * BLOCK))
     };
+
     // All of it is text, so a gateway needs no binary media type.
     let mut response = response::protected(StatusCode::OK, "text/plain; charset=utf-8", "no-store", body.into());
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\"")).map_err(PageError::unfit)?;

@@ -63,6 +63,7 @@ pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
         .with_each("cursor", page.fields.given("cursor"));
     let response = page.api.respond(&call).await?;
     let ListPage { items, next } = page.api.listed::<Draft>(call, &response)?;
+
     let content = html! {
         @if let Some(warning) = calls::drafts::warning(response.headers()) {
             p.notice.warn { samp { (warning) "." } }
@@ -120,11 +121,13 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let number = page.fields.needed("draft")?;
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(&subject), number)).await?;
     let content = content_of(&draft)?;
+
     let offers = |action| page.may_change(action, Resource::Subject(&subject));
     let is_own = draft.created_by.is_some() && draft.created_by.as_deref() == page.principal();
     let approves = offers(Action::ApproveDraft)
         && offers(Action::RegisterSchema)
         && (!is_own || page.ui_request.settings().self_approval);
+
     let changes = part(changes(page, &subject, content).await)?;
     let verdict = part(verdict(page, &subject, content).await)?;
     let references = content.references_json();
@@ -141,9 +144,10 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
                         page,
                         PageName::Draft,
                         &html! {
-                            (hidden("subject", & subject)) (hidden("draft", & number)) @ if
-                            approves { button name = "approve" value = "true" { "Approve" } }
-                            @ if offers(Action::ChangeDrafts) { button.danger { "Discard" } }
+                            (hidden("subject", &subject))
+                            (hidden("draft", &number))
+                            @if approves { button name="approve" value="true" { "Approve" } }
+                            @if offers(Action::ChangeDrafts) { button.danger { "Discard" } }
                         },
                     )
                 })
@@ -176,6 +180,7 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
         "pending": {"permittedWriter": true},
     });
     let (result, loss) = page.api.fetch_with_loss(calls::rules::validate(name_of(subject), body)).await?;
+
     // The registry treats a reference that the visitor may not read as missing.
     if !result.is_valid
         && page
@@ -188,6 +193,7 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
             html! { p.notice.warn { "This draft cannot be judged, because you may not read all its references." } },
         );
     }
+
     Ok(html! {
         @if result.is_valid {
             p.notice.(verdicts::tone_of_acceptance(loss.as_deref())) {

@@ -41,16 +41,18 @@ pub(super) async fn changes(
     let config = difference::config(page, &summary.subject).await?.unwrap_or_default();
     let rules = CheckRules { validates_fields: false, ..difference::rules(page, &config) };
     let hazards = part(hazards(page, summary, content, schema, &config).await)?;
-    let (Some(level), Some(&follows)) = (rules.config.level, summary.versions.last()) else { return Ok(hazards) };
+    let (Some(level), Some(&previous_version)) = (rules.config.level, summary.versions.last()) else {
+        return Ok(hazards);
+    };
 
     // A version inherits its group unless it names one.
     let mut metadata = None;
     if rules.config.group_property.is_some() {
-        let latest = page.api.version(&summary.subject, summary.latest_version.unwrap_or(follows)).await?;
+        let latest = page.api.version(&summary.subject, summary.latest_version.unwrap_or(previous_version)).await?;
         metadata = rules_after(&latest.content, content, &config)?.metadata;
     }
 
-    let question = ComparisonRequest { schema, metadata: metadata.as_ref(), summary, follows, rules };
+    let question = ComparisonRequest { schema, metadata: metadata.as_ref(), summary, previous_version, rules };
     let mut comparison = Comparison::of(page, question, level).await?;
     let advice = advice(page, question, level, content, &comparison).await?;
     comparison.name_remedies(&advice);
@@ -185,6 +187,7 @@ async fn advice(
     if comparison.losses(level).next().is_none() && !matches!(comparison.verdict(level), LevelResult::Incompatible(_)) {
         return Ok(Suggestions::default());
     }
+
     let subject = &question.summary.subject;
     let mut budget = Budget::new(ADVICE_STEPS);
     let mut earlier = Vec::new();
@@ -207,6 +210,7 @@ async fn advice(
             }
         }
     }
+
     let place = SettingPlace::Subject(subject.to_string());
     let situation = SettingSources {
         level: place.clone(),

@@ -49,12 +49,14 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, 
         (hidden("name", &exporter.name))
         button.quiet name="resume" value=(is_paused) { @if is_paused { "Resume" } @else { "Pause" } }
     };
+
     let destination = exporter.config.get("schema.registry.url").map_or("", AsRef::as_ref);
     let matches = if exporter.subjects.is_empty() {
         counts.describe(&[ExporterPattern::DEFAULT])
     } else {
         counts.describe(&exporter.subjects)
     };
+
     [
         html! { bdi { (exporter.name) } },
         html! {

@@ -56,6 +56,7 @@ async fn trace(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Set
 pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
     let SettingInForce { values: config, sources } = trace(page, Setting::Config, scope).await?;
     let mode = trace(page, Setting::Mode, scope).await?;
+
     let source = |level: Option<&Subject>| {
         html! {
             @if let Some(level) = level { (links::scope(page, level)) } @else {
@@ -63,6 +64,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
             }
         }
     };
+
     let settings = page.ui_request.settings();
     let row = |&(name, label, _): &(&str, &str, MemberKind)| {
         let default = match name {
@@ -80,6 +82,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
             source(sources.get(name)),
         ])
     };
+
     let mode = [
         html! {
             "Mode"
@@ -88,6 +91,7 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
         source(mode.sources.get("mode")),
     ];
     let rows = std::iter::once(mode).chain(MEMBERS.iter().filter_map(row));
+
     let is_logical = config.get("compatibilityPolicy").is_some_and(|policy| policy == Policy::Logical.name());
     Ok(html! {
         @if is_logical {

@@ -18,7 +18,7 @@ const MAX_PERSON_BYTES: usize = 1_200;
 /// The issuers, and the one address to which they send the browser back. It never follows from a request.
 fn client<'a>(page: &Page<'a>) -> Result<(&'a Issuers, String), PageError> {
     let options = page.ui_request.options();
-    let issuers = options.auth.issuers.as_deref().filter(|_| !options.auth.is_open());
+    let issuers = if options.auth.is_open() { None } else { options.auth.issuers.as_deref() };
     let callback = options.pages.url.as_ref().map(|url| format!("{url}/{}", <&str>::from(PageName::Callback)));
     let missing = "Signing in with an issuer needs REGISTRAR_UI_URL, and an issuer with signIn in REGISTRAR_ISSUERS.";
     issuers.zip(callback).ok_or_else(|| PageError::invalid(missing))

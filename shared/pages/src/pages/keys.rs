@@ -13,6 +13,7 @@ use registrar_client::calls;
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let ListPage { items, next } =
         page.api.list::<Key<'_>>(calls::keys().with_each("cursor", page.fields.given("cursor"))).await?;
+
     let text = |text: &str| html! { samp { (cut::line(text)) } };
     let time = |millis: Option<u64>| millis.map_or_else(|| html! { "never" }, |at| html! { samp { (instant(at)) } });
     let row = |key: &Key<'_>| {
@@ -26,6 +27,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             time(key.expires),
         ]
     };
+
     let headings = ["Principal", "Id", "Roles", "Description", "Last used", "Expires"];
     let table = long_table(
         page,
@@ -35,6 +37,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         items.iter().map(row),
         "The command registrar keys list shows all.",
     );
+
     let content = html! {
         (table)
         (cursor_pager(page, page.to(PageName::Keys), next))

@@ -97,6 +97,7 @@ impl UseSearch<'_> {
         let Self { page, stored, .. } = *self;
         let content = page.api.version(&user.subject, user.version).await?.content;
         self.bytes += CALL_BYTES + content.schema.len();
+
         // Protobuf parses without its imports, which are often many.
         let texts = match content.schema_type {
             SchemaType::Protobuf => Vec::new(),
@@ -105,6 +106,7 @@ impl UseSearch<'_> {
         self.bytes += texts.iter().map(|other| CALL_BYTES + other.text.len()).sum::<usize>();
         let schema = parse(content.schema_type, &content.schema, &texts, Strictness::Existing);
         let outline = outline::readable(page, &schema.map_err(PageError::unfit)?).await?;
+
         let names = if content.schema_type == SchemaType::Json {
             let here = content.references.iter().filter(|one| relations::leads_to(one, user.subject.context(), stored));
             here.map(|reference| reference.name.clone()).collect()
@@ -113,16 +115,19 @@ impl UseSearch<'_> {
         } else {
             full_names(self.own)
         };
+
         let mut foreign = HashSet::new();
         if content.schema_type == SchemaType::Avro {
             for other in &texts {
                 foreign.extend(avro_names(&other.text)?);
             }
         }
+
         let here = page.to_version(&stored.subject, stored.version);
         let imported = names.into_iter().map(|name| (name, here.clone())).collect();
         let rows = field_tree(&outline, &[]).map_err(PageError::unfit)?;
         let types = TypeNames::of(&outline, &rows, &imported);
+
         for (at, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
             let owner = row.path.as_deref().and_then(|path| path.rsplit_once('.'));
             if owner.is_some_and(|(owner, _)| foreign.contains(owner)) {

@@ -22,6 +22,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         (_, Some(guid)) => found(by_guid(page, guid).await),
         _ => Err(PageError::invalid("Enter the number of an id, or a guid with its hyphens.")),
     };
+
     let what = if asked.is_empty() {
         "Every record names its schema by an id or a guid."
     } else {
@@ -39,10 +40,12 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         a href=(page.to(PageName::Contexts)) { "context" }
         ". This lists schemas with their ids:"
     };
+
     let list =
         calls::schemas().with("subjectPrefix", name_of(&Subject::new(page.fields.context(), ""))).with("limit", 10);
     let result =
         part(result.map(|found| found.unwrap_or_else(|| command::empty(what, &next, &command::curl(page, &list)))))?;
+
     Ok(page.show(
         "Look up an id or guid",
         &html! {

@@ -51,6 +51,7 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
     let Ok(content) = Content::try_from(lookup.schema.clone()) else {
         return Ok(html! { (head) p { "Its schema type is unknown." } });
     };
+
     let causes = async {
         let api = page.api.through_alias();
         let mut advice = if refused.is_miss() {
@@ -66,6 +67,7 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
         explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema, &mut Vec::new())
             .await
     };
+
     Ok(html! {
         (head)
         @if refused.had_metadata { p.notice { "The request also had metadata or rules. They are not kept, so a fix lacks them." } }

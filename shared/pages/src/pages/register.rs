@@ -18,8 +18,8 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
         stored => return stored,
     };
     // The refusal is shown in any case. The report only adds to it.
-    let report =
-        check_report::of(page, &posted, true).await.ok().filter(|_| error.code.is_some() && !error.is_denial());
+    let report = check_report::of(page, &posted, true).await.ok();
+    let report = if error.code.is_some() && !error.is_denial() { report } else { None };
     check::with_form(page, &posted, Some(&error), &report.unwrap_or_default()).await
 }
 

@@ -165,6 +165,7 @@ fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], tar
         column,
         is_centre: false,
     };
+
     let mut nodes =
         vec![Node { is_centre: true, ..node(&stored.subject, stored.version, usize::from(!users.is_empty())) }];
     let mut arrows = Vec::new();
@@ -172,12 +173,15 @@ fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], tar
         let from = target.referrer.map_or(0, |at| at + 1);
         let shown = node(&target.subject, target.version, nodes[from].column + 1);
         arrows.push((from, nodes.len()));
-        nodes.push(Node { address: shown.address.filter(|_| target.is_readable), ..shown });
+        let address = if target.is_readable { shown.address } else { None };
+        nodes.push(Node { address, ..shown });
     }
+
     for user in users.iter().take(PICTURED) {
         arrows.push((nodes.len(), 0));
         nodes.push(node(&user.subject, user.version, 0));
     }
+
     graph::of(&nodes, &arrows)
 }
 

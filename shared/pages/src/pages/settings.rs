@@ -39,12 +39,14 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let in_force = in_force::of(page, &scope).await?;
     let shown = ShownSetting::read(page, Setting::Config, &scope).await?;
     let is_read_only = mode::is_read_only(page, &scope).await?;
+
     let alias_target = missed::alias_target(&scope, &shown);
     let missed = match &alias_target {
         Some(target) => missed::by_alias(page, target),
         None if scope.is_context() => part(missed::within_context(page, &scope, &shown, is_read_only).await)?,
         None => Markup::default(),
     };
+
     let may_change = page.may_change(Action::UpdateConfig, Resource::of_scope(&scope));
     let rules = if !scope.is_context() {
         Some(content_rules::of_subject(page, alias_target.as_ref().unwrap_or(&scope)).await?)
@@ -53,9 +55,13 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     } else {
         None
     };
+
     let is_repeated = error.is_some() && page.name == PageName::Settings && shown.is_posted(page);
     let mut scopes = registrar_client::scopes_above(&scope);
-    scopes.extend((!scopes.contains(&Subject::parse(""))).then(|| Subject::parse("")));
+    if !scopes.contains(&Subject::parse("")) {
+        scopes.push(Subject::parse(""));
+    }
+
     Ok(page.show_with(
         error.as_ref(),
         &format!("Settings of {}", links::scope_name(&scope)),
@@ -95,6 +101,7 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
         Some(value) => indented(&value.to_string()).trim_end().to_owned(),
         None => String::new(),
     };
+
     let fits = |&(name, _, kind): &(&str, &str, MemberKind)| {
         let text = text_of(name);
         (kind == MemberKind::Json || text.len() <= MAX_LINE_FIELD_BYTES) && page.room.take(byte_budget::of_text(&text))
@@ -105,6 +112,7 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
             p.notice { "The configuration is too long for a form on this page. Change it through the API." }
         };
     }
+
     let control = |&(name, label, kind): &(&str, &str, MemberKind)| {
         let text = text_of(name);
         let choice = |names: Vec<&'static str>| {
@@ -119,6 +127,7 @@ fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: boo
             MemberKind::Json => text_area(label, name, &text, 4),
         }
     };
+
     let (long, short): (Vec<_>, Vec<_>) = MEMBERS.iter().partition(|(.., kind)| *kind == MemberKind::Json);
     post(
         page,
@@ -159,6 +168,7 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
     if !shown.is_posted(page) {
         return Err(shown_setting::outdated());
     }
+
     let stored = shown.stored;
     let mut update = Map::new();
     let mut is_empty = true;
@@ -173,6 +183,7 @@ async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
             update.insert(if kind == MemberKind::Level { "compatibility" } else { name }.to_owned(), value);
         }
     }
+
     if !is_empty && stored.is_none() {
         registrar_client::carry_inherited(&page.api, &scope.to_string(), &mut update).await?;
     }

@@ -44,6 +44,7 @@ pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes
     if auth.is_open() {
         return redirect(&destination(page, next));
     }
+
     let issuers = auth.issuers.iter().flat_map(|issuers| issuers.sign_in_names());
     let authorize = page.to(PageName::Authorize).with("next", next);
     let form = html! {
@@ -65,6 +66,7 @@ pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes
         }
         button { "Sign in" }
     };
+
     page.show_with(
         error,
         "Sign in",

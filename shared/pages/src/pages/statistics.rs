@@ -32,11 +32,13 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         ("versions", table_counts.versions, versions.clone()),
         ("soft-deleted versions", table_counts.deleted_versions, versions.clone().with("state", "deleted")),
     ];
+
     let language = |one: &SchemaType| Bar {
         label: links::language(*one).to_owned(),
         count: table_counts.schemas.get(one.name()).copied().unwrap_or_default(),
         address: versions.clone().with("language", one.name()).with("state", "all"),
     };
+
     Ok(page.show(
         "Statistics",
         &html! {
@@ -89,6 +91,7 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
             (empty)
         });
     };
+
     let since = if is_whole { first_day * DAY_MILLIS } else { oldest.time };
     let audit = page.to(PageName::Audit).with("since", since);
     let of_day = |number: u64| Bar {
@@ -99,6 +102,7 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
             .with("since", since.max(number * DAY_MILLIS))
             .with("until", (number + 1) * DAY_MILLIS - 1),
     };
+
     let top = |filter: &str, keys: Vec<String>, label: fn(&str) -> String| {
         let bar =
             |(key, count): (String, u64)| Bar { label: label(&key), count, address: audit.clone().with(filter, key) };
@@ -116,6 +120,7 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
             top("principal", events.iter().map(|event| event.principal.to_string()).collect(), str::to_owned),
         ),
     ];
+
     Ok(html! {
         h2 { "Changes by day" }
         @if !is_whole {

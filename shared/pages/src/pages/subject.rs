@@ -32,14 +32,17 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let Some(summary) = found(page.api.shown_subject(&asked).await)? else {
         return without_versions(page, &asked).await;
     };
+
     let subject = &summary.subject;
     let number = page.fields.number("version")?;
     let latest = summary.latest_version.or(summary.versions.last().copied()).or_else(|| summary.all_versions().pop());
     let stored = page.api.version(subject, number.or(latest).unwrap_or_default()).await?;
     page.ui_request.admit(stored.content.schema.len()).await;
+
     let chosen = chosen_view(page);
     let last_fetch = part(usage::last_fetch(page, subject, stored.version).await)?;
     let view = part(view(page, &summary, &stored, chosen).await)?;
+
     let here = page.to(page.name).with("subject", subject).with_some("version", number);
     let is_offered =
         |(name, _): &(&str, _)| *name != "settings" || page.may(Action::ReadConfig, Resource::Subject(subject));

@@ -82,10 +82,12 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
     if all == 0 && hits.next.is_none() && has_exact_match {
         return Ok(Markup::default());
     }
+
     let is_close = |hit: &Hit| !matches!(hit.reason, Reason::Scattered);
     if !fields.flag("scattered") && hits.items.iter().any(is_close) {
         hits.items.retain(is_close);
     }
+
     let kept = ["q", "by", "context", "state", "older", "scattered"].into_iter();
     let first = kept.fold(page.to(PageName::Subjects), |address, name| address.with(name, fields.text(name)));
     Ok(html! {

@@ -21,6 +21,7 @@ pub(super) fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, vie
     let older = summary.all_versions().into_iter().rfind(|other| *other < number);
     let restores = offers(page, summary, Action::UndeleteVersion) && page.may_skip_approval(subject);
     let is_one_restored = stored.is_deleted() && page.fields.given("version").is_some();
+
     html! {
         div.actions.toolbar {
             (version_menu(page, summary, number, view))

@@ -20,12 +20,14 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let names: Vec<_> = SchemaType::ALL.iter().map(|one| one.name()).collect();
     let language = page.fields.one_of("language", &names)?.unwrap_or_default();
     let state = page.fields.text("state");
+
     let list = calls::schemas().with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
     let ListPage { mut items, next } =
         within_limit(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;
     items.retain(|one| {
         (one.is_deleted() || state != "deleted") && [one.content.schema_type.name(), ""].contains(&language)
     });
+
     let row = |one: &StoredVersion| {
         [
             links::subject(page, &one.subject),
@@ -40,6 +42,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             links::written(page, one),
         ]
     };
+
     let languages = SchemaType::ALL.iter().map(|one| (one.name(), links::language(*one)));
     Ok(page.show(
         "Versions in all contexts",
