@@ -1,7 +1,8 @@
 //! The pace that all calls to one registry share, so that they slow down together when it refuses some.
 //!
-//! Nothing is limited at first. A refusal halves the number of requests in flight, and their rate too if it is a 429 or that
-//! number is down to one. Each accepted request gives a little back, which leaves part of the registry's limit to its other clients.
+//! Nothing is limited at first. A refusal halves the number of requests in flight, and their rate too if it is a 429 or
+//! that number is down to one. Each accepted request gives a little back, which leaves part of the registry's limit to
+//! its other clients.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -35,7 +36,8 @@ pub(crate) enum Overload {
 }
 
 impl Overload {
-    /// For how long a registry that has accepted requests may refuse all before it counts as down. Quotas are often by the minute.
+    /// For how long a registry that has accepted requests may refuse all before it counts as down. Quotas are often by
+    /// the minute.
     const fn patience(self) -> Duration {
         Duration::from_secs(match self {
             Self::Rate => 65,
@@ -62,7 +64,7 @@ struct State {
     /// When the requests of the last second were accepted.
     recent: VecDeque<Instant>,
     /// How often the limits have fallen. Requests that were in flight together lower them once.
-    falls: u64,
+    decrease_count: u64,
     limits: Option<Limits>,
 }
 
@@ -100,7 +102,7 @@ impl State {
             self.is_exclusive = !is_repeatable;
         }
         self.in_flight += 1;
-        Ok(self.falls)
+        Ok(self.decrease_count)
     }
 
     /// Returns the time since the last accepted request, unless the registry counts as down.
@@ -123,7 +125,7 @@ impl AdaptiveLimiter {
         loop {
             let admitted = self.state().admit(is_repeatable, Instant::now());
             match admitted {
-                Ok(falls) => return Permit { pace: self, falls },
+                Ok(decrease_count) => return Permit { pace: self, decrease_count },
                 Err(Wait::Until(time)) => sleep_until(time).await,
                 Err(Wait::ForAnother) => self.ended.notified().await,
             }
@@ -148,7 +150,7 @@ impl AdaptiveLimiter {
 /// A request in flight.
 pub(crate) struct Permit<'a> {
     pace: &'a AdaptiveLimiter,
-    falls: u64,
+    decrease_count: u64,
 }
 
 impl Permit<'_> {
@@ -177,29 +179,37 @@ impl Permit<'_> {
         let now = Instant::now();
         let measured = state.measured_rate(now);
         let passing_for = state.passing_for(overload);
+
         // If nothing is accepted, a slower pace would only delay the end of the command.
-        let falls =
-            state.limits.as_ref().is_none_or(|limits| self.falls == state.falls && limits.accepted < state.accepted);
+        let must_decrease = state
+            .limits
+            .as_ref()
+            .is_none_or(|limits| self.decrease_count == state.decrease_count && limits.accepted < state.accepted);
         let first =
             Limits { window: state.in_flight.into(), rate: None, not_before: now, refused_at: now, accepted: 0 };
         let limits = state.limits.get_or_insert(first);
         limits.refused_at = now;
+
         // While a quota is used up, ever fewer requests ask whether it is back.
         if let Some(time) = passing_for {
             limits.not_before = limits.not_before.max(now + asked.unwrap_or_default().max((time / 8).min(2 * SECOND)));
         }
-        if !falls {
+        if !must_decrease {
             return;
         }
+
         limits.not_before = limits.not_before.max(now + asked.unwrap_or_default());
-        state.falls += 1;
+        state.decrease_count += 1;
         limits.accepted = state.accepted;
+
         // Some proxies limit a rate with 503.
         let is_rate = overload == Overload::Rate || limits.window < 2.0;
         limits.window = (limits.window / 2.0).max(1.0);
         if is_rate {
-            limits.rate =
-                Some(limits.rate.map_or((measured / 2.0).max(LEAST_FIRST_RATE), |rate| (rate / 2.0).max(LEAST_RATE)));
+            limits.rate = Some(match limits.rate {
+                Some(rate) => (rate / 2.0).max(LEAST_RATE),
+                None => (measured / 2.0).max(LEAST_FIRST_RATE),
+            });
         }
     }
 

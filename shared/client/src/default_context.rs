@@ -1,7 +1,7 @@
 //! Keeps a command in the default context once the user has named it.
 //!
-//! The REST API has no way to say so. A context in the URL captures each plain name, and a read that finds nothing in the
-//! default context searches the others (rest-api.md §2.3), where the same id means another schema.
+//! The REST API has no way to say so. A context in the URL captures each plain name, and a read that finds nothing in
+//! the default context searches the others (rest-api.md §2.3), where the same id means another schema.
 
 use crate::calls::{self, Setting};
 use crate::{Error, RegistryClient, Remote};

@@ -21,7 +21,8 @@ impl Iam {
         Self { url, signer, client }
     }
 
-    /// Creates a role unless it exists, sets its inline policy of that name, and returns the role's ARN. It may be repeated.
+    /// Creates a role unless it exists, sets its inline policy of that name, and returns the role's ARN. It may be
+    /// repeated.
     pub async fn put_role(&self, name: &str, trust: &Value, policy: (&str, &Value)) -> Result<String, Failure> {
         let (arn, _) = self.create_or_update_role(name, trust, policy.0, policy.1).await?;
         Ok(arn)

@@ -48,7 +48,8 @@ impl SettingInForce {
                 return true;
             }
 
-            // The response for a context has these options of the default context, although its subjects do not inherit them.
+            // The response for a context has these options of the default context, although its subjects do not inherit
+            // them.
             match source {
                 Some((_, own)) if scope.is_context() => value.clone_from(&own[name]),
                 None if scope.is_context() => return false,

@@ -1,4 +1,5 @@
-//! The first configuration of a subject or context replaces the inherited one as a whole, so a change must bring that along.
+//! The first configuration of a subject or context replaces the inherited one as a whole, so a change must bring that
+//! along.
 
 use crate::calls::{self, Setting};
 use crate::{Call, Transport};
@@ -10,8 +11,8 @@ pub(crate) const FROM_TOP_LEVEL: [&str; 6] =
     ["normalize", "validateFields", "validateNewSchemas", "validateRules", "compatibilityPolicy", "compatibilityGroup"];
 const NEVER_WITH_OWN: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
-/// Adds to a change the inherited options that it would put out of force. Returns a sentence for the user if inheritance ends.
-/// `scope` is empty for the top level.
+/// Adds to a change the inherited options that it would put out of force. Returns a sentence for the user if
+/// inheritance ends. `scope` is empty for the top level.
 pub async fn carry_inherited<T: Transport>(
     registry: &T,
     scope: &str,
@@ -22,6 +23,7 @@ pub async fn carry_inherited<T: Transport>(
     if scope == ":.__GLOBAL:" || find(registry, own).await?.is_some() || inherits_each_option(registry).await? {
         return Ok(None);
     }
+
     let top = async || registry.call(calls::setting(Setting::Config, "")).await;
     let inherited = match find(registry, calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await? {
         Some(inherited) => inherited,
@@ -33,6 +35,7 @@ pub async fn carry_inherited<T: Transport>(
     if scope.is_empty() && inherited == top {
         return Ok(None);
     }
+
     let ending = FROM_TOP_LEVEL.into_iter().filter(|&name| !is_subject || top[name] != inherited[name]);
     let values = ending.chain(NEVER_WITH_OWN).map(|name| (name, &inherited[name]));
     let mut carried = Vec::new();
@@ -42,6 +45,7 @@ pub async fn carry_inherited<T: Transport>(
             carried.push(name);
         }
     }
+
     let copies = if carried.is_empty() {
         String::new()
     } else {

@@ -1,8 +1,9 @@
 //! Typed calls of a schema registry, for the commands, for import and export, and for the web UI.
 //!
-//! A [`Call`] is a request with the type of its response, and [`calls`] has one function for each. A [`Transport`] carries it and
-//! words its errors. [`RegistryClient`] is the transport to any Confluent-compatible registry, behind URLs or in this process.
-//! Its errors are a [`Failure`], which ends a command. [`RegistryClient::typed`] gives an [`Error`] instead, by which callers decide.
+//! A [`Call`] is a request with the type of its response, and [`calls`] has one function for each. A [`Transport`]
+//! carries it and words its errors. [`RegistryClient`] is the transport to any Confluent-compatible registry, behind
+//! URLs or in this process. Its errors are a [`Failure`], which ends a command. [`RegistryClient::typed`] gives an
+//! [`Error`] instead, by which callers decide.
 
 mod adaptive_limiter;
 #[cfg(feature = "aws")]

@@ -1,4 +1,5 @@
-//! Chooses the size of a list's pages, so that each fits a response. A load balancer in front of a function allows only 1 MB.
+//! Chooses the size of a list's pages, so that each fits a response. A load balancer in front of a function allows only
+//! 1 MB.
 
 use crate::Transport;
 use bytes::Bytes;
@@ -29,7 +30,8 @@ impl PageReader {
         Self { is_fixed, starts_short: route == "/subjects" && !is_fixed, limit: None }
     }
 
-    /// Returns the response for the page that begins at `path`. A page that is too large is asked for again with fewer entries.
+    /// Returns the response for the page that begins at `path`. A page that is too large is asked for again with fewer
+    /// entries.
     pub async fn fetch<T: Transport>(&mut self, transport: &T, path: &str) -> Result<Response<Bytes>, T::Error> {
         if std::mem::take(&mut self.starts_short) {
             let response = transport.send(&Method::GET, &with_limit(path, FIRST_LIMIT), None).await?;

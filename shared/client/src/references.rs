@@ -29,8 +29,8 @@ impl RegistryClient {
         self
     }
 
-    /// Returns the texts behind the references of a schema of `referrer`, dependencies first. The first use of a name decides, as
-    /// in the registry.
+    /// Returns the texts behind the references of a schema of `referrer`, dependencies first. The first use of a name
+    /// decides, as in the registry.
     pub async fn referenced_texts(
         &self,
         referrer: Option<&str>,

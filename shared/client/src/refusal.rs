@@ -1,7 +1,7 @@
 //! The two wordings of a registry's refusal: one for logs and scripts, and one for a terminal.
 //!
-//! The client chooses the wording when it reads the response. Only the released [`crate::Failure::for_person`], which the
-//! commands do not call, has to read a message back.
+//! The client chooses the wording when it reads the response. Only the released [`crate::Failure::for_person`], which
+//! the commands do not call, has to read a message back.
 
 use http::StatusCode;
 use std::fmt;

@@ -29,7 +29,8 @@ pub struct Remote {
 }
 
 impl Remote {
-    /// Returns a registry whose requests all get these credentials and headers. `retries` counts further rounds over the URLs.
+    /// Returns a registry whose requests all get these credentials and headers. `retries` counts further rounds over
+    /// the URLs.
     pub fn new(
         client: HttpsClient,
         urls: &[Uri],
@@ -106,8 +107,8 @@ impl Remote {
         }
     }
 
-    /// The colons of a context stay plain in a path, because some registries do not decode `%3A`. A signed request goes to
-    /// AWS, whose own clients encode them.
+    /// The colons of a context stay plain in a path, because some registries do not decode `%3A`. A signed request goes
+    /// to AWS, whose own clients encode them.
     fn spelled(&self, uri: &http::Uri) -> String {
         if self.credentials.as_ref().is_some_and(Credentials::signs_paths) {
             return uri.to_string();

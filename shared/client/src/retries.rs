@@ -41,6 +41,7 @@ impl Retries {
         if self.count == 0 {
             return send().await;
         }
+
         let mut used = 0;
         let mut waited = 0;
         let began = Instant::now();
@@ -51,6 +52,8 @@ impl Retries {
             let response = attempt.as_ref().ok();
             let asked = response.and_then(|response| retry_after(response.headers(), SystemTime::now()));
             let asked = asked.filter(|asked| !asked.is_zero()).map(|asked| asked.min(MAX_PAUSE));
+
+            // A free retry does not count against the limit. It follows an overload that seems to be passing.
             let mut is_free = false;
             match response.map(|response| response.status().as_u16()) {
                 None => permit.lost(),
@@ -59,7 +62,8 @@ impl Retries {
                     permit.refused(overload, asked);
                     let has_progress = accepted < self.pace.accepted();
                     if has_progress {
-                        (accepted, waited) = (self.pace.accepted(), 0);
+                        accepted = self.pace.accepted();
+                        waited = 0;
                     }
                     is_free = (has_progress || self.pace.is_passing(overload)) && began.elapsed() < LONGEST_CALL;
                 }
@@ -70,12 +74,17 @@ impl Retries {
                     }
                 }
             }
+
             if (used == self.count && !is_free) || !may_repeat(is_idempotent, &attempt) {
                 return Ok(attempt);
             }
-            tokio::time::sleep(asked.unwrap_or_else(|| backoff(if is_free { waited } else { used }))).await;
+
+            let doublings = if is_free { waited } else { used };
+            tokio::time::sleep(asked.unwrap_or_else(|| backoff(doublings))).await;
             waited = MOST_DOUBLINGS.min(waited + 1);
-            used += u16::from(!is_free);
+            if !is_free {
+                used += 1;
+            }
         }
     }
 }

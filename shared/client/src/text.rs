@@ -4,7 +4,8 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 use std::fmt::Display;
 
-/// Returns a value as one line, without the control characters that a terminal would obey. An absent or empty value is `-`.
+/// Returns a value as one line, without the control characters that a terminal would obey. An absent or empty value is
+/// `-`.
 pub fn plain(value: &Value) -> String {
     let text = match value {
         Value::Null => String::new(),

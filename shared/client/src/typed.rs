@@ -68,6 +68,7 @@ impl Transport for TypedClient<'_> {
         if path.starts_with("/x/") && is_unknown_route(response) {
             return needs_registrar(path, response);
         }
+
         let status = response.status();
         let error = serde_json::from_slice::<ErrorBody>(response.body()).ok();
         let code = error.and_then(|error| ErrorCode::from_number(error.error_code));
@@ -76,6 +77,7 @@ impl Transport for TypedClient<'_> {
             _ if is_unknown_route(response) => ErrorKind::UnknownRoute(status),
             _ => ErrorKind::Refused { status, code },
         };
+
         // A gateway has a message and no error code. A response without either may be the proxy's own.
         let body = serde_json::from_slice::<Value>(response.body()).unwrap_or_default();
         let cause = body.get("message").map(|message| without_quoted_schema(&plain(message)));
@@ -85,6 +87,7 @@ impl Transport for TypedClient<'_> {
             RegistryClient::InProcess(registry) => registry.is_for_person(),
         };
         let refusal = if is_for_person { refusal.for_person() } else { refusal.to_string() };
+
         let proxy = match response.extensions().get() {
             Some(ViaProxy(proxy)) if cause.is_none() => format!(", or {proxy} does"),
             _ => String::new(),

@@ -13,7 +13,8 @@ pub struct UndeleteStopped<E> {
     pub error: E,
 }
 
-/// Reads a summary whose deleted versions are only those that went with the subject, and none that was rolled back before.
+/// Reads a summary whose deleted versions are only those that went with the subject, and none that was rolled back
+/// before.
 pub fn deleted_with_subject(subject: &str) -> Call<SummaryDetails<'static>> {
     calls::summary(subject).flag("deleted", true).flag("deletedWithSubject", true).read_as()
 }

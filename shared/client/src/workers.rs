@@ -15,7 +15,8 @@ pub struct Workers {
 }
 
 impl Workers {
-    /// The usual count. A hosted registry limits its callers, and each call of a Lambda function counts against the account's concurrency.
+    /// The usual count. A hosted registry limits its callers, and each call of a Lambda function counts against the
+    /// account's concurrency.
     pub const USUAL: NonZeroU16 = NonZeroU16::MIN.saturating_add(7);
 
     /// Returns the results in any order.
@@ -28,8 +29,8 @@ impl Workers {
         self.in_waves(label, vec![items.into_iter().collect()], work).await
     }
 
-    /// Ends each wave before the next. After a failure nothing new begins, and the running calls end: a cancelled write could
-    /// arrive after the call that undoes it.
+    /// Ends each wave before the next. After a failure nothing new begins, and the running calls end: a cancelled write
+    /// could arrive after the call that undoes it.
     pub async fn in_waves<T, R>(
         self,
         label: &'static str,
