@@ -1,4 +1,5 @@
-//! Custom policies, judged by Cedar (`docs/security/authorization.md`). A registry that has only roles runs none of this.
+//! Custom policies, judged by Cedar (`docs/security/authorization.md`). A registry that has only roles runs none of
+//! this.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

@@ -20,7 +20,8 @@ pub struct Policies {
 }
 
 impl Policies {
-    /// Reads pairs of a source's name and its text. A policy is called `SOURCE/ID` by its `@id`, or else by its position.
+    /// Reads pairs of a source's name and its text. A policy is called `SOURCE/ID` by its `@id`, or else by its
+    /// position.
     ///
     /// # Errors
     /// The first fault, in one line.
