@@ -44,7 +44,8 @@ pub(crate) struct Export {
 impl Export {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let Self { bundle, complete, signing_key, folder, replace, also, only, workers, server } = self;
-        let export = registrar_transfer::Export { bundle, signing_key, folder, replace, also, only, complete };
+        let export =
+            registrar_transfer::Export { bundle, signing_key, folder, replace, extra_scopes: also, only, complete };
         let exported = export.run(&workers.open(&server.destination()?).await?, note).await?;
         let Exported { subjects, versions, settings, entries, findings, .. } = &exported;
         let start = format!("exported {subjects} subjects, {versions} versions, {settings} settings");

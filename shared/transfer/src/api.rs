@@ -84,7 +84,8 @@ impl Api {
         format!("{}: {why}", self.name).into()
     }
 
-    /// As [`Api::fault`], for responses that cannot all be true. An export goes on without the subject that they are about.
+    /// As [`Api::fault`], for responses that cannot all be true. An export goes on without the subject that they are
+    /// about.
     pub(crate) fn inconsistency(&self, why: &str) -> Error {
         ErrorKind::Inconsistent.because(format!("{}: {why}", self.name))
     }
@@ -118,7 +119,8 @@ impl Api {
         Err(self.refused(&call.method, &call.path, &response))
     }
 
-    /// Returns whether this is the compatibility API of Apicurio, which has none of the additions of Confluent or registrar.
+    /// Returns whether this is the compatibility API of Apicurio, which has none of the additions of Confluent or
+    /// registrar.
     pub(crate) fn is_apicurio(&self) -> bool {
         is_apicurio_url(&self.name)
     }
@@ -209,8 +211,8 @@ impl Api {
         }
     }
 
-    /// Shows each entry of a list with texts, and holds one page at a time. Pages shrink until they fit into a response. The list
-    /// then begins again, so an entry may be shown twice.
+    /// Shows each entry of a list with texts, and holds one page at a time. Pages shrink until they fit into a
+    /// response. The list then begins again, so an entry may be shown twice.
     pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Error> {
         let mut limit = USUAL_LIMIT;
         loop {
@@ -222,20 +224,25 @@ impl Api {
         }
     }
 
-    /// Follows `Link` if the registry sends it, and else `offset`. A short page may be the registry's limit, so it ends nothing.
+    /// Follows `Link` if the registry sends it, and else `offset`. A short page may be the registry's limit, so it ends
+    /// nothing.
     async fn pages(
         &self,
         path: &str,
         is_absent: fn(&Response<Bytes>) -> bool,
         take: &mut impl FnMut(Value),
     ) -> Result<Listing, Error> {
-        let (route, separator) = path.split_once('?').map_or((path, '?'), |(route, _)| (route, '&'));
+        let (route, separator) = match path.split_once('?') {
+            Some((route, _)) => (route, '&'),
+            None => (path, '?'),
+        };
         let mut count = 0;
         let mut next = path.to_owned();
         let mut has_links = false;
         let hasher = RandomState::new();
         let mut seen = HashSet::new();
         let mut reader = PageReader::new(path);
+
         loop {
             let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
             // Apicurio has no cursors, so it gets only the requests whose responses we have recorded.
@@ -250,15 +257,19 @@ impl Api {
                 }
                 page => page?,
             };
+
+            // A registry that ignores the offset sends the same entries again.
             let known = seen.len();
             seen.extend(page.iter().map(|entry| hasher.hash_one(entry)));
             if !page.is_empty() && seen.len() == known {
                 return Ok(Listing::OnePage);
             }
+
             let is_empty = page.is_empty();
             let link = next_query(response.headers());
             count += page.len();
             page.into_iter().for_each(&mut *take);
+
             next = match link {
                 Some(query) => format!("{route}?{query}"),
                 None if is_empty || has_links => return Ok(Listing::Complete),
@@ -281,12 +292,14 @@ pub(crate) fn is_odd_schema(response: &Response<Bytes>) -> bool {
         || matches!(code, Some(ErrorCode::InvalidSchema | ErrorCode::SchemaTooLarge))
 }
 
-/// Returns whether a response refuses one request for what it has, for a missing permission, or because the registry lacks the feature.
+/// Returns whether a response refuses one request for what it has, for a missing permission, or because the registry
+/// lacks the feature.
 pub(crate) fn is_refusal(response: &Response<Bytes>) -> bool {
     matches!(response.status().as_u16(), 400 | 403 | 404 | 405 | 409 | 413 | 422 | 501)
 }
 
-/// As [`is_refusal`], but a missing permission for settings ends the command, with the exit status that scripts know for it.
+/// As [`is_refusal`], but a missing permission for settings ends the command, with the exit status that scripts know
+/// for it.
 pub(crate) fn refuses_setting(response: &Response<Bytes>) -> bool {
     is_refusal(response) && response.status() != StatusCode::FORBIDDEN
 }

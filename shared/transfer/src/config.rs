@@ -26,7 +26,11 @@ const LEVEL_IN_REQUESTS: &str = "compatibility";
 /// Returns the members that are set.
 pub(crate) fn tidy(config: &Value) -> Value {
     let member = |name: &'static str| {
-        let mut value = config.get(name).or(config.get(LEVEL_IN_REQUESTS).filter(|_| name == LEVEL))?.clone();
+        let mut value = match config.get(name) {
+            Some(value) => value.clone(),
+            None if name == LEVEL => config.get(LEVEL_IN_REQUESTS)?.clone(),
+            None => return None,
+        };
         if name.ends_with("Metadata") {
             tidy_metadata(&mut value);
         } else if name.ends_with("RuleSet") {

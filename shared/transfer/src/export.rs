@@ -29,7 +29,7 @@ pub struct Export {
     /// Whether the files of an earlier export in the folder are replaced.
     pub replace: bool,
     /// The scopes that are read even if no list has them.
-    pub also: Vec<String>,
+    pub extra_scopes: Vec<String>,
     /// The patterns of the only subjects to write, with the versions that they refer to. Empty for all.
     pub only: Vec<String>,
     /// Whether the hashes of API keys, the policy, and times and authors are included.
@@ -59,16 +59,19 @@ impl Export {
     pub async fn run(&self, api: &Api, note: Note) -> Result<Exported, Error> {
         api.require_whole()?;
         let key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
+
         let access = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
         let mut inventory = self.read(api).await?;
         inventory.entries.extend(access);
         crate::import::selection::limit(&mut inventory, &self.only)?;
         inventory.leave_out_unknown_members();
         inventory.leave_out("damaged subjects", inventory.damaged.len());
+
         let damaged = |(subject, why)| {
             Finding::new("damaged", subject, format!("it is not exported; see `registrar verify --repair`: {why}"))
         };
         let findings = inventory.damaged.iter().map(damaged).chain(soundness::check(&inventory)).collect();
+
         if let Some(path) = &self.folder {
             let only: Vec<_> = self.only.iter().cloned().map(SubjectGlob).collect();
             for text in folder::write(&inventory, path, self.replace, &only)? {
@@ -78,10 +81,12 @@ impl Export {
         if let Some(path) = &self.bundle {
             write_bundle(path, &bundle::write(&inventory, key.as_ref()))?;
         }
+
         inventory.notes.iter().cloned().chain(inventory.not_copied()).for_each(|text| note(&text));
         for secret in secrets(&inventory) {
             note(&format!("warning: the export has {secret}, and is not encrypted"));
         }
+
         let mut entries = BTreeMap::new();
         inventory.entries.keys().for_each(|key| *entries.entry(key.kind.plural()).or_default() += 1);
         Ok(Exported {
@@ -95,16 +100,16 @@ impl Export {
     }
 
     async fn read(&self, api: &Api) -> Result<Inventory, Error> {
-        let also = self.also.iter().map(|name| Subject::parse(name)).collect();
+        let extra_scopes = self.extra_scopes.iter().map(|name| Subject::parse(name)).collect();
         // Only a scan of the whole table has the times and authors of a complete export.
         if !self.only.is_empty()
             && !self.complete
-            && let Some(part) = read_matching(api, &self.only, &also).await?
+            && let Some(part) = read_matching(api, &self.only, &extra_scopes).await?
         {
             return Ok(part);
         }
         let reading = ReadOptions { with_history: self.complete, goes_past_damage: true, ..ReadOptions::default() };
-        let mut inventory = Box::pin(server::read_without(api, &also, &|_| false, reading)).await?;
+        let mut inventory = Box::pin(server::read_without(api, &extra_scopes, &|_| false, reading)).await?;
         Box::pin(server_entries::read_source(api, &mut inventory, &|_| false, self.complete)).await?;
         Ok(inventory)
     }

@@ -1,7 +1,8 @@
 //! Moving or checking a whole registry: import, export, apply and verify. Results are values, which the caller prints.
 //!
-//! Every source is read into one `Inventory` (`origins/`), and so is the target. An import is the difference between the two:
-//! `import/preflight.rs` decides it, `import/writer.rs` writes it. All of it uses the API, and nothing knows the table.
+//! Every source is read into one `Inventory` (`origins/`), and so is the target. An import is the difference between
+//! the two: `import/preflight.rs` decides it, `import/writer.rs` writes it. All of it uses the API, and nothing knows
+//! the table.
 //!
 //! This crate is internal to registrar, and its interface may change in any release.
 

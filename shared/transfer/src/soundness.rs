@@ -8,7 +8,8 @@ use registrar_formats::{NamedText, Schema, Strictness};
 use registrar_model::{SchemaId, SchemaType, Version};
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-/// The end of the finding about a reference to the latest version. A registry stores a number instead, and a copy cannot know which.
+/// The end of the finding about a reference to the latest version. A registry stores a number instead, and a copy
+/// cannot know which.
 const UNFIXED: &str = "which means the latest; write the number of a version instead";
 const LATEST: i64 = -1;
 
@@ -17,6 +18,7 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
     let ordered: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();
     let mut findings = Vec::new();
     let mut first_use = HashMap::new();
+
     for (key, version) in &inventory.versions {
         let about = |what: &str| format!("version {} {what}", key.number);
         let (other, content) = *first_use.entry((key.subject.context(), version.id)).or_insert((key, &version.content));
@@ -34,6 +36,7 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
                 about(&format!("or its id {} is out of range", version.id)),
             ));
         }
+
         for reference in &version.content.references {
             let target = reference.target(key.subject.context());
             if !inventory.versions.contains_key(&target) {

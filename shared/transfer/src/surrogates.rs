@@ -2,7 +2,8 @@
 
 use std::borrow::Cow;
 
-/// Stands for one until its version is known and can be named. These are noncharacters, which Unicode reserves for such use.
+/// Stands for one until its version is known and can be named. These are noncharacters, which Unicode reserves for such
+/// use.
 pub(crate) const MARK: &str = "\u{fdd0}\u{fdef}\u{fdd0}";
 /// What Java writes for one in UTF-8, so the guid of the schema stays.
 pub(crate) const REPLACEMENT: &str = "?";

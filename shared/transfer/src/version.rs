@@ -1,7 +1,7 @@
 //! A version as bundles, folders, state files and the records of a topic have it.
 //!
-//! These are stored formats with checksums, so they do not follow the types of the API: a new member of a response must not change
-//! them. Metadata and rules stay JSON, so that members which registrar does not know are copied too.
+//! These are stored formats with checksums, so they do not follow the types of the API: a new member of a response must
+//! not change them. Metadata and rules stay JSON, so that members which registrar does not know are copied too.
 
 use crate::inventory::shown;
 use crate::shared_text::SharedText;

@@ -1,7 +1,9 @@
-//! Compares two running registries as their clients see them: the live versions of each subject, and its level in force.
+//! Compares two running registries as their clients see them: the live versions of each subject, and its level in
+//! force.
 //!
 //! The comparison in `report.rs` cannot notice that the source was misread, because it trusts the inventory that was
-//! copied. Here, that inventory only names further subjects to ask for, and tells which differences the user has chosen.
+//! copied. Here, that inventory only names further subjects to ask for, and tells which differences the user has
+//! chosen.
 
 use super::ImportOptions;
 use super::client_view::{ClientView, Latest, LiveVersions};

@@ -1,6 +1,7 @@
 //! Keeps a write from touching what another writer has changed since the target was read.
 //!
-//! A registrar checks the conditions of a call in its transaction. Other registries ignore them, so each is also read just before.
+//! A registrar checks the conditions of a call in its transaction. Other registries ignore them, so each is also read
+//! just before.
 
 use super::preflight::ImportPlan;
 use crate::api::Api;

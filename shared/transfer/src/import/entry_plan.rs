@@ -81,7 +81,8 @@ impl EntryPlan {
         source: &Inventory,
         kinds: &[EntryKind],
     ) -> Result<Vec<Finding>, Error> {
-        // The versions of a DEK are one item, and the drafts of a subject must ascend. So each scope is written in order.
+        // The versions of a DEK are one item, and the drafts of a subject must ascend. So each scope is written in
+        // order.
         let mut waves: BTreeMap<_, BTreeMap<_, Vec<_>>> = BTreeMap::new();
         for (key, step) in self.steps.iter().filter(|(key, _)| kinds.contains(&key.kind)) {
             let waits_for_deks = key.kind == EntryKind::Kek && *step == Step::SoftDelete;
@@ -111,6 +112,7 @@ fn step(key: &EntryKey, wanted: &Value, source: &Inventory, target: &Inventory) 
         both.is_some_and(|(wanted, found)| ["kmsType", "kmsKeyId"].iter().any(|&name| wanted[name] != found[name]))
     };
     let is_empty = |policy: &Value| policy["grants"] == json!({}) && policy["cedar"] == "";
+
     match (key.kind, counterpart(key, source, target)) {
         (EntryKind::Kek, _) if is_other_kek(key) => Err("it names another KMS key on the target"),
         (EntryKind::Dek, _) if is_other_kek(&EntryKey::kek_of(wanted)) => Err("its KEK is in conflict"),
@@ -150,7 +152,8 @@ pub(super) fn agrees(wanted: &Value, found: &Value) -> bool {
     wanted == found
 }
 
-/// Returns the entry of the target that stands for one of the source. A draft has another number if the target had used its own.
+/// Returns the entry of the target that stands for one of the source. A draft has another number if the target had used
+/// its own.
 pub(super) fn counterpart<'a>(key: &EntryKey, source: &Inventory, target: &'a Inventory) -> Option<&'a Value> {
     let named = target.entries.get(key);
     if key.kind != EntryKind::Draft {
@@ -172,6 +175,7 @@ fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
     // Without a version, the call would change all of them.
     let version = Some(u32::deserialize(&entry["version"]).unwrap_or(0));
     let algorithm = text(&entry["algorithm"]);
+
     match key.kind {
         EntryKind::Kek if step == Step::Undelete => key_registry::undelete_kek(&key.name),
         EntryKind::Kek if step == Step::SoftDelete => key_registry::delete_kek(&key.name),

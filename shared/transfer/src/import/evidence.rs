@@ -1,4 +1,5 @@
-//! The one decision on deleting or replacing a copy. That the source lacks something is no evidence: it may be hidden, lost or cut off.
+//! The one decision on deleting or replacing a copy. That the source lacks something is no evidence: it may be hidden,
+//! lost or cut off.
 
 use crate::entries::text;
 use crate::inventory::Inventory;
@@ -148,7 +149,8 @@ pub(super) fn decide_on_copy(
     source: &Inventory,
     target: &Inventory,
 ) -> CopyDecision {
-    // Registering a soft-deleted schema again moves it to a new version (rest-api.md §6.1 C15), and its id stays readable.
+    // Registering a soft-deleted schema again moves it to a new version (rest-api.md §6.1 C15), and its id stays
+    // readable.
     if let Part::Version { number, .. } = part
         && let key = VersionKey::new(subject, number)
         && let Some(copy) = target.versions.get(&key)

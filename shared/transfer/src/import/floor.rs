@@ -1,4 +1,5 @@
-//! The first write of an import that restores: from then on, the target gives no new schema an id that the source has given out.
+//! The first write of an import that restores: from then on, the target gives no new schema an id that the source has
+//! given out.
 
 use super::ImportOptions;
 use crate::api::{Api, is_refusal};
@@ -86,9 +87,11 @@ impl GivenIds {
                 )),
             }
         }
+
         if !replaces || !options.is_of_export {
             return Ok(());
         }
+
         let behind: Vec<_> =
             self.highest.iter().filter(|&(context, id)| target.highest_ids.get(context) < Some(id)).collect();
         for group in behind.chunks(MAX_RESERVED_CONTEXTS) {

@@ -34,7 +34,8 @@ impl WatchState {
         Ok(self.source.is_some() && self.target.as_ref().is_some_and(|target| target.stale.is_empty()))
     }
 
-    /// Returns the kept source, unless `is_whole` or there is none. The feed says nothing of the authors of a complete copy.
+    /// Returns the kept source, unless `is_whole` or there is none. The feed says nothing of the authors of a complete
+    /// copy.
     pub(super) async fn source(
         &mut self,
         api: &Api,
@@ -42,17 +43,20 @@ impl WatchState {
         is_whole: bool,
         read_whole: impl Future<Output = Result<Inventory, Error>>,
     ) -> Result<Inventory, Error> {
-        if let Some(kept) = self.source.as_ref().filter(|_| !is_whole) {
-            return Ok(kept.inventory.clone());
+        if !is_whole && let Some(cached) = &self.source {
+            return Ok(cached.inventory.clone());
         }
+
         (self.source, self.target) = (None, None);
         if self.lacks_feed || options.watch.is_none() || options.complete {
             return read_whole.await;
         }
+
         // The cursor is taken first, so the feed has whatever changes during the read.
         let now = api.respond(&calls::changes(Some("now"))).await?;
         let cursor = serde_json::from_slice::<Changes>(now.body()).ok().map(|page| page.cursor);
         self.lacks_feed = cursor.is_none() && !now.status().is_server_error();
+
         let inventory = read_whole.await?;
         let without_entries = || Inventory { entries: BTreeMap::new(), ..inventory.clone() };
         self.source = cursor.map(|cursor| CachedSource { cursor, inventory: without_entries() });
@@ -72,9 +76,11 @@ impl WatchState {
         self.target = None;
     }
 
-    /// Keeps a target for which a plan was made, unless that writes more than the versions and configurations of subjects.
+    /// Keeps a target for which a plan was made, unless that writes more than the versions and configurations of
+    /// subjects.
     pub(super) fn keep_target(&mut self, source: &Inventory, target: &Inventory, plan: &ImportPlan) {
-        let versions = plan.changed_versions().chain(&plan.removals).chain(&plan.moving).map(|key| &key.subject);
+        let versions =
+            plan.changed_versions().chain(&plan.removals).chain(&plan.deferred_removals).map(|key| &key.subject);
         let settings = plan.settings.iter().map(|key| &key.1);
         let conflicts = plan.conflicts.iter().map(|conflict| &conflict.subject);
         let stale: BTreeSet<_> = versions.chain(settings).chain(conflicts).chain(&plan.switches).cloned().collect();
@@ -99,8 +105,8 @@ struct CachedSource {
 }
 
 impl CachedSource {
-    /// Reads the subjects that have changed, and returns them. `None` if everything must be read: the cursor is gone, or a change is
-    /// about more than one subject. After a failure, the next call has the same changes.
+    /// Reads the subjects that have changed, and returns them. `None` if everything must be read: the cursor is gone,
+    /// or a change is about more than one subject. After a failure, the next call has the same changes.
     async fn refresh(
         &mut self,
         api: &Api,

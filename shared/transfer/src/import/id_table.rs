@@ -106,8 +106,8 @@ fn quoted(cell: &str) -> String {
     format!("\"{}\"", cell.replace('"', "\"\""))
 }
 
-/// Adds the rows of an earlier table that still hold on the target, and returns a note if others are lost. Records keep their UUID
-/// when this import leaves their schema out, or Glue has deleted it.
+/// Adds the rows of an earlier table that still hold on the target, and returns a note if others are lost. Records keep
+/// their UUID when this import leaves their schema out, or Glue has deleted it.
 fn keep_earlier(rows: &mut Vec<(String, VersionKey)>, earlier: Vec<IdRow>, target: &Inventory) -> Option<String> {
     // A spreadsheet may drop the apostrophe.
     let bare = |subject: &str| subject.trim_start_matches('\'').trim().to_owned();

@@ -1,4 +1,5 @@
-//! The state file. It has the journal of at most one unfinished import, and that of the last finished watch of each target.
+//! The state file. It has the journal of at most one unfinished import, and that of the last finished watch of each
+//! target.
 
 use super::journal::Journal;
 use crate::files::{self, at};

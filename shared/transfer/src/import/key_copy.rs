@@ -9,8 +9,8 @@ use crate::origins::server_entries;
 use registrar_client::Error;
 use registrar_model::Subject;
 
-/// Adds all KEKs of a source to a target, and the DEKs of the subjects to which `rename` gives a name there. Soft deletes are followed,
-/// but no key is replaced or destroyed. Returns the conflicts.
+/// Adds all KEKs of a source to a target, and the DEKs of the subjects to which `rename` gives a name there. Soft
+/// deletes are followed, but no key is replaced or destroyed. Returns the conflicts.
 pub async fn copy_keys(
     source: &Api,
     target: &Api,

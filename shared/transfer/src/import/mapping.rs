@@ -15,7 +15,8 @@ use std::path::PathBuf;
 const ALIASES: [&str; 2] = ["alias", "aliasForDeks"];
 
 /// What an import leaves out, and the names that it changes.
-// A state file has the checksum of the `Debug` text, so a change of the fields makes an unfinished watch forget what it has copied.
+// A state file has the checksum of the `Debug` text, so a change of the fields makes an unfinished watch forget what it
+// has copied.
 #[derive(Debug, Default)]
 pub struct Mapping {
     /// The subjects that are left out, with their settings.
@@ -177,6 +178,7 @@ impl Mapping {
         let renames = !self.rename.is_empty() || !self.map_context.is_empty();
         let keeps_rules =
             renames || self.keeps(SettingKind::Config, &Subject::parse("")) || self.skips(&Subject::parse(""));
+
         let mut unused = BTreeSet::new();
         for (key, mut value) in entries {
             if key.kind == EntryKind::Rule && keeps_rules {
@@ -184,7 +186,9 @@ impl Mapping {
             } else if !key.kind.is_of_subject() {
                 mapped.entries.insert(key, value);
             } else if self.skips(&key.scope) {
-                unused.extend((key.kind == EntryKind::Dek).then(|| EntryKey::kek_of(&value)));
+                if key.kind == EntryKind::Dek {
+                    unused.insert(EntryKey::kek_of(&value));
+                }
             } else {
                 if renames && key.kind == EntryKind::Draft {
                     self.map_draft(&key.scope, &mut value)?;
@@ -195,6 +199,7 @@ impl Mapping {
                 }
             }
         }
+
         used.extend(mapped.entries_of(EntryKind::Dek).map(|(_, dek)| EntryKey::kek_of(dek)));
         let dropped = unused.difference(&used).filter_map(|kek| mapped.entries.remove(kek)).count();
         mapped.leave_out("KEKs that only skipped subjects use", dropped);
@@ -228,11 +233,13 @@ impl Mapping {
             if self.skips(&old) {
                 return Err(format!("{key} refers to {old}, which is skipped; skip both, or neither"));
             }
+
             let target = self.subject(&old);
             let resolves = |reference: &StoredReference| reference.target(referrer.context()).subject == target;
             if resolves(reference) {
                 continue;
             }
+
             reference.subject = target.to_string();
             if !resolves(reference) {
                 return Err(format!("{key} would refer to the default context from another; map {old} as well"));
@@ -262,6 +269,7 @@ impl Mapping {
                 "{old} has a STRONG association, which prescribes its name; keep the name, or skip it"
             ));
         }
+
         for member in ALIASES {
             let Some(Value::String(alias)) = value.get_mut(member) else { continue };
             let target = self.subject(&alias_target(old, alias));
@@ -274,6 +282,7 @@ impl Mapping {
                 };
             }
         }
+
         if mapped.setting(kind, &scope).is_some_and(|other| *other != value) {
             return Err(format!("{} would get a {} from two scopes; skip {}", shown(&scope), kind.name(), shown(old)));
         }

@@ -69,7 +69,8 @@ pub struct ImportOptions {
     pub only: Vec<SubjectGlob>,
     /// Whether API keys, the policy, and times and authors are copied.
     pub complete: bool,
-    /// Whether the copies in the state file are deleted if the source lacks them, although it has not said that they were deleted.
+    /// Whether the copies in the state file are deleted if the source lacks them, although it has not said that they
+    /// were deleted.
     pub deletes_missing: bool,
     /// Whether the source is an export, which lacks the ids that were assigned after it.
     pub is_of_export: bool,
@@ -166,7 +167,8 @@ impl Import {
         Ok(())
     }
 
-    /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to stop.
+    /// Copies the source. A watch calls `listen` when it begins, and gets a function that returns at each request to
+    /// stop.
     pub async fn run<S: AsyncFnMut()>(
         mut self,
         source: Source,
@@ -216,8 +218,8 @@ async fn copy<S: AsyncFnMut()>(
     if let Some(pause) = options.watch {
         round = Box::pin(watch(session, round, pause, listen()?, options.note)).await?;
     } else if let Err(failure) = session.write(&mut round).await {
-        if let Err(also) = session.release_finished(&mut round).await {
-            (options.note)(&also.message);
+        if let Err(release_failure) = session.release_finished(&mut round).await {
+            (options.note)(&release_failure.message);
         }
         return Err(failure);
     }
@@ -234,6 +236,7 @@ async fn watch(
 ) -> Result<Round, Error> {
     session.write(&mut first).await?;
     drop(first);
+
     note("following the source; stop its writers, then press Ctrl-C");
     while tokio::time::timeout(pause, stop()).await.is_err() {
         let round =
@@ -247,6 +250,7 @@ async fn watch(
             Ok(()) => {}
         }
     }
+
     tokio::select! {
         last = follow(session, note, true) => last,
         () = stop() => Err("stopped by a second signal".into()),

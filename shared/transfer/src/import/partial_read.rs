@@ -15,18 +15,19 @@ use std::collections::BTreeSet;
 /// Only a scan of the whole table would find these.
 const UNLISTED: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
 
-/// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead: because it
-/// is another product, whose responses can only be interpreted together, because a subject is damaged, or because no list has a match.
+/// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead:
+/// because it is another product, whose responses can only be interpreted together, because a subject is damaged, or
+/// because no list has a match.
 pub(crate) async fn read_matching(
     api: &Api,
     only: &[String],
-    also: &BTreeSet<Subject>,
+    extra_scopes: &BTreeSet<Subject>,
 ) -> Result<Option<Inventory>, Error> {
     if api.is_apicurio() || !lists_all_drafts(api).await? {
         return Ok(None);
     }
     let globs: Vec<_> = only.iter().cloned().map(SubjectGlob).collect();
-    match Box::pin(read_part(api, &globs, also)).await {
+    match Box::pin(read_part(api, &globs, extra_scopes)).await {
         // The whole read reports what is damaged or hidden, and goes on.
         Err(error) if server::is_damage(&error) || error.is_denied() => Ok(None),
         read => read,
@@ -39,15 +40,20 @@ async fn lists_all_drafts(api: &Api) -> Result<bool, Error> {
     Ok(api.read(&call, &response).is_ok() && drafts::warning(response.headers()).is_none())
 }
 
-async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -> Result<Option<Inventory>, Error> {
+async fn read_part(
+    api: &Api,
+    globs: &[SubjectGlob],
+    extra_scopes: &BTreeSet<Subject>,
+) -> Result<Option<Inventory>, Error> {
     let matches = |subject: &Subject| !subject.is_context() && globs.iter().any(|glob| glob.matches(subject));
     let drafts = api.list(drafts::all()).await?.unwrap_or_default();
     let drafted: BTreeSet<_> = drafts.iter().map(|draft| Subject::parse(&draft.subject)).collect();
-    let mut chosen = also | &drafted;
+    let mut chosen = extra_scopes | &drafted;
     for glob in globs {
         let Some(subjects) = list_candidates(api, glob).await? else { return Ok(None) };
         chosen.extend(subjects);
     }
+
     let wildcards: Vec<_> = globs.iter().filter(|glob| glob.0.contains('*')).collect();
     let catalog = match wildcards.first() {
         Some(glob) if is_scan_cheap(api, glob).await? => Catalog::read(api, false).await?,
@@ -62,6 +68,7 @@ async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -
     aliased.retain(|subject| !subject.is_context() && !chosen.contains(subject));
     one_subject::read_into(api, &aliased, &mut inventory).await?;
     chosen.extend(aliased);
+
     read_associations(api, &chosen, &mut inventory).await?;
     read_referenced_subjects(api, &chosen, &mut inventory).await?;
     let contexts = contexts_of(&inventory, &chosen);
@@ -70,12 +77,14 @@ async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -
     let skips = |subject: &Subject| !matches(subject) && !chosen.contains(subject);
     server_entries::read_source(api, &mut inventory, &skips, false).await?;
     inventory.left_out.remove(server_entries::SKIPPED_DEKS);
+
     // Drafts have references, too.
     read_referenced_subjects(api, &chosen, &mut inventory).await?;
     let further_contexts = &contexts_of(&inventory, &chosen) - &contexts;
     if !further_contexts.is_empty() {
         server::read_some_contexts(api, &further_contexts, &mut inventory).await?;
     }
+
     // A pattern without a match fails the export, so that verdict is worth a scan.
     let subjects = matching_subjects(&inventory, globs);
     if catalog.is_none() && wildcards.iter().any(|glob| !subjects.iter().any(|subject| glob.matches(subject))) {
@@ -87,8 +96,8 @@ async fn read_part(api: &Api, globs: &[SubjectGlob], also: &BTreeSet<Subject>) -
     Ok(Some(inventory))
 }
 
-/// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. Only its list of refusals
-/// says so. The pattern serves as the subject, since the caller's permissions may be limited to such names.
+/// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. Only its list of
+/// refusals says so. The pattern serves as the subject, since the caller's permissions may be limited to such names.
 async fn is_scan_cheap(api: &Api, glob: &SubjectGlob) -> Result<bool, Error> {
     let subject = glob.0.replace(":*:", "").replace('*', "x");
     let call = calls::refusals(&subject);

@@ -24,7 +24,7 @@ pub(super) const TAKEN_OVER: &str = "it differs, and the subject is not in IMPOR
 pub(super) struct ImportPlan {
     pub(super) conflicts: Vec<Finding>,
     /// The subjects that are in conflict only because their existing versions would change.
-    pub(super) closed: BTreeSet<Subject>,
+    pub(super) subjects_needing_overwrite: BTreeSet<Subject>,
     /// The subjects that belong to another writer, and stay as they are.
     pub(super) taken_over: BTreeSet<Subject>,
     /// The versions of the target that have an id which means another schema in the source.
@@ -32,10 +32,11 @@ pub(super) struct ImportPlan {
     /// Versions that a watch has copied, and the source has permanently deleted since.
     pub(super) removals: BTreeSet<VersionKey>,
     /// Versions that are removed once the version that takes over their id is written.
-    pub(super) moving: BTreeSet<VersionKey>,
+    pub(super) deferred_removals: BTreeSet<VersionKey>,
     /// Copies that the source lacks, and that stay. They hold up nothing else.
     pub(super) missing: Vec<Finding>,
-    /// Associations that a watch has copied, and the source has removed or changed since. The rest is planned again after them.
+    /// Associations that a watch has copied, and the source has removed or changed since. The rest is planned again
+    /// after them.
     pub(super) dissociations: Vec<(Subject, Value)>,
     /// The subjects to switch to IMPORT. An empty context may stand for its subjects.
     pub(super) switches: BTreeSet<Subject>,
@@ -71,8 +72,8 @@ impl ImportPlan {
             && !self.forced.contains(subject)
     }
 
-    /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or whose references do not resolve,
-    /// stops only its subject and referrers.
+    /// Returns whether a conflict keeps the import from writing. A text that cannot be read, or whose references do not
+    /// resolve, stops only its subject and referrers.
     pub(super) fn is_blocked(&self) -> bool {
         self.conflicts.iter().any(|conflict| conflict.reach == ConflictScope::Import)
     }
@@ -100,10 +101,11 @@ pub(super) struct Preflight<'a> {
     pub(super) mapping: &'a Mapping,
     pub(super) journal: &'a mut Journal,
     /// Whether permanent deletes of the source are repeated.
-    pub(super) follows: bool,
+    pub(super) copies_permanent_deletes: bool,
     pub(super) existing: ExistingSubjects,
     pub(super) evidence: &'a DeleteEvidence,
-    /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in between.
+    /// Whether the target can undelete. If not, the version is removed and written again, and its id is missing in
+    /// between.
     pub(super) can_undelete: bool,
 }
 
@@ -111,7 +113,7 @@ impl Preflight<'_> {
     /// Returns the plan, and notes in the journal what its writes may leave. `faults` are those of the source alone.
     pub(super) fn plan(mut self, faults: &[Finding]) -> ImportPlan {
         let mut plan = ImportPlan { conflicts: faults.to_vec(), ..ImportPlan::default() };
-        if self.follows {
+        if self.copies_permanent_deletes {
             self.journal.keep_claims_in(self.target);
             plan.taken_over = &self.source.scopes() | &self.target.scopes();
             plan.taken_over.retain(|subject| self.is_taken_over(subject));
@@ -122,7 +124,7 @@ impl Preflight<'_> {
                 plan.conflicts.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
             }
         }
-        if self.follows {
+        if self.copies_permanent_deletes {
             self.plan_dissociations(&mut plan);
         }
 
@@ -144,7 +146,7 @@ impl Preflight<'_> {
         plan.forced = plan.switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
 
         self.plan_settings(&blocked, &mut plan);
-        if self.follows {
+        if self.copies_permanent_deletes {
             self.claim_writes(&plan);
         }
         self.note_writes(&plan);
@@ -155,22 +157,30 @@ impl Preflight<'_> {
     fn plan_version(&mut self, key: &VersionKey, plan: &mut ImportPlan) -> Result<(), String> {
         let wanted = self.source.versions.get(key);
         let found = self.target.versions.get(key);
+
         // Only a watch has to tell its own writes from those of others, and a mark costs a checksum.
-        let mark = self.follows.then(|| Mark::version(key, found));
-        let (is_known, is_expected) =
-            mark.as_ref().map_or((false, false), |mark| (self.journal.knows(mark), self.journal.expects(mark)));
+        let mark = self.copies_permanent_deletes.then(|| Mark::version(key, found));
+        let is_known = mark.as_ref().is_some_and(|mark| self.journal.knows(mark));
+        let is_expected = mark.as_ref().is_some_and(|mark| self.journal.expects(mark));
         let may_undelete = (is_expected || self.source.is_part) && self.can_undelete;
+
         match (wanted, found) {
             (Some(wanted), Some(found)) if wanted.agrees_with(found) => {
                 if let Some(mark) = mark {
                     self.journal.settle(mark);
                 }
             }
-            _ if self.follows && is_known && !is_expected => return Err(CHANGED.to_owned()),
+            _ if self.copies_permanent_deletes && is_known && !is_expected => return Err(CHANGED.to_owned()),
             (Some(wanted), Some(found)) if wanted.is_same_schema(found) && (!found.deleted || may_undelete) => {
-                plan.undeletes.extend(found.deleted.then(|| key.clone()));
-                plan.states.extend((wanted.state != found.state).then(|| key.clone()));
-                plan.soft_deletes.extend(wanted.deleted.then(|| key.clone()));
+                if found.deleted {
+                    plan.undeletes.insert(key.clone());
+                }
+                if wanted.state != found.state {
+                    plan.states.insert(key.clone());
+                }
+                if wanted.deleted {
+                    plan.soft_deletes.insert(key.clone());
+                }
             }
             (Some(wanted), None) => plan.write(key, wanted),
             (Some(wanted), Some(found)) if is_expected && wanted.is_same_schema(found) => {
@@ -178,7 +188,7 @@ impl Preflight<'_> {
                 if !self.journal.owns(&Mark::version(key, None)) {
                     return Err(difference(wanted, found));
                 }
-                plan.removals.extend([key.clone()]);
+                plan.removals.insert(key.clone());
             }
             (_, Some(found)) if is_expected => return self.plan_ended(key, found, plan),
             (Some(wanted), Some(found)) => return Err(difference(wanted, found)),
@@ -203,7 +213,7 @@ impl Preflight<'_> {
             // Writing over it keeps its referrers. An id that is to get another schema must be freed first.
             (CopyDecision::Delete, Some(wanted)) if !is_reused() => plan.write(key, wanted),
             (CopyDecision::Delete, _) => plan.removals.extend([key.clone()]),
-            (CopyDecision::Wait, _) => plan.moving.extend([key.clone()]),
+            (CopyDecision::Wait, _) => plan.deferred_removals.extend([key.clone()]),
             (CopyDecision::Keep, wanted) => {
                 self.report_missing(&key.subject, part, Mark::version(key, None), plan);
                 return wanted.map_or(Ok(()), |wanted| Err(difference(wanted, found)));
@@ -267,7 +277,7 @@ impl Preflight<'_> {
                 // The removal must wait until this referrer is written over.
                 if plan.writes.contains(key) {
                     if let Some(used) = plan.removals.take(&used) {
-                        plan.moving.insert(used);
+                        plan.deferred_removals.insert(used);
                     }
                     continue;
                 }
@@ -319,7 +329,7 @@ impl Preflight<'_> {
                 && let Some(why) = keys.iter().find_map(|key| self.beyond_extension(key))
             {
                 plan.conflicts.push(Finding::new("mode", &subject, why));
-                plan.closed.insert(subject);
+                plan.subjects_needing_overwrite.insert(subject);
             }
         }
     }
@@ -356,7 +366,8 @@ impl Preflight<'_> {
         self.target.is_alias(subject).then(|| Finding::new("alias", subject, "it is an alias on the target"))
     }
 
-    /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean another schema.
+    /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean
+    /// another schema.
     fn leave_out_conflicts(&self, plan: &mut ImportPlan) -> BTreeSet<Subject> {
         let blocked: BTreeSet<_> = plan.conflicts.iter().map(|conflict| conflict.subject.clone()).collect();
         for changes in
@@ -364,6 +375,7 @@ impl Preflight<'_> {
         {
             changes.retain(|key| !blocked.contains(&key.subject));
         }
+
         let mut sound = BTreeSet::new();
         for key in waves(self.source).into_iter().flatten() {
             let wanted = &self.source.versions[key];
@@ -371,35 +383,41 @@ impl Preflight<'_> {
             let is_there =
                 is_planned || self.target.versions.get(key).is_some_and(|found| found.is_same_schema(wanted));
             match wanted.content.targets(key).find(|target| !sound.contains(target)) {
-                None => sound.extend(is_there.then_some(key)),
+                None if is_there => {
+                    sound.insert(key);
+                }
                 Some(target) if plan.writes.remove(key) => {
                     plan.states.remove(key);
                     plan.soft_deletes.remove(key);
                     let message = format!("version {} refers to {target}, which is in conflict", key.number);
                     plan.conflicts.push(Finding::unresolved(&key.subject, message));
                 }
-                Some(_) => {}
+                _ => {}
             }
         }
         blocked
     }
 
     fn note_writes(&mut self, plan: &ImportPlan) {
-        for key in plan.changed_versions().chain(&plan.removals).filter(|_| self.follows) {
-            let found = if plan.writes.contains(key) { None } else { self.target.versions.get(key) };
-            let version = found.unwrap_or_else(|| &self.source.versions[key]);
-            let may_be_deleted = plan.soft_deletes.contains(key) || plan.removals.contains(key);
-            let before = found.map(|found| found.state).unwrap_or_default();
-            let after = if plan.states.contains(key) { self.source.versions[key].state } else { before };
-            for (deleted, state) in [(false, before), (false, after), (may_be_deleted, after)] {
-                self.journal.allow(Mark::version(key, Some(&StoredVersion { deleted, state, ..version.clone() })));
+        if self.copies_permanent_deletes {
+            for key in plan.changed_versions().chain(&plan.removals) {
+                let found = if plan.writes.contains(key) { None } else { self.target.versions.get(key) };
+                let version = found.unwrap_or_else(|| &self.source.versions[key]);
+                let may_be_deleted = plan.soft_deletes.contains(key) || plan.removals.contains(key);
+                let before = found.map(|found| found.state).unwrap_or_default();
+                let after = if plan.states.contains(key) { self.source.versions[key].state } else { before };
+                for (deleted, state) in [(false, before), (false, after), (may_be_deleted, after)] {
+                    self.journal.allow(Mark::version(key, Some(&StoredVersion { deleted, state, ..version.clone() })));
+                }
             }
         }
-        for key in plan.removals.iter().chain(&plan.moving) {
+
+        for key in plan.removals.iter().chain(&plan.deferred_removals) {
             self.journal.allow(Mark::version(key, None));
             // The last version takes the settings of its subject with it (rest-api.md §6.7).
             self.journal.allow(Mark::setting(&(SettingKind::Config, key.subject.clone()), None));
         }
+
         for key in &plan.settings {
             self.journal.allow(Mark::setting(key, self.source.settings.get(key)));
         }

@@ -43,7 +43,8 @@ struct RemedySearch<'a> {
     plan: &'a ImportPlan,
     source: &'a Inventory,
     target: &'a Inventory,
-    /// Whether the target has a copy of some version. Otherwise its versions are its own, and nobody should delete them.
+    /// Whether the target has a copy of some version. Otherwise its versions are its own, and nobody should delete
+    /// them.
     is_repeated: bool,
 }
 
@@ -74,7 +75,7 @@ impl RemedySearch<'_> {
     fn of_conflict(&self, Finding { subject, kind, .. }: &Finding) -> Vec<Remedy> {
         match *kind {
             _ if self.plan.taken_over.contains(subject) => vec![Remedy::Skip],
-            "mode" if self.plan.closed.contains(subject) => vec![Remedy::CopyChanges],
+            "mode" if self.plan.subjects_needing_overwrite.contains(subject) => vec![Remedy::CopyChanges],
             "mode" => vec![Remedy::KeepMode(subject.clone())],
             "config" | "alias" => self.of_config(subject),
             "version" => self.of_versions(subject),

@@ -48,6 +48,7 @@ impl Comparison {
         if source.hides_keks {
             comparison.differences.extend(entry_plan::missing_keks(api, source).await?);
         }
+
         comparison.compare_versions(source, target);
         for subject in source.subjects() {
             let [wanted, found] = [source, target].map(|inventory| inventory.versions_of(subject).count());
@@ -59,11 +60,13 @@ impl Comparison {
                 ));
             }
         }
+
         for (key, wanted) in &source.settings {
             if !comparison.count("settings", agrees(key, wanted, target.settings.get(key))) {
                 comparison.differences.push(Finding::new(key.0.name(), &key.1, "it differs on the target"));
             }
         }
+
         for finding in
             api.workers.each("fetching ids", ids(source), async |(key, _)| check_id(api, source, key).await).await?
         {

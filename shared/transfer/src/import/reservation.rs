@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 
 pub(super) const SUBJECT: &str = "registrar-import-highest-id";
 
-/// Raises the counters of the target to the highest ids of the source, which may be skipped, permanently deleted, or of a
-/// subject that has `failed`.
-/// The API has one way: a schema is imported with that id, and deleted. No record is valid under that schema.
+/// Raises the counters of the target to the highest ids of the source, which may be skipped, permanently deleted, or of
+/// a subject that has `failed`. The API has one way: a schema is imported with that id, and deleted. No record is valid
+/// under that schema.
 pub(super) async fn raise_counters(
     api: &Api,
     source: &Inventory,
@@ -24,6 +24,7 @@ pub(super) async fn raise_counters(
         if target.has_versions(&subject) {
             remove(api, &subject).await?;
         }
+
         let mut is_reached = target.highest_ids.get(context).is_some_and(|reached| reached >= id);
         for (key, one) in source.versions.iter().filter(|(key, one)| key.subject.context() == context && one.id >= *id)
         {
@@ -32,6 +33,7 @@ pub(super) async fn raise_counters(
                 || !failed.contains(&key.subject)
                 || api.version(key).await?.is_some_and(|found| found.stored.id == one.id);
         }
+
         if !is_reached {
             modes::switch(api, &subject).await?;
             let schema = json!({ "title": SUBJECT, "not": {} }).to_string();

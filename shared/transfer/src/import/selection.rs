@@ -10,8 +10,8 @@ use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde::Deserialize;
 use std::collections::BTreeSet;
 
-/// Keeps the chosen subjects with all that belongs to them, the subjects of their aliases, and the versions that they refer to.
-/// Returns the subjects that are only referred to.
+/// Keeps the chosen subjects with all that belongs to them, the subjects of their aliases, and the versions that they
+/// refer to. Returns the subjects that are only referred to.
 pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTreeSet<Subject>, String> {
     let mut chosen = matching_subjects(source, only);
     if let Some(SubjectGlob(glob)) = only.iter().find(|glob| !chosen.iter().any(|subject| glob.matches(subject))) {
@@ -20,20 +20,25 @@ pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTr
     let aliased: Vec<_> = chosen.iter().flat_map(|subject| alias_targets(source, subject)).collect();
     chosen.extend(aliased.into_iter().filter(|subject| !subject.is_context()));
     count_inherited(source, &chosen);
+
     let mut needed = needed_versions(source, &chosen);
     needed.retain(|key| source.versions.contains_key(key));
     source.versions.retain(|key, _| needed.contains(key));
+
     let contexts: BTreeSet<_> =
         needed.iter().map(|key| &key.subject).chain(&chosen).map(|one| scope_of(one.context())).collect();
-    source
-        .settings
-        .retain(|(kind, scope), _| if *kind == SettingKind::Context { &contexts } else { &chosen }.contains(scope));
+    source.settings.retain(|(kind, scope), _| match kind {
+        SettingKind::Context => contexts.contains(scope),
+        _ => chosen.contains(scope),
+    });
     source.unknown_members.retain(|scope, _| chosen.contains(scope));
+
     let deks = source.entries_of(EntryKind::Dek).filter(|(key, _)| chosen.contains(&key.scope));
     let mut kept: BTreeSet<_> = deks.map(|(_, dek)| EntryKey::kek_of(dek)).collect();
     kept.extend(named_keks(source).into_iter().map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)));
     kept.extend(needed.iter().map(EntryKey::history_of_version));
     source.entries.retain(|key, _| chosen.contains(&key.scope) || kept.contains(key));
+
     source.left_out.retain(|what, _| !OF_WHOLE_REGISTRY.contains(&what.as_str()));
     source.highest_ids.clear();
     source.first_id = None;

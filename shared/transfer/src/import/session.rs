@@ -39,20 +39,20 @@ pub(super) struct Session<'a> {
     /// The scopes to read on the target, even if no list has them.
     scopes: BTreeSet<Subject>,
     /// The notes that are printed already.
-    said: BTreeSet<String>,
+    printed_notes: BTreeSet<String>,
     /// The number of versions that this process has copied.
     written: usize,
     /// What the target has refused in the last round.
     refused: Vec<Finding>,
     /// The scopes whose mode holds for a setting that the target has refused in the last round.
-    unsettled: BTreeSet<Subject>,
+    scopes_with_refused_setting: BTreeSet<Subject>,
     /// The KEKs and DEKs that the source has had in any round.
     keys: BTreeSet<EntryKey>,
     following: WatchState,
     /// A watch adopts subjects only until its first write.
     existing: ExistingSubjects,
     /// Whether this round is one of a watch between its first and its last. Such a round scans no table.
-    is_between: bool,
+    is_intermediate_round: bool,
     /// What the last scan of the target has found.
     catalog: Option<Catalog>,
 }
@@ -79,14 +79,14 @@ impl<'a> Session<'a> {
             file,
             journal,
             scopes,
-            said: BTreeSet::new(),
+            printed_notes: BTreeSet::new(),
             written: 0,
             refused: Vec::new(),
-            unsettled: BTreeSet::new(),
+            scopes_with_refused_setting: BTreeSet::new(),
             keys: BTreeSet::new(),
             following: WatchState::default(),
             existing,
-            is_between: false,
+            is_intermediate_round: false,
             catalog: None,
         }
     }
@@ -114,7 +114,7 @@ impl<'a> Session<'a> {
     }
 
     pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Error> {
-        self.is_between = !with_entries;
+        self.is_intermediate_round = !with_entries;
         let wanted =
             Box::pin(self.source.read(self.options, with_entries, &mut self.following, &mut self.journal.source))
                 .await?;
@@ -142,13 +142,13 @@ impl<'a> Session<'a> {
         let access = if complete { server_entries::read_access(api).await? } else { Vec::new() };
         let reading = ReadOptions {
             with_history: complete,
-            skips_catalog: self.is_between,
-            like: Some(source),
+            skips_catalog: self.is_intermediate_round,
+            share_texts_with: Some(source),
             ..ReadOptions::default()
         };
         let mut target = Box::pin(server::read_without(api, &self.scopes, &|_| false, reading)).await?;
         Box::pin(server_entries::read_target(api, &mut target, source, complete)).await?;
-        if self.is_between {
+        if self.is_intermediate_round {
             target.catalog.clone_from(&self.catalog);
         } else {
             self.catalog.clone_from(&target.catalog);
@@ -177,13 +177,22 @@ impl<'a> Session<'a> {
         }
 
         let mapping = &self.options.mapping;
-        let follows = self.options.follows();
+        let copies_permanent_deletes = self.options.follows();
         let existing = self.existing;
         let evidence = &wanted.evidence;
         let faults = [wanted.faults.clone(), soundness::check(source)].concat();
         let mut preflight = |can_undelete| {
-            Preflight { source, target, mapping, journal: &mut self.journal, follows, existing, evidence, can_undelete }
-                .plan(&faults)
+            Preflight {
+                source,
+                target,
+                mapping,
+                journal: &mut self.journal,
+                copies_permanent_deletes,
+                existing,
+                evidence,
+                can_undelete,
+            }
+            .plan(&faults)
         };
         *plan = preflight(true);
         if let Some(key) = plan.undeletes.first()
@@ -192,7 +201,7 @@ impl<'a> Session<'a> {
             *plan = preflight(false);
         }
 
-        *entries = EntryPlan::new(source, target, follows);
+        *entries = EntryPlan::new(source, target, copies_permanent_deletes);
         entries.spare(&plan.taken_over);
         plan.conflicts.append(&mut entries.conflicts);
         // `--skip` would make the journal forget its copies, so it is no way for an order to get past a takeover.
@@ -273,6 +282,7 @@ impl<'a> Session<'a> {
             self.plan(round).await?;
         }
         self.remove(round).await?;
+
         if self.options.watch.is_none() {
             modes::widen(&self.api, &mut round.plan, &round.target).await?;
         } else {
@@ -285,15 +295,18 @@ impl<'a> Session<'a> {
             }
         }
         self.file.save(&self.journal)?;
+
         // A consumer that finds a schema must find its DEK, and an alias of the settings would lead a DEK elsewhere.
         let source = &round.wanted.inventory;
         self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
         let writer::RejectedWrites { versions, settings } =
             Box::pin(writer::write(&self.api, &round.plan, source, &round.target)).await?;
+
         self.written += round.plan.writes.len() + round.plan.undeletes.len() - versions.len();
-        self.unsettled = scopes_around(settings.iter().map(|finding| &finding.subject).collect());
+        self.scopes_with_refused_setting = scopes_around(settings.iter().map(|finding| &finding.subject).collect());
         let count = versions.len() + settings.len();
         self.refused.extend(versions.into_iter().chain(settings));
+
         if self.options.follows() {
             self.end_round(round).await?;
         }
@@ -352,6 +365,9 @@ impl<'a> Session<'a> {
     }
 
     fn say_once(&mut self, notes: impl IntoIterator<Item = String>) {
-        notes.into_iter().filter(|text| self.said.insert(text.clone())).for_each(|text| (self.options.note)(&text));
+        notes
+            .into_iter()
+            .filter(|text| self.printed_notes.insert(text.clone()))
+            .for_each(|text| (self.options.note)(&text));
     }
 }

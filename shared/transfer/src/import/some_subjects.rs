@@ -1,10 +1,11 @@
-//! The import of some subjects, for exporters. It plans and writes as a watch does, and reads nothing else of either registry.
+//! The import of some subjects, for exporters. It plans and writes as a watch does, and reads nothing else of either
+//! registry.
 
 use super::evidence::{DeleteEvent, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};
 use super::mapping::{Mapping, alias_targets};
 use super::preflight::{ExistingSubjects, ImportPlan, Preflight};
-use super::texts::{self, Texts};
+use super::texts::{self, TextPolicy};
 use super::writer;
 use crate::api::Api;
 use crate::finding::Finding;
@@ -18,7 +19,8 @@ use registrar_client::{Call, Error, Transport};
 use registrar_model::{NamePattern, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A round of removals, one of writes, and one for the soft-deleted versions that those writes have dropped; and one to spare.
+/// A round of removals, one of writes, and one for the soft-deleted versions that those writes have dropped; and one to
+/// spare.
 const ROUNDS: usize = 4;
 /// No version has this number, so it stands for the configuration.
 const CONFIG: u32 = 0;
@@ -68,8 +70,8 @@ pub trait MarkStore {
     ) -> impl Future<Output = Result<(), Error>>;
 }
 
-/// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes only what it has written or
-/// found equal, and deletes only the former. After a crash at any point, the same call finishes the work.
+/// Makes some subjects of a target agree with a source, and leaves them in IMPORT. It changes only what it has written
+/// or found equal, and deletes only the former. After a crash at any point, the same call finishes the work.
 pub struct SubjectCopy<'a, M> {
     /// The registry that is read. It must not follow aliases.
     pub source: &'a Api,
@@ -91,7 +93,8 @@ struct CopiedSubject {
 }
 
 impl<M: MarkStore> SubjectCopy<'_, M> {
-    /// Copies versions, states, deletes and configurations of the subjects and of all that they refer to. A conflict stops only its subject.
+    /// Copies versions, states, deletes and configurations of the subjects and of all that they refer to. A conflict
+    /// stops only its subject.
     pub async fn run(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
         self.target.require_given_ids()?;
 
@@ -104,7 +107,8 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             })
         };
         let mut copied = self.source.workers.each("reading", subjects, load).await?;
-        // A subject that has neither versions nor copies is none of this copy's business, whatever the target has under its name.
+        // A subject that has neither versions nor copies is none of this copy's business, whatever the target has under
+        // its name.
         copied.retain(|one| source.has_versions(&one.source) || !one.marks.is_empty());
         let exactly = |subject: &Subject| NamePattern::Exactly(shown(subject));
         // The subject that holds the DEKs of another is named like a copied one, whether or not this run copies it.
@@ -134,8 +138,8 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         Err(self.target.fault("it does not keep what is written; it may lack states of versions, or rule sets"))
     }
 
-    /// Returns the subjects and all that they refer to. Of their settings only the configuration is copied, and no alias, which
-    /// would hide the versions on the target.
+    /// Returns the subjects and all that they refer to. Of their settings only the configuration is copied, and no
+    /// alias, which would hide the versions on the target.
     async fn read_source(&self, subjects: &BTreeSet<Subject>) -> Result<(Inventory, BTreeSet<Subject>), Error> {
         let mut source = Inventory::default();
         let mut read = BTreeSet::new();
@@ -146,9 +150,13 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             let targets = source.versions.iter().flat_map(|(key, version)| version.content.targets(key));
             next = targets.map(|key| key.subject).filter(|subject| !read.contains(subject)).collect();
         }
+
         let mut settings = std::mem::take(&mut source.settings);
         settings.retain(|(kind, subject), value| {
-            let Some(config) = value.as_object_mut().filter(|_| *kind == SettingKind::Config) else { return false };
+            if *kind != SettingKind::Config {
+                return false;
+            }
+            let Some(config) = value.as_object_mut() else { return false };
             config.remove("alias");
             !config.is_empty() && source.has_versions(subject)
         });
@@ -175,6 +183,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
     ) -> Result<(ImportPlan, Journal), Error> {
         let mut faults = [&soundness::check(source), refused].concat();
         faults.extend(self.settle_texts(source, target).await?);
+
         let source = &*source;
         let evidence = &evidence(copied, target, self.deletes_missing);
         let preflight = |can_undelete| {
@@ -184,7 +193,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
                 target,
                 mapping,
                 journal: &mut journal,
-                follows: true,
+                copies_permanent_deletes: true,
                 existing: ExistingSubjects::Stay,
                 evidence,
                 can_undelete,
@@ -192,6 +201,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             .plan(&faults);
             (plan, journal)
         };
+
         let planned = preflight(true);
         Ok(match planned.0.undeletes.first() {
             Some(key) if !writer::can_undelete(self.target, key).await? => preflight(false),
@@ -208,7 +218,7 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         let keys: Vec<_> = differing.map(|(key, _)| key.clone()).collect();
         let settle = |source: &mut Inventory, may_be_verbatim| {
             source.verbatim.clear();
-            let texts = Texts { accepts_new_guids: true, may_be_verbatim, may_be_normalized: true };
+            let texts = TextPolicy { accepts_new_guids: true, may_be_verbatim, may_be_normalized: true };
             keys.iter().filter_map(|key| texts.settle_version(source, key).err()).collect()
         };
         let faults = settle(source, true);
@@ -271,8 +281,9 @@ fn restored(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     journal
 }
 
-/// The mark of an ending lasts until source and target agree on that version again. `deletes_missing` is a standing setting, so unlike a
-/// command's order it reaches neither what the target had before nor a subject that has left IMPORT.
+/// The mark of an ending lasts until source and target agree on that version again. `deletes_missing` is a standing
+/// setting, so unlike a command's order it reaches neither what the target had before nor a subject that has left
+/// IMPORT.
 fn evidence(copied: &[CopiedSubject], target: &Inventory, deletes_missing: bool) -> DeleteEvidence {
     let has_ended = |checksums: &BTreeSet<String>| checksums.contains(ENDED) || deletes_missing;
     let mut ended = BTreeSet::new();

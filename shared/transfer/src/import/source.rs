@@ -5,7 +5,7 @@ use super::floor::GivenIds;
 use super::following::WatchState;
 use super::source_history::{SourceHistory, hides_nothing};
 use super::source_outline::SourceOutline;
-use super::texts::{self, Texts};
+use super::texts::{self, TextPolicy};
 use super::{IdTableFile, ImportOptions, cutover, selection};
 use crate::api::Api;
 use crate::entries::{EntryKind, HISTORY};
@@ -23,13 +23,13 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 /// Where the schemas of an import come from.
-pub struct Origin(Kind);
+pub struct Origin(OriginKind);
 
-enum Kind {
+enum OriginKind {
     Server {
         api: Api,
         /// The scopes that are read even if no list has them.
-        also: BTreeSet<Subject>,
+        extra_scopes: BTreeSet<Subject>,
         /// The first answer counts: another one in a later round would make a watch replace texts.
         says_karapace: Option<bool>,
     },
@@ -51,14 +51,18 @@ enum SourceProduct {
 }
 
 impl Origin {
-    /// A Confluent-compatible registry. The scopes of `also` are read even if no list has them.
-    pub fn server(api: Api, also: &[String]) -> Self {
-        Self(Kind::Server { api, also: also.iter().map(|name| Subject::parse(name)).collect(), says_karapace: None })
+    /// A Confluent-compatible registry. The scopes of `extra_scopes` are read even if no list has them.
+    pub fn server(api: Api, extra_scopes: &[String]) -> Self {
+        Self(OriginKind::Server {
+            api,
+            extra_scopes: extra_scopes.iter().map(|name| Subject::parse(name)).collect(),
+            says_karapace: None,
+        })
     }
 
     /// The records of a `_schemas` topic.
     pub fn topic_dump(path: &Path) -> Result<Self, Error> {
-        Ok(Self(Kind::File(
+        Ok(Self(OriginKind::File(
             path.into(),
             topic_dump::read(&files::read_or_stdin(path)?).map_err(at(path))?.into(),
             SourceProduct::Registry,
@@ -67,7 +71,7 @@ impl Origin {
 
     /// A bundle of an export. With the PEM file of a public key, it must be signed by that key.
     pub fn bundle(path: &Path, public_key: Option<&Path>) -> Result<Self, Error> {
-        Ok(Self(Kind::File(
+        Ok(Self(OriginKind::File(
             path.into(),
             bundle::read(&files::read_or_stdin(path)?, public_key).map_err(at(path))?.into(),
             SourceProduct::Registry,
@@ -76,12 +80,17 @@ impl Origin {
 
     /// A folder of an export.
     pub fn folder(path: &Path) -> Result<Self, Error> {
-        Ok(Self(Kind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), SourceProduct::Person)))
+        Ok(Self(OriginKind::File(path.into(), folder::read(path, FolderIds::Required)?.into(), SourceProduct::Person)))
     }
 
     /// A registry of AWS Glue. A subject is the name of a schema, followed by `suffix`.
     pub fn glue(registry: &str, suffix: &str, reader: AwsReader, workers: Workers) -> Self {
-        Self(Kind::Glue { registry: registry.to_owned(), suffix: suffix.to_owned(), reader: reader.into(), workers })
+        Self(OriginKind::Glue {
+            registry: registry.to_owned(),
+            suffix: suffix.to_owned(),
+            reader: reader.into(),
+            workers,
+        })
     }
 }
 
@@ -110,14 +119,14 @@ pub(super) struct DesiredState {
     pub(super) given: GivenIds,
     /// `None` unless the source is a running registry and this round can be the last.
     pub(super) outline: Option<SourceOutline>,
-    texts: Texts,
+    texts: TextPolicy,
 }
 
 impl DesiredState {
     /// Gives all texts their canonical form, for a target that can store no other.
     pub(super) fn give_up_verbatim_texts(&mut self) {
         if !self.inventory.verbatim.is_empty() {
-            self.faults.extend(Texts { may_be_verbatim: false, ..self.texts }.settle(&mut self.inventory));
+            self.faults.extend(TextPolicy { may_be_verbatim: false, ..self.texts }.settle(&mut self.inventory));
             self.faults.sort();
             self.faults.dedup();
         }
@@ -127,22 +136,24 @@ impl DesiredState {
 impl Source {
     pub(super) fn name(&self) -> String {
         match &self.origin.0 {
-            Kind::Server { api, .. } => api.name.clone(),
-            Kind::File(path, ..) => path.display().to_string(),
-            Kind::Glue { registry, suffix, .. } if suffix.is_empty() => format!("Glue {registry}"),
-            Kind::Glue { registry, suffix, .. } => format!("Glue {registry} with the suffix {suffix}"),
+            OriginKind::Server { api, .. } => api.name.clone(),
+            OriginKind::File(path, ..) => path.display().to_string(),
+            OriginKind::Glue { registry, suffix, .. } if suffix.is_empty() => format!("Glue {registry}"),
+            OriginKind::Glue { registry, suffix, .. } => format!("Glue {registry} with the suffix {suffix}"),
         }
     }
 
     pub(super) fn api(&self) -> Option<&Api> {
-        if let Kind::Server { api, .. } = &self.origin.0 { Some(api) } else { None }
+        if let OriginKind::Server { api, .. } = &self.origin.0 { Some(api) } else { None }
     }
 
     /// Reads the versions and settings of a running registry once more.
     pub(super) async fn read_outline(&self, options: &ImportOptions) -> Result<SourceOutline, Error> {
-        let Kind::Server { api, also, .. } = &self.origin.0 else { return Err("it is no running registry".into()) };
+        let OriginKind::Server { api, extra_scopes, .. } = &self.origin.0 else {
+            return Err("it is no running registry".into());
+        };
         let skips = |subject: &Subject| options.mapping.skips(subject);
-        Ok(SourceOutline::of(&Box::pin(server::read_without(api, also, &skips, ReadOptions::default())).await?))
+        Ok(SourceOutline::of(&Box::pin(server::read_without(api, extra_scopes, &skips, ReadOptions::default())).await?))
     }
 
     /// A watch reads KEKs, DEKs, drafts and rules only in its first and last round, `with_entries`.
@@ -155,23 +166,24 @@ impl Source {
     ) -> Result<DesiredState, Error> {
         let ImportOptions { mapping, complete, only, .. } = options;
         let (mut inventory, uuids, author) = match &mut self.origin.0 {
-            Kind::Server { api, also, says_karapace } => {
+            OriginKind::Server { api, extra_scopes, says_karapace } => {
                 if options.follows() {
                     history.before_read(api).await?;
                 }
-                let whole = Box::pin(read_server(api, also, options, with_entries));
+                let whole = Box::pin(read_server(api, extra_scopes, options, with_entries));
                 let mut inventory = following.source(api, options, with_entries, whole).await?;
                 if options.follows() {
                     check_history(api, &inventory, options, history).await?;
                 }
+
                 let is_karapace = *says_karapace.get_or_insert(inventory.is_karapace == Some(true));
                 inventory.is_karapace = is_karapace.then_some(true);
                 // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
-                also.extend(inventory.scopes());
+                extra_scopes.extend(inventory.scopes());
                 (inventory, None, SourceProduct::Registry)
             }
-            Kind::File(_, inventory, author) => (std::mem::take(&mut **inventory), None, *author),
-            Kind::Glue { registry, suffix, reader, workers } => {
+            OriginKind::File(_, inventory, author) => (std::mem::take(&mut **inventory), None, *author),
+            OriginKind::Glue { registry, suffix, reader, workers } => {
                 let (inventory, uuids) = glue::read(reader, registry, suffix, *workers).await?;
                 (inventory, Some(uuids), SourceProduct::Person)
             }
@@ -187,6 +199,8 @@ impl Source {
         }
         mapping.note_skips(&mut inventory);
         mapping.note_names(&mut inventory);
+
+        // These describe the whole source, so they are taken before the selection and the mapping.
         let sorts_keys = uuids.is_none() && texts::sorts_keys(&inventory);
         if sorts_keys && with_entries && !options.is_of_export {
             product_limits::note_karapaces_deleted_ids(&mut inventory);
@@ -196,11 +210,13 @@ impl Source {
         let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let given = GivenIds { floor: inventory.first_id, highest: mapping.highest_ids(&inventory.highest_ids) };
         let left_out_contexts = cutover::left_out_contexts(&inventory, options);
+
         let referred = if only.is_empty() { BTreeSet::new() } else { selection::select(&mut inventory, only)? };
         inventory.unknown_members.retain(|scope, _| !mapping.skips(scope));
         inventory.leave_out_unknown_members();
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
+
         if sorts_keys {
             super::descriptors::note_failing_producers(&mut inventory);
             texts::note_respelled_numbers(&mut inventory);
@@ -208,9 +224,11 @@ impl Source {
         } else if is_doubtful {
             texts::note_doubt(&mut inventory);
         }
+
         let may_be_normalized = author == SourceProduct::Registry && !sorts_keys;
-        let texts = Texts { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };
+        let texts = TextPolicy { accepts_new_guids: self.accepts_new_guids, may_be_verbatim: true, may_be_normalized };
         let faults = texts.settle(&mut inventory);
+
         let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
         Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, outline, texts })
@@ -239,14 +257,14 @@ async fn check_history(
 
 async fn read_server(
     api: &Api,
-    also: &BTreeSet<Subject>,
+    extra_scopes: &BTreeSet<Subject>,
     ImportOptions { mapping, complete, .. }: &ImportOptions,
     with_entries: bool,
 ) -> Result<Inventory, Error> {
     let access = if *complete { server_entries::read_access(api).await? } else { Vec::new() };
     let skips = |subject: &Subject| mapping.skips(subject);
     let reading = ReadOptions { with_history: *complete, skips_catalog: !with_entries, ..ReadOptions::default() };
-    let mut inventory = server::read_without(api, also, &skips, reading).await?;
+    let mut inventory = server::read_without(api, extra_scopes, &skips, reading).await?;
     if with_entries {
         server_entries::read_source(api, &mut inventory, &skips, *complete).await?;
     }

@@ -133,6 +133,7 @@ impl SourceHistory {
         if absent.is_empty() && self.first_id.is_some() {
             return Ok(());
         }
+
         let first_id = match super::reservation::range(api).await {
             Ok(range) => Some(range.first().get()),
             // Without the range a restore cannot be told from a delete.
@@ -140,6 +141,7 @@ impl SourceHistory {
             Err(error) => return Err(error),
         };
         let is_restored = std::mem::replace(&mut self.first_id, first_id) != first_id;
+
         let scopes = scopes_around(source.subjects());
         let mut is_complete = None;
         // No import gives an id in use another schema. So such a source has lost data, whatever its modes are now.
@@ -163,8 +165,13 @@ impl SourceHistory {
                 Part::Config => scopes.contains(&subject),
                 _ => false,
             };
+
             self.observed.remove(&one);
-            if has_ended { &mut self.ended } else { &mut self.lost }.insert(one);
+            if has_ended {
+                self.ended.insert(one);
+            } else {
+                self.lost.insert(one);
+            }
         }
         Ok(())
     }

@@ -9,8 +9,8 @@ use crate::version::VersionKey;
 use registrar_model::{ContextName, Subject};
 use serde_json::json;
 
-/// Reads entries such as `a 1 #7 int >b deleted`: subject, version, id, text, and then references and marks. `a mode IMPORT` and
-/// `a level FULL` are settings.
+/// Reads entries such as `a 1 #7 int >b deleted`: subject, version, id, text, and then references and marks.
+/// `a mode IMPORT` and `a level FULL` are settings.
 fn inventory(entries: &str) -> Inventory {
     let mut inventory = Inventory::default();
     for entry in entries.split_terminator("; ") {
@@ -47,7 +47,7 @@ fn plan(source: &str, target: &str) -> ImportPlan {
         target: &inventory(target),
         mapping: &Mapping::default(),
         journal: &mut Journal::default(),
-        follows: false,
+        copies_permanent_deletes: false,
         existing: ExistingSubjects::Extend,
         can_undelete: true,
     };

@@ -12,7 +12,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Copy)]
-pub(super) struct Texts {
+pub(super) struct TextPolicy {
     pub(super) accepts_new_guids: bool,
     /// Whether the target can store a text that is not its own canonical form.
     pub(super) may_be_verbatim: bool,
@@ -20,7 +20,7 @@ pub(super) struct Texts {
     pub(super) may_be_normalized: bool,
 }
 
-impl Texts {
+impl TextPolicy {
     /// Gives each version the text and guid that the target will answer. Returns the versions that cannot be imported.
     pub(super) fn settle(self, inventory: &mut Inventory) -> Vec<Finding> {
         let mut faults = Vec::new();
@@ -145,8 +145,8 @@ fn is_normal(source: &Inventory, key: &VersionKey) -> bool {
 
 /// Names the JSON Schemas that a producer may spell otherwise than the source has stored them.
 ///
-/// Karapace stores `1e10` as `10000000000.0` and `1.50` as `1.5`, and finds either spelling. The producer's own is lost, so
-/// nothing can tell whether the target will find it.
+/// Karapace stores `1e10` as `10000000000.0` and `1.50` as `1.5`, and finds either spelling. The producer's own is
+/// lost, so nothing can tell whether the target will find it.
 pub(super) fn note_respelled_numbers(source: &mut Inventory) {
     let live = source.versions.iter().filter(|(_, one)| !one.deleted && one.content.schema_type == "JSON");
     let found: Vec<_> = live.filter_map(|(key, one)| Some((key.clone(), some_float(&one.content.schema)?))).collect();
@@ -171,11 +171,11 @@ fn some_float(text: &str) -> Option<String> {
     None
 }
 
-/// Sets `normalize` for the subjects of JSON Schemas, so that they are found in any order of keys. At the top level it would
-/// break the lookups of Protobuf schemas.
+/// Sets `normalize` for the subjects of JSON Schemas, so that they are found in any order of keys. At the top level it
+/// would break the lookups of Protobuf schemas.
 ///
-/// A subject with a configuration of its own inherits nothing, so it starts from `inherited`, that of the source's top level.
-/// Karapace also sorts the texts that it has taken over unsorted, so with `is_karapace` these are sorted here.
+/// A subject with a configuration of its own inherits nothing, so it starts from `inherited`, that of the source's top
+/// level. Karapace also sorts the texts that it has taken over unsorted, so with `is_karapace` these are sorted here.
 pub(super) fn normalize_json_subjects(
     source: &mut Inventory,
     inherited: &Value,
@@ -184,22 +184,30 @@ pub(super) fn normalize_json_subjects(
 ) -> Result<(), String> {
     let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, one)| has_order(&one.content));
     let subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
+
     let mut chosen = BTreeSet::new();
     let mut changes = BTreeMap::new();
     for subject in subjects.iter().filter(|subject| !mapping.keeps(SettingKind::Config, subject)) {
         let mut is_found = true;
         for (key, version) in source.versions_of(subject) {
             match normal_content(source, key, is_karapace) {
-                Some(content) => changes.extend((content != version.content).then(|| (key.clone(), content))),
+                Some(content) if content != version.content => {
+                    changes.insert(key.clone(), content);
+                }
+                Some(_) => {}
                 None => is_found &= version.deleted,
             }
         }
-        chosen.extend(is_found.then_some(subject));
+        if is_found {
+            chosen.insert(subject);
+        }
     }
+
     keep_shared_ids(source, &mut chosen, &changes);
     for (key, content) in changes.into_iter().filter(|(key, _)| chosen.contains(&key.subject)) {
         source.versions.entry(key).and_modify(|version| version.content = content);
     }
+
     for subject in &subjects {
         if !chosen.contains(subject) {
             source.notes.insert(format!(
@@ -217,7 +225,8 @@ pub(super) fn normalize_json_subjects(
     Ok(())
 }
 
-/// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not answer.
+/// Returns a version in the form that a normalized lookup finds, unless that needs a text which the source does not
+/// answer.
 fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Option<Content> {
     let schema = parsed(source, key).ok()?;
     let mut content = source.versions[key].content.clone();

@@ -33,7 +33,8 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
         .map(drop)
 }
 
-/// Removes the associations that the source no longer has. A STRONG one needs the cascade, which deletes no subject in IMPORT.
+/// Removes the associations that the source no longer has. A STRONG one needs the cascade, which deletes no subject in
+/// IMPORT.
 pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
     let to = Target { api, plan, read: target, is_switched: false };
     for (subject, one) in &plan.dissociations {
@@ -47,7 +48,8 @@ pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory)
     Ok(())
 }
 
-/// Returns whether the registry has the calls for states and undeletes, which are registrar's own. `key` is a version that it has.
+/// Returns whether the registry has the calls for states and undeletes, which are registrar's own. `key` is a version
+/// that it has.
 pub(super) async fn can_undelete(api: &Api, key: &VersionKey) -> Result<bool, Error> {
     Ok(api.find_if_supported(calls::state(shown(&key.subject), key.number).flag("deleted", true)).await?.is_some())
 }
@@ -58,11 +60,12 @@ pub(super) struct RejectedWrites {
     pub(super) settings: Vec<Finding>,
 }
 
-/// Writes versions and settings. A version that the target refuses for its text, or a setting that it refuses, does not stop the others.
+/// Writes versions and settings. A version that the target refuses for its text, or a setting that it refuses, does not
+/// stop the others.
 ///
-/// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15). But a
-/// version with a live referrer can only be deleted before that referrer is written. Settings come last: an alias hides its subject.
-/// A state follows its version at once, since only a live version takes one.
+/// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15).
+/// But a version with a live referrer can only be deleted before that referrer is written. Settings come last: an alias
+/// hides its subject. A state follows its version at once, since only a live version takes one.
 pub(super) async fn write(
     api: &Api,
     plan: &ImportPlan,
@@ -71,11 +74,14 @@ pub(super) async fn write(
 ) -> Result<RejectedWrites, Error> {
     api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
     let to = Target { api, plan, read: target, is_switched: true };
+
+    // A version with a live referrer cannot be soft-deleted, so these are deleted before their referrers are written.
     let live = source.versions.iter().filter(|(_, version)| !version.deleted);
     let early: BTreeSet<_> = live
         .flat_map(|(key, version)| version.content.targets(key))
         .filter(|key| plan.soft_deletes.contains(key))
         .collect();
+
     let copy = async |key: &VersionKey| {
         let id = Some(source.versions[key].id);
         if plan.writes.contains(key)
@@ -101,17 +107,21 @@ pub(super) async fn write(
         }
         Ok(None)
     };
+
     let waves = waves(source);
     let is_copied =
         |key: &VersionKey| [&plan.writes, &plan.undeletes, &plan.states, &early].iter().any(|keys| keys.contains(key));
     let refused = api.workers.in_waves("copying", only(waves.iter(), is_copied), copy).await?;
+
     let late = only(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early.contains(key));
     api.workers.in_waves("soft-deleting", late, async |key| write_deletion(to, source, key).await).await?;
+
     let by_kind = plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
     let configure = async |key: &SettingKey| {
         Ok(write_setting(to, key, source).await?.map(|why| Finding::new(key.0.name(), &key.1, why)))
     };
     let settings = api.workers.in_waves("configuring", by_kind, configure).await?;
+
     Ok(RejectedWrites {
         versions: refused.into_iter().flatten().collect(),
         settings: settings.into_iter().flatten().collect(),
@@ -176,8 +186,8 @@ struct Registered {
     id: u32,
 }
 
-/// Returns the reason if the target refuses the value. Modes are written elsewhere, and of the other settings a plan removes only
-/// configurations.
+/// Returns the reason if the target refuses the value. Modes are written elsewhere, and of the other settings a plan
+/// removes only configurations.
 async fn write_setting(
     to: Target<'_>,
     (kind, scope): &SettingKey,
@@ -185,10 +195,11 @@ async fn write_setting(
 ) -> Result<Option<String>, Error> {
     let api = to.api;
     match (kind, source.setting(*kind, scope)) {
-        (_, None) => api
-            .change_if_present(to.if_config_unchanged(scope, calls::reset(Setting::Config, scope)).await?)
-            .await
-            .map(|()| None),
+        (_, None) => {
+            let reset = to.if_config_unchanged(scope, calls::reset(Setting::Config, scope)).await?;
+            api.change_if_present(reset).await?;
+            Ok(None)
+        }
         (SettingKind::Context, Some(record)) => {
             let body = json!({ "name": scope.context().as_str(), "description": record["description"] });
             // A version creates its context, also in a registry that lacks the call.

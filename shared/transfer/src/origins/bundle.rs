@@ -73,6 +73,7 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
         name: key.name.clone(),
         value: value.clone(),
     });
+
     let header = if inventory.entries.is_empty() { HEADER } else { HEADER_WITH_ENTRIES };
     let mut text = format!("{header}\n");
     let mut records = 0;
@@ -81,6 +82,7 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
         text.extend([BEFORE_CHECKSUM, &checksum(&record), BEFORE_RECORD, &record, "}\n"]);
         records += 1;
     }
+
     let trailer = Trailer { records, sha256: checksum(&text), ed25519: key.map(|key| key.sign(&text)) };
     text + &json!(trailer).to_string() + "\n"
 }
@@ -112,7 +114,8 @@ pub(crate) fn read(text: &str, public_key: Option<&Path>) -> Result<Inventory, S
     Ok(inventory)
 }
 
-/// Quotes a first line that is no JSON, such as stderr in a captured bundle. A record may be sensitive, and is not quoted.
+/// Quotes a first line that is no JSON, such as stderr in a captured bundle. A record may be sensitive, and is not
+/// quoted.
 fn foreign(text: &str) -> String {
     let line = text.lines().next().filter(|line| !line.is_empty() && !line.contains('{'));
     line.map(|line| format!("; found {}", quoted(line))).unwrap_or_default()

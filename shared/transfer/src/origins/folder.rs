@@ -1,4 +1,5 @@
-//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/ci.md` has the format.
+//! An inventory as a folder for git: a folder for each scope, a file for each version. `docs/guides/ci.md` has the
+//! format.
 
 use crate::config;
 use crate::entries::{self, EntryKey, EntryKind};
@@ -143,8 +144,8 @@ fn describe_replacement(folder: &Path, new: Option<&ScopeFolder>) -> Result<Vec<
     Ok(present.map(|(what, files)| format!("{what}: {}", files.join(", "))).collect())
 }
 
-/// A checkout may have links that lead out of the folder: to a file that an export would replace, or to a secret that an error
-/// would quote.
+/// A checkout may have links that lead out of the folder: to a file that an export would replace, or to a secret that
+/// an error would quote.
 fn refuse_links(top: &BTreeSet<PathBuf>) -> Result<(), String> {
     let below = top.iter().filter(|path| path.is_dir()).map(|folder| entries(folder)).collect::<Result<Vec<_>, _>>()?;
     let link = top.iter().chain(below.iter().flatten()).find(|path| path.is_symlink());
@@ -174,6 +175,7 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
     for (key, value) in inventory.entries.iter().filter(|(key, _)| key.scope == *scope) {
         manifest.entries.entry(key.kind).or_default().insert(key.name.clone(), value.clone());
     }
+
     let mut texts = Vec::new();
     for (key, version) in inventory.versions_of(scope) {
         let StoredVersion { id, guid, deleted, state, content } = version.clone();
@@ -189,6 +191,7 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
             .versions
             .insert(key.number, VersionDetails { id: Some(id), guid, deleted, state, references, metadata, rule_set });
     }
+
     texts.push((MANIFEST.to_owned(), format!("{:#}\n", json!(manifest))));
     Ok(texts)
 }
@@ -245,17 +248,19 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
     let Manifest { subject, highest_id, first_id, settings, mut versions, entries: listed } = read_manifest(&path)?;
     let scope =
         Subject::parse(&subject.unwrap_or_else(|| folder.file_name().unwrap_or_default().display().to_string()));
+
     inventory.first_id = inventory.first_id.max(first_id);
     if let Some(id) = highest_id {
         inventory.raise(scope.context(), id);
     }
     settings.into_iter().try_for_each(|(kind, value)| inventory.set(kind, scope.clone(), value)).map_err(at(&path))?;
-    for (kind, name, value) in
-        listed.into_iter().flat_map(|(kind, all)| all.into_iter().map(move |one| (kind, one.0, one.1)))
-    {
-        let key = EntryKey::new(kind, &scope, name);
-        inventory.entries.insert(key.clone(), entries::checked(&key, value).map_err(at(&path))?);
+    for (kind, of_kind) in listed {
+        for (name, value) in of_kind {
+            let key = EntryKey::new(kind, &scope, name);
+            inventory.entries.insert(key.clone(), entries::checked(&key, value).map_err(at(&path))?);
+        }
     }
+
     for file in entries(folder)?.iter().filter(|file| **file != path) {
         if file.is_dir() {
             return Err(at(file)(format!("the folder of a subject has no folders; {OTHER_LAYOUT}")));
@@ -268,6 +273,7 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
             }
             None => continue,
         };
+
         let (schema_type, text) = match (ids, type_of(file)) {
             (FolderIds::Unused(read), _) => read(file)?,
             (FolderIds::Required, Some(known)) => (known, files::read(file)?),
@@ -275,9 +281,12 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
         };
         let VersionDetails { id, guid, deleted, state, references, metadata, rule_set } =
             versions.remove(&number).unwrap_or_default();
-        let id = id
-            .or(matches!(ids, FolderIds::Unused(_)).then_some(0))
-            .ok_or_else(|| at(&path)(format!("version {number} has no id")))?;
+        let id = match (id, ids) {
+            (Some(id), _) => id,
+            (None, FolderIds::Unused(_)) => 0,
+            (None, FolderIds::Required) => return Err(at(&path)(format!("version {number} has no id"))),
+        };
+
         let content =
             Content { schema_type: schema_type.to_owned(), references, metadata, rule_set, schema: text.into() };
         let version = StoredVersion { id, guid, deleted, state, content };
@@ -285,7 +294,11 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
             return Err(at(file)("another file has this version"));
         }
     }
-    versions.keys().next().map_or(Ok(scope), |number| Err(at(&path)(format!("version {number} has no file"))))
+
+    if let Some(number) = versions.keys().next() {
+        return Err(at(&path)(format!("version {number} has no file")));
+    }
+    Ok(scope)
 }
 
 fn type_of(file: &Path) -> Option<&'static str> {

@@ -38,6 +38,7 @@ async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str)
     let subject = Subject::parse(&format!("{name}{suffix}"));
     let mut part = Inventory::default();
     let mut uuids = Uuids::new();
+
     part.leave_out("descriptions", usize::from(schema["Description"].as_str().is_some_and(|text| !text.is_empty())));
     match member::<&str>(&schema, "Compatibility")? {
         "DISABLED" => part.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,
@@ -53,6 +54,7 @@ async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str)
             }
         }
     }
+
     for entry in list(glue, "AWSGlue.ListSchemaVersions", request).await? {
         let key = VersionKey::new(&subject, member(&entry, "VersionNumber")?);
         if entry["Status"] != "AVAILABLE" {
@@ -60,6 +62,7 @@ async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str)
             part.leave_out("versions that are not AVAILABLE", 1);
             continue;
         }
+
         let uuid: String = member(&entry, "SchemaVersionId")?;
         let version = glue.call("AWSGlue.GetSchemaVersion", &json!({ "SchemaVersionId": uuid })).await?;
         let content = Content {
@@ -91,7 +94,8 @@ fn member<'a, T: Deserialize<'a>>(answer: &'a Value, name: &str) -> Result<T, St
     T::deserialize(&answer[name]).map_err(|error| format!("{name} in a response of Glue is not understood: {error}"))
 }
 
-/// Gives each content the id that it has on the target, or else a new one. So a second import finds the ids of the first.
+/// Gives each content the id that it has on the target, or else a new one. So a second import finds the ids of the
+/// first.
 pub(crate) fn assign_ids(source: &mut Inventory, target: &Inventory, lowest: u32) {
     let mut known: HashMap<_, _> =
         target.versions.iter().map(|(key, found)| ((key.subject.context(), &found.content), found.id)).collect();

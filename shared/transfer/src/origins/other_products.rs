@@ -71,8 +71,8 @@ impl ContextsByPath {
     }
 }
 
-/// A registry may add `confluent:version` to each version that it shows, or give one id to texts that differ in `doc`. What it shows
-/// for the id is what consumers get, so the versions take that.
+/// A registry may add `confluent:version` to each version that it shows, or give one id to texts that differ in `doc`.
+/// What it shows for the id is what consumers get, so the versions take that.
 pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
     let mut contents = BTreeMap::new();
     let mut doubtful = BTreeSet::new();
@@ -84,6 +84,7 @@ pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -
             doubtful.insert(id);
         }
     }
+
     let read = async |(context, id): (ContextName, u32)| {
         let found = api.find(by_id(&context, id, false).whole()).await?;
         let content =
@@ -93,6 +94,7 @@ pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -
     let mut of_ids: BTreeMap<_, _> =
         api.workers.each("reading ids", doubtful, read).await?.into_iter().flatten().collect();
     of_ids.values_mut().for_each(Content::tidy);
+
     for (key, version) in &mut inventory.versions {
         let Some(of_id) = of_ids.get(&(key.subject.context().clone(), version.id)) else { continue };
         let own = &mut version.content;

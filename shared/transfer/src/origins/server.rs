@@ -1,7 +1,7 @@
 //! Reads any Confluent-compatible registry over its API.
 //!
-//! The lists of subjects and of their versions say what exists, since every registry has them. `GET /schemas` only saves
-//! calls, and shows what an alias hides: a registry may lack it, or leave versions out of it.
+//! The lists of subjects and of their versions say what exists, since every registry has them. `GET /schemas` only
+//! saves calls, and shows what an alias hides: a registry may lack it, or leave versions out of it.
 
 use super::catalog::Catalog;
 use super::other_products::{self, ContextsByPath};
@@ -29,21 +29,23 @@ pub(crate) struct ReadOptions<'a> {
     pub(crate) goes_past_damage: bool,
     /// Whether the times and authors of versions and associations are read.
     pub(crate) with_history: bool,
-    /// Whether the catalog is left unread, since it costs a scan of the whole table. Every scope is then asked for by itself.
+    /// Whether the catalog is left unread, since it costs a scan of the whole table. Every scope is then asked for by
+    /// itself.
     pub(crate) skips_catalog: bool,
     /// An inventory that probably has the same texts, which are then held only once.
-    pub(crate) like: Option<&'a Inventory>,
+    pub(crate) share_texts_with: Option<&'a Inventory>,
 }
 
-/// Reads all versions and settings. Only a registrar lists the scopes that have only settings, so `also` may name some.
-pub(crate) async fn read(api: &Api, also: &BTreeSet<Subject>) -> Result<Inventory, Error> {
-    Box::pin(read_without(api, also, &|_| false, ReadOptions::default())).await
+/// Reads all versions and settings. Only a registrar lists the scopes that have only settings, so `extra_scopes` may
+/// name some.
+pub(crate) async fn read(api: &Api, extra_scopes: &BTreeSet<Subject>) -> Result<Inventory, Error> {
+    Box::pin(read_without(api, extra_scopes, &|_| false, ReadOptions::default())).await
 }
 
 /// Reads everything but the skipped scopes, which the registry may fail to answer.
 pub(crate) async fn read_without(
     api: &Api,
-    also: &BTreeSet<Subject>,
+    extra_scopes: &BTreeSet<Subject>,
     skips: &dyn Fn(&Subject) -> bool,
     reading: ReadOptions<'_>,
 ) -> Result<Inventory, Error> {
@@ -54,7 +56,7 @@ pub(crate) async fn read_without(
     let mut inventory = Inventory::default();
     let catalog =
         if reading.skips_catalog { None } else { read_catalog(api, reading.with_history, &mut inventory).await? };
-    let (mut listed, aliases) = match listed_schemas(api, catalog.is_none(), reading.like).await {
+    let (mut listed, aliases) = match listed_schemas(api, catalog.is_none(), reading.share_texts_with).await {
         // The catalog has the aliases, and each subject is then read by itself.
         Err(error) if reading.goes_past_damage && catalog.is_some() && is_damage(&error) => Default::default(),
         listed => listed?,
@@ -69,7 +71,7 @@ pub(crate) async fn read_without(
     };
 
     let mut scopes = inventory.scopes();
-    scopes.extend(subjects.iter().chain(also).chain(&aliases).chain(listed.inventory.subjects()).cloned());
+    scopes.extend(subjects.iter().chain(extra_scopes).chain(&aliases).chain(listed.inventory.subjects()).cloned());
     scopes.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().chain(catalog.versions.keys()).cloned()));
     scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<BTreeSet<_>>());
     inventory.skipped = scopes.extract_if(.., |scope| skips(scope)).collect();
@@ -129,7 +131,8 @@ pub(crate) async fn read_without(
     Ok(inventory)
 }
 
-/// A registrar responds with 500 where the items of a subject contradict each other, or lists what it then does not show.
+/// A registrar responds with 500 where the items of a subject contradict each other, or lists what it then does not
+/// show.
 pub(crate) fn is_damage(error: &Error) -> bool {
     use registrar_client::ErrorKind::{Inconsistent, Refused};
     matches!(error.kind, Inconsistent | Refused { status: http::StatusCode::INTERNAL_SERVER_ERROR, .. })
@@ -153,7 +156,7 @@ async fn read_catalog(api: &Api, with_history: bool, inventory: &mut Inventory) 
 async fn listed_schemas(
     api: &Api,
     with_aliases: bool,
-    like: Option<&Inventory>,
+    share_texts_with: Option<&Inventory>,
 ) -> Result<(SchemaList, BTreeSet<Subject>), Error> {
     let mut listed = SchemaList::default();
     let mut aliases = BTreeSet::new();
@@ -163,7 +166,7 @@ async fn listed_schemas(
         let Some(mut version) = ListedVersion::parse(entry) else { return };
 
         let text = &mut version.stored.content.schema;
-        if let Some(same) = like.and_then(|like| like.versions.get(&version.key))
+        if let Some(same) = share_texts_with.and_then(|other| other.versions.get(&version.key))
             && same.content.schema == *text
         {
             text.clone_from(&same.content.schema);
@@ -281,7 +284,8 @@ async fn read_versions_of_scope(
     }
 
     if is_listed && part.versions.is_empty() {
-        // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted subject.
+        // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted
+        // subject.
         if known.has_guids || known.listed.inventory.has_versions(scope) || api.is_apicurio() {
             let why = "is listed and shows no version; try again, skip it, or import a topic dump";
             return Err(api.inconsistency(&format!("{scope} {why}")));
@@ -336,6 +340,7 @@ pub(crate) fn add_associations(
             .or_default()
             .push(KEPT.into_iter().map(|name| (name, entry[name].clone())).collect());
     }
+
     for (subject, mut associations) in by_subject {
         associations.sort_by_cached_key(Value::to_string);
         inventory.set(SettingKind::Associations, subject, associations.into())?;

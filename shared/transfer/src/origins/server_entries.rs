@@ -29,6 +29,7 @@ pub(crate) async fn read_source(
     if api.is_apicurio() {
         return Ok(());
     }
+
     match read_key_registry(api, inventory, skips, complete).await {
         // A complete backup without its DEKs would be found out only when it is needed.
         Err(failure) if failure.is_denied() && !complete => {
@@ -40,6 +41,7 @@ pub(crate) async fn read_source(
         }
         read => read?,
     }
+
     let has_rules = match read_rules(api, inventory).await {
         Err(failure) if failure.is_denied() && !complete => {
             inventory.notes.insert(format!("not copied: content rules, if there are any: {failure}"));
@@ -47,6 +49,7 @@ pub(crate) async fn read_source(
         }
         read => read?,
     };
+
     let mut drafted = match &inventory.catalog {
         Some(catalog) => catalog.drafted.clone(),
         // An earlier registrar has rules and drafts, and no catalog.
@@ -55,6 +58,7 @@ pub(crate) async fn read_source(
     };
     drafted.retain(|subject| !skips(subject));
     read_drafts(api, inventory, &drafted, complete).await?;
+
     if complete {
         read_histories(inventory);
     }
@@ -152,6 +156,7 @@ pub(crate) async fn read_key_registry(
         let kek = entry(key, &response, &["name", "kmsType", "kmsKeyId", "kmsProps", "doc", "shared"], with_history);
         Ok((kek, subjects.unwrap_or_default()))
     };
+
     let mut deks = Vec::new();
     for ((key, kek), subjects) in api.workers.each("KEKs", &names, read).await? {
         let (skipped, wanted): (Vec<_>, Vec<_>) = subjects.into_iter().partition(|name| skips(&Subject::parse(name)));
@@ -159,6 +164,7 @@ pub(crate) async fn read_key_registry(
         deks.extend(wanted.into_iter().map(|subject| (key.name.clone(), subject)));
         inventory.entries.insert(key, kek);
     }
+
     let read =
         async |(kek, subject): (String, String)| Ok((read_deks(api, &kek, &subject, with_history).await?, subject));
     for (versions, subject) in api.workers.each("DEKs", deks, read).await? {
@@ -218,6 +224,7 @@ async fn read_drafts(
         }
         Ok((subject.clone(), drafts))
     };
+
     for (subject, drafts) in api.workers.each("drafts", subjects, read).await? {
         if inventory.is_alias(&subject) && inventory.catalog.is_some() {
             inventory.leave_out(&format!("lists of drafts of {subject}, which an alias hides"), 1);
@@ -248,6 +255,7 @@ async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) ->
     if inventory.left_out.contains_key("exporters") && inventory.catalog.is_some() {
         inventory.notes.insert("not copied: the records of which clients use which schemas".to_owned());
     }
+
     let Some(catalog) = inventory.catalog.take() else {
         let timed = inventory.versions.values().filter(|version| version.guid.is_some()).count();
         inventory.leave_out("times of versions", timed);
@@ -256,21 +264,25 @@ async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) ->
         inventory.notes.insert(hint.to_owned());
         return Ok(());
     };
+
     if catalog.hidden_subjects + catalog.hidden_deks > 0 {
         inventory.reservations.insert("what the source hides from these credentials is not copied");
     }
     inventory.leave_out("subjects that the caller may not read", catalog.hidden_subjects);
     inventory.leave_out("DEKs that the caller may not read", catalog.hidden_deks);
     inventory.leave_out(AUDIT_EVENTS, catalog.events);
+
     if !complete {
         let drafts = inventory.entries_of(EntryKind::Draft).count();
         inventory.leave_out("times and authors (see --complete)", inventory.versions.len() + drafts);
         inventory.leave_out(API_KEYS, catalog.keys);
+
         let policy = api.respond(&access::policy()).await?;
         let policy: Value = serde_json::from_slice(policy.body()).unwrap_or_default();
         let grants = policy["grants"].as_object().map_or(0, serde_json::Map::len);
         inventory.leave_out(GRANTS, grants + usize::from(!text(&policy["cedar"]).is_empty()));
     }
+
     inventory.catalog = Some(catalog);
     Ok(())
 }

@@ -51,7 +51,8 @@ async fn setting(
         .map(|whole| FetchedSetting { value: config::tidy(&whole), unknown_members: config::unknown_members(&whole) }))
 }
 
-/// The top level and `:.__GLOBAL:` answer a default if nothing is set. A response counts as set if it changes what holds.
+/// The top level and `:.__GLOBAL:` answer a default if nothing is set. A response counts as set if it changes what
+/// holds.
 pub(super) async fn read_top(api: &Api, inventory: &mut Inventory, has_contexts: bool) -> Result<(), Error> {
     let top = Subject::parse("");
     let global = scope_of(&ContextName::global());

@@ -119,6 +119,7 @@ impl TopicRecord {
         let Self { key, value, .. } = self;
         let key_type = key["keytype"].as_str().ok_or(NO_KEY)?;
         let scope = Subject::parse(key["subject"].as_str().unwrap_or_default());
+
         match key_type {
             "SCHEMA" if value.is_null() => drop(inventory.versions.remove(&VersionKey::new(&scope, number(key)?))),
             "SCHEMA" => add_version(inventory, value)?,
@@ -149,9 +150,13 @@ impl TopicRecord {
         Ok(())
     }
 
-    /// Redpanda's writers put the offset that they expect into the key. A record at another offset was never acknowledged.
+    /// Redpanda's writers put the offset that they expect into the key. A record at another offset was never
+    /// acknowledged.
     fn has_lost_a_race(&self) -> Result<bool, String> {
-        let Some(expected) = self.key["seq"].as_u64().filter(|_| !self.value.is_null()) else { return Ok(false) };
+        if self.value.is_null() {
+            return Ok(false);
+        }
+        let Some(expected) = self.key["seq"].as_u64() else { return Ok(false) };
         let offset =
             self.offset.ok_or("a key with `seq` counts only at that offset; print the offsets (print.offset=true)")?;
         Ok(offset != expected)
@@ -179,7 +184,8 @@ fn number(object: &Value) -> Result<u32, String> {
     u32::deserialize(&object["version"]).map_err(|error| format!("`version` is wrong: {error}"))
 }
 
-/// Returns whether the switch of a scope to IMPORT has dropped the soft-deleted versions of a subject (rest-api.md §6.5).
+/// Returns whether the switch of a scope to IMPORT has dropped the soft-deleted versions of a subject (rest-api.md
+/// §6.5).
 fn is_cleared(subject: &Subject, scope: &Subject) -> bool {
     let context = scope.context();
     subject == scope

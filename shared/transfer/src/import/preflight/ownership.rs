@@ -12,7 +12,7 @@ use registrar_model::Subject;
 impl Preflight<'_> {
     /// Returns whether a subject belongs to another writer, so that nothing of it may change.
     pub(super) fn is_taken_over(&self, subject: &Subject) -> bool {
-        if !self.follows {
+        if !self.copies_permanent_deletes {
             return false;
         }
         match self.journal.watch.custody(subject) {
@@ -38,7 +38,7 @@ impl Preflight<'_> {
     /// Returns whether the user of a plain import has asked for any change of a subject: by `--only`, or by putting its
     /// context or the top level into IMPORT, although a narrower mode overrides that.
     fn may_force(&self, subject: &Subject) -> bool {
-        if self.follows {
+        if self.copies_permanent_deletes {
             return false;
         }
         let is_opened = |scope: Subject| self.target.mode(&scope) == IMPORT && !self.journal.holds(&scope);

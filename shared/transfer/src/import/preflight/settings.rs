@@ -17,6 +17,7 @@ impl Preflight<'_> {
         foreign.retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
         let imported = scopes_around(self.source.subjects());
         let foreign = scopes_around(foreign);
+
         for key in self.source.settings.keys().chain(self.target.settings.keys()).collect::<BTreeSet<_>>() {
             let (kind, scope) = key;
             let needed = match kind {
@@ -24,11 +25,13 @@ impl Preflight<'_> {
                 SettingKind::Mode => self.needs_mode(scope),
                 _ => self.needs_setting(key, imported.contains(scope), plan),
             };
+
             let is_alias = *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope));
             let conflict = |why| Finding::new(if is_alias { "alias" } else { kind.name() }, scope, why);
             let is_new = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
             // The versions behind an alias that a watch has copied are in conflict until the watch has removed it.
-            let lifts_alias = self.follows && is_alias && !self.source.is_alias(scope);
+            let lifts_alias = self.copies_permanent_deletes && is_alias && !self.source.is_alias(scope);
+
             match needed {
                 Err(why) => plan.conflicts.push(conflict(why)),
                 Ok(true) if is_new && foreign.contains(scope) => {

@@ -15,7 +15,8 @@ use registrar_model::Subject;
 use std::collections::BTreeSet;
 
 impl Session<'_> {
-    /// Gives modes back after a failure. A subject that is partly copied keeps IMPORT, since only force could switch it again.
+    /// Gives modes back after a failure. A subject that is partly copied keeps IMPORT, since only force could switch it
+    /// again.
     pub(in crate::import) async fn release_finished(&mut self, round: &mut Round) -> Result<(), Error> {
         self.plan(round).await?;
         let Round { plan, target, .. } = round;
@@ -92,7 +93,8 @@ impl Session<'_> {
 
     /// Warns of KEKs that clients could not use, and returns the shared ones whose DEKs the target does not unwrap.
     async fn check_keks(&mut self, source: &Inventory) -> Vec<String> {
-        // An export of an earlier release has no KEKs. It is only a warning, since a rule may name a KEK before it exists.
+        // An export of an earlier release has no KEKs. It is only a warning, since a rule may name a KEK before it
+        // exists.
         if self.source.api().is_none() && !source.hides_keks {
             match entry_plan::missing_keks(&self.api, source).await {
                 Ok(missing) => self.say_once(missing.iter().map(|finding| format!("warning: {finding}"))),
@@ -147,6 +149,7 @@ impl Session<'_> {
         // A context that stands for its subjects must stay in IMPORT until they have their own modes.
         let final_modes = plan.modes.iter().filter_map(|scope| Some((scope, source.own_mode(scope)?)));
         let (of_contexts, of_subjects): (Vec<_>, Vec<_>) = final_modes.partition(|(scope, _)| scope.is_context());
+
         let set = async |(scope, mode): (&Subject, &str)| {
             let is_switch =
                 mode == IMPORT && target.mode(scope) != IMPORT && !plan.opens(scope) && !plan.forced.contains(scope);
@@ -154,13 +157,14 @@ impl Session<'_> {
                 modes::force(api, scope).await.map(|()| None)
             } else if is_switch {
                 modes::switch(api, scope).await.map(|()| None)
-            } else if mode.starts_with("READONLY") && self.unsettled.contains(scope) {
+            } else if mode.starts_with("READONLY") && self.scopes_with_refused_setting.contains(scope) {
                 Ok(Some(format!("{mode} is not set, since a second import could then not write the refused setting")))
             } else {
                 modes::offer(api, scope, mode).await
             };
             Ok(why?.map(|why| Finding::new(SettingKind::Mode.name(), scope, why)))
         };
+
         let refused = api.workers.in_waves("setting modes", vec![of_subjects, of_contexts], set).await?;
         Ok(refused.into_iter().flatten().collect())
     }
