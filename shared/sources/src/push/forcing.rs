@@ -9,6 +9,7 @@ use registrar_access::Action::{RegisterSchema, UpdateConfig};
 use registrar_api::Validation;
 use registrar_client::{Error, ErrorKind, Transport};
 use registrar_explain::{Advice, REGISTRY_FLAGS, SOURCE_FLAGS};
+use registrar_model::Level;
 use registrar_text::Command;
 use std::rc::Rc;
 
@@ -73,7 +74,8 @@ impl Push<'_> {
             RegistryVerdict::CannotForce => {
                 let breaks = step.report.accepted.extract_if(.., |finding| !finding.is_warning);
                 step.report.findings.extend(breaks.map(|finding| Finding { reason: None, ..finding }));
-                step.report.advice.ways_out = self.forcing_commands(step, step.report.level.unwrap_or("LEVEL"));
+                step.report.advice.ways_out =
+                    self.forcing_commands(step, step.report.level.map_or("LEVEL", Level::name));
                 step.mark_refused();
             }
         }

@@ -24,7 +24,7 @@ pub struct SchemaReport {
     /// The result in a word.
     pub verdict: SchemaResult,
     /// The level that it was judged by.
-    pub level: Option<&'static str>,
+    pub level: Option<Level>,
     /// Who must be upgraded first.
     pub upgrade: Option<UpgradeOrder>,
     /// Why it fails.
@@ -134,7 +134,7 @@ impl SchemaReport {
     }
 
     fn name_safe_steps(&mut self) {
-        let Some(level) = self.level.and_then(Level::parse) else { return };
+        let Some(level) = self.level else { return };
         let against_latest = self.findings.iter().filter(|finding| !finding.is_against_older);
         let changed_now: HashSet<_> = against_latest.filter_map(Finding::site).cloned().collect();
         for finding in &mut self.findings {
@@ -268,7 +268,7 @@ impl SchemaReport {
 
     /// Returns the report as text that is safe for a terminal.
     pub fn lines(&self, style: Style) -> Vec<String> {
-        let level = self.level.map(|level| format!(" ({level})")).unwrap_or_default();
+        let level = self.level.map(|level| format!(" ({})", level.name())).unwrap_or_default();
         // GitHub would obey the name of a file that starts with `::`.
         let start = if style == Style::Github { "checked " } else { "" };
         let verdict = style.paint(if self.findings.is_empty() { GREEN } else { RED }, self.verdict.into());

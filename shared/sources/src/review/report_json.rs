@@ -2,6 +2,7 @@
 
 use super::{Finding, SchemaReport, SchemaResult};
 use registrar_explain::{Suggestions, UpgradeOrder};
+use registrar_model::Level;
 use serde::{Serialize, Serializer};
 
 #[derive(Serialize)]
@@ -45,6 +46,7 @@ impl SchemaReport {
 impl Serialize for SchemaReport {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let Self { ref source, verdict, level, upgrade, ref affected, .. } = *self;
+        let level = level.map(Level::name);
         ReportJson { source, verdict, level, upgrade, findings: self.findings_json(), affected }.serialize(serializer)
     }
 }

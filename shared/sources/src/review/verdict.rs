@@ -103,7 +103,7 @@ impl<'a> CheckRules<'a> {
     pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
         let own = &history.new.own;
         let source = own.label.clone();
-        let level = Some(self.level.name());
+        let level = Some(self.level);
         // A registry returns a version that it has, whatever rules have come since.
         if history.is_unchanged && history.new.parsed().is_ok_and(|one| one.validate(false).is_ok()) {
             let upgrade = Some(UpgradeOrder::Any);
