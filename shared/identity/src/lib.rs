@@ -14,7 +14,6 @@ pub use files::{FileStamp, read_key_file, read_secret_file, read_secret_text};
 pub use htpasswd::Htpasswd;
 pub use token::{
     IssuerResponse, Issuers, JwksFetcher, JwksFuture, SignInAttempt, TokenExchange, TokenFuture, is_about_claims,
-    is_about_client,
 };
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -25,6 +24,10 @@ use std::time::{Duration, SystemTime};
 pub enum AuthenticationError {
     /// The credentials are wrong: 401.
     Invalid(&'static str),
+    /// A token is signed by a trusted issuer, but its claims are wrong: 401. The caller may be told the cause.
+    InvalidClaims(&'static str),
+    /// In a sign-in, the issuer refuses this registry's client id or secret: 503. The text is for the log.
+    ClientRefused(String),
     /// The keys or the file to check them with are missing: 503. The text is for the log.
     Unavailable(String),
     /// Too many checks wait, or the sender has guessed too often: 429.

@@ -47,7 +47,8 @@ impl From<AuthenticationError> for RequestError {
     fn from(refused: AuthenticationError) -> Self {
         match refused {
             AuthenticationError::Invalid(why) => Unauthenticated(why),
-            AuthenticationError::Unavailable(why) => Self::Unavailable(why),
+            AuthenticationError::InvalidClaims(why) => Self::InvalidClaims(why),
+            AuthenticationError::Unavailable(why) | AuthenticationError::ClientRefused(why) => Self::Unavailable(why),
             AuthenticationError::Busy => RequestError::TooManyPasswords,
         }
     }

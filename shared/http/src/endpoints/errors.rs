@@ -34,7 +34,7 @@ pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_confl
             );
             ErrorResponse::new(Code::OtherOrigin, message)
         }
-        RequestError::NoCredentials | RequestError::Unauthenticated(_) => {
+        RequestError::NoCredentials | RequestError::Unauthenticated(_) | RequestError::InvalidClaims(_) => {
             ErrorResponse::new(Code::Unauthorized, "Unauthorized")
         }
         RequestError::Open => ErrorResponse::new(Code::Forbidden, ErrorDetail::AccessOff.message()),

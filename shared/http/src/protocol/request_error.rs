@@ -14,6 +14,8 @@ pub(crate) enum RequestError {
     NoCredentials,
     /// The credentials are wrong; the reason for the log.
     Unauthenticated(&'static str),
+    /// A correctly signed token has wrong claims; the reason for the log and for the caller.
+    InvalidClaims(&'static str),
     /// A call about keys or permissions to a registry that is open.
     Open,
     /// The principal has sent more than this many requests in a second.
@@ -87,7 +89,7 @@ impl RequestError {
     pub(crate) fn about_credentials(&self) -> Option<&str> {
         match self {
             Self::NoCredentials => Some("no credentials"),
-            Self::Unauthenticated(why) => Some(why),
+            Self::Unauthenticated(why) | Self::InvalidClaims(why) => Some(why),
             Self::Unavailable(why) => Some(why),
             Self::TooManyPasswords => Some("too many passwords"),
             _ => None,

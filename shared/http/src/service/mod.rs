@@ -409,13 +409,16 @@ impl HttpService {
 
     pub(crate) fn refuse(&self, parts: &Parts, failure: RequestError, route: Option<&Route>) -> Reply {
         let unsupported = matches!(failure, RequestError::UnsupportedMediaType);
-        let authorizer =
-            if matches!(failure, RequestError::Unauthenticated(_)) { self.shared.authorizer.as_ref() } else { None };
+        let authorizer = if matches!(failure, RequestError::Unauthenticated(_) | RequestError::InvalidClaims(_)) {
+            self.shared.authorizer.as_ref()
+        } else {
+            None
+        };
         let delay = authorizer
             .and_then(|authorizer| authorizer.delay(parts, self.shared.registry.store().runtime().now_millis()));
 
         let token_error = match failure {
-            RequestError::Unauthenticated(cause) if registrar_identity::is_about_claims(cause) => Some(cause),
+            RequestError::InvalidClaims(cause) => Some(cause),
             _ => None,
         };
 

@@ -13,8 +13,8 @@ const NO_EXPIRY: &str = "the token has no expiry";
 const OTHER_AUDIENCE: &str = "the token is for another audience";
 const NO_SUBJECT: &str = "the token has no valid subject";
 
-/// Whether the cause of a refusal is about the claims of a correctly signed token. Such a cause may be told to the
-/// caller, because a trusted issuer has signed the token.
+/// Whether a cause that a client has read from a response is the text of an [`AuthenticationError::InvalidClaims`].
+/// The server has the error itself, and matches on the variant.
 pub fn is_about_claims(cause: &str) -> bool {
     [EXPIRED, NOT_YET_VALID, MALFORMED_TIME, NO_EXPIRY, OTHER_AUDIENCE, NO_SUBJECT].contains(&cause)
 }
@@ -42,8 +42,8 @@ pub(super) struct Lifetime {
 impl Lifetime {
     pub(super) fn check(&self, now: SystemTime) -> Result<(), AuthenticationError> {
         match now.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs_f64() {
-            now if now >= self.until => Err(AuthenticationError::Invalid(EXPIRED)),
-            now if now < self.from => Err(AuthenticationError::Invalid(NOT_YET_VALID)),
+            now if now >= self.until => Err(AuthenticationError::InvalidClaims(EXPIRED)),
+            now if now < self.from => Err(AuthenticationError::InvalidClaims(NOT_YET_VALID)),
             _ => Ok(()),
         }
     }
@@ -52,16 +52,16 @@ impl Lifetime {
 impl ClaimRules {
     pub(super) fn lifetime(&self, claims: &Value) -> Result<Lifetime, AuthenticationError> {
         let start = |name| {
-            claims.get(name).map_or(Some(0.0), Value::as_f64).ok_or(AuthenticationError::Invalid(MALFORMED_TIME))
+            claims.get(name).map_or(Some(0.0), Value::as_f64).ok_or(AuthenticationError::InvalidClaims(MALFORMED_TIME))
         };
-        let end = claims["exp"].as_f64().ok_or(AuthenticationError::Invalid(NO_EXPIRY))?;
+        let end = claims["exp"].as_f64().ok_or(AuthenticationError::InvalidClaims(NO_EXPIRY))?;
         let skew = f64::from(self.skew_seconds);
         Ok(Lifetime { from: start("nbf")?.max(start("iat")?) - skew, until: end + skew })
     }
 
     pub(super) fn principal(&self, claims: &Value) -> Result<Principal, AuthenticationError> {
         if !texts(claim(claims, &self.audience_claim)).any(|named| self.audiences.iter().any(|own| own == named)) {
-            return Err(AuthenticationError::Invalid(OTHER_AUDIENCE));
+            return Err(AuthenticationError::InvalidClaims(OTHER_AUDIENCE));
         }
         let mut principal = self.identity(claims)?;
         principal.grants = self.grants(claims);
@@ -74,7 +74,7 @@ impl ClaimRules {
         let subject = claim(claims, &self.subject_claim).as_str().filter(|subject| !subject.is_empty());
         let mut principal = subject
             .and_then(|subject| Principal::new(AuthMethod::Jwt, &prefixed(subject)))
-            .ok_or(AuthenticationError::Invalid(NO_SUBJECT))?
+            .ok_or(AuthenticationError::InvalidClaims(NO_SUBJECT))?
             .in_groups(texts(claim(claims, &self.groups_claim)).map(prefixed));
         principal.attributes = self
             .attributes

@@ -15,7 +15,7 @@ mod sign_in;
 
 pub use claims::is_about_claims;
 pub use fetch::{JwksFetcher, JwksFuture};
-pub use sign_in::{IssuerResponse, SignInAttempt, TokenExchange, TokenFuture, is_about_client};
+pub use sign_in::{IssuerResponse, SignInAttempt, TokenExchange, TokenFuture};
 
 use crate::{AuthenticationError, lock};
 use cache::{RememberedTokens, VerifiedToken};

@@ -49,9 +49,9 @@ impl Scene {
     async fn send(&self, token: &str, seconds: u64) -> (u16, usize) {
         let status = match self.issuers.verify(token, at(seconds)).await {
             Ok(_) => 200,
-            Err(AuthenticationError::Invalid(_)) => 401,
+            Err(AuthenticationError::Invalid(_) | AuthenticationError::InvalidClaims(_)) => 401,
             Err(AuthenticationError::Busy) => 429,
-            Err(AuthenticationError::Unavailable(_)) => 503,
+            Err(AuthenticationError::Unavailable(_) | AuthenticationError::ClientRefused(_)) => 503,
         };
         (status, self.server.lock().unwrap().asked.len())
     }

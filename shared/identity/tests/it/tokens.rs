@@ -17,7 +17,10 @@ fn verify(issuers: &Issuers, token: &str, seconds: u64) -> Result<Principal, Aut
 
 fn assert_invalid(issuers: &Issuers, token: &str, reason: &str, case: &str) {
     let verdict = verify(issuers, token, 0);
-    assert!(matches!(verdict, Err(AuthenticationError::Invalid(text)) if text.contains(reason)), "{case}: {verdict:?}");
+    assert!(
+        matches!(verdict, Err(AuthenticationError::Invalid(text) | AuthenticationError::InvalidClaims(text)) if text.contains(reason)),
+        "{case}: {verdict:?}"
+    );
 }
 
 #[test]

@@ -8,7 +8,7 @@ use crate::response::redirect;
 use crate::session::Cookie;
 use http::header::SET_COOKIE;
 use registrar_http::{NamedPerson, UiUser};
-use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt, is_about_client};
+use registrar_identity::{AuthenticationError, IssuerResponse, Issuers, SignInAttempt};
 
 /// The page to go on with shares a cookie with the attempt.
 const MAX_NEXT_BYTES: usize = 2_000;
@@ -84,11 +84,11 @@ fn explanation(error: &str) -> &'static str {
 fn refusal(refused: AuthenticationError) -> PageError {
     const OUTAGE: &str = "The issuer cannot be reached now.";
     match refused {
-        AuthenticationError::Invalid(why) => {
+        AuthenticationError::Invalid(why) | AuthenticationError::InvalidClaims(why) => {
             tracing::info!(why, "a sign-in failed");
             PageError::forbidden(format!("The sign-in failed: {why}."))
         }
-        AuthenticationError::Unavailable(why) if is_about_client(&why) => PageError::unavailable(
+        AuthenticationError::ClientRefused(why) => PageError::unavailable(
             "The issuer refuses this registry as its client. An administrator must check the id and the secret in signIn.",
             &why,
         ),

@@ -22,11 +22,6 @@ const KNOWN_ERRORS: [&str; 6] = [
     "invalid_scope",
 ];
 
-/// Whether the cause of a failed sign-in is that the issuer refuses the id or the secret of the client.
-pub fn is_about_client(cause: &str) -> bool {
-    cause.ends_with("with invalid_client") || cause.ends_with("with unauthorized_client")
-}
-
 /// A function that sends a request to a `tokenUrl`.
 pub type TokenExchange = Arc<dyn Fn(Request<String>) -> TokenFuture + Send + Sync>;
 
@@ -35,16 +30,18 @@ pub type TokenFuture = Pin<Box<dyn Future<Output = Result<Response<Vec<u8>>, Str
 
 /// Returns the ID token, not yet verified. The request is sent once, because a code counts once.
 ///
-/// `unavailable` makes the refusal for a failure that is not the fault of the person who signs in.
+/// `describe` makes the log text for a failure that is not the fault of the person who signs in.
 pub(super) async fn id_token(
     request: Request<String>,
     exchange: Option<&TokenExchange>,
     client: &SignInClient,
-    unavailable: impl Fn(String) -> AuthenticationError + Copy,
+    describe: impl Fn(String) -> String + Copy,
 ) -> Result<String, AuthenticationError> {
+    let unavailable = move |cause: String| AuthenticationError::Unavailable(describe(cause));
     let answer = send(request, exchange, client).await.map_err(unavailable)?;
     let body: Value = serde_json::from_slice(answer.body()).unwrap_or_default();
     let error = KNOWN_ERRORS.into_iter().find(|known| body["error"] == *known);
+
     match (answer.status(), error) {
         (StatusCode::OK, None) => {
             let token = body["id_token"].as_str().map(str::to_owned);
@@ -53,6 +50,9 @@ pub(super) async fn id_token(
         }
         (_, Some("invalid_grant")) => {
             Err(AuthenticationError::Invalid("the issuer refuses the code; it may be used or too old"))
+        }
+        (status, Some(error @ ("invalid_client" | "unauthorized_client"))) => {
+            Err(AuthenticationError::ClientRefused(describe(format!("tokenUrl returned {status} with {error}"))))
         }
         (status, Some(error)) => Err(unavailable(format!("tokenUrl returned {status} with {error}"))),
         (status, None) => Err(unavailable(format!("tokenUrl returned {status}"))),

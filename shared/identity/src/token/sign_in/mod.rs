@@ -5,7 +5,7 @@ mod exchange;
 mod id_token;
 mod setting;
 
-pub use exchange::{TokenExchange, TokenFuture, is_about_client};
+pub use exchange::{TokenExchange, TokenFuture};
 
 pub(super) use client::SignInClient;
 pub(super) use setting::SignInSetting;
@@ -94,10 +94,10 @@ impl Issuers {
         let (issuer, client) = self.sign_in_named(&attempt.issuer)?;
         response.check(attempt, issuer)?;
         let started = Instant::now();
-        let unavailable =
-            |cause| AuthenticationError::Unavailable(format!("issuer '{}' gives no ID token: {cause}", attempt.issuer));
+        let describe = |cause: String| format!("issuer '{}' gives no ID token: {cause}", attempt.issuer);
+        let unavailable = |cause| AuthenticationError::Unavailable(describe(cause));
         let request = client.token_request(attempt, response.code, redirect_uri).map_err(unavailable)?;
-        let token = exchange::id_token(request, self.exchange.as_ref(), client, unavailable).await?;
+        let token = exchange::id_token(request, self.exchange.as_ref(), client, describe).await?;
         // The token is issued after `now`. With a small skew it would not be valid yet.
         id_token::principal(&token, issuer, &client.id, &attempt.nonce, now + started.elapsed()).await
     }

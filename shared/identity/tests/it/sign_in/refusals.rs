@@ -8,7 +8,7 @@ use serde_json::json;
 use std::time::Duration;
 
 fn is_invalid(verdict: &Result<Principal, AuthenticationError>, reason: &str) -> bool {
-    matches!(verdict, Err(AuthenticationError::Invalid(text)) if text.contains(reason))
+    matches!(verdict, Err(AuthenticationError::Invalid(text) | AuthenticationError::InvalidClaims(text)) if text.contains(reason))
 }
 
 #[tokio::test(start_paused = true)]
@@ -110,7 +110,13 @@ async fn a_failed_exchange_is_not_repeated_and_quotes_nothing_of_the_answer() {
             0,
             AuthenticationError::Invalid("the issuer refuses the code; it may be used or too old"),
         ),
-        (error(401, "invalid_client"), 0, unavailable("tokenUrl returned 401 Unauthorized with invalid_client")),
+        (
+            error(401, "invalid_client"),
+            0,
+            AuthenticationError::ClientRefused(
+                "issuer 'corp' gives no ID token: tokenUrl returned 401 Unauthorized with invalid_client".to_owned(),
+            ),
+        ),
         (error(400, CODE), 0, unavailable("tokenUrl returned 400 Bad Request")),
         (Ok((302, token.clone())), 0, unavailable("tokenUrl returned 302 Found")),
         (Ok((500, CODE.to_owned())), 0, unavailable("tokenUrl returned 500 Internal Server Error")),

@@ -108,7 +108,7 @@ async fn an_id_token_does_not_become_a_bearer_token() {
     scene.finish().await.unwrap();
     assert_eq!(
         scene.issuers.verify(&token, at(NOW)).await,
-        Err(AuthenticationError::Invalid("the token is for another audience"))
+        Err(AuthenticationError::InvalidClaims("the token is for another audience"))
     );
 }
 
