@@ -46,8 +46,8 @@ pub(crate) fn grouped(program: Command) -> Command {
     program.mut_subcommands(with_short_help).help_template(format!("{{about}}\n\nUsage: {{usage}}\n\nCommands:\n{everyday}\n\nMore commands, each with --help:\n{groups}\n\nOptions:\n{{options}}{{after-help}}"))
 }
 
-/// Leaves to `--help` what few people need: the details of the connection, most settings of `serve`, and all that follows
-/// the examples.
+/// Leaves to `--help` what few people need: the details of the connection, most settings of `serve`, and all that
+/// follows the examples.
 fn with_short_help(command: Command) -> Command {
     let command = command.mut_subcommands(with_short_help).mut_args(|argument| {
         let name = argument.get_long().unwrap_or_default();

@@ -32,8 +32,8 @@ use registrar_settings::{Values, declared, unknown_variables};
 use std::io::IsTerminal;
 use std::process::ExitCode;
 
-/// The allocator of the C library is slower, and keeps freed memory for each thread, so memory would grow with the number of
-/// processors.
+/// The allocator of the C library is slower, and keeps freed memory for each thread, so memory would grow with the
+/// number of processors.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

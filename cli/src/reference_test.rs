@@ -1,4 +1,5 @@
-//! The reference pages that are made from the source. A stale page fails its test, and `REGISTRAR_WRITE_DOCS=1` writes it anew.
+//! The reference pages that are made from the source. A stale page fails its test, and `REGISTRAR_WRITE_DOCS=1` writes
+//! it anew.
 
 use crate::arguments::Cli;
 use clap::{Arg, Command, CommandFactory};

@@ -1,4 +1,5 @@
-//! The flags of `serve` and `upgrade`, and the help about variables. All of it comes from the declarations of the settings.
+//! The flags of `serve` and `upgrade`, and the help about variables. All of it comes from the declarations of the
+//! settings.
 
 use clap::{Arg, ArgAction, ArgMatches};
 use registrar_server::Flags;

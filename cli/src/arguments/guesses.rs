@@ -1,5 +1,5 @@
-//! Command lines that people guess from other commands or other tools. They are tried only for a line that is not valid as
-//! it stands, so none changes what a valid line means.
+//! Command lines that people guess from other commands or other tools. They are tried only for a line that is not valid
+//! as it stands, so none changes what a valid line means.
 
 use registrar_model::{Level, Mode};
 

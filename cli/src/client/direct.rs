@@ -1,4 +1,5 @@
-//! A registry in this process. A user who can write the data is its administrator; the routes still check and audit each change.
+//! A registry in this process. A user who can write the data is its administrator; the routes still check and audit
+//! each change.
 
 use crate::terminal::Terminal;
 use bytes::Bytes;
@@ -13,7 +14,8 @@ use registrar_settings::declared;
 use registrar_store::{Author, Store};
 use std::time::UNIX_EPOCH;
 
-/// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a lock-out.
+/// The settings that change an event or a verdict. A mistake in any other must not prevent the recovery from a
+/// lock-out.
 const SETTINGS: [&str; 4] = [
     declared::REGISTRAR_AUDIT_DAYS.name(),
     declared::REGISTRAR_GRANTS.name(),

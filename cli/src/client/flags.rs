@@ -59,8 +59,9 @@ impl ServerFlags {
     }
 }
 
-// A registry behind a URL, or its data. `--data` and `--table` bypass every right, so the environment cannot choose them. They
-// also bypass the settings and the key file of the server, so a command that writes schemas takes `ServerFlags`.
+// A registry behind a URL, or its data. `--data` and `--table` bypass every right, so the environment cannot choose
+// them. They also bypass the settings and the key file of the server, so a command that writes schemas takes
+// `ServerFlags`.
 #[derive(Debug, Args)]
 pub(crate) struct ClientFlags {
     #[command(flatten)]

@@ -9,8 +9,8 @@ use registrar_net::AwsEndpoint;
 
 const SERVICE: &str = "iam";
 
-/// Returns the client for the partition of a table. If the table is at an endpoint of the user's, IAM must be at one too: the role
-/// for an emulator's table must not end up in a real account.
+/// Returns the client for the partition of a table. If the table is at an endpoint of the user's, IAM must be at one
+/// too: the role for an emulator's table must not end up in a real account.
 pub(crate) async fn iam(partition: &str, region: &str, has_own_endpoint: bool) -> Result<Iam, Failure> {
     let profile = Profile::empty()
         .with(Setting::CaFile, variable("AWS_CA_BUNDLE").as_deref())

@@ -1,4 +1,5 @@
-//! From flags, profiles and the environment to the client of a registry: behind URLs, or in this process over the data itself.
+//! From flags, profiles and the environment to the client of a registry: behind URLs, or in this process over the data
+//! itself.
 
 mod aws;
 mod direct;

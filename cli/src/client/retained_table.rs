@@ -1,8 +1,9 @@
 //! Leads from the empty table of a new stack to the table that a deleted stack has left.
 //!
-//! `CloudFormation` names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets a new table,
-//! which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API keys do not work there, so
-//! `keys create --table` is the command that its operator runs before any client can register.
+//! `CloudFormation` names a table `STACK-GlobalTable-RANDOM`, and keeps it when the stack is deleted. A new stack gets
+//! a new table, which assigns ids from 1 again, so consumers would read old records with the wrong schemas. The old API
+//! keys do not work there, so `keys create --table` is the command that its operator runs before any client can
+//! register.
 
 use super::direct::DirectTransport;
 use crate::failure::Failure;

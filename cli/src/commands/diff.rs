@@ -160,7 +160,8 @@ fn compare_outlines(
     Ok(changes(&before.map_err(|error| old.invalid(&error))?, &after.map_err(|error| new.invalid(&error))?))
 }
 
-/// Between a file and a registered version, a producer's spelling is no change, unless `push` would register the file for it.
+/// Between a file and a registered version, a producer's spelling is no change, unless `push` would register the file
+/// for it.
 fn drop_spellings(
     found: &mut Vec<Change>,
     old: &LinkedSchema,

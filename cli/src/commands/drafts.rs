@@ -127,7 +127,8 @@ impl Drafts {
                 let subject = resolver.subject(&name.subject, Intent::Change).await?;
                 let call = drafts::approve(&subject, name.draft).flag("normalize", normalize).flag("force", force);
 
-                // Review the draft first: after the approval it is the latest version, and would be compared with itself.
+                // Review the draft first: after the approval it is the latest version, and would be compared with
+                // itself.
                 let report = match client.extension(drafts::get(&subject, name.draft)).await {
                     Ok(draft) => Ok(reviewed(&client, &subject.to_string(), &json!(draft)).await),
                     Err(failure) => Err(Error::from(failure)),

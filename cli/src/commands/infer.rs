@@ -255,7 +255,8 @@ fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     Ok((name, Box::new(file)))
 }
 
-/// Spreadsheets save CSV in the code page of the system. Only ASCII reaches the schema, so the other letters need not be right.
+/// Spreadsheets save CSV in the code page of the system. Only ASCII reaches the schema, so the other letters need not
+/// be right.
 fn description(bytes: &[u8]) -> std::io::Result<String> {
     let mut unmarked = Vec::new();
     TextStream::new(bytes).read_to_end(&mut unmarked)?;

@@ -1,7 +1,9 @@
-//! The commands, in one file each. `serve` and `upgrade` read the settings of a server, so `arguments` lists them apart.
+//! The commands, in one file each. `serve` and `upgrade` read the settings of a server, so `arguments` lists them
+//! apart.
 //!
 //! To add one, write a file with a struct that derives `clap::Args`, has examples in `after_help` and has
-//! `run(self) -> Result<(), Failure>`. It flattens `client::ServerFlags` if it calls a registry. Then add a variant and an arm here.
+//! `run(self) -> Result<(), Failure>`. It flattens `client::ServerFlags` if it calls a registry. Then add a variant and
+//! an arm here.
 
 mod apply;
 mod associations;

@@ -162,7 +162,8 @@ impl Rules {
         }
     }
 
-    /// Returns the context of `--env`. With it, the registry refuses to touch a rule that also holds for other environments.
+    /// Returns the context of `--env`. With it, the registry refuses to touch a rule that also holds for other
+    /// environments.
     fn resolve_scope(&mut self, resolver: &SubjectResolver<'_>) -> Result<Option<String>, Failure> {
         if matches!(self.command, RulesCommand::Add { .. } | RulesCommand::Set { .. } | RulesCommand::Delete { .. }) {
             // The registry prefers the context of the URL, so it would change the rules of that one.

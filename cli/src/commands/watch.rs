@@ -186,7 +186,8 @@ fn place(text: &str) -> Result<String, &'static str> {
     if is_known { Ok(text.to_owned()) } else { Err("not now, oldest or a cursor of the feed") }
 }
 
-/// `None` if the file does not exist yet. Any other content than a cursor is refused, so that no other file is overwritten.
+/// `None` if the file does not exist yet. Any other content than a cursor is refused, so that no other file is
+/// overwritten.
 fn read_cursor(file: &Path) -> Result<Option<String>, String> {
     let text = match fs::read_to_string(file) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),

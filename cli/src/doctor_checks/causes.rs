@@ -1,4 +1,5 @@
-//! From a failed request to its likely cause. A gateway's error codes say no more than its status, so its messages decide.
+//! From a failed request to its likely cause. A gateway's error codes say no more than its status, so its messages
+//! decide.
 
 use super::report::Problem;
 use bytes::Bytes;
@@ -97,8 +98,8 @@ fn token_error(response: &Response<Bytes>) -> Option<&str> {
     description.split('"').next().filter(|cause| registrar_identity::is_about_claims(cause))
 }
 
-/// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses the codes 502
-/// and 504, and 403 only for browsers. For the other codes, the gateway's header decides.
+/// The templates give API Gateway's own errors the registry's form, with the status as the code. A registry never uses
+/// the codes 502 and 504, and 403 only for browsers. For the other codes, the gateway's header decides.
 fn is_of_gateway(response: &Response<Bytes>, code: u16) -> bool {
     matches!(code, 403 | 502 | 504) || response.headers().contains_key("x-amzn-errortype")
 }

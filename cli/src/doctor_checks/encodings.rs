@@ -1,4 +1,5 @@
-//! Reads a large schema with the headers of each known client. A gateway decides by them whether it decodes a binary response.
+//! Reads a large schema with the headers of each known client. A gateway decides by them whether it decodes a binary
+//! response.
 
 use super::causes::refused;
 use super::report::{CheckOutcome, Problem};

@@ -1,4 +1,5 @@
-//! A delete and a revocation must end cached responses. On Lambda, another function has cached them than the one that writes.
+//! A delete and a revocation must end cached responses. On Lambda, another function has cached them than the one that
+//! writes.
 
 use super::probe::{DoctorClient, Permissions};
 use super::report::{CheckOutcome, Problem};
@@ -11,7 +12,8 @@ use registrar_client::{Call, calls};
 use serde::de::IgnoredAny;
 use std::time::Duration;
 
-/// A process caches a response only 2 seconds after it has first seen the subject's epoch (`docs/internals/storage.md#the-response-cache`).
+/// A process caches a response only 2 seconds after it has first seen the subject's epoch
+/// (`docs/internals/storage.md#the-response-cache`).
 const UNTIL_CACHED: Duration = Duration::from_millis(2_200);
 /// Several instances may take turns.
 const READS: usize = 3;

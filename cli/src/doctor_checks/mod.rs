@@ -1,4 +1,5 @@
-//! The checks of `registrar doctor`. They prove from outside what no test can: that the parts of one deployment fit together.
+//! The checks of `registrar doctor`. They prove from outside what no test can: that the parts of one deployment fit
+//! together.
 
 mod burst;
 mod causes;

@@ -86,7 +86,8 @@ impl DoctorReport {
         self.checks.push(DoctorCheck { name, outcome });
     }
 
-    /// Records the result of a check, and returns whether it is `Ok`. A check must therefore report its failure as `Err`.
+    /// Records the result of a check, and returns whether it is `Ok`. A check must therefore report its failure as
+    /// `Err`.
     pub(super) fn add(&mut self, name: &'static str, result: Result<CheckOutcome, Problem>) -> bool {
         let has_passed = result.is_ok();
         self.note(name, result.unwrap_or_else(CheckOutcome::Failed));

@@ -1,4 +1,5 @@
-//! The schemas that the checks register. Those with different `doc` are different schemas, and compatible with each other.
+//! The schemas that the checks register. Those with different `doc` are different schemas, and compatible with each
+//! other.
 
 use serde_json::{Value, json};
 
@@ -27,7 +28,8 @@ impl SampleFormat {
         }
     }
 
-    /// Returns the body of a registration. `doc` must need no escapes. The names satisfy the preset `production` of content rules.
+    /// Returns the body of a registration. `doc` must need no escapes. The names satisfy the preset `production` of
+    /// content rules.
     pub(super) fn request(self, doc: &str) -> Value {
         let integer = match self {
             Self::Avro => "long",

@@ -12,7 +12,8 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
-/// Subjects whose names begin with this are deleted first, because a schema cannot be deleted while another refers to it.
+/// Subjects whose names begin with this are deleted first, because a schema cannot be deleted while another refers to
+/// it.
 pub(super) const REFERRER: &str = "referrer";
 /// The subject, and the `doc` of its only version, for all checks that need any schema. Each new version is an event.
 pub(super) const COMMON: &str = "common";

@@ -60,7 +60,8 @@ async fn read(client: &RegistryClient, setting: Setting, scope: &Subject) -> Res
     Ok(values)
 }
 
-/// The value is known already, so a failure here, such as a missing permission for the scopes above, only costs the sources.
+/// The value is known already, so a failure here, such as a missing permission for the scopes above, only costs the
+/// sources.
 async fn trace(
     client: &RegistryClient,
     setting: Setting,

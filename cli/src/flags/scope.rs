@@ -125,7 +125,8 @@ async fn write(
     Ok(())
 }
 
-/// A registry would skip an unknown option, and still store the others. Another product may have more options than these.
+/// A registry would skip an unknown option, and still store the others. Another product may have more options than
+/// these.
 async fn refuse_unknown(client: &RegistryClient, members: &Map<String, Value>) -> Result<(), Failure> {
     // No option is a number, so only an unknown one can be read with that value.
     let is_unknown = |name: &&str| serde_json::from_value::<ConfigUpdateRequest<'_>>(json!({*name: 0})).is_ok();
@@ -148,7 +149,8 @@ fn missing_flag(word: &str) -> Option<&'static str> {
     (registrar_model::Mode::parse(&word).is_some() || word == "READONLY_OVERRIDE").then_some("mode --set")
 }
 
-/// A registry skips the options that it does not know, and repeats the others in its response. An empty value removes an option.
+/// A registry skips the options that it does not know, and repeats the others in its response. An empty value removes
+/// an option.
 fn refuse_ignored(sent: Option<&Value>, response: &[u8]) -> Result<(), Failure> {
     let (Some(Value::Object(sent)), Ok(Value::Object(repeated))) = (sent, serde_json::from_slice(response)) else {
         return Ok(());

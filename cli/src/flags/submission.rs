@@ -38,8 +38,8 @@ pub(crate) struct Submission {
 }
 
 impl Submission {
-    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response. `send` also returns
-    /// what it has printed, so that the warnings of the response do not repeat that.
+    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response. `send` also
+    /// returns what it has printed, so that the warnings of the response do not repeat that.
     pub(crate) async fn send(
         self,
         intent: Intent,

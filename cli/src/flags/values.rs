@@ -8,7 +8,8 @@ use std::path::Path;
 /// The largest file of a rule, a policy or a key. The server's own limits are lower.
 const MAX_FILE_BYTES: u64 = 8 << 20;
 
-/// Reads the name of a rule, key, context or topic. An empty one, as from an unset variable, would address the whole collection.
+/// Reads the name of a rule, key, context or topic. An empty one, as from an unset variable, would address the whole
+/// collection.
 pub(crate) fn name(text: &str) -> Result<String, &'static str> {
     if matches!(text, "" | "." | "..") { Err("not a name") } else { Ok(text.to_owned()) }
 }

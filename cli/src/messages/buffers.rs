@@ -110,7 +110,8 @@ impl InputBuffer {
         }
     }
 
-    /// Returns where the line that begins at `start` ends, with its LF, CRLF or CR. A line also ends before a byte order mark.
+    /// Returns where the line that begins at `start` ends, with its LF, CRLF or CR. A line also ends before a byte
+    /// order mark.
     pub(crate) fn line_end(&mut self, start: usize, out: &mut OutputBuffer) -> Result<usize, Failure> {
         let mut end = self.until(out, |bytes| {
             let first = start + bytes[start..].iter().position(|byte| !byte.is_ascii_graphic())?;

@@ -293,7 +293,8 @@ impl<'a> Decoder<'a> {
         self.out.0.extend_from_slice(text.as_bytes());
     }
 
-    /// Refuses a part in which a tool has replaced bytes. A U+FFFD is a character of its own only if it is printed as one.
+    /// Refuses a part in which a tool has replaced bytes. A U+FFFD is a character of its own only if it is printed as
+    /// one.
     fn checked(
         &mut self,
         part: RecordPart<'_>,

@@ -1,4 +1,5 @@
-//! The parts of `encode` and `decode` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any registry will do.
+//! The parts of `encode` and `decode` (`docs/guides/codecs.md`). They compute here and only fetch schemas, so any
+//! registry will do.
 
 pub(crate) mod buffers;
 pub(crate) mod decoder;

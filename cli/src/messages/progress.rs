@@ -43,7 +43,8 @@ impl MessageFlags {
     }
 }
 
-/// Runs a loop over messages on one deep stack, so that no message maps its own. `work` waits for the registry with the handle.
+/// Runs a loop over messages on one deep stack, so that no message maps its own. `work` waits for the registry with the
+/// handle.
 pub(crate) fn in_one_loop<T>(work: impl FnOnce(&Handle) -> T) -> T {
     tokio::task::block_in_place(|| limits::on_deep_stack(|| work(&Handle::current())))
 }
@@ -67,8 +68,8 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Counts a record. Returns an error if the command ends with it: no later record would fare better with a registry that
-    /// is down or refuses the credentials.
+    /// Counts a record. Returns an error if the command ends with it: no later record would fare better with a registry
+    /// that is down or refuses the credentials.
     pub(crate) fn count(
         &mut self,
         done: Result<(), Failure>,

@@ -101,7 +101,8 @@ impl SchemaFlags {
         self.subject.is_some() || self.project.environment.is_some()
     }
 
-    /// Puts `--subject` into its context, and reads `SUBJECT@VERSION`. Only this client knows the choice of the default context.
+    /// Puts `--subject` into its context, and reads `SUBJECT@VERSION`. Only this client knows the choice of the default
+    /// context.
     pub(crate) async fn resolve(&mut self, client: &RegistryClient) -> Result<(), Failure> {
         let resolver = self.project.resolver(client)?;
         if let Some(Ok(given)) = self.subject.as_deref().map(str::parse) {

@@ -1,4 +1,5 @@
-//! The schema of a record whose topic is known. Each context counts its ids from 1, so an id alone can name an unrelated schema.
+//! The schema of a record whose topic is known. Each context counts its ids from 1, so an id alone can name an
+//! unrelated schema.
 
 use super::schemas::{FetchedSchema, SchemaFlags};
 use crate::failure::{Exit, Failure};

@@ -61,8 +61,8 @@ pub(crate) fn warning_lines(warnings: &[Finding]) -> Vec<String> {
     warnings.iter().map(|finding| format!("warning: {}", finding.summary())).collect()
 }
 
-/// Returns what the search for losses and hazards has found. Call it once the registry has accepted the schema, since a refusal would only
-/// repeat its error.
+/// Returns what the search for losses and hazards has found. Call it once the registry has accepted the schema, since a
+/// refusal would only repeat its error.
 pub(crate) fn accepted_warnings(warnings: Result<Vec<Finding>, Error>) -> Vec<Finding> {
     or_noted("whether the schema loses data", warnings)
 }

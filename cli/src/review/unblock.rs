@@ -1,4 +1,5 @@
-//! How `why` gets a refused schema registered. A connector, an engine or a library may generate it, so that nobody has a file.
+//! How `why` gets a refused schema registered. A connector, an engine or a library may generate it, so that nobody has
+//! a file.
 
 use super::hints;
 use crate::terminal::Terminal;

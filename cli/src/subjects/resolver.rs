@@ -123,7 +123,8 @@ impl<'a> SubjectResolver<'a> {
         }
     }
 
-    /// Scripts may rely on a URL that wins over the default context, so such a change must not silently get another target.
+    /// Scripts may rely on a URL that wins over the default context, so such a change must not silently get another
+    /// target.
     pub(crate) fn check_target(&self, intent: Intent) -> Result<(), Failure> {
         if matches!(intent, Intent::Change | Intent::SendFile | Intent::PredictWrite)
             && self.chosen().is_some_and(ContextName::is_default)

@@ -33,7 +33,8 @@ impl Asset {
     }
 }
 
-/// `None` if there is no such asset. During an update, the address of another version may arrive here, and must not be kept.
+/// `None` if there is no such asset. During an update, the address of another version may arrive here, and must not be
+/// kept.
 pub(crate) fn respond(name: &str, query: Option<&str>) -> Option<Response<Bytes>> {
     let asset = [STYLE, SCRIPT, ICON].into_iter().find(|asset| asset.name == name)?;
     let caching = if query == Some(&asset.query()) { "public, max-age=31536000, immutable" } else { "no-cache" };

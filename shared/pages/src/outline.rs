@@ -5,8 +5,8 @@ use crate::page::Page;
 use registrar_formats::Schema;
 use registrar_formats::review::{Outline, outline};
 
-/// Most bytes of the full names of all fields. A long name of a type counts once for each of its fields, so they can be far longer
-/// than the text.
+/// Most bytes of the full names of all fields. A long name of a type counts once for each of its fields, so they can be
+/// far longer than the text.
 const MAX_PATH_BYTES: usize = 4 << 20;
 
 /// Showing an outline is long work, however short the text is.

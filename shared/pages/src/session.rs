@@ -1,6 +1,7 @@
 //! Sessions: signed cookies, and the token that a form must send.
 //!
-//! Every browser has a session, also before it signs in and in an open registry. So the form that signs in has a token, too.
+//! Every browser has a session, also before it signs in and in an open registry. So the form that signs in has a token,
+//! too.
 
 use crate::error::PageError;
 use crate::site::Site;

@@ -15,8 +15,8 @@ pub(crate) struct Site {
 }
 
 impl Site {
-    /// By `REGISTRAR_UI_URL`, or else by the request. Without TLS, only loopback is believed to be `http`: any other host may have a
-    /// proxy in front, and never gets a cookie that travels in clear.
+    /// By `REGISTRAR_UI_URL`, or else by the request. Without TLS, only loopback is believed to be `http`: any other
+    /// host may have a proxy in front, and never gets a cookie that travels in clear.
     pub(crate) fn of(ui_request: &UiRequest<'_>) -> Result<Self, PageError> {
         let mount = ui_request.mount();
         if let Some(url) = &ui_request.options().pages.url {

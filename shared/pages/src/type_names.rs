@@ -1,6 +1,7 @@
 //! Which type a name in a schema means.
 //!
-//! A type's key is its full name. In JSON Schema it is a fragment, such as `#/$defs/Address`, or `#` for the whole document.
+//! A type's key is its full name. In JSON Schema it is a fragment, such as `#/$defs/Address`, or `#` for the whole
+//! document.
 
 use crate::address::Address;
 use percent_encoding::percent_decode_str;

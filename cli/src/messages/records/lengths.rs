@@ -1,7 +1,7 @@
 //! Records after their lengths, which no bytes of a message can disturb.
 //!
-//! A length is four bytes, the highest first, and comes before its own part. Or it is a decimal number and one blank, and the
-//! lengths of key and value both come first, since `kcat` has no binary length for keys. -1 stands for null.
+//! A length is four bytes, the highest first, and comes before its own part. Or it is a decimal number and one blank,
+//! and the lengths of key and value both come first, since `kcat` has no binary length for keys. -1 stands for null.
 
 use crate::failure::Failure;
 use crate::messages::buffers::{InputBuffer, MAX_HELD_BYTES, OutputBuffer};

@@ -105,7 +105,8 @@ fn explained(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Fai
     }
 }
 
-/// Returns where the message ends whose first line ends at `end` and is as wide as tools wrap, and the number of its lines.
+/// Returns where the message ends whose first line ends at `end` and is as wide as tools wrap, and the number of its
+/// lines.
 fn wrapped(
     input: &mut InputBuffer,
     mut end: usize,

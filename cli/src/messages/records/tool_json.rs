@@ -1,7 +1,7 @@
 //! Records as `kcat -J` and `rpk topic consume` print them.
 //!
-//! `kcat` puts bytes into its strings as they are, so its output is whole but no UTF-8. `rpk` writes `\ufffd` for such a byte,
-//! and `jq` that character itself.
+//! `kcat` puts bytes into its strings as they are, so its output is whole but no UTF-8. `rpk` writes `\ufffd` for such
+//! a byte, and `jq` that character itself.
 
 use crate::failure::Failure;
 use crate::messages::buffers::InputBuffer;
@@ -73,7 +73,8 @@ fn parse(text: &[u8], origin: &Origin) -> Result<Printed<Header>, Failure> {
     Ok(Printed { topic, partition, offset, key, value, headers })
 }
 
-/// Refuses a record that has no value and yet is no tombstone, as after `rpk --meta-only`, or from a tool with other names.
+/// Refuses a record that has no value and yet is no tombstone, as after `rpk --meta-only`, or from a tool with other
+/// names.
 #[expect(clippy::zero_sized_map_values, reason = "a JSON object is read only as a map")]
 fn with_value(printed: Printed<Header>, text: &[u8]) -> Result<Printed<Header>, Failure> {
     if printed.value.is_some() {

@@ -1,4 +1,5 @@
-//! The responses of `registrar-api`, with their subjects and schemas parsed. Every other member is reached through `Deref`.
+//! The responses of `registrar-api`, with their subjects and schemas parsed. Every other member is reached through
+//! `Deref`.
 
 use registrar_api::{self as api, SchemaString};
 use registrar_model::{Metadata, Reference, SchemaType, Subject};

@@ -133,8 +133,8 @@ impl<'a> Api<'a> {
         self.call(calls::summary(name_of(subject)).flag("deleted", true).read_as()).await
     }
 
-    /// The subject that a page about this name shows: itself if it has versions, else the target of its alias. So a link to a
-    /// subject with versions leads to no other.
+    /// The subject that a page about this name shows: itself if it has versions, else the target of its alias. So a
+    /// link to a subject with versions leads to no other.
     pub(crate) async fn shown_subject(self, asked: &Subject) -> Result<Summary, PageError> {
         match found(self.summary(asked).await)? {
             Some(summary) => Ok(summary),

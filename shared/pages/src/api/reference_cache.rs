@@ -1,4 +1,5 @@
-//! The referenced versions that one page has read. A comparison parses up to a hundred versions, which mostly share their imports.
+//! The referenced versions that one page has read. A comparison parses up to a hundred versions, which mostly share
+//! their imports.
 
 use super::answers::StoredVersion;
 use super::{Api, SIDE_BY_SIDE, name_of, permitted};
@@ -98,7 +99,8 @@ impl Api<'_> {
                         queue.extend(unseen_targets(subject.context(), &target.references, &mut seen));
                     }
                     Err(error) if !error.status.is_client_error() => return Err(error),
-                    // Only the first reference of a name counts, so `Api::closure` decides whether this one is an error.
+                    // Only the first reference of a name counts, so `Api::closure` decides whether this one is an
+                    // error.
                     Ok(None) | Err(_) => {}
                 }
             }

@@ -49,7 +49,8 @@ pub(crate) fn register(page: &Page<'_>, subject: &Subject) -> Markup {
     curl(page, &calls::register(name_of(subject), json!({ "schema": FIRST_SCHEMA })))
 }
 
-/// The command that registers a first subject in the visitor's context. Its name is one that no real subject is likely to have.
+/// The command that registers a first subject in the visitor's context. Its name is one that no real subject is likely
+/// to have.
 pub(crate) fn register_first(page: &Page<'_>) -> Markup {
     register(page, &Subject::new(page.fields.context(), "example-value"))
 }

@@ -46,7 +46,8 @@ pub(crate) fn text_area(label: &str, name: &str, value: &str, rows: u8) -> Marku
     }
 }
 
-/// As [`text_area`], for a text that may not fit. It is then left out whole: a part of it could be sent as if it were all.
+/// As [`text_area`], for a text that may not fit. It is then left out whole: a part of it could be sent as if it were
+/// all.
 pub(crate) fn long_text_area(page: &Page<'_>, label: &str, name: &str, value: &str, rows: u8) -> Markup {
     let fits = page.room.take(byte_budget::of_text(value));
     html! {
@@ -184,7 +185,8 @@ pub(crate) fn pager(first: Option<Address>, next: Option<Address>) -> Markup {
     }
 }
 
-/// The links to all `pages` of the list at `here`. If that is a part of a longer list, `first` and `further` lead out of it.
+/// The links to all `pages` of the list at `here`. If that is a part of a longer list, `first` and `further` lead out
+/// of it.
 pub(crate) fn numbered_pager(
     here: &Address,
     number: usize,

@@ -21,7 +21,8 @@ pub(crate) struct TruncatedList {
 }
 
 impl TruncatedList {
-    /// Takes items of a list of `all`, as long as they leave a quarter of the room for what follows. The others are never made.
+    /// Takes items of a list of `all`, as long as they leave a quarter of the room for what follows. The others are
+    /// never made.
     pub(crate) fn of(page: &Page<'_>, all: usize, items: impl IntoIterator<Item = Markup>) -> Self {
         Self::framed(page, all, 0, items)
     }

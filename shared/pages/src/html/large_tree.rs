@@ -32,7 +32,8 @@ impl Entry<'_> {
         self.row.depth.min(MAX_INDENT)
     }
 
-    /// The name of a type without its Avro namespace. Definitions of JSON Schema may share a name, so they keep their path.
+    /// The name of a type without its Avro namespace. Definitions of JSON Schema may share a name, so they keep their
+    /// path.
     fn short_name(&self) -> String {
         let name = self.row.name.as_str();
         if let (Some(path), SubschemaRole::Definition) = (&self.row.path, self.row.declaration.facts.role) {

@@ -47,7 +47,8 @@ pub(crate) fn scope_name(scope: &Subject) -> String {
     }
 }
 
-/// When a version was written. It leads to the events of its subject, or for a visitor who may not read them to the version.
+/// When a version was written. It leads to the events of its subject, or for a visitor who may not read them to the
+/// version.
 pub(crate) fn written(page: &Page<'_>, stored: &StoredVersion) -> Markup {
     let address = if page.may(Action::ReadAudit, Resource::Subject(&stored.subject)) {
         page.to(PageName::Audit).with("subject", &stored.subject)

@@ -1,4 +1,5 @@
-//! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and remedies.
+//! What a check has found. The verdict is that of `POST /subjects/{subject}/validate`; the page adds reasons and
+//! remedies.
 
 use super::posted::SchemaForm;
 use super::{difference, explained, invalid};

@@ -73,7 +73,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
-/// A text of hex digits is also base64. It counts as hex unless the visitor says otherwise, or only base64 gives a prefix.
+/// A text of hex digits is also base64. It counts as hex unless the visitor says otherwise, or only base64 gives a
+/// prefix.
 fn bytes(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
     let letters = text.split_whitespace().collect::<String>().replace('-', "+").replace('_', "/");
     let base64 = STANDARD_NO_PAD.decode(letters.trim_end_matches('=')).map_err(|error| error.to_string());

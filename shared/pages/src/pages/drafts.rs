@@ -1,4 +1,5 @@
-//! Drafts: the reviewer's list, the list on the page of a subject, and the page that approves or discards one (`docs/guides/drafts.md`).
+//! Drafts: the reviewer's list, the list on the page of a subject, and the page that approves or discards one
+//! (`docs/guides/drafts.md`).
 
 use super::{difference, explained, register};
 use crate::address::{Address, PageName};
@@ -54,7 +55,8 @@ pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, P
     })
 }
 
-/// The drafts of the visitor's context. The default context lists those of all contexts, so that a reviewer overlooks none.
+/// The drafts of the visitor's context. The default context lists those of all contexts, so that a reviewer overlooks
+/// none.
 pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
     let context = page.fields.context();
     let call = calls::drafts::all()

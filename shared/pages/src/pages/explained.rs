@@ -1,4 +1,5 @@
-//! What a schema would break in a subject, what fixes that, and who is affected: for a check, a draft and a refused request.
+//! What a schema would break in a subject, what fixes that, and who is affected: for a check, a draft and a refused
+//! request.
 
 use super::difference;
 use super::posted::SchemaForm;
@@ -25,12 +26,13 @@ use registrar_formats::succession::{Availability, Reach, Role, VersionSelector};
 use registrar_model::{Level, SchemaType, Subject};
 use serde_json::{Value, json};
 
-/// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to read them.
+/// A fix is proven against all versions that the level regards. They are held at once, so it takes no more steps to
+/// read them.
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
-/// Explains the verdict on a new version. Reserved fields are left to the registry's messages. It takes the `violations`
-/// that it shows as losses.
+/// Explains the verdict on a new version. Reserved fields are left to the registry's messages. It takes the
+/// `violations` that it shows as losses.
 pub(super) async fn changes(
     page: &Page<'_>,
     summary: &Summary,

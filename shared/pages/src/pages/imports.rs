@@ -126,7 +126,8 @@ async fn missing_names(page: &Page<'_>, posted: &SchemaForm) -> Result<Vec<Strin
     Ok(names)
 }
 
-/// As for `register`, an import stays in the subject from which the latest version takes it, and is otherwise named after itself.
+/// As for `register`, an import stays in the subject from which the latest version takes it, and is otherwise named
+/// after itself.
 async fn candidates(
     page: &Page<'_>,
     schema_type: SchemaType,
@@ -168,7 +169,8 @@ async fn search(page: &Page<'_>, schema_type: SchemaType, name: &str) -> Result<
     Ok(subjects)
 }
 
-/// Returns the guesses that exist and fit, as `SUBJECT@VERSION`. One that is the type comes before one that only contains it.
+/// Returns the guesses that exist and fit, as `SUBJECT@VERSION`. One that is the type comes before one that only
+/// contains it.
 async fn suppliers(
     page: &Page<'_>,
     schema_type: SchemaType,

@@ -206,7 +206,8 @@ impl SchemaForm {
         })
     }
 
-    /// Whether a request normalizes: if the form says so, or if the subject has this Protobuf text only in that form, as after `push`.
+    /// Whether a request normalizes: if the form says so, or if the subject has this Protobuf text only in that form,
+    /// as after `push`.
     pub(crate) async fn normalizes(&self, page: &Page<'_>) -> Result<bool, PageError> {
         if self.normalizes || self.schema_type != SchemaType::Protobuf {
             return Ok(self.normalizes);

@@ -37,7 +37,8 @@ async fn store(page: &Page<'_>, posted: &SchemaForm) -> PageResult {
     make_version(page, page.api.through_alias(), &subject, call, notice).await
 }
 
-/// Makes a registration or an approval, and shows the version. One that loses data is shown beside the version before it.
+/// Makes a registration or an approval, and shows the version. One that loses data is shown beside the version before
+/// it.
 pub(super) async fn make_version(
     page: &Page<'_>,
     api: Api<'_>,

@@ -117,8 +117,8 @@ pub(super) fn leads_to(reference: &Reference, context: &ContextName, stored: &St
     reference.target(context) == stored.subject && reference.version.unsigned_abs() == stored.version
 }
 
-/// The list of referrers names no contexts, and has an id once for each context in which it refers. So the id is looked for in
-/// one context after another, beginning with that of the version.
+/// The list of referrers names no contexts, and has an id once for each context in which it refers. So the id is looked
+/// for in one context after another, beginning with that of the version.
 async fn referrers(page: &Page<'_>, stored: &StoredVersion, same: &[u32]) -> Result<Vec<Referrer>, PageError> {
     let id = same[0];
     let own = stored.subject.context();

@@ -10,7 +10,8 @@ use registrar_client::calls;
 use registrar_formats::search::SearchTerms;
 use registrar_model::{SchemaContent, SchemaType, Subject};
 
-/// So many names, or results of a search, are read at a time. Only a list that has no more is counted and can be sorted.
+/// So many names, or results of a search, are read at a time. Only a list that has no more is counted and can be
+/// sorted.
 const NAMES: usize = 1_000;
 const RESULTS: usize = 100;
 /// A page of a search may be empty. After so many, the visitor decides whether it goes on.
@@ -104,8 +105,8 @@ async fn of_deleted_subjects(page: &Page<'_>, all: Vec<FoundVersion>) -> Result<
     Ok(side_by_side(all.into_iter().map(check).collect()).await?.into_iter().flatten().collect())
 }
 
-/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed, unless all are too short for
-/// the index.
+/// The terms of `docs/guides/search.md`. The last one is a prefix, since it may still be typed, unless all are too
+/// short for the index.
 fn terms(words: &str, by: &str) -> String {
     if words.contains('"') {
         let names_kind = words.split('"').next().is_some_and(|before| before.contains(':'));
