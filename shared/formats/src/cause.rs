@@ -17,7 +17,8 @@ pub enum Direction {
 }
 
 impl Direction {
-    /// Turns `(new, old)` into `(reader, writer)`, or the reverse. It keeps the order for `Backward`, and swaps it for `Forward`.
+    /// Turns `(new, old)` into `(reader, writer)`, or the reverse. It keeps the order for `Backward`, and swaps it for
+    /// `Forward`.
     pub fn arrange<T>(self, first: T, second: T) -> (T, T) {
         if self == Self::Backward { (first, second) } else { (second, first) }
     }

@@ -1,8 +1,9 @@
 //! The fields of a schema as Confluent's serializers see them when they apply the rules of a data contract.
 //!
-//! A serializer walks a record, and gives each field a full name: `shop.Order.email` in Avro and Protobuf, and `$.customer.email`
-//! in JSON Schema. The field's tags are those on its own declaration, plus those whose path in the metadata matches that name. A
-//! rule acts only on scalar values, also within arrays, maps and unions. Tags are never inherited.
+//! A serializer walks a record, and gives each field a full name: `shop.Order.email` in Avro and Protobuf, and
+//! `$.customer.email` in JSON Schema. The field's tags are those on its own declaration, plus those whose path in the
+//! metadata matches that name. A rule acts only on scalar values, also within arrays, maps and unions. Tags are never
+//! inherited.
 
 use crate::cause::Site;
 use crate::json_tags::{TAGS, texts};
@@ -53,7 +54,8 @@ pub struct ObjectMembers {
 }
 
 impl ObjectMembers {
-    /// Returns whether `patternProperties`, `additionalProperties` or `unevaluatedProperties` has a schema for an undeclared name.
+    /// Returns whether `patternProperties`, `additionalProperties` or `unevaluatedProperties` has a schema for an
+    /// undeclared name.
     pub fn describes(&self, name: &str) -> bool {
         let matches = |pattern: &String| Pattern::compile(pattern).is_ok_and(|pattern| pattern.search(name).found);
         self.describes_others || self.patterns.iter().any(matches)
@@ -84,8 +86,8 @@ pub struct FieldNode {
     pub number: Option<i32>,
     /// The tags on its declaration.
     pub tags: Vec<String>,
-    /// The types of its values within arrays, maps and unions, without `null`. Each is a scalar or names a record of the graph.
-    /// The branches of an Avro union keep their order.
+    /// The types of its values within arrays, maps and unions, without `null`. Each is a scalar or names a record of
+    /// the graph. The branches of an Avro union keep their order.
     pub types: Vec<String>,
     /// Whether it can be an array or a map.
     pub is_collection: bool,

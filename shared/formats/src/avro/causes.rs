@@ -1,5 +1,5 @@
-//! The causes of Avro's differences, and its losses. The check reports only that no branch of a union fits, so this follows the
-//! pairs of types that it has compared into the branch that was meant.
+//! The causes of Avro's differences, and its losses. The check reports only that no branch of a union fits, so this
+//! follows the pairs of types that it has compared into the branch that was meant.
 
 use super::compat::{Side, trace};
 use super::findings::{self, Finding, Findings, TypePair};
@@ -62,6 +62,7 @@ pub(super) fn of(
     for finding in findings.all() {
         by_pair.entry(finding.pair).or_default().push(finding);
     }
+
     let mut waiting =
         vec![Visit { pair: (reader.root, writer.root), parent: None, path: String::new(), step: None, holder: None }];
     let reader = reader.graph;
@@ -79,10 +80,12 @@ pub(super) fn of(
         found: Vec::new(),
         bytes: 0,
     };
+
     while let Some(visit) = waiting.pop() {
         if !seen.insert(visit.pair) {
             continue;
         }
+
         let width = if let SchemaKind::Union(branches) = reader.kind(visit.pair.0) { branches.len() } else { 1 };
         budget.spend(width)?;
         // Each field with a default is described with the name of its record, to see whether it is renamed.
@@ -90,20 +93,26 @@ pub(super) fn of(
             let defaults = record.fields.iter().filter(|field| field.default.is_some()).count();
             budget.spend_copying(defaults * walk.names(visit.pair).0.len())?;
         }
+
         if walk.is_full() {
             walk.found.push(Cause::undecided("there are too many changes to list"));
             break;
         }
+
         walk.visits.push(visit.clone());
         let children = walk.children(&visit);
         for finding in by_pair.get(&visit.pair).into_iter().flatten() {
-            // One sentence names all branches that a union has lost.
-            let is_branch = matches!(finding.cause, findings::Cause::Branch);
-            let union = visit.parent.filter(|_| matches!(visit.step, Some(Step::Branch(_))));
-            if !is_branch || (children.is_empty() && union.is_none_or(|union| narrowed_unions.insert(union))) {
+            let is_reported = match (finding.cause, &visit.step, visit.parent) {
+                (findings::Cause::Branch, ..) if !children.is_empty() => false,
+                // One sentence names all branches that a union has lost, so only the first of them is reported.
+                (findings::Cause::Branch, Some(Step::Branch(_)), Some(union)) => narrowed_unions.insert(union),
+                _ => true,
+            };
+            if is_reported {
                 walk.add_break(&visit, finding);
             }
         }
+
         walk.add_losses(&visit);
         walk.add_unreadable_defaults(visit.pair, budget)?;
         waiting.extend(children.into_iter().rev());
@@ -128,6 +137,7 @@ impl<'a> CauseFinder<'a> {
         let (reader, writer) = visit.pair;
         let child =
             |pair, path, step| Visit { pair, parent: Some(self.visits.len() - 1), path, step, holder: visit.holder };
+
         match (self.reader.kind(reader), self.writer.kind(writer)) {
             (SchemaKind::Array(to), SchemaKind::Array(from)) => {
                 vec![child((*to, *from), "/items".to_owned(), Some(Step::Item(0)))]
@@ -152,11 +162,15 @@ impl<'a> CauseFinder<'a> {
                         // The check compares an enum that has a default of its own with the whole record.
                         let is_compared = field.default.is_none()
                             && matches!(self.reader.kind(field.schema), SchemaKind::Enum(one) if one.default.is_some());
-                        return is_compared.then(|| Visit {
+                        if !is_compared {
+                            return None;
+                        }
+                        return Some(Visit {
                             holder: Some((visit.pair, field, field)),
                             ..child((field.schema, writer), path, None)
                         });
                     };
+
                     let step = Some(Step::Member(written.name.clone()));
                     Some(Visit {
                         holder: Some((visit.pair, field, written)),
@@ -169,8 +183,8 @@ impl<'a> CauseFinder<'a> {
         }
     }
 
-    /// Returns the branch of the reader's union that can read the written type. If there is none, returns the branch that seems to be
-    /// another version of that type, judging by its name, an alias or a guessed rename.
+    /// Returns the branch of the reader's union that can read the written type. If there is none, returns the branch
+    /// that seems to be another version of that type, judging by its name, an alias or a guessed rename.
     fn meant_branch(&self, (union, written): TypePair) -> Option<(usize, NodeId)> {
         let SchemaKind::Union(branches) = self.reader.kind(union) else { return None };
         let all = || branches.iter().copied().enumerate();
@@ -277,6 +291,7 @@ impl<'a> CauseFinder<'a> {
                 Some(Edit::Optional),
             ),
         };
+
         if prop(&self.reader.node(field.schema).props, "default").is_some() {
             cause.doubt = Some(format!("the default of {name} has no effect inside its type, and belongs beside it"));
         }
@@ -331,6 +346,7 @@ impl<'a> CauseFinder<'a> {
         if self.is_full() {
             return;
         }
+
         let (new, _) = self.names(visit.pair);
         let (cause, path) = match (finding.cause, self.reader.kind(visit.pair.0), visit.holder) {
             (findings::Cause::MissingDefault(at), SchemaKind::Record(record), _) => {
@@ -357,6 +373,7 @@ impl<'a> CauseFinder<'a> {
             }
             _ => (self.type_change(visit, None, ""), String::new()),
         };
+
         let difference = Difference { path, ..self.findings.difference(finding, self.reader, self.writer) };
         self.add(Cause { kind: difference.kind.name(), difference: Some(difference), ..cause });
     }
@@ -364,8 +381,9 @@ impl<'a> CauseFinder<'a> {
     fn add_losses(&mut self, visit: &Visit<'_>) {
         let reader = self.reader.node(visit.pair.0);
         let writer = self.writer.node(visit.pair.1);
+
         if let (SchemaKind::Record(record), SchemaKind::Record(written)) = (&reader.kind, &writer.kind) {
-            let successors: HashMap<_, _> = written
+            let names_by_alias: HashMap<_, _> = written
                 .fields
                 .iter()
                 .flat_map(|field| field.aliases.iter().map(|alias| (alias, &field.name)))
@@ -375,7 +393,7 @@ impl<'a> CauseFinder<'a> {
             {
                 let mut cause = self.missing_field(visit.pair, field);
                 if self.direction == Direction::Forward
-                    && let Some(new) = successors.get(&field.name)
+                    && let Some(new) = names_by_alias.get(&field.name)
                 {
                     let mut cause = self.at_type(visit.pair, Some(new));
                     cause.sentence = format!(
@@ -391,14 +409,18 @@ impl<'a> CauseFinder<'a> {
             }
             return self.add_alias_conflicts(visit.pair, record, written);
         }
+
         if self.fits.get(&visit.pair) == Some(&false) {
             return;
         }
-        // A removed symbol is a loss. A new symbol is only a hint, because an enum's default exists so that old readers can read it.
+
+        // A removed symbol is a loss. A new symbol is only a hint, because an enum's default exists so that old readers
+        // can read it.
         if let Some(cause) = self.missing_symbols(visit.pair) {
-            let kind = self.direction.arrange(LossKind::SymbolReadAsDefault, LossKind::UnknownSymbol).0.name();
-            return self.add(Cause { kind, ..cause });
+            let (kind, _) = self.direction.arrange(LossKind::SymbolReadAsDefault, LossKind::UnknownSymbol);
+            return self.add(Cause { kind: kind.name(), ..cause });
         }
+
         if matches!(reader.kind, SchemaKind::Union(_)) || matches!(writer.kind, SchemaKind::Union(_)) {
             return;
         }
@@ -412,6 +434,7 @@ impl<'a> CauseFinder<'a> {
                 writer,
             )
         });
+
         let Some(Misreading { kind, effect, value }) = misreading else { return };
         let cause = self.type_change(visit, reader.annotation().zip(writer.annotation()), &format!(", so {effect}"));
         self.add(Cause { kind: kind.name(), probe: Probe { value, ..Probe::default() }, ..cause });

@@ -113,8 +113,8 @@ impl AvroSchema {
         Ok((Self { inner: Arc::new(inner), strictness: Strictness::Existing }, count))
     }
 
-    /// Returns the resolved text for a reader that takes each name of a type as it is written: a name without a dot has no
-    /// namespace. Avro's own syntax cannot always name such a type from within a namespace.
+    /// Returns the resolved text for a reader that takes each name of a type as it is written: a name without a dot has
+    /// no namespace. Avro's own syntax cannot always name such a type from within a namespace.
     pub fn with_full_names(&self) -> String {
         text::print_with_full_names(&self.inner.graph, self.inner.root)
     }

@@ -1,11 +1,13 @@
-//! The causes of JSON Schema's differences. A path leads through `$ref` and ends at a combination, so it is followed in the
-//! documents of both versions, and then on to the keyword that has changed.
+//! The causes of JSON Schema's differences. A path leads through `$ref` and ends at a combination, so it is followed in
+//! the documents of both versions, and then on to the keyword that has changed.
 
 use super::branch_pairs::OneSidedUnion;
-use super::changes::{Change, MAX_HOPS, Place, STEPS_PER_MEMBER, dotted};
+use super::changes::{KeywordChange, MAX_HOPS, Place, STEPS_PER_MEMBER, dotted};
+use super::difference_kind::JsonDifferenceKind;
 use super::model::Graph;
 use super::value_claims;
 use crate::cause::{Cause, Direction, Probe, brief};
+use crate::difference::AnyDifferenceKind;
 use crate::json_text::Value;
 use crate::{Budget, Difference, MAX_DIFFERENCES};
 use std::collections::HashSet;
@@ -43,6 +45,7 @@ pub(super) fn of(
     if differences.is_empty() {
         return Vec::new();
     }
+
     let slashed = slashed_names(new.documents.iter().chain(&old.documents).map(|document| document.root()).collect());
     let top = Place::top(new, old, direction);
     let explained = |difference: &Difference| {
@@ -52,9 +55,10 @@ pub(super) fn of(
         {
             return vec![plain];
         }
+
         let (place, rest) = top.clone().follow(&path);
         let is_about_union = rest.is_empty() && OneSidedUnion::find(&place.new, &place.old, budget).is_some();
-        let named = if is_about_union { None } else { place.named(plain.kind, rest) };
+        let named = if is_about_union { None } else { place.named(difference.kind.0, rest) };
         let changes = named.map_or_else(|| place.suspects(budget), |change| vec![change]);
         if changes.is_empty() {
             let probe = Probe { route: place.route.clone(), ..Probe::default() };
@@ -68,19 +72,26 @@ pub(super) fn of(
     value_claims::corrected(new, old, direction, &causes, budget).unwrap_or(causes)
 }
 
-fn described(Change { place, clause, edit, removed, .. }: Change<'_>, plain: Cause, direction: Direction) -> Cause {
+fn described(
+    KeywordChange { place, clause, edit, removed, .. }: KeywordChange<'_>,
+    plain: Cause,
+    direction: Direction,
+) -> Cause {
     let name = dotted(&place.route);
     let (reader, writer) = direction.arrange("new", "old");
     let what = if name.is_empty() { "The schema".to_owned() } else { format!("The property {name}") };
-    let reason = match plain.kind {
-        "OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL" => {
+
+    let kind = plain.difference.as_ref().map(|difference| difference.kind.0);
+    let reason = match kind {
+        Some(AnyDifferenceKind::Json(JsonDifferenceKind::OptionalPropertyAddedToOpenContentModel)) => {
             format!(", and the {writer} version allows any value under its name")
         }
-        "PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL" => {
+        Some(AnyDifferenceKind::Json(JsonDifferenceKind::PropertyRemovedFromClosedContentModel)) => {
             format!(", and the {reader} version allows no other properties")
         }
         _ => String::new(),
     };
+
     Cause {
         sentence: format!("{what} {clause}{reason}."),
         name,

@@ -2,10 +2,12 @@
 
 use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion, branches_and_unions};
 use super::break_likelihood::BreakLikelihood;
+use super::difference_kind::JsonDifferenceKind;
 use super::lost_items::{LostItem, describe_loss, shared_tags};
 use super::model::Graph;
 use super::written::{ASSERTIONS, COMBINATIONS, NOTES, Node, spell};
 use crate::cause::{Direction, Edit, Site, Step, brief, brief_pair};
+use crate::difference::AnyDifferenceKind;
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use std::collections::{HashSet, VecDeque};
@@ -20,13 +22,14 @@ pub(super) struct Place<'a> {
     pub(super) new: Node<'a>,
     pub(super) old: Node<'a>,
     pub(super) route: Vec<Step>,
-    /// The `$ref` on the way here that is new or has another target, so that the two subschemas stand at different sites.
+    /// The `$ref` on the way here that is new or has another target, so that the two subschemas stand at different
+    /// sites.
     pub(super) edited_ref: Option<Site>,
     direction: Direction,
 }
 
 /// A keyword or property that differs.
-pub(super) struct Change<'a> {
+pub(super) struct KeywordChange<'a> {
     pub(super) place: Place<'a>,
     keyword: &'a str,
     /// What happens to the property, as in "is new".
@@ -37,12 +40,15 @@ pub(super) struct Change<'a> {
     suspicion: BreakLikelihood,
 }
 
-impl Change<'_> {
+impl KeywordChange<'_> {
     /// Returns the document and the pointer of the subschema that has changed.
     fn subschema(&self) -> (usize, String) {
         let Node { document, pointer, .. } = &self.place.new;
-        let around = pointer.rsplit_once('/').filter(|_| !matches!(self.keyword, "properties" | "schema"));
-        (*document, around.map_or(pointer.as_str(), |(subschema, _)| subschema).to_owned())
+        let subschema = match pointer.rsplit_once('/') {
+            Some((parent, _)) if !matches!(self.keyword, "properties" | "schema") => parent,
+            _ => pointer.as_str(),
+        };
+        (*document, subschema.to_owned())
     }
 }
 
@@ -83,11 +89,12 @@ impl<'a> Place<'a> {
         self.with(new, old)
     }
 
-    /// Returns the pairs of the branches of this list. The list itself is not to blame if the reader only has further events.
+    /// Returns the pairs of the branches of this list. The list itself is not to blame if the reader only has further
+    /// events.
     fn compare_branches(
         &self,
         keyword: &'a str,
-        found: &mut Vec<Change<'a>>,
+        found: &mut Vec<KeywordChange<'a>>,
         budget: &mut Budget,
     ) -> Result<Vec<Self>, Exceeded> {
         let [new, old] = [&self.new, &self.old].map(Branch::all_in);
@@ -105,7 +112,7 @@ impl<'a> Place<'a> {
             found.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
         } else if is_union && !branches.are_events(keyword) {
             let gain = self.clone().keyword_change(keyword);
-            found.extend(gain.map(|change| Change { suspicion: BreakLikelihood::Harmless, ..change }));
+            found.extend(gain.map(|change| KeywordChange { suspicion: BreakLikelihood::Harmless, ..change }));
         } else if !is_union && read.len() != written.len() {
             found.extend(self.clone().keyword_change(keyword));
         }
@@ -117,7 +124,7 @@ impl<'a> Place<'a> {
         &self,
         keyword: &'a str,
         kept: &BranchPairs<'_, 'a>,
-        found: &mut Vec<Change<'a>>,
+        found: &mut Vec<KeywordChange<'a>>,
         budget: &mut Budget,
     ) -> Result<Option<Vec<Self>>, Exceeded> {
         if kept.unpaired.iter().flatten().all(|branch| branch.node.union_keyword().is_none()) {
@@ -135,7 +142,7 @@ impl<'a> Place<'a> {
         let (_, lost) = self.direction.arrange(&moved.unpaired[0], &moved.unpaired[1]);
         if lost.is_empty() {
             let change = self.clone().keyword_change(keyword);
-            found.extend(change.map(|change| Change { suspicion: BreakLikelihood::Harmless, ..change }));
+            found.extend(change.map(|change| KeywordChange { suspicion: BreakLikelihood::Harmless, ..change }));
         } else {
             let shared = shared_tags(lost.iter().map(|branch| branch.item.clone()));
             let lost: Vec<_> = lost.iter().map(|branch| LostItem::branch(&branch.item, &shared)).collect();
@@ -145,8 +152,8 @@ impl<'a> Place<'a> {
         Ok(Some(pairs.map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect()))
     }
 
-    fn change(self, keyword: &'a str, clause: String, suspicion: BreakLikelihood) -> Change<'a> {
-        Change { place: self, keyword, clause, edit: None, removed: None, suspicion }
+    fn change(self, keyword: &'a str, clause: String, suspicion: BreakLikelihood) -> KeywordChange<'a> {
+        KeywordChange { place: self, keyword, clause, edit: None, removed: None, suspicion }
     }
 
     /// Follows each `$ref` that has the same target in both versions.
@@ -158,9 +165,9 @@ impl<'a> Place<'a> {
         std::iter::successors(step(self), step).take(MAX_HOPS).last().unwrap_or_else(|| self.clone())
     }
 
-    /// Adds the change of a union that only one version has, and returns the branch that stays. That branch may be a shared
-    /// definition, which nobody has edited, so the change is where the union stands or stood.
-    fn compare_union(&self, union: OneSidedUnion<'a>, found: &mut Vec<Change<'a>>) -> Self {
+    /// Adds the change of a union that only one version has, and returns the branch that stays. That branch may be a
+    /// shared definition, which nobody has edited, so the change is where the union stands or stood.
+    fn compare_union(&self, union: OneSidedUnion<'a>, found: &mut Vec<KeywordChange<'a>>) -> Self {
         let as_writer = if union.is_new { Direction::Forward } else { Direction::Backward };
         let clause = describe_loss(&LostItem::of_one_sided(&union), as_writer);
         let mut place = self.common_target();
@@ -204,9 +211,11 @@ impl<'a> Place<'a> {
             if !COMBINATIONS.contains(first) {
                 self = self.resolved_for(first);
             }
+
             let (next, rest) = match path {
                 ["properties", name, rest @ ..] => (self.property(name), rest),
-                // The model orders branches in its own way, and has combinations that no text has, as for a list of types.
+                // The model orders branches in its own way, and has combinations that no text has, as for a list of
+                // types.
                 [keyword, _, rest @ ..] if COMBINATIONS.contains(keyword) => {
                     let here = self.resolved_for(keyword);
                     if here.new.get(keyword).or(here.old.get(keyword)).is_some() {
@@ -227,6 +236,7 @@ impl<'a> Place<'a> {
                 }
                 _ => return (self, path),
             };
+
             if !next.both_are(JsonKind::Object) {
                 return (self, path);
             }
@@ -234,12 +244,13 @@ impl<'a> Place<'a> {
         }
     }
 
-    fn property_change(&self, name: &str) -> Option<Change<'a>> {
+    fn property_change(&self, name: &str) -> Option<KeywordChange<'a>> {
         let requires = |node: &Node<'_>| {
             node.value
                 .and_then(|one| one.get("required"))
                 .is_some_and(|list| list.items().any(|one| one.as_str() == Some(name)))
         };
+
         let place = self.property(name);
         let (clause, edit) =
             match (place.new.value.is_some(), place.old.value.is_some(), requires(&self.new), requires(&self.old)) {
@@ -252,7 +263,8 @@ impl<'a> Place<'a> {
                 (_, _, false, true) => ("is no longer required", None),
                 _ => return None,
             };
-        let removed = edit.as_ref().and_then(|_| self.removed_property());
+        let removed = if edit.is_some() { self.removed_property() } else { None };
+
         let (reader, writer) = self.direction.arrange(&self.new, &self.old);
         let is_closed = |node: &Node<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
         let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
@@ -263,7 +275,7 @@ impl<'a> Place<'a> {
             (Some(_), None) if !is_closed(writer) => BreakLikelihood::Possible,
             _ => BreakLikelihood::Harmless,
         };
-        Some(Change { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
+        Some(KeywordChange { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
     }
 
     fn removed_property(&self) -> Option<&'a str> {
@@ -272,7 +284,7 @@ impl<'a> Place<'a> {
     }
 
     /// Compares a keyword of this subschema, which a part of its `allOf` may have taken over.
-    fn change_of(&self, keyword: &'a str) -> Option<Change<'a>> {
+    fn change_of(&self, keyword: &'a str) -> Option<KeywordChange<'a>> {
         let mut change = self.child(keyword, None).keyword_change(keyword)?;
         let has_old_value = |part: &Node<'_>| spell(part.get(keyword)) == spell(self.old.get(keyword));
         if self.new.get(keyword).is_none()
@@ -284,7 +296,7 @@ impl<'a> Place<'a> {
         Some(change)
     }
 
-    fn keyword_change(self, keyword: &'a str) -> Option<Change<'a>> {
+    fn keyword_change(self, keyword: &'a str) -> Option<KeywordChange<'a>> {
         let (reader, writer) = self.direction.arrange(&self.new, &self.old);
         let lost = if keyword == "enum" { LostItem::of_enum(reader, writer) } else { Vec::new() };
         let clause = match (self.old.text(), self.new.text()) {
@@ -299,10 +311,11 @@ impl<'a> Place<'a> {
     }
 
     /// Adds the changes of one keyword to `found`, and returns the subschemas that both versions have in it.
-    fn compare(&self, keyword: &'a str, found: &mut Vec<Change<'a>>) -> Vec<Self> {
+    fn compare(&self, keyword: &'a str, found: &mut Vec<KeywordChange<'a>>) -> Vec<Self> {
         let child = self.child(keyword, None);
         let [new_items, old_items] =
             [child.new.value, child.old.value].map(|list| list.into_iter().flat_map(Value::items).collect::<Vec<_>>());
+
         match keyword {
             "properties" => {
                 let names = child.keys();
@@ -336,7 +349,7 @@ impl<'a> Place<'a> {
     }
 
     /// Returns the subschemas that are compared here, which may stand behind a `$ref` or in a union.
-    fn enter(mut self, found: &mut Vec<Change<'a>>, budget: &mut Budget) -> Self {
+    fn enter(mut self, found: &mut Vec<KeywordChange<'a>>, budget: &mut Budget) -> Self {
         for _ in 0..MAX_HOPS {
             let Some(union) = OneSidedUnion::find(&self.new, &self.old, budget) else { break };
             self = self.compare_union(union, found);
@@ -345,7 +358,7 @@ impl<'a> Place<'a> {
     }
 
     /// Adds the changes of this subschema to `found`, and returns the subschemas that both versions have in it.
-    fn compare_keywords(&self, found: &mut Vec<Change<'a>>, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
+    fn compare_keywords(&self, found: &mut Vec<KeywordChange<'a>>, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
         // Members are searched one by one, and each gets a copy of the pointer.
         let members = self.keys().len() + self.child("properties", None).keys().len();
         budget.spend(members * (STEPS_PER_MEMBER + members + self.new.pointer.len()))?;
@@ -370,7 +383,7 @@ impl<'a> Place<'a> {
     }
 
     /// Returns the first changes at and below this place, the nearest first.
-    fn changes(&self, budget: &mut Budget) -> Vec<Change<'a>> {
+    fn changes(&self, budget: &mut Budget) -> Vec<KeywordChange<'a>> {
         let mut waiting = VecDeque::from([self.clone()]);
         let mut seen = HashSet::new();
         let mut found = Vec::new();
@@ -403,19 +416,26 @@ impl<'a> Place<'a> {
     }
 
     /// Returns the change that the rest of the path of a difference names.
-    pub(super) fn named(&self, kind: &str, rest: &[&str]) -> Option<Change<'a>> {
+    pub(super) fn named(&self, kind: AnyDifferenceKind, rest: &[&str]) -> Option<KeywordChange<'a>> {
+        use JsonDifferenceKind::{TypeChanged, TypeExtended, TypeNarrowed};
+
         if let ["properties" | "required", name, ..] = rest {
             return self.property_change(name).or_else(|| self.property(name).keyword_change("schema"));
         }
-        let wanted = rest.first().copied().or(kind.starts_with("TYPE_").then_some("type"))?;
+
+        let wanted = match (rest.first(), kind) {
+            (Some(&keyword), _) => keyword,
+            (None, AnyDifferenceKind::Json(TypeExtended | TypeNarrowed | TypeChanged)) => "type",
+            (None, _) => return None,
+        };
         let place = self.resolved_for(wanted);
         let keyword = place.keys().into_iter().find(|one| *one == wanted && !COMBINATIONS.contains(one))?;
         place.change_of(keyword)
     }
 
-    /// Returns the changes at and below this place that are most likely to blame. A property of a branch has at most one
-    /// for its presence, and one for its values.
-    pub(super) fn suspects(&self, budget: &mut Budget) -> Vec<Change<'a>> {
+    /// Returns the changes at and below this place that are most likely to blame. A property of a branch has at most
+    /// one for its presence, and one for its values.
+    pub(super) fn suspects(&self, budget: &mut Budget) -> Vec<KeywordChange<'a>> {
         let mut changes = self.changes(budget);
         let highest = changes.iter().map(|one| one.suspicion).max();
         changes.sort_by_key(|one| (one.keyword != "type", !ASSERTIONS.contains(&one.keyword)));

@@ -1,4 +1,5 @@
-//! The [`FieldGraph`] of a JSON Schema. A property is named by its path in the data, so a definition is read once for each use.
+//! The [`FieldGraph`] of a JSON Schema. A property is named by its path in the data, so a definition is read once for
+//! each use.
 
 use super::model::Graph;
 use super::written::Node;
@@ -56,6 +57,7 @@ impl<'a> GraphBuilder<'a> {
         let name = property.name.to_owned();
         let full_name = property.parent.as_ref().map_or_else(|| name.clone(), |parent| format!("{parent}.{name}"));
         let mut field = FieldNode { name, full_name, site: property.node.site(), ..FieldNode::default() };
+
         let mut parts = vec![property.node.clone()];
         let mut seen = HashSet::new();
         while let Some(part) = parts.pop() {
@@ -65,14 +67,17 @@ impl<'a> GraphBuilder<'a> {
             if !seen.insert(key) {
                 continue;
             }
+
             let site = part.site();
             let tags = self.graph.read_tags(value, &field.full_name, &site);
             self.graph.read_rules(value, std::slice::from_ref(&field.full_name), &site);
-            if seen.len() == 1 && property.parent.is_some() {
+            let is_property_itself = seen.len() == 1;
+            if is_property_itself && property.parent.is_some() {
                 field.tags = tags;
             } else {
                 self.graph.add_stray_tags(tags, StrayPlace::OnType, &field.full_name, &site);
             }
+
             field.types.extend(scalar_types(value).into_iter().map(str::to_owned));
             field.is_collection |= value.get("items").is_some();
             if value.get("properties").is_some() {
@@ -82,9 +87,11 @@ impl<'a> GraphBuilder<'a> {
             if scalar_types(value).is_empty() {
                 self.add_members(value, &field.full_name)?;
             }
+
             self.search_skipped(&part, &field.full_name)?;
             parts.extend(parts_of(&part));
         }
+
         field.types.sort();
         field.types.dedup();
         Ok(field)

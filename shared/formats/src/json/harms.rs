@@ -1,7 +1,7 @@
 //! The [`Harm`]s behind the findings of JSON Schema.
 //!
-//! An element is a place in its own document, because each importer reaches it under another name and has another kind of
-//! difference for it. A branch is named by its `$ref`, tag, title, type or properties. If another branch has the
+//! An element is a place in its own document, because each importer reaches it under another name and has another kind
+//! of difference for it. A branch is named by its `$ref`, tag, title, type or properties. If another branch has the
 //! same, the finding has no id.
 
 use super::branch_pairs::{Branch, BranchPairs};
@@ -61,7 +61,8 @@ impl<'a> JsonHarms<'a> {
         Some(harms)
     }
 
-    /// Returns the new and the old subschema whose keyword at `site` makes the ids. `is_meant` chooses among several uses.
+    /// Returns the new and the old subschema whose keyword at `site` makes the ids. `is_meant` chooses among several
+    /// uses.
     pub(super) fn compared_at(&mut self, site: &Site, is_meant: impl Fn(&Node<'a>) -> bool) -> Option<[Node<'a>; 2]> {
         let (Subschemas { new, old, .. }, _) = self.follow(site)?;
         let uses = self.uses_of(&new);
@@ -86,7 +87,8 @@ impl<'a> JsonHarms<'a> {
             return Some(in_place);
         }
         let Some(mut harms) = self.of_uses(cause, lost, &place, &rest, &uses, direction) else {
-            // A hidden loss may come from an old branch that no use replaces. An edited place has the id of its own edit.
+            // A hidden loss may come from an old branch that no use replaces. An edited place has the id of its own
+            // edit.
             return (cause.difference.is_none() && !place.is_edited()).then_some(in_place);
         };
         let is_one_edit = uses.iter().all(|used| {
@@ -132,7 +134,8 @@ impl<'a> JsonHarms<'a> {
         self.in_place(cause, None, &site, direction)
     }
 
-    /// Where a `$ref` has got another target, each of its uses is a change of its own, in the document that has the `$ref`.
+    /// Where a `$ref` has got another target, each of its uses is a change of its own, in the document that has the
+    /// `$ref`.
     fn of_uses(
         &mut self,
         cause: &Cause,
@@ -202,6 +205,7 @@ impl<'a> JsonHarms<'a> {
         let steps: Vec<_> = site.owner.strip_prefix('#')?.split('/').skip(1).map(unescape_pointer_step).collect();
         let mut steps = &steps[..];
         let mut place = self.documents(site.reference.as_deref());
+
         while let [keyword, rest @ ..] = steps {
             // The old version may have kept in a definition what the new one has in place.
             if place.old.get(keyword).is_none() && place.new.get("$ref").is_none() {
@@ -210,6 +214,7 @@ impl<'a> JsonHarms<'a> {
             if place.old.get(keyword).is_none() && !rest.is_empty() {
                 place.enter_former_branch(keyword)?;
             }
+
             let is_combination = COMBINATIONS.contains(&keyword.as_str());
             let has_members = is_combination || NAME_MAPS.contains(&keyword.as_str());
             (place, steps) = match rest {
@@ -237,7 +242,8 @@ fn named(harms: Vec<Harm>, is_certain: bool, direction: Direction) -> NamedHarms
     if is_certain { named } else { NamedHarms { ids: Vec::new(), ..named } }
 }
 
-/// Returns the name of each branch that has one of its own, by its pointer: its label, or else that with its properties.
+/// Returns the name of each branch that has one of its own, by its pointer: its label, or else that with its
+/// properties.
 fn unique_names<'b>(branches: &'b [Branch<'_>]) -> HashMap<&'b str, String> {
     let unique = |name_of: fn(&Branch<'_>) -> String| {
         let mut pointers = HashMap::<_, Vec<_>>::new();

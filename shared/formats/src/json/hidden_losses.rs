@@ -37,7 +37,8 @@ pub(super) fn find(
     let lost = lost.filter_map(|lost| loss_of_branches(lost, direction));
     found.extend(lost.filter(|loss| reported.iter().any(|known| is_inside(&loss.name, &known.name))));
 
-    // The check has one difference for a whole combination. A search by its policy would list each keyword of such a property.
+    // The check has one difference for a whole combination. A search by its policy would list each keyword of such a
+    // property.
     if policy != Policy::Lenient {
         for pair in &counterparts.pairs {
             let members = undeclared::find(pair, budget)?;
@@ -85,7 +86,8 @@ fn add_missed(
     Ok(())
 }
 
-/// If edited keywords explain every refused record, no others are listed: a record also violates the branches that it never had.
+/// If edited keywords explain every refused record, no others are listed: a record also violates the branches that it
+/// never had.
 fn violated_keywords(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,

@@ -1,4 +1,5 @@
-//! The constants, types and branches that a writer allows for one value and a reader does not, however unions group them.
+//! The constants, types and branches that a writer allows for one value and a reader does not, however unions group
+//! them.
 
 use super::counterparts::ValueBranches;
 use super::losses::formula::{ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OBJECT, STRING, Types};

@@ -1,7 +1,8 @@
 //! The losses that one pair of subschemas shows by itself.
 //!
-//! A search of the whole schema finds each keyword only once, although `additionalProperties` may refuse several properties.
-//! It then also misses the records that violate this keyword merely because they belong to another branch of a union.
+//! A search of the whole schema finds each keyword only once, although `additionalProperties` may refuse several
+//! properties. It then also misses the records that violate this keyword merely because they belong to another branch
+//! of a union.
 
 use super::branch_pairs::id_of;
 use super::changes::dotted;
@@ -41,7 +42,8 @@ pub(super) fn cut_long_list(losses: &mut Vec<Cause>) {
     }
 }
 
-/// Adds a loss for each property that a closed object has lost. One that is listed already only gets the plainer sentence.
+/// Adds a loss for each property that a closed object has lost. One that is listed already only gets the plainer
+/// sentence.
 pub(super) fn add_removed_properties(
     counterparts: &Counterparts<'_>,
     direction: Direction,

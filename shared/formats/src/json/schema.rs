@@ -64,7 +64,8 @@ fn load(json: &Arc<Json>, references: &[NamedText], tolerance: Tolerance) -> Res
     text::check_root(json).and_then(|()| parse::load(json, references, tolerance))
 }
 
-/// Whether an error lies in a referenced text that is only tolerated by itself. That text is stored, so it may be referred to.
+/// Whether an error lies in a referenced text that is only tolerated by itself. That text is stored, so it may be
+/// referred to.
 fn is_about_tolerated_reference(error: &SchemaError, references: &[NamedText]) -> bool {
     let named = references.iter().filter(|other| error.lies_in(&other.name));
     let Some(other) = named.max_by_key(|other| other.name.len()) else { return false };
@@ -118,8 +119,8 @@ impl JsonSchema {
         properties.into_iter().flat_map(Value::members).map(|(name, _)| name.to_owned()).collect()
     }
 
-    /// Checks that the model can be built by the rules for new schemas and, if `strict`, that no property of an object at the top has a reserved
-    /// name.
+    /// Checks that the model can be built by the rules for new schemas and, if `strict`, that no property of an object
+    /// at the top has a reserved name.
     pub fn validate(&self, strict: bool) -> Result<(), SchemaError> {
         self.model().objection.clone().map_or_else(|| self.validate_tolerantly(strict), Err)
     }

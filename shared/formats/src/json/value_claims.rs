@@ -1,7 +1,8 @@
 //! Holds the causes about types, constants and branches against what each value has really lost.
 //!
-//! Such a cause compares one keyword of two subschemas, and stored ids depend on that. But another branch may accept what
-//! it calls lost, and no keyword may show what is lost. In both cases, one cause about all branches says what is true.
+//! Such a cause compares one keyword of two subschemas, and stored ids depend on that. But another branch may accept
+//! what it calls lost, and no keyword may show what is lost. In both cases, one cause about all branches says what is
+//! true.
 
 use super::branch_pairs::{branches_and_unions, id_of};
 use super::changes::dotted;

@@ -23,16 +23,20 @@ pub(super) fn build(file: &File, imports: &[Import]) -> Result<FieldGraph, Schem
     for import in imports {
         index_messages(&import.file, Some(&import.name), &mut messages);
     }
+
     let package = file.package.as_deref().unwrap_or_default();
     let roots = file.types.iter().filter_map(Type::message).map(|message| join(package, &message.name)).collect();
     let mut graph = FieldGraph { roots, ..FieldGraph::default() };
+
     while let Some(name) = unread.pop() {
         let Some((message, site)) = messages.get(&name) else { continue };
         if graph.records.contains_key(&name) {
             continue;
         }
+
         graph.add_stray_tags(tags::doc_and_tags(&message.options).1, StrayPlace::OnType, &name, site);
         read_rules(&mut graph, &message.options, EntityKind::Record, std::slice::from_ref(&name), site);
+
         let mut record = RecordNode::default();
         for declared in message.fields.iter().chain(message.oneofs.items.iter().flat_map(|oneof| &oneof.fields)) {
             let field = read_field(declared, &name, site, &messages)?;

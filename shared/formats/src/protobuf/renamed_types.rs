@@ -1,7 +1,7 @@
 //! Messages and enums that have only got another name.
 //!
-//! Renaming `KeyValue` to `Attribute` gives one difference for the message, and one for each field of that type. All of them
-//! get the rename as their cause. A new number would not fix such a field; it would only lose its values.
+//! Renaming `KeyValue` to `Attribute` gives one difference for the message, and one for each field of that type. All of
+//! them get the rename as their cause. A new number would not fix such a field; it would only lose its values.
 
 use super::type_name::{is_scalar, simple_name};
 use super::type_uses::{TypeUse, TypeUses};
@@ -59,8 +59,8 @@ fn types_only_in<'a>(file: &'a Outline, other: &Outline) -> Vec<(String, &'a Typ
         .collect()
 }
 
-/// Returns the new and the old full name of each type that goes on under another name, even with changed fields: in another
-/// package, or as the new type that has most of its fields.
+/// Returns the new and the old full name of each type that goes on under another name, even with changed fields: in
+/// another package, or as the new type that has most of its fields.
 pub(super) fn find_successors(
     new: &Outline,
     old: &Outline,
@@ -99,7 +99,8 @@ pub(crate) fn find_renames(new: &Outline, old: &Outline, budget: &mut Budget) ->
         let likeness = |after: &TypeOutline| {
             let mut shared: Vec<_> =
                 after.fields.iter().filter_map(|field| Some((field, *fields.get(&field.name)?))).collect();
-            // Unrelated messages often wrap different types in the same fields. In another's place, one gets its records.
+            // Unrelated messages often wrap different types in the same fields. In another's place, one gets its
+            // records.
             if new_places[&after.head.name] != old_places[&before.head.name] {
                 shared.retain(|(new, old)| !wrap_different_types(new, old));
             }
@@ -187,10 +188,12 @@ pub(super) fn find_renamed_types(reference: Option<&str>, new: &Outline, old: &O
     if removed.is_empty() || added.len().max(removed.len()) > MAX_CANDIDATES {
         return Vec::new();
     }
+
     // A renamed message may contain itself, or another renamed type.
     let is_renamed = |new: &str, old: &str| {
         added.iter().any(|(name, _)| is_name_of(new, name)) && removed.iter().any(|(name, _)| is_name_of(old, name))
     };
+
     let mut renames = Vec::new();
     for (new_name, after) in &added {
         let fields: HashMap<_, _> = after.fields.iter().map(|field| (field.name.as_str(), field)).collect();
@@ -199,6 +202,7 @@ pub(super) fn find_renamed_types(reference: Option<&str>, new: &Outline, old: &O
                 .get(old.name.as_str())
                 .is_some_and(|new| new.number == old.number && have_same_shape(new, old, is_renamed))
         };
+
         for (old_name, before) in &removed {
             if before.category() == after.category()
                 && before.fields.is_empty() == after.fields.is_empty()

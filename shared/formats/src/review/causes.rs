@@ -23,7 +23,8 @@ pub struct Causes {
     pub breaks: Vec<Cause>,
     /// The compatible changes after which a value reads differently or vanishes.
     pub losses: Vec<Cause>,
-    /// Whether the reader lacks a symbol of an enum that provides for this. That is no mistake, but it decides the order of upgrades.
+    /// Whether the reader lacks a symbol of an enum that provides for this. That is no mistake, but it decides the
+    /// order of upgrades.
     pub has_unknown_symbols: bool,
 }
 
@@ -75,25 +76,26 @@ impl PairAnalysis<'_> {
             }
             _ => Vec::new(),
         };
+
         // Beside a break, the losses of JSON Schema are left to `hidden_losses`.
         let is_refused_json = !differences.is_empty() && new.0.schema_type() == SchemaType::Json;
         if !is_refused_json && let Err(exceeded) = self.find_harms_in_history(latest, budget, &mut all) {
             all.push(Cause::undecided(&format!("it {exceeded}")));
         }
         let has_unknown_symbols = all.iter().any(|cause| cause.loss_kind() == Some(LossKind::UnknownSymbol));
+
         let mut seen = HashSet::new();
         // A definition of JSON Schema has another name at each use.
         all.retain(|cause| {
-            seen.insert((
-                cause.kind,
-                cause.site.clone(),
-                (!is_refused_json || cause.site.owner.is_empty()).then(|| cause.sentence.clone()),
-            ))
+            let differs_by_sentence = !is_refused_json || cause.site.owner.is_empty();
+            seen.insert((cause.kind, cause.site.clone(), differs_by_sentence.then(|| cause.sentence.clone())))
         });
+
         let (mut breaks, mut losses): (Vec<_>, Vec<_>) = all.into_iter().partition(|cause| cause.difference.is_some());
         if breaks.is_empty() || differences.is_empty() {
             breaks = differences.iter().map(|difference| Cause::plain(difference, direction)).collect();
         }
+
         let broken: HashSet<_> = breaks.iter().map(|cause| &cause.site).collect();
         losses.retain(|loss| match loss.loss_kind() {
             // Between two versions, this is a rename.
@@ -104,9 +106,9 @@ impl PairAnalysis<'_> {
         Causes { breaks, losses, has_unknown_symbols }
     }
 
-    /// Returns the losses that the `reported` causes hide. That keeps a report short, but whoever overrides it must see them.
-    /// In JSON Schema, a break hides all losses, and a loss hides the others of its property. In Protobuf, another name of a
-    /// type hides all that happens within it.
+    /// Returns the losses that the `reported` causes hide. That keeps a report short, but whoever overrides it must see
+    /// them. In JSON Schema, a break hides all losses, and a loss hides the others of its property. In Protobuf,
+    /// another name of a type hides all that happens within it.
     pub fn hidden_losses(self, reported: &[&Cause], budget: &mut Budget) -> Vec<Cause> {
         let found = match (self.new.0, self.old.0) {
             (Schema::Json(new), Schema::Json(old)) => {
@@ -118,7 +120,8 @@ impl PairAnalysis<'_> {
         found.unwrap_or_else(|exceeded| vec![Cause::undecided(&format!("it {exceeded}"))])
     }
 
-    /// Whether the reader reads every record, although the check has found these differences. `None` if that is undecided.
+    /// Whether the reader reads every record, although the check has found these differences. `None` if that is
+    /// undecided.
     pub fn reads_every_record(self, differences: &[Difference], budget: &mut Budget) -> Option<bool> {
         use ProtobufDifferenceKind::{FieldNumericLabelChanged, OneofFieldRemoved, RequiredFieldRemoved};
         let may_be_harmless = |difference: &Difference| {

@@ -9,8 +9,8 @@ use crate::json::harms::{JsonHarms, is_union};
 use crate::loss_kind::LossKind;
 use crate::protobuf::harms::ProtobufHarms;
 
-/// Names the findings between two versions. One that stands for several harms, such as two removed symbols, has an id for
-/// each. One that is undecided, or is about no particular element, has none.
+/// Names the findings between two versions. One that stands for several harms, such as two removed symbols, has an id
+/// for each. One that is undecided, or is about no particular element, has none.
 pub struct FindingIds<'a>(Language<'a>);
 
 enum Language<'a> {

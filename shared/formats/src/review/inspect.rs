@@ -60,8 +60,8 @@ pub fn links(schema_type: SchemaType, text: &str) -> Result<Links, SchemaError> 
     }
 }
 
-/// Returns the names of the fields on the path of a difference, such as `address.city`. `None` unless the reader is Avro, whose
-/// paths have only positions.
+/// Returns the names of the fields on the path of a difference, such as `address.city`. `None` unless the reader is
+/// Avro, whose paths have only positions.
 pub fn field_at(reader: &Schema, path: &str) -> Option<String> {
     let Schema::Avro(reader) = reader else { return None };
     reader.field_at(path)

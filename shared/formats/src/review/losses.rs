@@ -1,8 +1,9 @@
-//! The losses that a new version introduces: valid records that fail or are read as other values, although the change is accepted.
+//! The losses that a new version introduces: valid records that fail or are read as other values, although the change
+//! is accepted.
 //!
-//! Drift is a loss that needs three versions to show. Version 1 has `int64 grams = 2`, version 2 removes it, and version 3 adds
-//! `int64 cents = 2`. Each step is harmless, but version 3 reads the grams of version 1 as cents. A new version is blamed only for
-//! what the latest version does not do already.
+//! Drift is a loss that needs three versions to show. Version 1 has `int64 grams = 2`, version 2 removes it, and
+//! version 3 adds `int64 cents = 2`. Each step is harmless, but version 3 reads the grams of version 1 as cents. A new
+//! version is blamed only for what the latest version does not do already.
 
 use super::avro_step::{AvroStep, is_missing_field};
 use super::causes::{PairAnalysis, Version};
@@ -53,8 +54,9 @@ pub struct Losses {
 
 /// Returns the losses that `new` introduces after `earlier`, whose oldest version is first, with their [`drift`].
 ///
-/// Old records stay in a topic, so their losses count at every level. Those of old readers count if the level checks forward. An
-/// incompatibility with the latest version is left to the compatibility check, and versions in other languages are skipped.
+/// Old records stay in a topic, so their losses count at every level. Those of old readers count if the level checks
+/// forward. An incompatibility with the latest version is left to the compatibility check, and versions in other
+/// languages are skipped.
 pub fn losses(new: Version<'_>, earlier: &[Version<'_>], level: Level, policy: Policy, budget: &mut Budget) -> Losses {
     let Some((latest, older)) = earlier.split_last() else { return Losses::default() };
     let mut search = LossSearch::new(new, latest.0.clone(), level, policy);

@@ -1,4 +1,5 @@
-//! Schemas for people who review them: outlines, changes by field, lints, causes. No compatibility verdict depends on this.
+//! Schemas for people who review them: outlines, changes by field, lints, causes. No compatibility verdict depends on
+//! this.
 //!
 //! ```
 //! use registrar_formats::{Strictness, parse, review};

@@ -30,6 +30,7 @@ impl Solver<'_, '_> {
         if sizes.is_empty() {
             return Ok(None);
         }
+
         let mut witness = Witness::default();
         for index in 0..sizes.start.min(tail + 1) {
             let Some((_, item)) = self.find_item(atoms, index..index + 1, &[])? else { return Ok(None) };
@@ -41,6 +42,7 @@ impl Solver<'_, '_> {
                 witness.is_uncertain |= item.is_uncertain;
             }
         }
+
         let end = (sizes.end - 1).min(tail + 1);
         for &atom in atoms {
             let first = match (formulas.constraint(atom), atom.holds) {
@@ -51,6 +53,7 @@ impl Solver<'_, '_> {
                 }
                 _ => continue,
             };
+
             let wanted = Literal { term: formulas.operand(atom, 0), ..atom };
             let Some((index, mut item)) = self.find_item(atoms, first..end, &[wanted])? else { return Ok(None) };
             if atom.holds {

@@ -7,8 +7,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 pub(super) type TermId = usize;
 
-/// The memory that formulas may take. The budget does not bound it, since a term costs only one step, and neither does the size of
-/// a schema, since a subschema is translated again for each reference to a schema around it.
+/// The memory that formulas may take. The budget does not bound it, since a term costs only one step, and neither does
+/// the size of a schema, since a subschema is translated again for each reference to a schema around it.
 pub(super) const MAX_MEGABYTES: usize = 64;
 /// Fixed estimates, which include the tables of `classify`, so that a result does not depend on the platform.
 const TERM_BYTES: usize = 256;
@@ -211,11 +211,13 @@ impl<'a> Formulas<'a> {
         !self.classes_of_both.contains(&self.classes[term])
     }
 
-    /// Finds the equal terms by partition refinement. All references begin as equal, and each round looks through one more.
+    /// Finds the equal terms by partition refinement. All references begin as equal, and each round looks through one
+    /// more.
     pub(super) fn classify(&mut self, budget: &mut Budget) -> Result<(), Exceeded> {
         let mut constraints = HashMap::new();
         let labels: Vec<_> = self.terms.iter().map(|term| intern(&mut constraints, &term.constraint)).collect();
         let has_references = constraints.contains_key(&Constraint::Reference);
+
         self.classes = vec![0; self.terms.len()];
         let mut count = 0;
         loop {
@@ -231,11 +233,13 @@ impl<'a> Formulas<'a> {
                 }
                 self.classes[id] = intern(&mut signatures, (labels[id], operands));
             }
+
             if !has_references || signatures.len() == count {
                 break;
             }
             count = signatures.len();
         }
+
         let (of_writer, of_reader) = self.classes.split_at(self.reader_root);
         let of_writer: HashSet<_> = of_writer.iter().collect();
         self.classes_of_both = of_reader.iter().filter(|class| of_writer.contains(class)).copied().collect();

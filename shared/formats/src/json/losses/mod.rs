@@ -1,11 +1,12 @@
-//! The losses of JSON Schema: records that are valid for the writer, and that a validator refuses with the reader's schema.
+//! The losses of JSON Schema: records that are valid for the writer, and that a validator refuses with the reader's
+//! schema.
 //!
-//! Both versions become formulas (`translate`), and the `solver` looks for a value for which the writer's holds and the reader's
-//! fails. If it proves that there is none, the change is harmless. Otherwise the violated keyword is reported, and the search is
-//! repeated without it.
+//! Both versions become formulas (`translate`), and the `solver` looks for a value for which the writer's holds and the
+//! reader's fails. If it proves that there is none, the change is harmless. Otherwise the violated keyword is reported,
+//! and the search is repeated without it.
 //!
-//! For example, the writer is `{"required": ["a"]}` and the reader `{"required": ["a", "b"]}`. The reader fails if `a` or `b` is
-//! missing. The first case contradicts the writer. The second does not, so `b` is reported.
+//! For example, the writer is `{"required": ["a"]}` and the reader `{"required": ["a", "b"]}`. The reader fails if `a`
+//! or `b` is missing. The first case contradicts the writer. The second does not, so `b` is reported.
 
 mod arrays;
 pub(super) mod formula;
@@ -51,8 +52,8 @@ pub(super) enum Listing<'a> {
     FirstOfEachProperty,
     /// Each keyword, but only edited ones within the values that these causes are about.
     EachKeyword(&'a Counterparts<'a>, &'a [&'a Cause]),
-    /// Each edited keyword, for the records that still have their branch. One that has lost it violates all others, and once
-    /// such a violation is listed and excluded, no further record can fail the whole union.
+    /// Each edited keyword, for the records that still have their branch. One that has lost it violates all others, and
+    /// once such a violation is listed and excluded, no further record can fail the whole union.
     EditsOfKeptBranches(&'a Counterparts<'a>),
     /// The limits and required names of one subschema, for the values of its counterpart.
     LimitsOf(&'a Pair<'a>),
@@ -137,7 +138,8 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     Ok(())
 }
 
-/// Returns false only if the reader accepts each value of the writer that has only declared properties, or this one `constant`.
+/// Returns false only if the reader accepts each value of the writer that has only declared properties, or this one
+/// `constant`.
 pub(super) fn may_refuse<'a>(
     reader: &Node<'a>,
     writer: &Node<'a>,
@@ -174,7 +176,8 @@ pub(super) fn is_overlap(cause: &Cause) -> bool {
         && !is_about_all_branches(cause)
 }
 
-/// Whether a cause names all that a value has lost, in any of its branches. Only such a cause names the writer's subschema.
+/// Whether a cause names all that a value has lost, in any of its branches. Only such a cause names the writer's
+/// subschema.
 pub(super) fn is_about_all_branches(cause: &Cause) -> bool {
     !cause.probe.type_name.is_empty()
 }
@@ -224,6 +227,7 @@ impl Describer<'_, '_> {
         let term = &self.formulas.terms[violation.term];
         let counterpart = violation.counterpart.map(|term| self.formulas.terms[term].keyword);
         let mut site = site_of(self.reader, term.keyword);
+
         let demand = quote(term.keyword);
         let change = match (&term.constraint, counterpart.and_then(|other| self.contrast(term.keyword, other))) {
             (Constraint::Required(_), _) => {
@@ -238,9 +242,11 @@ impl Describer<'_, '_> {
             (_, Some(contrast)) => contrast,
             _ => format!("allows values in the {writer} version that must satisfy {demand} in the {reader} one"),
         };
+
         if let (Direction::Forward, Some(keyword)) = (self.direction, counterpart) {
             site = site_of(self.writer, keyword);
         }
+
         let name = dotted(&violation.route);
         let subject = subject_named(&name);
         let checked = if matches!(term.constraint, Constraint::Format(_)) { " formats" } else { "" };
@@ -249,6 +255,7 @@ impl Describer<'_, '_> {
         } else {
             (LossKind::RecordRefused, format!(", so consumers that validate{checked} refuse some {writer} records"))
         };
+
         let probe = Probe { route: violation.route, ..Probe::default() };
         Cause {
             kind: kind.name(),

@@ -1,7 +1,7 @@
 //! Whether an object fits a list of constraints.
 
 use super::formula::{Constraint, Literal, OBJECT, TermId};
-use super::solver::{Branch, Solution, Solver, Sought, Witness};
+use super::solver::{Branch, Solution, Solver, SolverGoal, Witness};
 use crate::Exceeded;
 use crate::cause::Step;
 use registrar_model::Policy;
@@ -69,6 +69,7 @@ impl<'a> Solver<'_, 'a> {
         if sizes.start.max(demands.present.len()) >= sizes.end || !demands.present.is_disjoint(&demands.absent) {
             return Ok(None);
         }
+
         let mut witness = Witness::default();
         for &name in &demands.present {
             let terms = || demands.by_name[name].iter().map(|atom| atom.term);
@@ -76,17 +77,20 @@ impl<'a> Solver<'_, 'a> {
             if self.policy == Policy::Lenient && !is_of_writer && !self.may_be_written(branch, &demands, name)? {
                 return Ok(None);
             }
+
             let Some(member) = self.find_member(&demands, name, Vec::new())? else { return Ok(None) };
             if terms().any(|term| formulas.is_of_reader(term)) {
                 let is_changed = terms().any(|term| formulas.is_of_reader(term) && formulas.is_changed(term));
                 witness.include(member, Step::Member(name.to_owned()), is_changed);
             }
         }
+
         let has_room = demands.present.len() + 1 < sizes.end;
         for &rule in &demands.violated_rules {
             let Some((name, member)) = self.find_violating_member(&demands, rule, has_room)? else { return Ok(None) };
             witness.include(member, Step::Member(name.to_owned()), formulas.is_changed(rule.term));
         }
+
         let needs_other_names = sizes.start > demands.by_name.len() - demands.absent.len();
         if needs_other_names && self.find_unnamed_member(&demands, UnnamedMember::default())?.is_none() {
             return Ok(None);
@@ -98,7 +102,8 @@ impl<'a> Solver<'_, 'a> {
     /// only the branch of the record counts.
     ///
     /// Without tags, a letter that its own branch now refuses would pass as a phone call without any of that branch's
-    /// properties. It is misread all the same, so a property of calls may serve to rule out the reader's branch for calls.
+    /// properties. It is misread all the same, so a property of calls may serve to rule out the reader's branch for
+    /// calls.
     fn may_be_written(
         &mut self,
         branch: &Branch<'a>,
@@ -155,7 +160,7 @@ impl<'a> Solver<'_, 'a> {
 
     /// Whether a name certainly satisfies a term.
     fn selects(&mut self, selector: TermId, name: &'a str) -> Result<bool, Exceeded> {
-        Ok(self.find(Sought::Name(name), vec![Literal::failing(selector)])?.is_none())
+        Ok(self.find(SolverGoal::Name(name), vec![Literal::failing(selector)])?.is_none())
     }
 
     fn find_member(&mut self, demands: &ObjectDemands<'a>, name: &'a str, mut literals: Vec<Literal>) -> Solution {
@@ -190,7 +195,7 @@ impl<'a> Solver<'_, 'a> {
         for &name in demands.by_name.keys() {
             if !demands.absent.contains(name)
                 && (has_room || demands.present.contains(name))
-                && let Some(naming) = self.find(Sought::Name(name), vec![selected])?
+                && let Some(naming) = self.find(SolverGoal::Name(name), vec![selected])?
                 && let Some(mut member) = self.find_member(demands, name, vec![refused])?
             {
                 member.is_uncertain |= naming.is_uncertain;
@@ -205,10 +210,10 @@ impl<'a> Solver<'_, 'a> {
     }
 
     fn find_unnamed_member(&mut self, demands: &ObjectDemands<'a>, member: UnnamedMember) -> Solution {
-        let sought = Sought::NameOtherThan(Rc::new(demands.by_name.keys().copied().collect()));
+        let goal = SolverGoal::NameOtherThan(Rc::new(demands.by_name.keys().copied().collect()));
         let mut waiting = vec![member];
         while let Some(mut member) = waiting.pop() {
-            let Some(naming) = self.find(sought.clone(), member.name.clone())? else { continue };
+            let Some(naming) = self.find(goal.clone(), member.name.clone())? else { continue };
             let Some(mut witness) = self.find_value(member.value.clone())? else { continue };
             let Some(&rule) = demands.rules.get(member.decided_rules) else {
                 witness.is_uncertain |= naming.is_uncertain;

@@ -1,7 +1,7 @@
 //! Whether null, a boolean, a number or a string fits a list of constraints.
 
 use super::formula::{Constraint, FRACTION, INTEGER, Literal, STRING, Scalar, Types};
-use super::solver::{Solution, Solver, Sought, Witness};
+use super::solver::{Solution, Solver, SolverGoal, Witness};
 use crate::Exceeded;
 use crate::json::multiple_of::{self, Multiple};
 use crate::json::number::as_double;
@@ -38,7 +38,8 @@ fn is_literal(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-_:/@ ".contains(letter)
 }
 
-/// Returns all strings below a length that can match a pattern, if the pattern spells them out as `^a$` and `^(a|b)$` do.
+/// Returns all strings below a length that can match a pattern, if the pattern spells them out as `^a$` and `^(a|b)$`
+/// do.
 fn list_matches(pattern: &str, too_long: usize) -> Option<Vec<Scalar<'_>>> {
     let (prefix, _) = literal_prefix(pattern);
     if prefix.len() + 1 >= too_long {
@@ -50,7 +51,7 @@ fn list_matches(pattern: &str, too_long: usize) -> Option<Vec<Scalar<'_>>> {
     choices.into_iter().map(|choice| choice.chars().all(is_literal).then_some(Scalar::Text(choice))).collect()
 }
 
-impl<'a> Sought<'a> {
+impl<'a> SolverGoal<'a> {
     fn admits(&self, value: &Scalar<'a>) -> bool {
         !matches!((self, value), (Self::NameOtherThan(names), Scalar::Text(name)) if names.contains(name))
     }
@@ -67,9 +68,9 @@ fn literal_prefix(pattern: &str) -> (&str, bool) {
 }
 
 impl<'a> Solver<'_, 'a> {
-    pub(super) fn find_scalar(&mut self, sought: &Sought<'a>, types: Types, atoms: &[Literal]) -> Solution {
+    pub(super) fn find_scalar(&mut self, goal: &SolverGoal<'a>, types: Types, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
-        if let Sought::Name(name) = sought {
+        if let SolverGoal::Name(name) = goal {
             return self.try_values([&Scalar::Text(name)], types, atoms);
         }
         let lists = atoms.iter().filter_map(|&atom| match formulas.constraint(atom) {
@@ -78,7 +79,7 @@ impl<'a> Solver<'_, 'a> {
         });
         if let Some(values) = lists.min_by_key(|values| values.len()) {
             self.budget.spend(values.len())?;
-            return self.try_values(values.iter().filter(|value| sought.admits(value)), types, atoms);
+            return self.try_values(values.iter().filter(|value| goal.admits(value)), types, atoms);
         }
         let mut witness =
             self.try_values(&[Scalar::Null, Scalar::Boolean(false), Scalar::Boolean(true)], types, atoms)?;
@@ -88,7 +89,7 @@ impl<'a> Solver<'_, 'a> {
             }
         }
         if witness.is_none() && types & STRING != 0 {
-            witness = self.find_string(sought, atoms)?;
+            witness = self.find_string(goal, atoms)?;
         }
         Ok(witness)
     }
@@ -171,6 +172,7 @@ impl<'a> Solver<'_, 'a> {
 
     fn find_number(&mut self, json_type: Types, atoms: &[Literal]) -> Solution {
         let mut lower = RangeEnd { value: f64::NEG_INFINITY, is_exclusive: false };
+        // The upper end is stored negated, so that the greater of two limits is the stricter one at both ends.
         let mut upper = lower;
         let mut divisors = Vec::new();
         let mut non_divisors = Vec::new();
@@ -188,9 +190,12 @@ impl<'a> Solver<'_, 'a> {
                 _ => {}
             }
         }
+
         if lower.value >= -upper.value {
             return self.try_values([&Scalar::number(&lower.value.to_string())], json_type, atoms);
         }
+
+        // In a short range, every integer is tried.
         let first = lower.first_integer();
         let width = -upper.first_integer() - first;
         if json_type == INTEGER && width < f64::from(MAX_TRIED) {
@@ -198,6 +203,7 @@ impl<'a> Solver<'_, 'a> {
             let values: Vec<_> = offsets.map(|offset| Scalar::number(&(first + offset).to_string())).collect();
             return self.try_values(&values, json_type, atoms);
         }
+
         let is_uncertain = divisors.len() > 1 || (!divisors.is_empty() && width.is_finite());
         if json_type == INTEGER {
             divisors.push("1");
@@ -214,7 +220,7 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(Witness::uncertain_if(is_uncertain)))
     }
 
-    fn find_string(&mut self, sought: &Sought<'a>, atoms: &[Literal]) -> Solution {
+    fn find_string(&mut self, goal: &SolverGoal<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let sizes = self.sizes(STRING, atoms);
         if sizes.is_empty() {
@@ -223,13 +229,15 @@ impl<'a> Solver<'_, 'a> {
         if sizes == (0..1) {
             return self.try_values([&Scalar::Text("")], STRING, atoms);
         }
+
         for &atom in atoms.iter().filter(|atom| atom.holds) {
             if let Constraint::Pattern(pattern) = *formulas.constraint(atom)
                 && let Some(values) = list_matches(pattern, sizes.end)
             {
-                return self.try_values(values.iter().filter(|value| sought.admits(value)), STRING, atoms);
+                return self.try_values(values.iter().filter(|value| goal.admits(value)), STRING, atoms);
             }
         }
+
         let is_syntax =
             |atom: &Literal| matches!(formulas.constraint(*atom), Constraint::Pattern(_) | Constraint::Format(_));
         let (met, unmet): (Vec<_>, Vec<_>) = atoms.iter().copied().filter(is_syntax).partition(|atom| atom.holds);
@@ -244,6 +252,7 @@ impl<'a> Solver<'_, 'a> {
                 return Ok(None);
             }
         }
+
         // A pattern or format may imply a length, a list of values or another pattern.
         let may_be_implied =
             |known: Literal, other: Literal| match (formulas.constraint(known), formulas.constraint(other)) {

@@ -1,9 +1,9 @@
 //! Decides whether some value satisfies a list of literals, by the tableau method.
 //!
-//! A [`Branch`] collects literals about one value. A conjunction adds its operands, and a disjunction splits the branch. A branch is
-//! closed if it says of equal terms that one holds and the other fails, or if no value of any type fits its constraints. The members
-//! and items of a value are problems of their own, whose results are cached. A problem that is met again within itself has no
-//! solution there, since a value is finite.
+//! A [`Branch`] collects literals about one value. A conjunction adds its operands, and a disjunction splits the
+//! branch. A branch is closed if it says of equal terms that one holds and the other fails, or if no value of any type
+//! fits its constraints. The members and items of a value are problems of their own, whose results are cached. A
+//! problem that is met again within itself has no solution there, since a value is finite.
 //!
 //! "No value" is a proof. Where the solver cannot tell, it returns a [`Witness`] that is not certain.
 
@@ -46,7 +46,8 @@ impl Witness {
         Self { is_uncertain, violation: None }
     }
 
-    /// A value violates each branch of a failing `anyOf`. The best explanation is a changed term, and then the innermost.
+    /// A value violates each branch of a failing `anyOf`. The best explanation is a changed term, and then the
+    /// innermost.
     fn offer(&mut self, violation: Violation) {
         let rank = |violation: &Violation| (violation.is_changed, violation.route.len());
         if self.violation.as_ref().is_none_or(|best| rank(best) < rank(&violation)) {
@@ -66,7 +67,7 @@ impl Witness {
 
 /// What the solver looks for.
 #[derive(Clone, Default)]
-pub(super) enum Sought<'a> {
+pub(super) enum SolverGoal<'a> {
     #[default]
     Value,
     Name(&'a str),
@@ -75,7 +76,7 @@ pub(super) enum Sought<'a> {
 
 #[derive(Clone, Default)]
 pub(super) struct Branch<'a> {
-    pub(super) sought: Sought<'a>,
+    pub(super) goal: SolverGoal<'a>,
     /// The literals with which the problem began.
     pub(super) given: Vec<Literal>,
     pub(super) literals: BTreeSet<Literal>,
@@ -89,8 +90,8 @@ enum Outcome {
     Closed(HashSet<Literal>),
 }
 
-/// Which disjunction is split first. A value must violate every branch of the reader's union, in any of several ways each. Choosing
-/// the writer's branch before those ways avoids trying all their combinations.
+/// Which disjunction is split first. A value must violate every branch of the reader's union, in any of several ways
+/// each. Choosing the writer's branch before those ways avoids trying all their combinations.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum SplitOrder {
     OnlyOfReader,
@@ -159,6 +160,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         }
         literals.sort_unstable();
         literals.dedup();
+
         if let Some(witness) = self.solved.get(&literals) {
             return Ok(Some(witness.clone()));
         }
@@ -166,10 +168,12 @@ impl<'s, 'a> Solver<'s, 'a> {
             *is_relied_on = true;
             return Ok(None);
         }
+
         let position = self.begun.len();
         self.begun.push(literals.clone());
         self.unsolvable.insert(literals.clone(), false);
-        let Some(witness) = self.find(Sought::Value, literals.clone())? else { return Ok(None) };
+        let Some(witness) = self.find(SolverGoal::Value, literals.clone())? else { return Ok(None) };
+
         if self.unsolvable.remove(&literals) == Some(true) {
             // The proofs since then may rest on an assumption that has turned out wrong.
             for problem in self.begun.drain(position..) {
@@ -180,8 +184,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(Some(witness))
     }
 
-    pub(super) fn find(&mut self, sought: Sought<'a>, literals: Vec<Literal>) -> Solution {
-        Ok(match self.explore(Branch { sought, given: literals.clone(), ..Branch::default() }, literals)? {
+    pub(super) fn find(&mut self, goal: SolverGoal<'a>, literals: Vec<Literal>) -> Solution {
+        Ok(match self.explore(Branch { goal, given: literals.clone(), ..Branch::default() }, literals)? {
             Outcome::Open(witness) => Some(witness),
             Outcome::Closed(_) => None,
         })
@@ -203,9 +207,11 @@ impl<'s, 'a> Solver<'s, 'a> {
                 split => break split,
             }
         };
+
         if self.depth >= MAX_DEPTH {
             return Ok(Outcome::Open(self.blame(&branch, Witness::uncertain_if(true))));
         }
+
         self.depth += 1;
         let mut outcome = match (self.check_constraints(&branch)?, split) {
             (None, _) => Outcome::Closed(HashSet::new()),
@@ -213,6 +219,7 @@ impl<'s, 'a> Solver<'s, 'a> {
             (Some(_), Some((disjunction, cases))) => self.split(&branch, disjunction, cases)?,
         };
         self.depth -= 1;
+
         if let Outcome::Closed(proof) = &mut outcome {
             proof.extend(used);
         }
@@ -226,6 +233,7 @@ impl<'s, 'a> Solver<'s, 'a> {
             && self.is_wide(disjunction.term)
             && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union));
         let mut may_try_without = !gives_tag;
+
         let object = self.object_demands(branch.literals.iter());
         for case in cases {
             if self.is_ruled_out_by_member(&object, &case)? {
@@ -235,6 +243,7 @@ impl<'s, 'a> Solver<'s, 'a> {
                 Outcome::Closed(proof) => proof,
                 open @ Outcome::Open(_) => return Ok(open),
             };
+
             // Backjumping: if the proof also works without this split, unrelated disjunctions do not multiply the work.
             if may_try_without && branch.disjunctions.iter().any(|other| proof.contains(other)) {
                 may_try_without = false;
@@ -394,7 +403,7 @@ impl<'s, 'a> Solver<'s, 'a> {
         let formulas = self.formulas;
         let atoms: Vec<_> =
             branch.literals.iter().copied().filter(|&literal| !formulas.constraint(literal).is_connective()).collect();
-        let mut types: Types = if matches!(branch.sought, Sought::Value) { ANY_TYPE } else { STRING };
+        let mut types: Types = if matches!(branch.goal, SolverGoal::Value) { ANY_TYPE } else { STRING };
         types &= self.types_left_by_wide_unions(branch)?;
         let mut is_opaque = false;
         for &atom in &atoms {
@@ -406,7 +415,7 @@ impl<'s, 'a> Solver<'s, 'a> {
                 _ => {}
             }
         }
-        let mut witness = self.find_scalar(&branch.sought, types, &atoms)?;
+        let mut witness = self.find_scalar(&branch.goal, types, &atoms)?;
         if witness.is_none() && types & OBJECT != 0 {
             witness = self.find_object(branch, &atoms)?;
         }
@@ -416,7 +425,8 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(witness.map(|witness| Witness { is_uncertain: witness.is_uncertain || is_opaque, ..witness }))
     }
 
-    /// Returns the writer's term of the same keyword. Each part of an `allOf` may have a `required`, so the lists must share a name.
+    /// Returns the writer's term of the same keyword. Each part of an `allOf` may have a `required`, so the lists must
+    /// share a name.
     fn counterpart(&self, branch: &Branch<'a>, term: TermId) -> Option<TermId> {
         let formulas = self.formulas;
         let keyword = formulas.terms[term].keyword;

@@ -1,5 +1,5 @@
-//! From keywords to formulas. The model of the compatibility check drops and regroups keywords as Confluent's does, so this reads
-//! the documents, and takes only the targets of references from the model.
+//! From keywords to formulas. The model of the compatibility check drops and regroups keywords as Confluent's does, so
+//! this reads the documents, and takes only the targets of references from the model.
 
 use super::formula::{
     ANY_TYPE, ARRAY, BOOLEAN, Constraint, Formulas, INTEGER, Keyword, NULL, NUMBER, OBJECT, STRING, Scalar, Term,
@@ -56,7 +56,8 @@ pub(super) struct Translator<'t, 'a> {
     finished: Vec<TermId>,
 }
 
-/// Adds the terms of a schema, and returns the first, which is its root. It leaves the formulas unfinished once they are too large.
+/// Adds the terms of a schema, and returns the first, which is its root. It leaves the formulas unfinished once they
+/// are too large.
 pub(super) fn translate<'a>(
     graph: &'a Graph,
     formulas: &mut Formulas<'a>,
@@ -83,8 +84,10 @@ pub(super) fn translate_part<'a>(
         targets: HashMap::new(),
         finished: Vec::new(),
     };
+
     let root = translator.enqueue(constant.map_or(Input::Schema(keyword.value), Input::Constant), keyword);
     translator.targets.insert(SchemaSource { document, value: keyword.value.id() }, root);
+
     while !translator.formulas.is_too_large()
         && let Some((id, input)) = translator.queue.pop_front()
     {
@@ -93,6 +96,7 @@ pub(super) fn translate_part<'a>(
             Input::Schema(schema) => translator.schema(schema)?,
             Input::Constant(value) => translator.constant(value),
         };
+
         translator.budget.spend(1 + translator.finished.len())?;
         translator.formulas.top_down.push(id);
         translator.formulas.top_down.extend(translator.finished.drain(..).rev());

@@ -46,6 +46,7 @@ impl<'a> Translator<'_, 'a> {
             schema,
             guards: outer.guards.iter().copied().chain(guard).collect(),
         };
+
         Some(match name {
             "$ref" | "$dynamicRef" | "$recursiveRef" => {
                 let (document, target) = self.resolve(Keyword { document, name, value })?;
@@ -80,6 +81,7 @@ impl<'a> Translator<'_, 'a> {
 
     pub(super) fn unevaluated_properties(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
         let Some(evaluators) = self.evaluators(schema)? else { return Ok(self.opaque(schema)) };
+
         let mut guards_by_name = BTreeMap::<_, Vec<_>>::new();
         let mut always_evaluated = HashSet::new();
         let mut patterns = Vec::new();
@@ -92,6 +94,7 @@ impl<'a> Translator<'_, 'a> {
             } else if part.get("patternProperties").is_some() {
                 return Ok(self.opaque(schema));
             }
+
             let guard = self.add(Constraint::All, guards);
             if part.get("additionalProperties").is_some() || (index > 0 && part.get("unevaluatedProperties").is_some())
             {
@@ -101,11 +104,13 @@ impl<'a> Translator<'_, 'a> {
                 guards_by_name.entry(name).or_default().push(guard);
             }
         }
+
         let names: Vec<_> = guards_by_name.keys().copied().collect();
         guards_by_name.retain(|name, _| !always_evaluated.contains(name));
         if !guards_by_name.is_empty() && !patterns.is_empty() {
             return Ok(self.opaque(schema));
         }
+
         let mut terms = vec![self.other_members(&names, &patterns)];
         let rest = self.formulas.terms[terms[0]].operands[1];
         for (name, mut guards) in guards_by_name {

@@ -1,8 +1,8 @@
 //! Indexes the branches of a union by their tags, so that a value is compared only with the branches that it can match.
 //!
-//! A tag is a `const` or `enum` that tells branches apart: that of the branch itself, as in a list of codes, or that of a
-//! property, such as `"kind": {"const": "refunded"}`. Once the solver has chosen the writer's branch for refunds, it needs
-//! to look at one of the reader's 500 event types. Without the index, each pair of branches would be a problem.
+//! A tag is a `const` or `enum` that tells branches apart: that of the branch itself, as in a list of codes, or that of
+//! a property, such as `"kind": {"const": "refunded"}`. Once the solver has chosen the writer's branch for refunds, it
+//! needs to look at one of the reader's 500 event types. Without the index, each pair of branches would be a problem.
 
 use super::formula::{ANY_TYPE, Constraint, Formulas, OBJECT, Scalar, TermId, Types};
 use crate::{Budget, Exceeded};
