@@ -3,7 +3,7 @@
 mod encryption;
 
 use crate::api::{Api, live_versions};
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, SettingKind, shown};
 use crate::order::waves;
 use crate::origins::folder::{self, FolderIds, ReadSchema};
@@ -23,7 +23,8 @@ use std::path::Path;
 pub struct SchemaFolder(Inventory);
 
 impl SchemaFolder {
-    /// Reads a folder for each subject, with files such as `v1.avsc`. With patterns in `only`, it keeps those subjects and what they refer to.
+    /// Reads a folder for each subject, with files such as `v1.avsc`. With patterns in `only`, it keeps those
+    /// subjects and what they refer to.
     pub fn read(path: &Path, read_schema: ReadSchema, only: &[String]) -> Result<Self, Error> {
         let mut inventory = folder::read(path, FolderIds::Unused(read_schema))?;
         crate::import::selection::limit(&mut inventory, only)?;
@@ -32,9 +33,9 @@ impl SchemaFolder {
 }
 
 /// The kinds of the lines of a plan. Only the first two are changes, and every other line is a refusal.
-const CONFIGURE: &str = "configure";
-const REGISTER: &str = "register";
-const INCOMPATIBLE: &str = "incompatible";
+const CONFIGURE: FindingKind = FindingKind::Configure;
+const REGISTER: FindingKind = FindingKind::Register;
+const INCOMPATIBLE: FindingKind = FindingKind::Incompatible;
 
 /// A registration under an alias would go to another subject.
 fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
@@ -43,7 +44,7 @@ fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
 
 fn faults(folder: &Inventory) -> Vec<Finding> {
     let mut faults = soundness::check(folder);
-    faults.retain(|fault| fault.kind != "id");
+    faults.retain(|fault| fault.kind != FindingKind::Id);
     for (key, version) in folder.versions.iter().filter(|(key, _)| is_applied(folder, key)) {
         faults.extend(soundness::canonical_text(folder, key).err());
         for target in
@@ -53,7 +54,7 @@ fn faults(folder: &Inventory) -> Vec<Finding> {
                 "version {} refers to {target}, which is disabled, soft-deleted or hidden by an alias",
                 key.number
             );
-            faults.push(Finding::new("reference", &key.subject, message));
+            faults.push(Finding::new(FindingKind::Reference, &key.subject, message));
         }
     }
     faults
@@ -138,7 +139,7 @@ impl<'a> FolderApply<'a> {
             let latest =
                 self.api.numbers(live_versions(&key.subject)).await?.pop_last().filter(|&latest| latest > number);
             let message = |latest| format!("v{} equals version {number}, but the latest stays {latest}", key.number);
-            Ok(latest.map(|latest| Finding::new("older", &key.subject, message(latest))))
+            Ok(latest.map(|latest| Finding::new(FindingKind::Older, &key.subject, message(latest))))
         };
         let mut older: Vec<_> =
             self.api.workers.each("comparing", known, compare).await?.into_iter().flatten().collect();
@@ -213,7 +214,7 @@ impl<'a> FolderApply<'a> {
     async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Error> {
         let found = config::tidy(&self.api.find(calls::setting(Setting::Config, scope)).await?.unwrap_or_default());
         if found["alias"].is_string() && self.folder.versions_of(scope).any(|(key, _)| is_applied(self.folder, key)) {
-            return Ok(Some(Finding::new("alias", scope, "it is an alias in the registry")));
+            return Ok(Some(Finding::new(FindingKind::Alias, scope, "it is an alias in the registry")));
         }
         let Some(wanted) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
         let differences = config::differences(wanted, &found);
@@ -244,12 +245,15 @@ impl<'a> FolderApply<'a> {
         {
             return Ok(None);
         }
+
         let mut earlier = self.folder.versions_of(&key.subject).map(|(one, _)| one).take_while(|one| *one != key);
         let waits = earlier.any(|one| is_applied(self.folder, one) && !self.numbers.borrow().contains_key(one))
             || changing.iter().any(|scope| scope.is_context() || **scope == key.subject);
-        let Some(body) = body.filter(|_| !waits) else {
-            return step(REGISTER, ", checked after the changes before it");
+        let body = match body {
+            Some(body) if !waits => body,
+            _ => return step(REGISTER, ", checked after the changes before it"),
         };
+
         match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
             Some(verdict) if !verdict.is_compatible => {
                 let causes = verdict.messages.iter().flatten().filter(|message| !message.starts_with("{oldSchema:"));

@@ -2,7 +2,7 @@
 
 use crate::api::Api;
 use crate::entries::EntryKind;
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::import::partial_read::read_matching;
 use crate::inventory::Inventory;
 use crate::origins::server::ReadOptions;
@@ -68,7 +68,11 @@ impl Export {
         inventory.leave_out("damaged subjects", inventory.damaged.len());
 
         let damaged = |(subject, why)| {
-            Finding::new("damaged", subject, format!("it is not exported; see `registrar verify --repair`: {why}"))
+            Finding::new(
+                FindingKind::Damaged,
+                subject,
+                format!("it is not exported; see `registrar verify --repair`: {why}"),
+            )
         };
         let findings = inventory.damaged.iter().map(damaged).chain(soundness::check(&inventory)).collect();
 

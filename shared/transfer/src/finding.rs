@@ -1,5 +1,9 @@
 //! A conflict, a difference or a broken invariant.
 
+mod kind;
+
+pub(crate) use kind::FindingKind;
+
 use crate::inventory::shown;
 use registrar_client::plain;
 use registrar_model::Subject;
@@ -11,11 +15,13 @@ use std::fmt;
 pub struct Finding {
     #[serde(serialize_with = "as_shown")]
     pub(crate) subject: Subject,
-    /// One word for programs, such as `id` or `config`.
-    pub(crate) kind: &'static str,
+    pub(crate) kind: FindingKind,
     pub(crate) message: String,
     #[serde(skip)]
     pub(crate) reach: ConflictScope,
+    /// Whether it is a difference in a time or an author.
+    #[serde(skip)]
+    pub(crate) is_about_history: bool,
 }
 
 /// What a conflict stops.
@@ -28,18 +34,24 @@ pub(crate) enum ConflictScope {
 }
 
 impl Finding {
-    pub(crate) fn new(kind: &'static str, subject: &Subject, message: impl Into<String>) -> Self {
-        Self { subject: subject.clone(), kind, message: message.into(), reach: ConflictScope::Import }
+    pub(crate) fn new(kind: FindingKind, subject: &Subject, message: impl Into<String>) -> Self {
+        Self {
+            subject: subject.clone(),
+            kind,
+            message: message.into(),
+            reach: ConflictScope::Import,
+            is_about_history: false,
+        }
     }
 
     /// The finding of a text that cannot be read or stored.
     pub(crate) fn text(subject: &Subject, message: impl Into<String>) -> Self {
-        Self { reach: ConflictScope::Subject, ..Self::new("text", subject, message) }
+        Self { reach: ConflictScope::Subject, ..Self::new(FindingKind::Text, subject, message) }
     }
 
     /// The finding of a reference that leads to no version that can be copied.
     pub(crate) fn unresolved(subject: &Subject, message: impl Into<String>) -> Self {
-        Self { reach: ConflictScope::Subject, ..Self::new("reference", subject, message) }
+        Self { reach: ConflictScope::Subject, ..Self::new(FindingKind::Reference, subject, message) }
     }
 }
 

@@ -1,6 +1,6 @@
 //! What must hold within one inventory: an id has one content, references resolve, texts are schemas.
 
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, shown};
 use crate::order::waves;
 use crate::version::VersionKey;
@@ -24,14 +24,14 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
         let (other, content) = *first_use.entry((key.subject.context(), version.id)).or_insert((key, &version.content));
         if *content != version.content {
             findings.push(Finding::new(
-                "id",
+                FindingKind::Id,
                 &key.subject,
                 about(&format!("has id {}, which is another schema in {other}", version.id)),
             ));
         }
         if SchemaId::new(version.id.into()).is_none() || Version::new(key.number.into()).is_none() {
             findings.push(Finding::new(
-                "id",
+                FindingKind::Id,
                 &key.subject,
                 about(&format!("or its id {} is out of range", version.id)),
             ));

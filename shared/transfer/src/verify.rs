@@ -1,7 +1,7 @@
 //! The check of a running registry: all ways to one schema must agree. It only reads.
 
 use crate::api::{Api, by_id};
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, shown};
 use crate::origins::server;
 use crate::soundness;
@@ -75,7 +75,7 @@ pub(crate) async fn check_id(api: &Api, inventory: &Inventory, key: &VersionKey)
         Some(_) => "returns another schema",
         None => "is not found",
     };
-    Ok(Some(Finding::new("id", &key.subject, format!("id {} of version {} {why}", version.id, key.number))))
+    Ok(Some(Finding::new(FindingKind::Id, &key.subject, format!("id {} of version {} {why}", version.id, key.number))))
 }
 
 async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Result<Option<Finding>, Error> {
@@ -86,7 +86,7 @@ async fn check_guid(api: &Api, key: &VersionKey, version: &StoredVersion) -> Res
         Some(_) => "returns another schema",
         None => "is not found",
     };
-    Ok(Some(Finding::new("guid", &key.subject, format!("guid {guid} of version {} {why}", key.number))))
+    Ok(Some(Finding::new(FindingKind::Guid, &key.subject, format!("guid {guid} of version {} {why}", key.number))))
 }
 
 async fn content_at(api: &Api, call: Call<SchemaString<'static>>) -> Result<Option<Content>, Error> {
@@ -103,8 +103,9 @@ async fn check_latest(api: &Api, inventory: &Inventory, subject: &Subject) -> Re
     };
     let response = api.find(calls::version(shown(subject), "latest").whole()).await?;
     let differs = response.is_none_or(|latest| (latest.typed.version, latest.typed.id) != (key.number, version.id));
-    Ok(differs
-        .then(|| Finding::new("latest", subject, format!("it is not version {} with id {}", key.number, version.id))))
+    Ok(differs.then(|| {
+        Finding::new(FindingKind::Latest, subject, format!("it is not version {} with id {}", key.number, version.id))
+    }))
 }
 
 /// Returns the ids of the live referrers of each live version.
@@ -123,5 +124,5 @@ fn referrers(inventory: &Inventory) -> BTreeMap<VersionKey, BTreeSet<u32>> {
 async fn check_referrers(api: &Api, target: &VersionKey, ids: &BTreeSet<u32>) -> Result<Option<Finding>, Error> {
     let unknown = ids - &api.numbers(calls::referenced_by(shown(&target.subject), target.number)).await?;
     let message = format!("version {} does not list its referrers {unknown:?}", target.number);
-    Ok((!unknown.is_empty()).then(|| Finding::new("reference", &target.subject, message)))
+    Ok((!unknown.is_empty()).then(|| Finding::new(FindingKind::Reference, &target.subject, message)))
 }

@@ -2,7 +2,7 @@
 
 use super::FolderApply;
 use crate::config;
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::shown;
 use registrar_client::calls::{self, Setting};
 use registrar_client::{Error, carry_inherited};
@@ -58,7 +58,7 @@ impl FolderApply<'_> {
             ended.join(" and "),
             command.flags(&self.registry_flags)
         );
-        Ok(Some(Finding::new("encryption", scope, message)))
+        Ok(Some(Finding::new(FindingKind::Encryption, scope, message)))
     }
 
     async fn stops_inheriting(&self, scope: &Subject, option: &str) -> Result<bool, Error> {

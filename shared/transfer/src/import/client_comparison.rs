@@ -11,7 +11,7 @@ use super::preflight::scopes_around;
 use super::report::Count;
 use super::source_outline::SourceOutline;
 use crate::api::Api;
-use crate::finding::{Finding, first_and_count};
+use crate::finding::{Finding, FindingKind, first_and_count};
 use crate::inventory::{Inventory, Reservation, SettingKind};
 use crate::origins::server::FEW_SCOPES;
 use crate::version::VersionKey;
@@ -168,7 +168,7 @@ impl ClientComparison<'_> {
         let found = target.level(&copy).await?;
         if wanted != found {
             let message = format!("{wanted} is in force on the source, and {found} on the target");
-            result.other_level = Some(Finding::new("level", &copy, message));
+            result.other_level = Some(Finding::new(FindingKind::Level, &copy, message));
         }
         Ok(())
     }
@@ -184,13 +184,13 @@ impl ClientComparison<'_> {
         if wanted.latest != found.latest {
             let [wanted, found] = [wanted.latest, found.latest].map(describe);
             let message = format!("clients get {wanted} from the source, and {found} from the target");
-            return Some(Finding::new("latest", copy, message));
+            return Some(Finding::new(FindingKind::Latest, copy, message));
         }
 
         let mut differing = wanted.numbers.symmetric_difference(&found.numbers);
         let number = differing.find(|&number| wanted.numbers.contains(number) || !is_added(*number))?;
         let side = if wanted.numbers.contains(number) { "source" } else { "target" };
-        Some(Finding::new("version", copy, format!("version {number}: clients see it only on the {side}")))
+        Some(Finding::new(FindingKind::Version, copy, format!("version {number}: clients see it only on the {side}")))
     }
 
     /// Returns whether the user has left out a configuration from which the subject may have its level, or whether such

@@ -5,7 +5,7 @@
 use super::preflight::TAKEN_OVER;
 use crate::api::{Api, is_refusal};
 use crate::entries::{EntryKey, EntryKind, HISTORY, text, without};
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{IMPORT, Inventory, shown};
 use crate::origins::one_subject;
 use registrar_client::calls::{self, key_registry, rules};
@@ -103,7 +103,7 @@ impl EntryPlan {
 }
 
 pub(super) fn finding(key: &EntryKey, why: &str) -> Finding {
-    Finding::new(key.kind.name(), &key.scope, format!("{}: {why}", key.name))
+    Finding::new(FindingKind::Entry(key.kind), &key.scope, format!("{}: {why}", key.name))
 }
 
 fn step(key: &EntryKey, wanted: &Value, source: &Inventory, target: &Inventory) -> Result<Option<Step>, &'static str> {
@@ -239,5 +239,7 @@ pub(super) async fn missing_keks(api: &Api, source: &Inventory) -> Result<Vec<Fi
     let known = if named.is_empty() { None } else { api.list(calls::keks()).await? }.unwrap_or_default();
     let why = "the target lacks it, so encrypted fields cannot be read; import from the source's URL with permission to read KEKs and DEKs";
     let missing = named.into_iter().filter(|(_, name)| !known.iter().any(|known| known == name));
-    Ok(missing.map(|(subject, name)| Finding::new("kek", subject, format!("{name}: {why}"))).collect())
+    Ok(missing
+        .map(|(subject, name)| Finding::new(FindingKind::Entry(EntryKind::Kek), subject, format!("{name}: {why}")))
+        .collect())
 }

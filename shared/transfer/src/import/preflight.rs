@@ -7,7 +7,7 @@ use super::evidence::{CopyDecision, DeleteEvidence, Part};
 use super::journal::{Journal, Mark};
 use super::mapping::Mapping;
 use crate::config;
-use crate::finding::{ConflictScope, Finding};
+use crate::finding::{ConflictScope, Finding, FindingKind};
 use crate::inventory::{IMPORT, Inventory, LEVEL, SettingKey, SettingKind, scope_of};
 use crate::order::waves;
 use crate::version::{StoredVersion, VersionKey};
@@ -121,7 +121,11 @@ impl Preflight<'_> {
 
         for key in self.source.versions.keys().chain(self.target.versions.keys()).collect::<BTreeSet<_>>() {
             if let Err(why) = self.plan_version(key, &mut plan) {
-                plan.conflicts.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
+                plan.conflicts.push(Finding::new(
+                    FindingKind::Version,
+                    &key.subject,
+                    format!("version {}: {why}", key.number),
+                ));
             }
         }
         if self.copies_permanent_deletes {
@@ -240,7 +244,7 @@ impl Preflight<'_> {
                 plan.dissociations.push((subject.clone(), one.clone()));
             } else {
                 let why = format!("the source has removed that of {}, and the subject is not in IMPORT", place.0);
-                plan.conflicts.push(Finding::new("associations", subject, why));
+                plan.conflicts.push(Finding::new(FindingKind::Setting(SettingKind::Associations), subject, why));
             }
         }
         for (subject, one) in wanted.into_values() {
@@ -255,14 +259,19 @@ impl Preflight<'_> {
         let foreign = staying().filter(|(key, _)| !self.source.versions.contains_key(key));
         let by_guid: HashMap<_, _> = foreign.filter_map(|(key, found)| Some((found.guid.as_ref()?, key))).collect();
         for (key, wanted) in &self.source.versions {
-            let id = by_id.get(&(key.subject.context(), wanted.id)).map(|other| ("id", wanted.id.to_string(), other));
-            let guid = wanted.guid.as_ref().and_then(|guid| Some(("guid", guid.clone(), by_guid.get(guid)?)));
+            let id = by_id
+                .get(&(key.subject.context(), wanted.id))
+                .map(|other| (FindingKind::Id, wanted.id.to_string(), other));
+            let guid =
+                wanted.guid.as_ref().and_then(|guid| Some((FindingKind::Guid, guid.clone(), by_guid.get(guid)?)));
             for (kind, name, other) in id.into_iter().chain(guid) {
                 if self.target.versions[*other].content != wanted.content {
                     let message =
                         format!("{kind} {name} of version {} is another schema on the target: {other}", key.number);
                     plan.conflicts.push(Finding::new(kind, &key.subject, message));
-                    plan.id_holders.extend((kind == "id").then(|| (*other).clone()));
+                    if kind == FindingKind::Id {
+                        plan.id_holders.insert((*other).clone());
+                    }
                 }
             }
         }
@@ -283,7 +292,7 @@ impl Preflight<'_> {
                 }
                 if plan.removals.contains(&used) || (stays_live && plan.soft_deletes.contains(&used)) {
                     let message = format!("version {} is deleted on the source, and {key} refers to it", used.number);
-                    plan.conflicts.push(Finding::new("reference", &used.subject, message));
+                    plan.conflicts.push(Finding::new(FindingKind::Reference, &used.subject, message));
                 }
             }
         }
@@ -298,7 +307,7 @@ impl Preflight<'_> {
             let mut live = self.target.versions_of(subject).filter(|(_, found)| !found.deleted).peekable();
             if live.peek().is_some() && live.all(|(key, _)| goes(key)) {
                 let why = "it is deleted on the source, and has an association on the target; delete that association";
-                plan.conflicts.push(Finding::new("associations", subject, why));
+                plan.conflicts.push(Finding::new(FindingKind::Setting(SettingKind::Associations), subject, why));
             }
         }
     }
@@ -308,7 +317,7 @@ impl Preflight<'_> {
         for (place, wanted) in associations(self.source) {
             if taken.get(&place).is_some_and(|found| *found != wanted) {
                 let message = format!("the resource {} has another association on the target", place.0);
-                plan.conflicts.push(Finding::new("associations", wanted.0, message));
+                plan.conflicts.push(Finding::new(FindingKind::Setting(SettingKind::Associations), wanted.0, message));
             }
         }
     }
@@ -318,8 +327,12 @@ impl Preflight<'_> {
         for key in plan.changed_versions().chain(&plan.removals) {
             changed.entry(key.subject.clone()).or_default().insert(key.clone());
         }
-        let in_conflict: BTreeSet<_> =
-            plan.conflicts.iter().filter(|one| one.kind == "version").map(|one| one.subject.clone()).collect();
+        let in_conflict: BTreeSet<_> = plan
+            .conflicts
+            .iter()
+            .filter(|one| one.kind == FindingKind::Version)
+            .map(|one| one.subject.clone())
+            .collect();
 
         for (subject, keys) in changed {
             if let Some(obstacle) = self.obstacle(&subject) {
@@ -328,7 +341,7 @@ impl Preflight<'_> {
                 && !in_conflict.contains(&subject)
                 && let Some(why) = keys.iter().find_map(|key| self.beyond_extension(key))
             {
-                plan.conflicts.push(Finding::new("mode", &subject, why));
+                plan.conflicts.push(Finding::new(FindingKind::Setting(SettingKind::Mode), &subject, why));
                 plan.subjects_needing_overwrite.insert(subject);
             }
         }
@@ -361,9 +374,13 @@ impl Preflight<'_> {
     /// Returns why the versions of a subject cannot be changed in any mode.
     fn obstacle(&self, subject: &Subject) -> Option<Finding> {
         if subject.is_context() || subject.check().is_err() {
-            return Some(Finding::new("name", subject, "a subject of this name cannot be imported; use --rename"));
+            return Some(Finding::new(
+                FindingKind::Name,
+                subject,
+                "a subject of this name cannot be imported; use --rename",
+            ));
         }
-        self.target.is_alias(subject).then(|| Finding::new("alias", subject, "it is an alias on the target"))
+        self.target.is_alias(subject).then(|| Finding::new(FindingKind::Alias, subject, "it is an alias on the target"))
     }
 
     /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean

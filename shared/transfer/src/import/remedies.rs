@@ -2,7 +2,7 @@
 
 use super::preflight::ImportPlan;
 use crate::entries::EntryKind;
-use crate::finding::{ConflictScope, Finding};
+use crate::finding::{ConflictScope, Finding, FindingKind};
 use crate::inventory::{Inventory, SettingKind};
 use crate::version::VersionKey;
 use registrar_model::Subject;
@@ -75,14 +75,18 @@ impl RemedySearch<'_> {
     fn of_conflict(&self, Finding { subject, kind, .. }: &Finding) -> Vec<Remedy> {
         match *kind {
             _ if self.plan.taken_over.contains(subject) => vec![Remedy::Skip],
-            "mode" if self.plan.subjects_needing_overwrite.contains(subject) => vec![Remedy::CopyChanges],
-            "mode" => vec![Remedy::KeepMode(subject.clone())],
-            "config" | "alias" => self.of_config(subject),
-            "version" => self.of_versions(subject),
-            "id" => vec![Remedy::MapContext, Remedy::Skip],
-            "name" => vec![Remedy::Rename, Remedy::Skip],
-            _ if *kind == EntryKind::Rule.name() => vec![Remedy::KeepConfig(Subject::parse("")), Remedy::Align(kind)],
-            _ if subject.is_context() => vec![Remedy::Align(kind)],
+            FindingKind::Setting(SettingKind::Mode) if self.plan.subjects_needing_overwrite.contains(subject) => {
+                vec![Remedy::CopyChanges]
+            }
+            FindingKind::Setting(SettingKind::Mode) => vec![Remedy::KeepMode(subject.clone())],
+            FindingKind::Setting(SettingKind::Config) | FindingKind::Alias => self.of_config(subject),
+            FindingKind::Version => self.of_versions(subject),
+            FindingKind::Id => vec![Remedy::MapContext, Remedy::Skip],
+            FindingKind::Name => vec![Remedy::Rename, Remedy::Skip],
+            FindingKind::Entry(EntryKind::Rule) => {
+                vec![Remedy::KeepConfig(Subject::parse("")), Remedy::Align(kind.name())]
+            }
+            _ if subject.is_context() => vec![Remedy::Align(kind.name())],
             _ => vec![Remedy::Skip],
         }
     }

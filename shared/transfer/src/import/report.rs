@@ -5,14 +5,12 @@ use super::entry_plan;
 use super::preflight::{agrees, difference};
 use crate::api::Api;
 use crate::entries::{EntryKind, HISTORY};
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::Inventory;
 use crate::verify::{check_id, ids};
 use registrar_client::Error;
 use serde::Serialize;
 use std::collections::BTreeMap;
-
-const OTHER_HISTORY: &str = "it has another time or author";
 
 /// How many things of one kind were compared.
 #[derive(Debug, Default, Serialize)]
@@ -54,7 +52,7 @@ impl Comparison {
             let [wanted, found] = [source, target].map(|inventory| inventory.versions_of(subject).count());
             if !comparison.count("subjects", wanted == found || (source.is_part && wanted < found)) {
                 comparison.differences.push(Finding::new(
-                    "count",
+                    FindingKind::Count,
                     subject,
                     format!("{wanted} versions on the source, {found} on the target"),
                 ));
@@ -63,7 +61,11 @@ impl Comparison {
 
         for (key, wanted) in &source.settings {
             if !comparison.count("settings", agrees(key, wanted, target.settings.get(key))) {
-                comparison.differences.push(Finding::new(key.0.name(), &key.1, "it differs on the target"));
+                comparison.differences.push(Finding::new(
+                    FindingKind::Setting(key.0),
+                    &key.1,
+                    "it differs on the target",
+                ));
             }
         }
 
@@ -78,24 +80,30 @@ impl Comparison {
 
     /// Returns whether times or authors differ. No further import mends that.
     pub fn has_other_history(&self) -> bool {
-        self.differences.iter().any(|one| one.kind == HISTORY || one.message.ends_with(OTHER_HISTORY))
+        self.differences.iter().any(|one| one.is_about_history)
     }
 
     fn compare_entries(&mut self, source: &Inventory, target: &Inventory) {
         // What the target had before keeps its own history.
         for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History || !source.is_part)
         {
+            let mut is_about_history = key.kind == EntryKind::History;
             let why = match entry_plan::counterpart(key, source, target) {
                 None => Some("the target lacks it"),
                 Some(found) if wanted["deleted"] == true && found["deleted"] != true => {
                     Some("it is soft-deleted only on the source; delete it on the target too")
                 }
                 Some(found) if !entry_plan::agrees(wanted, found) => Some("it differs on the target"),
-                Some(found) if !source.is_part && wanted[HISTORY] != found[HISTORY] => Some(OTHER_HISTORY),
+                Some(found) if !source.is_part && wanted[HISTORY] != found[HISTORY] => {
+                    is_about_history = true;
+                    Some("it has another time or author")
+                }
                 Some(_) => None,
             };
             self.count(key.kind.plural(), why.is_none());
-            self.differences.extend(why.map(|why| entry_plan::finding(key, why)));
+            if let Some(why) = why {
+                self.differences.push(Finding { is_about_history, ..entry_plan::finding(key, why) });
+            }
         }
     }
 
@@ -109,7 +117,11 @@ impl Comparison {
             let is_equal = has_guid && found.is_some_and(|found| found.agrees_with(wanted));
             if !self.count("versions", is_equal) {
                 let why = found.map_or_else(|| "the target lacks it".to_owned(), |found| difference(wanted, found));
-                self.differences.push(Finding::new("version", &key.subject, format!("version {}: {why}", key.number)));
+                self.differences.push(Finding::new(
+                    FindingKind::Version,
+                    &key.subject,
+                    format!("version {}: {why}", key.number),
+                ));
             }
         }
     }

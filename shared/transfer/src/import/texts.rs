@@ -1,7 +1,7 @@
 //! The form in which the target stores each text, so that producers find their schemas as before.
 
 use super::mapping::Mapping;
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, SettingKind};
 use crate::soundness::parsed;
 use crate::version::{Content, VersionKey};
@@ -49,7 +49,7 @@ impl TextPolicy {
             version.content.guid().map_err(|why| Finding::text(&key.subject, format!("version {number}: {why}")))?;
         match version.guid.replace(guid.clone()).filter(|old| *old != guid && !self.accepts_new_guids) {
             Some(old) => Err(Finding::new(
-                "guid",
+                FindingKind::Guid,
                 &key.subject,
                 format!("version {number} would get guid {guid} for {old}; see --accept-new-guids"),
             )),

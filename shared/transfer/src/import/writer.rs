@@ -6,7 +6,7 @@ use super::preflight::ImportPlan;
 use crate::api::{Api, is_odd_schema, refuses_setting, soft_delete};
 use crate::config;
 use crate::entries::{EntryKey, members, text};
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::inventory::{Inventory, SettingKey, SettingKind, shown};
 use crate::order::waves;
 use crate::version::VersionKey;
@@ -118,7 +118,7 @@ pub(super) async fn write(
 
     let by_kind = plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
     let configure = async |key: &SettingKey| {
-        Ok(write_setting(to, key, source).await?.map(|why| Finding::new(key.0.name(), &key.1, why)))
+        Ok(write_setting(to, key, source).await?.map(|why| Finding::new(FindingKind::Setting(key.0), &key.1, why)))
     };
     let settings = api.workers.in_waves("configuring", by_kind, configure).await?;
 

@@ -1,7 +1,7 @@
 //! What a plan may change on the target. Watches and exporters take that from their journal, and never infer it.
 
 use super::{ExistingSubjects, ImportPlan, Preflight};
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::import::custody::Custody;
 use crate::import::evidence::{CopyDecision, CopyStanding, Part, decide_on_copy};
 use crate::import::journal::Mark;
@@ -94,7 +94,7 @@ impl Preflight<'_> {
                 "the source does not show it, and has not said that it was deleted"
             }
         };
-        plan.missing.push(Finding::new("missing", subject, format!("{what}: {why}")));
+        plan.missing.push(Finding::new(FindingKind::Missing, subject, format!("{what}: {why}")));
     }
 
     /// Notes the versions that the plan writes as the copier's own.

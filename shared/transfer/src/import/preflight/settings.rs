@@ -2,7 +2,7 @@
 
 use super::{CHANGED, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
 use crate::config;
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::import::evidence::{CopyDecision, Part};
 use crate::import::journal::Mark;
 use crate::import::reservation;
@@ -27,7 +27,8 @@ impl Preflight<'_> {
             };
 
             let is_alias = *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope));
-            let conflict = |why| Finding::new(if is_alias { "alias" } else { kind.name() }, scope, why);
+            let finding_kind = if is_alias { FindingKind::Alias } else { FindingKind::Setting(*kind) };
+            let conflict = |why| Finding::new(finding_kind, scope, why);
             let is_new = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
             // The versions behind an alias that a watch has copied are in conflict until the watch has removed it.
             let lifts_alias = self.copies_permanent_deletes && is_alias && !self.source.is_alias(scope);
@@ -112,7 +113,7 @@ impl Preflight<'_> {
                 && self.target.versions_of(subject).all(|(key, _)| plan.removals.contains(key))
             {
                 let why = "it is deleted on the source, and another writer has configured it on the target; delete that configuration";
-                plan.conflicts.push(Finding::new(SettingKind::Config.name(), subject, why));
+                plan.conflicts.push(Finding::new(FindingKind::Setting(SettingKind::Config), subject, why));
             }
         }
     }

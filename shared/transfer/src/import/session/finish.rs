@@ -2,7 +2,7 @@
 
 use super::{Round, Session};
 use crate::entries::EntryKind;
-use crate::finding::Finding;
+use crate::finding::{Finding, FindingKind};
 use crate::import::client_comparison::ClientComparison;
 use crate::import::custody::Custody;
 use crate::import::journal::Mark;
@@ -162,7 +162,7 @@ impl Session<'_> {
             } else {
                 modes::offer(api, scope, mode).await
             };
-            Ok(why?.map(|why| Finding::new(SettingKind::Mode.name(), scope, why)))
+            Ok(why?.map(|why| Finding::new(FindingKind::Setting(SettingKind::Mode), scope, why)))
         };
 
         let refused = api.workers.in_waves("setting modes", vec![of_subjects, of_contexts], set).await?;
