@@ -1,7 +1,7 @@
 //! What a finding is about, apart from how it was found and worded.
 //!
-//! `Order.total` going from `string` to `int64` is a break for `check`, `type-changed` for `lint`, and drift if the field
-//! was absent in between. All three are one [`Harm`], and have one [`FindingId`]. Users store these ids in
+//! `Order.total` going from `string` to `int64` is a break for `check`, `type-changed` for `lint`, and drift if the
+//! field was absent in between. All three are one [`Harm`], and have one [`FindingId`]. Users store these ids in
 //! `registrar.toml`, so **the names of the kinds, the spelling of the values and the hash must never change**.
 
 use crate::cause::{Cause, Direction, Edit, Site};
