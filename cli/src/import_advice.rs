@@ -62,7 +62,7 @@ impl ImportAdvice {
             }
             Remedy::Rename => "to import a subject under another name, use --rename".to_owned(),
             Remedy::Skip => {
-                "to leave a subject as it is, use --skip; the target may then misread the source's records of it"
+                "to leave a subject as it is, use --skip; if the target lacks some of its ids, it may then misread their records"
                     .to_owned()
             }
             Remedy::Align(kind) => format!("an import replaces no {kind}, so change or delete it on one side"),
@@ -103,6 +103,12 @@ impl ImportAdvice {
 
     /// Ends an import that has no conflict and no difference.
     pub(crate) fn note_verdict(&self, cutover: &Cutover, is_done: bool) {
+        let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
+        self.note_verdict_for(who, cutover, is_done);
+    }
+
+    /// Says whether the clients that `who` names can switch.
+    pub(crate) fn note_verdict_for(&self, who: &str, cutover: &Cutover, is_done: bool) {
         if self.is_part {
             return note(
                 "--only omits the settings and highest ids of contexts, so if clients are to switch from the source, first import without it",
@@ -116,7 +122,6 @@ impl ImportAdvice {
         }
 
         let when = if is_done { "unless the source has changed since," } else { "after this import," };
-        let who = if self.skips_subjects { "the clients of the copied subjects" } else { "clients" };
         let limit =
             if cutover.closed_scopes.is_empty() { "" } else { " only if they need no new schema in those scopes" };
         let mut verdict = format!("{when} {who} can switch{limit}");

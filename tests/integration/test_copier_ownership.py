@@ -272,3 +272,37 @@ def test_the_versions_of_a_released_state_file_count_as_found(pair, has_finished
         both.watch()
         assert both.stop() == 3 and both.copied() == ["a", "b"] and both.target.ask("GET", "/mode/a")[0] == 404, both.log()
     assert imported(both, "--delete-missing").returncode == 0 and both.copied() == ["a"]
+
+
+def test_after_an_early_switch_the_others_can_follow_and_no_delete_is_advised(pair):
+    both = pair()
+    both.watch()
+    both.target.do("PUT", "/mode/a", {"mode": "READWRITE"})
+    both.target.register("a", schema("own"))
+    assert both.stop() == 3 and "not taken over can switch" in both.log(), both.log()
+
+    both.source.register("b", schema("second"))
+    refused = imported(both)
+    assert refused.returncode == 3 and "--skip" in refused.stderr and "--permanent" not in refused.stderr
+    assert imported(both, "--skip", "a").returncode == 0 and both.target.get("/subjects/b/versions") == [1, 2]
+
+
+def test_a_watch_under_a_wider_mode_releases_its_subjects_too(pair):
+    both = pair()
+    both.target.do("PUT", "/mode", {"mode": "IMPORT"})
+    both.watch()
+    assert both.stop() == 0
+    both.purge("/subjects/b")
+    both.watch()
+    assert both.stop() == 3 and both.target.get("/subjects") == ["a", "b"], both.log()
+
+
+def test_an_abandoned_watch_remembers_a_takeover(pair):
+    both = pair(False)
+    both.watch()
+    both.target.do("DELETE", "/mode/a")
+    until(lambda: "taken over" in both.log(), both.log)
+    both.kill()
+    assert both.registrar("import", "--abandon", "--url", both.target_url).returncode == 0
+    both.watch()
+    assert both.target.ask("GET", "/mode/a")[0] == 404

@@ -53,6 +53,14 @@ def test_a_list_that_disagrees_with_the_other_routes_is_found_out(withdrawn, tar
     assert "clients cannot switch" in done.notes
 
 
+def test_a_version_that_only_the_target_has_hides_no_revived_one(withdrawn, target):
+    front = other_product(withdrawn, all_live)
+    run("import", target, "--from", front.url, status=3)
+    for subject in "first", "quiet":
+        target.register(subject, C)
+    assert run("import", target, "--from", front.url, "--only", "first", "--only", "quiet", status=3).kinds("differences") == {("first", "version")}
+
+
 def test_a_level_that_only_shows_in_force_is_found_out(withdrawn, target):
     front = other_product(withdrawn, instead=lambda call: call.path == "/config/quiet?defaultToGlobal=true" and (200, {"compatibilityLevel": "FULL"}))
     assert run("import", target, "--from", front.url, "--rename", "quiet=calm", status=3).kinds("differences") == {("calm", "level")}

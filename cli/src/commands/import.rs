@@ -296,6 +296,12 @@ fn print_comparison(
             "what the target had keeps its times and authors, so leave out --complete from now on, or start again with an empty target",
         );
     }
+    if !differences.is_empty() && comparison.differs_only_in_takeovers {
+        advice.note_verdict_for("the clients of the subjects that were not taken over", &comparison.cutover, true);
+        return Err(Exit::Finding.because(
+            "only subjects that are taken over differ; their teams must check that the target lacks no version that they need",
+        ));
+    }
     if !differences.is_empty() {
         return Err(Exit::Finding.because("the target differs from the source, so clients cannot switch yet"));
     }

@@ -122,10 +122,11 @@ impl ClientComparison<'_> {
         self.source_api.workers.each("comparing", subjects, compare).await
     }
 
-    /// Both sides are asked in the same way, since lists show less.
+    /// Both sides are asked in the same way, since lists show less. After `--only`, the latest versions may rightly
+    /// differ, so lists would show nothing.
     async fn views(&self) -> Result<(ClientView<'_>, ClientView<'_>), Error> {
         match (&self.first_read.catalog, &self.target.catalog) {
-            (Some(source), Some(target)) if self.copied.subjects().len() > FEW_SCOPES => {
+            (Some(source), Some(target)) if !self.copied.is_part && self.copied.subjects().len() > FEW_SCOPES => {
                 let source = Box::pin(ClientView::by_lists(self.source_api, source));
                 let target = Box::pin(ClientView::by_lists(self.target_api, target));
                 tokio::try_join!(source, target)
@@ -177,11 +178,9 @@ impl ClientComparison<'_> {
         // `--only` leaves the target the versions that were added there.
         let is_added =
             |number| self.copied.is_part && !self.copied.versions.contains_key(&VersionKey::new(copy, number));
-        if found.latest.is_some_and(|latest| is_added(latest.version)) {
-            return None;
-        }
+        let has_own_latest = found.latest.is_some_and(|latest| is_added(latest.version));
 
-        if wanted.latest != found.latest {
+        if wanted.latest != found.latest && !has_own_latest {
             let [wanted, found] = [wanted.latest, found.latest].map(describe);
             let message = format!("clients get {wanted} from the source, and {found} from the target");
             return Some(Finding::new(FindingKind::Latest, copy, message));

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 pub(super) enum Custody {
     /// The watch follows it.
     Followed,
-    /// A watch has given its mode back, so its clients may have switched.
+    /// A watch has finished, or has given its mode back, so its clients may have switched.
     Released,
     /// Another writer has taken it out of IMPORT, or has given it a mode of its own.
     TakenOver,
@@ -44,6 +44,21 @@ impl WatchRecord {
         self.subjects.iter().filter(move |(_, found)| **found == custody).map(|(name, _)| name.as_str())
     }
 
+    /// Releases all subjects, also those that stay in IMPORT by a wider mode. No watch will see that mode end.
+    pub(super) fn finish(&mut self) {
+        self.has_finished = true;
+        for custody in self.subjects.values_mut().filter(|custody| **custody == Custody::Followed) {
+            *custody = Custody::Released;
+        }
+    }
+
+    /// Forgets an unfinished watch, unless some clients are known to have switched.
+    pub(super) fn abandon(&mut self) {
+        if !self.has_finished && self.names_in(Custody::TakenOver).next().is_none() {
+            self.subjects.clear();
+        }
+    }
+
     /// Notes what the target's modes say about each subject that the source has, or once had.
     pub(super) fn observe(&mut self, source: &Inventory, target: &Inventory) {
         let mut subjects = source.scopes();
@@ -59,10 +74,11 @@ impl WatchRecord {
 
     fn new_custody(&self, subject: &Subject, source: &Inventory, target: &Inventory) -> Option<Custody> {
         // Only the subject's own IMPORT hands it back. A wider one may be meant for other subjects.
-        match target.own_mode(subject) {
-            Some(IMPORT) => return Some(Custody::Followed),
-            Some(mode) if source.own_mode(subject) != Some(mode) => return Some(Custody::TakenOver),
-            _ => {}
+        if target.own_mode(subject) == Some(IMPORT) {
+            return Some(Custody::Followed);
+        }
+        if has_mode_of_another_writer(subject, source, target) {
+            return Some(Custody::TakenOver);
         }
         // The watch's own delete of the last version removes the mode too.
         if !target.has_versions(subject) {
@@ -77,4 +93,9 @@ impl WatchRecord {
             _ => None,
         }
     }
+}
+
+/// Returns whether a subject has a mode on the target that no import can have given it.
+pub(super) fn has_mode_of_another_writer(subject: &Subject, source: &Inventory, target: &Inventory) -> bool {
+    target.own_mode(subject).is_some_and(|mode| mode != IMPORT && source.own_mode(subject) != Some(mode))
 }

@@ -94,7 +94,7 @@ impl Journal {
     /// Notes that the placeholders are removed, and that a watch, if there was one, has ended.
     pub(super) fn finish(&mut self) {
         self.placeholders.clear();
-        self.watch.has_finished = true;
+        self.watch.finish();
     }
 
     /// Forgets what was copied if source or mapping have changed. Otherwise a watch would delete it.

@@ -42,7 +42,6 @@ pub use some_subjects::{CopyChecksums, MarkStore, NotCopied, SubjectCopy, note_e
 pub use source::{Origin, Source};
 
 use crate::{Api, Finding, Note};
-use custody::WatchRecord;
 use journal::Journal;
 use journal_file::JournalFile;
 use registrar_client::{Error, ErrorKind, calls};
@@ -142,10 +141,8 @@ impl Import {
         let held = self.journal.held();
         modes::release(&self.api, &mut self.journal, &held).await?;
 
-        self.journal.placeholders.clear();
-        if !self.journal.watch.has_finished {
-            self.journal.watch = WatchRecord::default();
-        }
+        self.journal.watch.abandon();
+        self.journal.finish();
         self.file.close(&self.journal)?;
         Ok(held.len())
     }

@@ -1,5 +1,6 @@
 //! The ways out of the conflicts of a plan.
 
+use super::custody::has_mode_of_another_writer;
 use super::preflight::ImportPlan;
 use crate::entries::EntryKind;
 use crate::finding::{ConflictScope, Finding, FindingKind};
@@ -60,9 +61,8 @@ pub(super) fn find(plan: &ImportPlan, source: &Inventory, target: &Inventory) ->
     let distinct = deciding.filter(|conflict| seen.insert((&conflict.subject, conflict.kind)));
     let mut remedies: BTreeSet<_> = distinct.flat_map(|conflict| search.of_conflict(conflict)).collect();
     if is_repeated {
-        remedies.extend(
-            plan.id_holders.iter().filter(|key| !plan.taken_over.contains(&key.subject)).map(|key| search.delete(key)),
-        );
+        remedies
+            .extend(plan.id_holders.iter().filter(|key| !search.is_in_use(&key.subject)).map(|key| search.delete(key)));
     }
     remedies
 }
@@ -112,12 +112,17 @@ impl RemedySearch<'_> {
         if shares_numbers {
             remedies.push(Remedy::MapContext);
         }
-        if self.is_repeated || !shares_numbers {
+        if (self.is_repeated || !shares_numbers) && !self.is_in_use(subject) {
             remedies.extend(strangers.into_iter().map(|key| self.delete(key)));
-        } else {
+        } else if shares_numbers {
             remedies.push(Remedy::Rename);
         }
         remedies
+    }
+
+    /// Returns whether a team has switched this subject to the target, so that its versions there are live.
+    fn is_in_use(&self, subject: &Subject) -> bool {
+        self.plan.taken_over.contains(subject) || has_mode_of_another_writer(subject, self.source, self.target)
     }
 
     fn delete(&self, key: &VersionKey) -> Remedy {

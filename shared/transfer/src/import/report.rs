@@ -33,6 +33,9 @@ pub struct Comparison {
     pub written: usize,
     /// The number of things that the source has and the import leaves out, by kind.
     pub not_copied: BTreeMap<String, u64>,
+    /// Whether every difference is in a subject that another writer has taken over from a watch.
+    #[serde(skip)]
+    pub differs_only_in_takeovers: bool,
     /// What else matters before clients switch.
     #[serde(flatten)]
     pub cutover: Cutover,

@@ -55,8 +55,7 @@ impl Session<'_> {
         self.journal.finish();
         self.file.close(&self.journal)?;
 
-        let is_deletable = |finding: &Finding| self.journal.watch.custody(&finding.subject) != Some(Custody::TakenOver);
-        if !self.options.deletes_missing && plan.missing.iter().any(is_deletable) {
+        if !self.options.deletes_missing && !self.are_all_taken_over(&plan.missing) {
             (self.options.note)(&format!(
                 "{} stays, so that the same command with --delete-missing can delete what the source lacks",
                 self.options.state.display()
@@ -88,7 +87,12 @@ impl Session<'_> {
 
         comparison.differences.sort();
         comparison.differences.dedup();
+        comparison.differs_only_in_takeovers = self.are_all_taken_over(&comparison.differences);
         Ok(comparison)
+    }
+
+    fn are_all_taken_over(&self, findings: &[Finding]) -> bool {
+        findings.iter().all(|finding| self.journal.watch.custody(&finding.subject) == Some(Custody::TakenOver))
     }
 
     /// Warns of KEKs that clients could not use, and returns the shared ones whose DEKs the target does not unwrap.
