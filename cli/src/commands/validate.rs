@@ -52,7 +52,7 @@ impl Validate {
         // A refusal for the mode or the name has only a message.
         let message = if result.errors.is_empty() { result.message.as_ref() } else { None };
         let errors = result.errors.iter().chain(message);
-        let errors = errors.filter(|error| report.is_none() && !error.starts_with("{oldSchema:"));
+        let errors = errors.filter(|error| report.is_none() && !registrar_client::quotes_old_schema(error));
         let errors = errors.map(|error| cause_first(error.clone()).message);
 
         let risk_report = SchemaReport { warnings: risks.clone(), ..SchemaReport::default() };

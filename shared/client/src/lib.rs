@@ -53,7 +53,7 @@ pub use oauth::TokenSource;
 pub use page_reader::{PageReader, next_query};
 #[doc(hidden)]
 #[doc(hidden)]
-pub use refusal::without_quoted_schema;
+pub use refusal::{quotes_old_schema, without_quoted_schema};
 pub use registrar_net::Symptom;
 pub use registry::{InProcess, RegistryClient};
 pub use remote::Remote;

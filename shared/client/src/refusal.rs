@@ -8,6 +8,11 @@ use std::fmt;
 
 const OPENING: &str = "the registry returned ";
 
+/// Returns whether one message of a compatibility check only repeats the text of the old schema.
+pub fn quotes_old_schema(message: &str) -> bool {
+    message.starts_with("{oldSchema:")
+}
+
 /// An error response of a registry.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct RegistryRefusal<'a> {

@@ -256,7 +256,8 @@ impl<'a> FolderApply<'a> {
 
         match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
             Some(verdict) if !verdict.is_compatible => {
-                let causes = verdict.messages.iter().flatten().filter(|message| !message.starts_with("{oldSchema:"));
+                let causes =
+                    verdict.messages.iter().flatten().filter(|message| !registrar_client::quotes_old_schema(message));
                 let causes: Vec<_> = causes.map(|message| without_quoted_schema(message)).collect();
                 step(INCOMPATIBLE, &format!(": {}", plain(&json!(causes))))
             }

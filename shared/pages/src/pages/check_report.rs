@@ -163,7 +163,7 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
     };
 
     let mut errors = other_errors(validation).to_vec();
-    errors.retain(|error| !error.starts_with("{oldSchema:"));
+    errors.retain(|error| !registrar_client::quotes_old_schema(error));
     let messages = html! {
         details {
             summary { "The registry's messages" }

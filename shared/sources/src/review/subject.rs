@@ -161,7 +161,7 @@ impl<'a> SubjectCheck<'a> {
         let mut findings: Vec<_> =
             violations.iter().map(|violation| as_violation(violation, Finding::default())).collect();
         if !is_compatible {
-            let causes = messages.iter().filter(|message| !message.starts_with("{oldSchema:"));
+            let causes = messages.iter().filter(|message| !registrar_client::quotes_old_schema(message));
             let causes: Vec<_> = causes.map(|message| cause_first(message.clone()).message).collect();
             findings.push(Finding::new(REFUSED, causes.join(", ")));
         }
