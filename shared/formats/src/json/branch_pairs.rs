@@ -3,7 +3,7 @@
 //! A branch is *kept* if only one branch of each version has its text, its name or its properties. For the rest, a search takes
 //! every pair that is *possible*, so that no edit is missed, and a sentence takes the one that seems to be a *replacement*.
 
-use super::written::{Node, spell};
+use super::written::{DocumentCursor, spell};
 use crate::json_text::Value;
 use crate::{Budget, Exceeded};
 use std::collections::{BTreeMap, HashSet, VecDeque};
@@ -15,17 +15,17 @@ pub(super) type ValueId = (usize, u32);
 
 /// A subschema that is more than a `$ref` or a union.
 pub(super) struct Branch<'a> {
-    pub(super) node: Node<'a>,
+    pub(super) node: DocumentCursor<'a>,
     /// How its union has it, which may be a `$ref`.
-    pub(super) item: Node<'a>,
+    pub(super) item: DocumentCursor<'a>,
 }
 
 impl<'a> Branch<'a> {
-    pub(super) fn at(item: Node<'a>) -> Self {
+    pub(super) fn at(item: DocumentCursor<'a>) -> Self {
         Self { node: item.resolved(), item }
     }
 
-    pub(super) fn all_in(list: &Node<'a>) -> Vec<Self> {
+    pub(super) fn all_in(list: &DocumentCursor<'a>) -> Vec<Self> {
         list.items().map(Self::at).collect()
     }
 
@@ -36,16 +36,16 @@ impl<'a> Branch<'a> {
     }
 }
 
-pub(super) fn id_of(node: &Node<'_>) -> Option<ValueId> {
+pub(super) fn id_of(node: &DocumentCursor<'_>) -> Option<ValueId> {
     Some((node.document, node.value?.id()))
 }
 
 /// Replaces each subschema that is only a `$ref` or a union by what it stands for. Also returns those unions.
 pub(super) fn branches_and_unions<'a>(
-    nodes: &[Node<'a>],
+    nodes: &[DocumentCursor<'a>],
     budget: &mut Budget,
-) -> Result<(Vec<Branch<'a>>, Vec<Node<'a>>), Exceeded> {
-    let branch_at = |item: Node<'a>| Branch { node: item.clone(), item };
+) -> Result<(Vec<Branch<'a>>, Vec<DocumentCursor<'a>>), Exceeded> {
+    let branch_at = |item: DocumentCursor<'a>| Branch { node: item.clone(), item };
     let mut waiting: VecDeque<_> = nodes.iter().cloned().map(branch_at).collect();
     let mut seen = HashSet::new();
     let (mut branches, mut unions) = (Vec::new(), Vec::new());
@@ -194,13 +194,13 @@ pub(super) struct OneSidedUnion<'a> {
     pub(super) keyword: &'a str,
     pub(super) is_new: bool,
     /// The branch that the other version has in place of the union.
-    pub(super) kept: Node<'a>,
-    pub(super) others: Vec<Node<'a>>,
+    pub(super) kept: DocumentCursor<'a>,
+    pub(super) others: Vec<DocumentCursor<'a>>,
 }
 
 impl<'a> OneSidedUnion<'a> {
     /// Returns `None` too if the kept branch is in doubt, or if the budget ends.
-    pub(super) fn find(new: &Node<'a>, old: &Node<'a>, budget: &mut Budget) -> Option<Self> {
+    pub(super) fn find(new: &DocumentCursor<'a>, old: &DocumentCursor<'a>, budget: &mut Budget) -> Option<Self> {
         let (keyword, is_new) = match (new.resolved().union_keyword(), old.resolved().union_keyword()) {
             (Some(keyword), None) => (keyword, true),
             (None, Some(keyword)) => (keyword, false),

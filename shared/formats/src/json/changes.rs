@@ -5,7 +5,7 @@ use super::break_likelihood::BreakLikelihood;
 use super::difference_kind::JsonDifferenceKind;
 use super::lost_items::{LostItem, describe_loss, shared_tags};
 use super::model::Graph;
-use super::written::{ASSERTIONS, COMBINATIONS, NOTES, Node, spell};
+use super::written::{ASSERTIONS, COMBINATIONS, DocumentCursor, NOTES, spell};
 use crate::cause::{Direction, Edit, Site, Step, brief, brief_pair};
 use crate::difference::AnyDifferenceKind;
 use crate::json_text::{JsonKind, Value};
@@ -19,8 +19,8 @@ pub(super) const STEPS_PER_MEMBER: usize = 64;
 /// The same place in both versions.
 #[derive(Clone)]
 pub(super) struct Place<'a> {
-    pub(super) new: Node<'a>,
-    pub(super) old: Node<'a>,
+    pub(super) new: DocumentCursor<'a>,
+    pub(super) old: DocumentCursor<'a>,
     pub(super) route: Vec<Step>,
     /// The `$ref` on the way here that is new or has another target, so that the two subschemas stand at different
     /// sites.
@@ -43,7 +43,7 @@ pub(super) struct KeywordChange<'a> {
 impl KeywordChange<'_> {
     /// Returns the document and the pointer of the subschema that has changed.
     fn subschema(&self) -> (usize, String) {
-        let Node { document, pointer, .. } = &self.place.new;
+        let DocumentCursor { document, pointer, .. } = &self.place.new;
         let subschema = match pointer.rsplit_once('/') {
             Some((parent, _)) if !matches!(self.keyword, "properties" | "schema") => parent,
             _ => pointer.as_str(),
@@ -54,7 +54,13 @@ impl KeywordChange<'_> {
 
 impl<'a> Place<'a> {
     pub(super) fn top(new: &'a Graph, old: &'a Graph, direction: Direction) -> Self {
-        Self { new: Node::root(new), old: Node::root(old), route: Vec::new(), edited_ref: None, direction }
+        Self {
+            new: DocumentCursor::root(new),
+            old: DocumentCursor::root(old),
+            route: Vec::new(),
+            edited_ref: None,
+            direction,
+        }
     }
 
     fn child(&self, key: &str, step: Option<Step>) -> Self {
@@ -67,7 +73,7 @@ impl<'a> Place<'a> {
         }
     }
 
-    fn with(&self, new: Node<'a>, old: Node<'a>) -> Self {
+    fn with(&self, new: DocumentCursor<'a>, old: DocumentCursor<'a>) -> Self {
         Self { new, old, route: self.route.clone(), edited_ref: self.edited_ref.clone(), direction: self.direction }
     }
 
@@ -245,7 +251,7 @@ impl<'a> Place<'a> {
     }
 
     fn property_change(&self, name: &str) -> Option<KeywordChange<'a>> {
-        let requires = |node: &Node<'_>| {
+        let requires = |node: &DocumentCursor<'_>| {
             node.value
                 .and_then(|one| one.get("required"))
                 .is_some_and(|list| list.items().any(|one| one.as_str() == Some(name)))
@@ -266,7 +272,8 @@ impl<'a> Place<'a> {
         let removed = if edit.is_some() { self.removed_property() } else { None };
 
         let (reader, writer) = self.direction.arrange(&self.new, &self.old);
-        let is_closed = |node: &Node<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
+        let is_closed =
+            |node: &DocumentCursor<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
         let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
             _ if requires(reader) && !requires(writer) => BreakLikelihood::Likely,
             (None, Some(_)) => {
@@ -286,7 +293,7 @@ impl<'a> Place<'a> {
     /// Compares a keyword of this subschema, which a part of its `allOf` may have taken over.
     fn change_of(&self, keyword: &'a str) -> Option<KeywordChange<'a>> {
         let mut change = self.child(keyword, None).keyword_change(keyword)?;
-        let has_old_value = |part: &Node<'_>| spell(part.get(keyword)) == spell(self.old.get(keyword));
+        let has_old_value = |part: &DocumentCursor<'_>| spell(part.get(keyword)) == spell(self.old.get(keyword));
         if self.new.get(keyword).is_none()
             && self.new.get("allOf").is_some()
             && self.new.parts().iter().any(has_old_value)
@@ -452,9 +459,9 @@ impl<'a> Place<'a> {
 }
 
 /// Whether an object that does not declare a property demands more of it than this declaration does.
-fn may_refuse_undeclared(object: &Node<'_>, declaration: &Node<'_>) -> bool {
+fn may_refuse_undeclared(object: &DocumentCursor<'_>, declaration: &DocumentCursor<'_>) -> bool {
     let Some(others) = object.other_properties() else { return false };
-    let [others, declaration] = [&others, declaration].map(Node::resolved);
+    let [others, declaration] = [&others, declaration].map(DocumentCursor::resolved);
     others.is_false() || others.keywords().any(|keyword| spell(others.get(keyword)) != spell(declaration.get(keyword)))
 }
 

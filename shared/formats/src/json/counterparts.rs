@@ -6,7 +6,7 @@
 
 use super::branch_pairs::{Branch, BranchPairs, ValueId, branches_and_unions, id_of};
 use super::changes::step_into;
-use super::written::{NAME_MAPS, Node, VALUE_KEYWORDS, spell};
+use super::written::{DocumentCursor, NAME_MAPS, VALUE_KEYWORDS, spell};
 use crate::cause::{Direction, Site, Step};
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
@@ -35,12 +35,12 @@ pub(super) struct Counterparts<'a> {
 /// The branches that two versions have for one value, with nested unions flattened.
 pub(super) struct ValueBranches<'a> {
     pub(super) route: Vec<Step>,
-    pub(super) reader: Node<'a>,
-    pub(super) writer: Node<'a>,
+    pub(super) reader: DocumentCursor<'a>,
+    pub(super) writer: DocumentCursor<'a>,
     pub(super) read: Vec<Branch<'a>>,
     pub(super) written: Vec<Branch<'a>>,
     /// Those of the reader, and those of the writer.
-    pub(super) unions: [Vec<Node<'a>>; 2],
+    pub(super) unions: [Vec<DocumentCursor<'a>>; 2],
     /// For each written branch, the positions of its counterparts in `read`.
     pub(super) partners: Vec<Vec<usize>>,
     /// The positions in `read` of the branches that the writer does not seem to have.
@@ -50,56 +50,64 @@ pub(super) struct ValueBranches<'a> {
 
 impl<'a> ValueBranches<'a> {
     /// Returns each subschema of the reader that describes the value.
-    pub(super) fn of_reader(&self) -> Vec<&Node<'a>> {
+    pub(super) fn of_reader(&self) -> Vec<&DocumentCursor<'a>> {
         subschemas(&self.reader, &self.unions[0], &self.read)
     }
 
-    pub(super) fn of_writer(&self) -> Vec<&Node<'a>> {
+    pub(super) fn of_writer(&self) -> Vec<&DocumentCursor<'a>> {
         subschemas(&self.writer, &self.unions[1], &self.written)
     }
 }
 
-fn subschemas<'n, 'a>(whole: &'n Node<'a>, unions: &'n [Node<'a>], branches: &'n [Branch<'a>]) -> Vec<&'n Node<'a>> {
+fn subschemas<'n, 'a>(
+    whole: &'n DocumentCursor<'a>,
+    unions: &'n [DocumentCursor<'a>],
+    branches: &'n [Branch<'a>],
+) -> Vec<&'n DocumentCursor<'a>> {
     branches.iter().flat_map(|branch| [&branch.node, &branch.item]).chain(unions).chain([whole]).collect()
 }
 
 struct Subschema<'a> {
-    node: Node<'a>,
+    node: DocumentCursor<'a>,
     /// Empty for a branch that only the reader has.
-    counterparts: Vec<Node<'a>>,
+    counterparts: Vec<DocumentCursor<'a>>,
 }
 
 /// The items of a union of the writer that the reader has no counterpart for.
 pub(super) struct LostBranches<'a> {
     pub(super) route: Vec<Step>,
-    pub(super) items: Vec<Node<'a>>,
-    pub(super) item_of_reader: Option<Node<'a>>,
+    pub(super) items: Vec<DocumentCursor<'a>>,
+    pub(super) item_of_reader: Option<DocumentCursor<'a>>,
     pub(super) has_as_many_branches: bool,
 }
 
 pub(super) struct Pair<'a> {
     pub(super) route: Vec<Step>,
-    pub(super) reader: Node<'a>,
-    pub(super) writer: Node<'a>,
+    pub(super) reader: DocumentCursor<'a>,
+    pub(super) writer: DocumentCursor<'a>,
     /// The writer's outermost subschema for the same value, of which `writer` may be only a part.
-    pub(super) whole_of_writer: Node<'a>,
+    pub(super) whole_of_writer: DocumentCursor<'a>,
     /// Whether the writer's values may as well belong to another branch, here or further out.
     pub(super) is_guess: bool,
 }
 
 /// The subschemas that describe one value. A version that lacks them has a node without a value.
 struct Place<'a> {
-    reader: Vec<Node<'a>>,
-    writer: Vec<Node<'a>>,
+    reader: Vec<DocumentCursor<'a>>,
+    writer: Vec<DocumentCursor<'a>>,
     route: Vec<Step>,
     is_condition: bool,
     is_guess: bool,
     /// The subschema whose `$ref`, combination or condition leads here.
-    whole_of_writer: Option<Node<'a>>,
+    whole_of_writer: Option<DocumentCursor<'a>>,
 }
 
 impl<'a> Counterparts<'a> {
-    pub(super) fn of(reader: Node<'a>, writer: Node<'a>, budget: &mut Budget) -> Result<Self, Exceeded> {
+    pub(super) fn of(
+        reader: DocumentCursor<'a>,
+        writer: DocumentCursor<'a>,
+        budget: &mut Budget,
+    ) -> Result<Self, Exceeded> {
         let mut all = Self::default();
         let mut waiting = VecDeque::from([Place {
             reader: vec![reader],
@@ -178,7 +186,7 @@ impl<'a> Counterparts<'a> {
     }
 
     fn add_common_property(&mut self, place: &Place<'a>) {
-        let is_property = |node: &Node<'_>| {
+        let is_property = |node: &DocumentCursor<'_>| {
             let list = node.pointer.rsplit('/').nth(1);
             list == Some("properties") && node.value.is_some() && !node.is_false()
         };
@@ -198,7 +206,7 @@ impl<'a> Counterparts<'a> {
         direction.arrange(in_reader, in_writer).0.contains(site)
     }
 
-    fn add(&mut self, node: &Node<'a>, counterparts: &[Node<'a>]) {
+    fn add(&mut self, node: &DocumentCursor<'a>, counterparts: &[DocumentCursor<'a>]) {
         if node.value.is_some() {
             let unpaired = || Subschema { node: node.clone(), counterparts: Vec::new() };
             self.of_reader.entry(node.site()).or_insert_with(unpaired).counterparts.extend_from_slice(counterparts);
@@ -218,7 +226,8 @@ impl<'a> Counterparts<'a> {
     pub(super) fn is_edited(&self, site: &Site, route: &[Step]) -> bool {
         let Some((Subschema { node, counterparts }, keyword)) = self.subschema_around(site) else { return false };
         let differs_at = |keys: &[&str]| {
-            let spelled = |top: &Node<'_>| spell(keys.iter().fold(top.clone(), |node, key| node.child(key)).value);
+            let spelled =
+                |top: &DocumentCursor<'_>| spell(keys.iter().fold(top.clone(), |node, key| node.child(key)).value);
             let own = spelled(node);
             counterparts.iter().any(|other| spelled(other) != own)
         };
@@ -250,17 +259,17 @@ impl<'a> Counterparts<'a> {
 
 impl<'a> Place<'a> {
     /// Returns the reader's and the writer's subschema if each says all about the value. For a definition that both use, it is that.
-    fn whole_subschemas(&self) -> Option<[Node<'a>; 2]> {
+    fn whole_subschemas(&self) -> Option<[DocumentCursor<'a>; 2]> {
         let ([reader], [writer]) = (&self.reader[..], &self.writer[..]) else { return None };
-        let is_object = |node: &Node<'_>| node.value.is_some_and(|value| value.kind() == JsonKind::Object);
+        let is_object = |node: &DocumentCursor<'_>| node.value.is_some_and(|value| value.kind() == JsonKind::Object);
         if self.is_condition || self.whole_of_writer.is_some() || !is_object(reader) || !is_object(writer) {
             return None;
         }
 
         let nodes = [reader, writer];
-        let targets = nodes.map(Node::resolved);
+        let targets = nodes.map(DocumentCursor::resolved);
         let is_shared = targets[0].site() == targets[1].site() && nodes.iter().all(|node| node.keywords().count() == 1);
-        Some(if is_shared { targets } else { nodes.map(Node::clone) })
+        Some(if is_shared { targets } else { nodes.map(DocumentCursor::clone) })
     }
 
     fn pairs(
@@ -319,7 +328,7 @@ fn places_within<'a>(pair: &Pair<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
     let mut places = Vec::new();
 
     for keyword in reader.keywords().chain(writer.keywords()).collect::<BTreeSet<_>>() {
-        let mut add = |[reader, writer]: [Vec<Node<'a>>; 2], step: Option<Step>| {
+        let mut add = |[reader, writer]: [Vec<DocumentCursor<'a>>; 2], step: Option<Step>| {
             let route = outer.route.iter().cloned().chain(step).collect();
             let is_condition = outer.is_condition || matches!(keyword, "if" | "not");
             let whole_of_writer = ABOUT_SAME_VALUE.contains(&keyword).then(|| whole.clone());
@@ -353,7 +362,7 @@ fn places_within<'a>(pair: &Pair<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
 }
 
 /// Returns the names of an object's members, or the indexes of an array's items.
-fn keys_of(node: &Node<'_>) -> Vec<String> {
+fn keys_of(node: &DocumentCursor<'_>) -> Vec<String> {
     let Some(value) = node.value else { return Vec::new() };
     let indexes = (0..value.items().len()).map(|index| index.to_string());
     value.members().map(|(name, _)| name.to_owned()).chain(indexes).collect()

@@ -4,7 +4,7 @@
 use super::changes::{Place, dotted};
 use super::losses::subject_named;
 use super::model::Graph;
-use super::written::Node;
+use super::written::DocumentCursor;
 use crate::cause::{Cause, Direction, Probe, list_items};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
@@ -25,13 +25,13 @@ impl fmt::Display for RenumberedName<'_> {
     }
 }
 
-fn numbers_of_names<'a>(subschema: &Node<'a>) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
+fn numbers_of_names<'a>(subschema: &DocumentCursor<'a>) -> impl Iterator<Item = (&'a str, &'a str)> + use<'a> {
     let lists = subschema.get(KEYWORD).zip(subschema.get("enum"));
     let members = lists.into_iter().flat_map(|(names, values)| names.items().zip(values.items()));
     members.filter_map(|(name, value)| name.as_str().zip(value.as_number()))
 }
 
-pub(super) fn renumbered_names<'a>(new: &Node<'a>, old: &Node<'a>) -> Vec<RenumberedName<'a>> {
+pub(super) fn renumbered_names<'a>(new: &DocumentCursor<'a>, old: &DocumentCursor<'a>) -> Vec<RenumberedName<'a>> {
     let numbers: HashMap<_, _> = numbers_of_names(new).collect();
     let kept =
         numbers_of_names(old).filter_map(|(name, old)| Some(RenumberedName { name, old, new: numbers.get(name)? }));

@@ -2,7 +2,7 @@
 //! each use.
 
 use super::model::Graph;
-use super::written::Node;
+use super::written::DocumentCursor;
 use crate::SchemaError;
 use crate::field_graph::{FieldGraph, FieldNode, StrayPlace};
 use crate::json_tags::texts;
@@ -22,7 +22,7 @@ type NodeKey = (usize, u32);
 
 /// A property that is not read yet, or the whole schema.
 struct Property<'a> {
-    node: Node<'a>,
+    node: DocumentCursor<'a>,
     /// The path of the object that has it; `None` for the whole schema.
     parent: Option<String>,
     name: &'a str,
@@ -40,7 +40,7 @@ struct GraphBuilder<'a> {
 }
 
 pub(super) fn build(schema: &Graph) -> Result<FieldGraph, SchemaError> {
-    let top = Property { node: Node::root(schema), parent: None, name: "$", ancestors: Vec::new() };
+    let top = Property { node: DocumentCursor::root(schema), parent: None, name: "$", ancestors: Vec::new() };
     let mut builder = GraphBuilder { unread: vec![top], ..GraphBuilder::default() };
     while let Some(property) = builder.unread.pop() {
         let field = builder.read_property(&property)?;
@@ -99,7 +99,7 @@ impl<'a> GraphBuilder<'a> {
 
     fn add_object(
         &mut self,
-        object: &Node<'a>,
+        object: &DocumentCursor<'a>,
         key: NodeKey,
         path: &str,
         ancestors: &[NodeKey],
@@ -135,7 +135,7 @@ impl<'a> GraphBuilder<'a> {
     }
 
     /// Records the tags anywhere below the keywords of a subschema that serializers skip.
-    fn search_skipped(&mut self, subschema: &Node<'a>, path: &str) -> Result<(), SchemaError> {
+    fn search_skipped(&mut self, subschema: &DocumentCursor<'a>, path: &str) -> Result<(), SchemaError> {
         for keyword in SKIPPED_KEYWORDS.into_iter().filter(|keyword| subschema.get(keyword).is_some()) {
             let mut nodes = vec![subschema.child(keyword)];
             while let Some(node) = nodes.pop() {
@@ -165,7 +165,7 @@ impl<'a> GraphBuilder<'a> {
 }
 
 /// Returns the subschemas that describe the same property.
-fn parts_of<'a>(subschema: &Node<'a>) -> Vec<Node<'a>> {
+fn parts_of<'a>(subschema: &DocumentCursor<'a>) -> Vec<DocumentCursor<'a>> {
     let mut parts = vec![subschema.child("items")];
     parts.extend(subschema.target());
     for keyword in ["allOf", "anyOf", "oneOf"] {
@@ -174,7 +174,7 @@ fn parts_of<'a>(subschema: &Node<'a>) -> Vec<Node<'a>> {
     parts
 }
 
-fn items_of<'a>(list: &Node<'a>) -> Vec<Node<'a>> {
+fn items_of<'a>(list: &DocumentCursor<'a>) -> Vec<DocumentCursor<'a>> {
     let count = list.value.map_or(0, |value| value.items().len());
     (0..count).map(|index| list.child(&index.to_string())).collect()
 }

@@ -11,7 +11,7 @@ use super::losses::{is_about_all_branches, is_overlap};
 use super::lost_items::LostItem;
 use super::model::Graph;
 use super::value_index::ValueIndex;
-use super::written::{COMBINATIONS, NAME_MAPS, Node, spell};
+use super::written::{COMBINATIONS, DocumentCursor, NAME_MAPS, spell};
 use crate::Budget;
 use crate::cause::{Cause, Direction, Site, Step};
 use crate::harm::{Harm, HarmKind, NamedHarms};
@@ -35,8 +35,8 @@ struct Subschemas<'a> {
     element: String,
     /// Whether no other subschema could have this name, now or after a branch is inserted.
     is_certain: bool,
-    new: Node<'a>,
-    old: Node<'a>,
+    new: DocumentCursor<'a>,
+    old: DocumentCursor<'a>,
 }
 
 impl<'a> JsonHarms<'a> {
@@ -63,7 +63,11 @@ impl<'a> JsonHarms<'a> {
 
     /// Returns the new and the old subschema whose keyword at `site` makes the ids. `is_meant` chooses among several
     /// uses.
-    pub(super) fn compared_at(&mut self, site: &Site, is_meant: impl Fn(&Node<'a>) -> bool) -> Option<[Node<'a>; 2]> {
+    pub(super) fn compared_at(
+        &mut self,
+        site: &Site,
+        is_meant: impl Fn(&DocumentCursor<'a>) -> bool,
+    ) -> Option<[DocumentCursor<'a>; 2]> {
         let (Subschemas { new, old, .. }, _) = self.follow(site)?;
         let uses = self.uses_of(&new);
         if uses.iter().any(|used| used.edited_ref.is_some())
@@ -115,7 +119,7 @@ impl<'a> JsonHarms<'a> {
         if !place.is_edited() {
             let import = site.reference.as_deref().filter(|name| !self.documents(Some(name)).is_edited());
             place.element = format!("{} {}{}", cause.name, import.unwrap_or_default(), place.element);
-            edited_site = import.map(|_| Node::root(self.new).child("$ref").site());
+            edited_site = import.map(|_| DocumentCursor::root(self.new).child("$ref").site());
         }
         Some(NamedHarms {
             edited_site,
@@ -125,7 +129,12 @@ impl<'a> JsonHarms<'a> {
 
     /// Beside an unknown annotation, 0.8.0 took a union that comes or goes for a change of `type`. The id of an edited
     /// definition or of another document would be that of another edit.
-    fn as_type_change(&mut self, cause: &Cause, subschema: &Node<'_>, direction: Direction) -> Option<NamedHarms> {
+    fn as_type_change(
+        &mut self,
+        cause: &Cause,
+        subschema: &DocumentCursor<'_>,
+        direction: Direction,
+    ) -> Option<NamedHarms> {
         let site = subschema.resolved().child("type").site();
         let is_of_other_edit = subschema.target().is_some() && self.follow(&site)?.0.is_edited();
         if is_of_other_edit || site.reference != cause.site.reference {
@@ -178,7 +187,7 @@ impl<'a> JsonHarms<'a> {
     }
 
     /// A schema that is too large for the walk has no known uses.
-    fn uses_of(&mut self, subschema: &Node<'_>) -> Vec<Place<'a>> {
+    fn uses_of(&mut self, subschema: &DocumentCursor<'_>) -> Vec<Place<'a>> {
         let uses = self.uses.get_or_insert_with(|| {
             let mut uses = HashMap::<_, Vec<_>>::new();
             let places = Place::top(self.new, self.old, Direction::Backward).all_below(&mut Budget::default());
@@ -196,7 +205,7 @@ impl<'a> JsonHarms<'a> {
     }
 
     fn documents(&self, reference: Option<&str>) -> Subschemas<'a> {
-        let [new, old] = [self.new, self.old].map(|graph| Node::of_document(graph, reference));
+        let [new, old] = [self.new, self.old].map(|graph| DocumentCursor::of_document(graph, reference));
         Subschemas { element: "#".to_owned(), is_certain: true, new, old }
     }
 
@@ -371,7 +380,7 @@ impl Subschemas<'_> {
     }
 
     fn of_property(&self, name: &str, direction: Direction) -> Harm {
-        let requires = |node: &Node<'_>| {
+        let requires = |node: &DocumentCursor<'_>| {
             node.get("required").is_some_and(|names| names.items().any(|item| item.as_str() == Some(name)))
         };
         let (reader, writer) = direction.arrange(&self.new, &self.old);

@@ -10,7 +10,7 @@ use super::pair_losses::{self, element_of};
 use super::undeclared;
 use super::value_claims::ValueClaims;
 use super::value_index::{ValueIndex, is_inside};
-use super::written::Node;
+use super::written::DocumentCursor;
 use crate::cause::{Cause, Direction, Probe, Step};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
@@ -26,7 +26,7 @@ pub(super) fn find(
     budget: &mut Budget,
 ) -> Result<Vec<Cause>, Exceeded> {
     let (reader, writer) = direction.arrange(new, old);
-    let mut counterparts = Counterparts::of(Node::root(reader), Node::root(writer), budget)?;
+    let mut counterparts = Counterparts::of(DocumentCursor::root(reader), DocumentCursor::root(writer), budget)?;
     let values = ValueIndex::of(std::mem::take(&mut counterparts.values), direction, budget)?;
     let listing = Listing::EachKeyword(&counterparts, reported);
     let search = LossSearch { new, old, former_reader: None, direction, policy: Policy::Lenient, listing };
@@ -80,7 +80,9 @@ fn add_missed(
 
     // A pair does not show whether another branch around it accepts the record.
     let (reader, writer) = search.direction.arrange(search.new, search.old);
-    if !missed.is_empty() && losses::may_refuse(&Node::root(reader), &Node::root(writer), None, budget)? {
+    if !missed.is_empty()
+        && losses::may_refuse(&DocumentCursor::root(reader), &DocumentCursor::root(writer), None, budget)?
+    {
         found.append(&mut missed);
     }
     Ok(())
@@ -113,7 +115,7 @@ fn violated_keywords(
 }
 
 fn is_reported_as_retyped(lost: &LostBranches<'_>, reported: &[&Cause]) -> bool {
-    let is_reported = |item: &Node<'_>| reported.iter().any(|known| known.site == item.child("type").site());
+    let is_reported = |item: &DocumentCursor<'_>| reported.iter().any(|known| known.site == item.child("type").site());
     lost.has_as_many_branches && lost.items.iter().all(is_reported)
 }
 

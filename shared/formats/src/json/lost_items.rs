@@ -1,7 +1,7 @@
 //! The values and branches that a reader lacks. Sentences and ids are both made of these lists.
 
 use super::branch_pairs::{Branch, BranchPairs, OneSidedUnion};
-use super::written::{Node, spell};
+use super::written::{DocumentCursor, spell};
 use crate::cause::{Direction, brief, list_items};
 use crate::json_text::{KeyOrder, Value};
 use crate::{Budget, Exceeded};
@@ -20,8 +20,8 @@ impl LostItem {
     /// Compares a keyword of two subschemas, which may be a union that only the writer has.
     pub(super) fn between<'a>(
         keyword: &str,
-        new: &Node<'a>,
-        old: &Node<'a>,
+        new: &DocumentCursor<'a>,
+        old: &DocumentCursor<'a>,
         direction: Direction,
         budget: &mut Budget,
     ) -> Result<Vec<Self>, Exceeded> {
@@ -35,8 +35,8 @@ impl LostItem {
     /// Compares the reader's and the writer's value of a keyword.
     pub(super) fn of_keyword<'a>(
         keyword: &str,
-        reader: &Node<'a>,
-        writer: &Node<'a>,
+        reader: &DocumentCursor<'a>,
+        writer: &DocumentCursor<'a>,
         budget: &mut Budget,
     ) -> Result<Vec<Self>, Exceeded> {
         match (keyword, reader.value) {
@@ -51,7 +51,7 @@ impl LostItem {
         }
     }
 
-    pub(super) fn of_enum(reader: &Node<'_>, writer: &Node<'_>) -> Vec<Self> {
+    pub(super) fn of_enum(reader: &DocumentCursor<'_>, writer: &DocumentCursor<'_>) -> Vec<Self> {
         let known: HashSet<_> = reader.items().map(|item| spell(item.value)).collect();
         let values = writer.items().filter_map(|item| item.value).map(Self::value);
         values.filter(|value| !known.contains(&value.key)).collect()
@@ -67,7 +67,7 @@ impl LostItem {
         union.others.iter().map(|item| Self::branch(item, &shared)).collect()
     }
 
-    pub(super) fn branch(item: &Node<'_>, shared_tags: &HashSet<String>) -> Self {
+    pub(super) fn branch(item: &DocumentCursor<'_>, shared_tags: &HashSet<String>) -> Self {
         let tag = item.tag().filter(|tag| !shared_tags.contains(tag));
         Self { name: name_branch(item, tag.as_deref()), key: tag.unwrap_or_else(|| spell(item.value)) }
     }
@@ -79,7 +79,7 @@ pub(super) fn describe_loss(items: &[LostItem], direction: Direction) -> String 
     format!("{} {}", direction.arrange("no longer allows", "now also allows").0, list_items(&names))
 }
 
-fn name_branch(item: &Node<'_>, tag: Option<&str>) -> String {
+fn name_branch(item: &DocumentCursor<'_>, tag: Option<&str>) -> String {
     let name = item.get("$ref").or(item.get("title")).and_then(Value::as_str);
     let text = item.text().unwrap_or_default();
     let properties: Vec<_> = item.names_in("properties").collect();
@@ -93,7 +93,7 @@ fn name_branch(item: &Node<'_>, tag: Option<&str>) -> String {
 }
 
 /// A constant that several branches have, such as a version, names none of them.
-pub(super) fn shared_tags<'a>(items: impl Iterator<Item = Node<'a>>) -> HashSet<String> {
+pub(super) fn shared_tags<'a>(items: impl Iterator<Item = DocumentCursor<'a>>) -> HashSet<String> {
     let mut seen = HashSet::new();
     items.filter_map(|item| item.tag()).filter(|tag| !seen.insert(tag.clone())).collect()
 }

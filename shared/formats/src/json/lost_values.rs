@@ -6,7 +6,7 @@ use super::losses::formula::{ARRAY, BOOLEAN, FRACTION, INTEGER, NULL, NUMBER, OB
 use super::losses::may_refuse;
 use super::lost_items::{LostItem, shared_tags};
 use super::value_set::{ValueSet, type_of};
-use super::written::{Node, spell};
+use super::written::{DocumentCursor, spell};
 use crate::json_text::Value;
 use crate::{Budget, Exceeded};
 use std::collections::HashSet;
@@ -177,7 +177,7 @@ impl<'a> ValueComparison<'a> {
     /// The key has the new branches that keep a part, since narrowing one of them is no other finding.
     fn without_kept_values(&mut self, item: LostItem, types: Types, readers: &[usize]) -> LostItem {
         let keepers = readers.iter().filter(|&&at| self.read[at].types & types != 0);
-        let keepers: Vec<&Node<'_>> = keepers.map(|&at| &self.branches.read[at].node).collect();
+        let keepers: Vec<&DocumentCursor<'_>> = keepers.map(|&at| &self.branches.read[at].node).collect();
         if keepers.is_empty() {
             return item;
         }

@@ -9,7 +9,7 @@ use super::changes::dotted;
 use super::counterparts::{Counterparts, Pair};
 use super::losses::{self, Listing, LossSearch, subject_named};
 use super::undeclared::remove_declared;
-use super::written::{LIMITS, Node, spell};
+use super::written::{DocumentCursor, LIMITS, spell};
 use crate::cause::{Cause, Direction, Probe, Site, Step};
 use crate::json_text::Value;
 use crate::loss_kind::LossKind;
@@ -28,7 +28,7 @@ pub(super) fn complete_removals(
         return Ok(());
     }
     let (reader, writer) = search.direction.arrange(search.new, search.old);
-    let counterparts = Counterparts::of(Node::root(reader), Node::root(writer), budget)?;
+    let counterparts = Counterparts::of(DocumentCursor::root(reader), DocumentCursor::root(writer), budget)?;
     add_removed_properties(&counterparts, search.direction, losses, budget)?;
     cut_long_list(losses);
     Ok(())
@@ -99,7 +99,7 @@ pub(super) fn find_limits(
     // Another part of the writer's `allOf` may have the same limit.
     for pair in certain_pairs(counterparts).filter(|pair| id_of(&pair.writer) == id_of(&pair.whole_of_writer)) {
         let is_unknown = |keys: &Vec<&str>| {
-            let site_in = |top: &Node<'_>| keys.iter().fold(top.clone(), |node, key| node.child(key)).site();
+            let site_in = |top: &DocumentCursor<'_>| keys.iter().fold(top.clone(), |node, key| node.child(key)).site();
             let is_known_of_writer =
                 search.direction == Direction::Forward && elements.contains(&site_in(&pair.writer));
             !elements.contains(&site_in(&pair.reader)) && !is_known_of_writer
@@ -114,7 +114,8 @@ pub(super) fn find_limits(
 
 /// Returns the way to each limit that the reader has changed, and to each property that only the reader requires.
 fn edited_limits<'a>(Pair { reader, writer, .. }: &Pair<'a>) -> Vec<Vec<&'a str>> {
-    let required = |node: &Node<'a>| node.get("required").into_iter().flat_map(Value::items).filter_map(Value::as_str);
+    let required =
+        |node: &DocumentCursor<'a>| node.get("required").into_iter().flat_map(Value::items).filter_map(Value::as_str);
     let written: HashSet<_> = required(writer).collect();
     let names = required(reader).filter(|name| !written.contains(name));
 

@@ -1,7 +1,7 @@
 //! The properties that only the reader restricts, because the writer's object is open.
 
 use super::counterparts::Pair;
-use super::written::Node;
+use super::written::DocumentCursor;
 use crate::json_text::Value;
 use crate::{Budget, Exceeded};
 use registrar_java_regex::Pattern;
@@ -30,7 +30,11 @@ pub(super) fn find<'a>(pair: &Pair<'a>, budget: &mut Budget) -> Result<Vec<&'a s
 }
 
 /// A pattern that cannot be compiled declares nothing, so that no property is missed.
-pub(super) fn remove_declared(names: &mut Vec<&str>, object: &Node<'_>, budget: &mut Budget) -> Result<(), Exceeded> {
+pub(super) fn remove_declared(
+    names: &mut Vec<&str>,
+    object: &DocumentCursor<'_>,
+    budget: &mut Budget,
+) -> Result<(), Exceeded> {
     let mut declared: HashSet<_> = object.names_in("properties").collect();
     budget.spend(names.len() + declared.len())?;
 
@@ -49,7 +53,7 @@ pub(super) fn remove_declared(names: &mut Vec<&str>, object: &Node<'_>, budget: 
     Ok(())
 }
 
-fn is_open(part: &Node<'_>) -> bool {
+fn is_open(part: &DocumentCursor<'_>) -> bool {
     let names_object = |types: Value<'_>| types.items().chain([types]).any(|name| name.as_str() == Some("object"));
     let lists_values = part.get("enum").or(part.get("const")).is_some();
     let allows_objects = !part.is_false() && !lists_values && part.get("type").is_none_or(names_object);

@@ -13,7 +13,7 @@ use super::lost_values::{LostValue, ValueComparison};
 use super::model::Graph;
 use super::value_index::{ValueIndex, split_at_value_keyword};
 use super::value_set::ValueSet;
-use super::written::{Node, VALUE_KEYWORDS, spell};
+use super::written::{DocumentCursor, VALUE_KEYWORDS, spell};
 use crate::cause::{Cause, Direction};
 use crate::loss_kind::LossKind;
 use crate::{Budget, Exceeded};
@@ -92,9 +92,8 @@ impl<'a> ValueClaims<'a> {
         let mut confirmed = Vec::new();
         for loss in hidden {
             match self.of_regrouped_value(&loss, budget)? {
-                None => confirmed.push(loss),
                 Some((position, _)) if complete.contains(&position) => {}
-                Some((_, Claim::Lost(_))) => confirmed.push(loss),
+                None | Some((_, Claim::Lost(_))) => confirmed.push(loss),
                 Some((position, Claim::OtherList(lost))) if !lost.is_empty() => {
                     let sentence = self.values.sentence_of(&self.values.all[position], &loss.name);
                     confirmed.push(Cause { sentence, ..loss });
@@ -182,7 +181,12 @@ fn claim_of_constants(value: &ValueComparison<'_>, items: &[LostItem]) -> Claim 
 }
 
 /// Judges a `type`, `const` or `enum` whose whole value is in the id.
-fn claim_of_keyword(value: &ValueComparison<'_>, keyword: &str, reader: &Node<'_>, writer: &Node<'_>) -> Claim {
+fn claim_of_keyword(
+    value: &ValueComparison<'_>,
+    keyword: &str,
+    reader: &DocumentCursor<'_>,
+    writer: &DocumentCursor<'_>,
+) -> Claim {
     let reader = reader.resolved();
     let writer = id_of(&writer.resolved());
     let branch = value.branches.written.iter().position(|branch| id_of(&branch.node.resolved()) == writer);
@@ -205,7 +209,7 @@ fn claim_of_keyword(value: &ValueComparison<'_>, keyword: &str, reader: &Node<'_
 }
 
 /// The text of the outermost list says all, except for what its definitions allow.
-fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &Node<'_>, direction: Direction) -> Claim {
+fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &DocumentCursor<'_>, direction: Direction) -> Claim {
     let (whole, _) = direction.arrange(&value.branches.reader, &value.branches.writer);
     if new.get(keyword).is_none() || id_of(&whole.resolved()) != id_of(new) {
         return Claim::OtherList(Vec::new());
@@ -223,12 +227,13 @@ fn claim_of_list(value: &ValueComparison<'_>, keyword: &str, new: &Node<'_>, dir
 fn claim_of_branches(
     value: &ValueComparison<'_>,
     items: &[LostItem],
-    list: &Node<'_>,
+    list: &DocumentCursor<'_>,
     budget: &mut Budget,
 ) -> Result<Claim, Exceeded> {
     let keys: HashSet<_> = items.iter().map(|item| &item.key).collect();
-    let is_named =
-        |item: &Node<'_>| keys.contains(&spell(item.value)) || item.tag().is_some_and(|tag| keys.contains(&tag));
+    let is_named = |item: &DocumentCursor<'_>| {
+        keys.contains(&spell(item.value)) || item.tag().is_some_and(|tag| keys.contains(&tag))
+    };
     let (named, _) = branches_and_unions(&list.items().filter(is_named).collect::<Vec<_>>(), budget)?;
     let named: HashSet<_> = named.iter().map(|branch| id_of(&branch.node)).collect();
     let is_claimed = |position: usize| named.contains(&id_of(&value.branches.written[position].node));

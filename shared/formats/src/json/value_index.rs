@@ -6,7 +6,7 @@ use super::losses::{is_about_all_branches, is_overlap, subject_named};
 use super::lost_items::describe_loss;
 use super::lost_values::ValueComparison;
 use super::model::Graph;
-use super::written::{Node, VALUE_KEYWORDS};
+use super::written::{DocumentCursor, VALUE_KEYWORDS};
 use crate::cause::{Cause, Direction, Probe, Site};
 use crate::{Budget, Exceeded};
 use std::collections::HashMap;
@@ -27,7 +27,11 @@ impl<'a> ValueIndex<'a> {
         budget: &mut Budget,
     ) -> Result<Self, Exceeded> {
         let (reader, writer) = direction.arrange(new, old);
-        Self::of(Counterparts::of(Node::root(reader), Node::root(writer), budget)?.values, direction, budget)
+        Self::of(
+            Counterparts::of(DocumentCursor::root(reader), DocumentCursor::root(writer), budget)?.values,
+            direction,
+            budget,
+        )
     }
 
     pub(super) fn of(

@@ -2,7 +2,7 @@
 
 use super::losses::formula::{ANY_TYPE, ARRAY, OBJECT, Scalar, Types};
 use super::losses::translate::types_in;
-use super::written::{Node, VALUE_KEYWORDS};
+use super::written::{DocumentCursor, VALUE_KEYWORDS};
 use crate::json_text::{JsonKind, Value};
 use std::collections::{HashMap, HashSet};
 
@@ -20,7 +20,7 @@ pub(super) struct ValueSet<'a> {
 }
 
 impl<'a> ValueSet<'a> {
-    pub(super) fn of(node: &Node<'a>) -> Self {
+    pub(super) fn of(node: &DocumentCursor<'a>) -> Self {
         let parts = node.parts();
         let all = |keyword: &'static str| parts.iter().filter_map(move |part| part.get(keyword));
 
@@ -50,7 +50,7 @@ impl<'a> ValueSet<'a> {
     }
 
     /// Returns what producers write, or `None` if the branch does not say. One that declares properties means objects.
-    pub(super) fn of_writer(node: &Node<'a>) -> Option<Self> {
+    pub(super) fn of_writer(node: &DocumentCursor<'a>) -> Option<Self> {
         let set = Self::of(node);
         if set.types != ANY_TYPE {
             return Some(set);

@@ -44,14 +44,14 @@ pub(super) const NAME_MAPS: [&str; 5] = ["properties", "patternProperties", "def
 
 /// A place in a document, which need not have a value.
 #[derive(Clone)]
-pub(super) struct Node<'a> {
+pub(super) struct DocumentCursor<'a> {
     pub(super) graph: &'a Graph,
     pub(super) document: usize,
     pub(super) pointer: String,
     pub(super) value: Option<Value<'a>>,
 }
 
-impl<'a> Node<'a> {
+impl<'a> DocumentCursor<'a> {
     pub(super) fn root(graph: &'a Graph) -> Self {
         Self::at(graph, 0, graph.documents[0].root())
     }

@@ -22,7 +22,7 @@ use super::changes::dotted;
 use super::counterparts::{Counterparts, Pair};
 use super::lost_items::{LostItem, describe_loss};
 use super::model::Graph;
-use super::written::{LIMITS, Node};
+use super::written::{DocumentCursor, LIMITS};
 use crate::cause::{Cause, Direction, Probe, Site, Step, brief, brief_pair};
 use crate::json_text::{KeyOrder, Value};
 use crate::loss_kind::LossKind;
@@ -81,7 +81,7 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     let (reader, writer) = direction.arrange(new, old);
     let (read, written, route) = match listing {
         Listing::LimitsOf(pair) => (pair.reader.clone(), pair.writer.clone(), &pair.route[..]),
-        _ => (Node::root(reader), Node::root(writer), &[][..]),
+        _ => (DocumentCursor::root(reader), DocumentCursor::root(writer), &[][..]),
     };
 
     let mut formulas = Formulas::default();
@@ -141,8 +141,8 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
 /// Returns false only if the reader accepts each value of the writer that has only declared properties, or this one
 /// `constant`.
 pub(super) fn may_refuse<'a>(
-    reader: &Node<'a>,
-    writer: &Node<'a>,
+    reader: &DocumentCursor<'a>,
+    writer: &DocumentCursor<'a>,
     constant: Option<Value<'a>>,
     budget: &mut Budget,
 ) -> Result<bool, Exceeded> {
@@ -190,7 +190,7 @@ struct Describer<'d, 'a> {
 }
 
 fn site_of(graph: &Graph, keyword: Keyword<'_>) -> Site {
-    Node::at(graph, keyword.document, keyword.value).site()
+    DocumentCursor::at(graph, keyword.document, keyword.value).site()
 }
 
 pub(super) fn subject_named(name: &str) -> String {
@@ -206,8 +206,8 @@ impl Describer<'_, '_> {
     fn contrast(&self, read: Keyword<'_>, written: Keyword<'_>) -> Option<String> {
         if read.name == "enum" && written.name == "enum" {
             let lost = LostItem::of_enum(
-                &Node::at(self.reader, read.document, read.value),
-                &Node::at(self.writer, written.document, written.value),
+                &DocumentCursor::at(self.reader, read.document, read.value),
+                &DocumentCursor::at(self.writer, written.document, written.value),
             );
             return (!lost.is_empty()).then(|| describe_loss(&lost, self.direction));
         }

@@ -8,7 +8,7 @@ use super::formula::{
 use crate::json::draft::Draft;
 use crate::json::model::{Graph, SchemaSource};
 use crate::json::number;
-use crate::json::written::Node;
+use crate::json::written::DocumentCursor;
 use crate::json_text::{JsonKind, Value};
 use crate::{Budget, Exceeded};
 use std::collections::{HashMap, VecDeque};
@@ -63,17 +63,17 @@ pub(super) fn translate<'a>(
     formulas: &mut Formulas<'a>,
     budget: &mut Budget,
 ) -> Result<TermId, Exceeded> {
-    translate_part(&Node::root(graph), None, formulas, budget)
+    translate_part(&DocumentCursor::root(graph), None, formulas, budget)
 }
 
 /// The same for a subschema, or for only one `constant` that it lists.
 pub(super) fn translate_part<'a>(
-    part: &Node<'a>,
+    part: &DocumentCursor<'a>,
     constant: Option<Value<'a>>,
     formulas: &mut Formulas<'a>,
     budget: &mut Budget,
 ) -> Result<TermId, Exceeded> {
-    let Node { graph, document, value, .. } = *part;
+    let DocumentCursor { graph, document, value, .. } = *part;
     let keyword = Keyword { document, name: "schema", value: value.unwrap_or(graph.documents[document].root()) };
     let mut translator = Translator {
         graph,
