@@ -53,7 +53,7 @@ def test_the_sessions_follow_each_step_of_the_guides(missed_steps):
     (changes_without_lint, "```console\n$ registrar check b.proto --against a.proto\nb.proto: compatible (FULL)\n```\n"),
 ])
 def test_a_missed_step_is_found(tmp_path, missed_steps, text):
-    page = tmp_path / "guide.md"
+    page = tmp_path / "page"
     page.write_text(text)
 
     assert len(list(missed_steps(page))) == 1
