@@ -22,6 +22,7 @@ MISTAKEN = [
     *(f'resource in Context::"{name}"' for name in ("prod", ":.prod:", ".prod:", ".pro*", "", ".__GLOBAL", "pr\u00f6d\\n")),
     *(f'resource == Subject::"{name}"' for name in ("pay-*", ":.prod:", ":prod:pay-value", ".prod:pay-value", ":.:pay-value", ":*:pay-value")),
     'resource in Registry::"main"', 'principal == Group::"key:contractors"', "resource has owner", "false",
+    'resource is Subject && resource.name like ":.prod:*"', 'resource is Subject && resource.name == ":.prod:pay-value"',
 ]
 
 
@@ -66,6 +67,19 @@ def test_a_policy_gets_a_warning_exactly_if_it_cannot_match(secured):
 
     assert "role administrator alone" in store('forbid (principal, action == Action::"manageExporters", resource);')[0]
     assert "all 100 warnings" in store(forbid(f'resource in Context::"{"a" * 900}"') * 100)[-1]
+
+
+def test_the_advice_for_a_pattern_of_subjects_forbids_them(secured):
+    store, agency = secured
+    agency.register(":.prod:pay-value", "int")
+    store(forbid('resource == Context::".prod"'))
+    assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 200
+
+    [warning] = store(forbid('resource == Subject::":.prod:*"'))
+    by_context, by_name = re.findall("`(resource.*?)`", warning.replace("'", '"'))
+    for condition in by_context, by_name:
+        assert not store(forbid(condition))
+        assert agency.ask("GET", "/subjects/:.prod:pay-value/versions")[0] == 403
 
 
 def test_loading_warns_of_stored_policies_and_of_the_file(secured, log_of_start, tmp_path):

@@ -26,7 +26,22 @@ pub(crate) fn find(policy: &Policy, types: &EntityTypes) -> Vec<String> {
     }
 
     let id = policy.id();
-    faults.iter().map(|(entity, why)| format!("for policy `{id}`, {entity} cannot match, because {why}")).collect()
+    let mut warnings: Vec<_> =
+        faults.iter().map(|(entity, why)| format!("for policy `{id}`, {entity} cannot match, because {why}")).collect();
+    if expects_context_in_name(&policy.to_string()) {
+        warnings.push(format!(
+            "for policy `{id}`, a text that begins with :. cannot match, because the attribute name lacks the context; \
+             select a context as in `resource in Context::\".prod\"`, in double quotes"
+        ));
+    }
+    warnings
+}
+
+/// Finds the two usual ways to write such a comparison, outside of comments.
+fn expects_context_in_name(policy: &str) -> bool {
+    let code = policy.lines().map(|line| line.split_once("//").map_or(line, |(code, _)| code));
+    let without_spaces: String = code.flat_map(str::split_whitespace).collect();
+    ["like", "=="].iter().any(|operator| without_spaces.contains(&format!("resource.name{operator}\":.")))
 }
 
 fn name_fault(entity: &EntityUid, types: &EntityTypes) -> Option<&'static str> {
@@ -34,7 +49,12 @@ fn name_fault(entity: &EntityUid, types: &EntityTypes) -> Option<&'static str> {
     let name = entity.id().unescaped();
     // A wildcard certificate has a star within its name.
     let is_certificate = AuthMethod::of(name) == Some(AuthMethod::Cert);
-    if name.ends_with('*') || (name.contains('*') && !is_certificate) {
+    if *kind == types.subject && name.contains('*') {
+        Some(
+            "a * is no pattern here; select a context as in `resource in Context::\".prod\"` (with ==, it covers no \
+             subject), and names, which lack the context, as in `resource.name like \"pay-*\"`, in double quotes",
+        )
+    } else if name.ends_with('*') || (name.contains('*') && !is_certificate) {
         Some("a * is no pattern here; compare the attribute `name` with `like`")
     } else if *kind == types.principal && Principal::parse(name).is_none_or(|parsed| !is_issued_as(&parsed, name)) {
         Some("a principal begins with its source, as in key:NAME or jwt:ISSUER:NAME")
