@@ -57,6 +57,37 @@ def test_a_configuration_that_encrypts_says_so_once(online):
     assert [BEGINS in said(online("config", "s", "--set", setting)) for _ in range(2)] == [True, False]
 
 
+@pytest.mark.parametrize("option", ["defaultRuleSet", "overrideRuleSet"])
+def test_a_configuration_that_encrypts_says_how_existing_subjects_get_the_rule(online, tmp_path, option):
+    write(tmp_path, {"person.avsc": person("email"), "registrar.toml": PROJECT})
+    said(online("push"))
+    note = said(online("config", "--set", f"{option}={json.dumps(RULES)}"))
+    assert "ENCRYPT" not in online("get", "s", "--output", "json").stdout
+
+    said(online("register", "s", "person.avsc"))
+    assert "changes: 0, unchanged: 1" in said(online("push"))
+    assert "ENCRYPT" in online("get", "s", "--output", "json").stdout
+    assert "existing versions do not get the rule" in note and "`registrar register SUBJECT FILE`" in note
+
+
+@pytest.mark.parametrize("scope", [":.:", ":.team:", "s"])
+def test_a_configuration_warns_exactly_if_a_rule_stops_encrypting(online, scope):
+    def setting(*rules):
+        return ["--set", "defaultRuleSet=" + json.dumps({"domainRules": rules})]
+
+    def warnings(change):
+        said(online("config", scope, *setting(hide)))
+        return said(online("config", scope, *change)).count("no longer applies the ENCRYPT rule hide,")
+
+    [hide] = RULES["domainRules"]
+    cel = {"name": "filled", "kind": "CONDITION", "mode": "WRITE", "type": "CEL", "expr": "true"}
+    changes = [setting(cel), ["--reset"], setting(hide | {"disabled": True}), setting(hide, cel), ["--level", "full"]]
+    assert [warnings(change) for change in changes] == [1, 1, 1, 0, 0]
+
+    said(online("config", ":.__GLOBAL:", *setting(hide)))
+    assert warnings(["--reset"]) == 0
+
+
 @pytest.mark.parametrize(("command", "page"), [("delete s", "delete"), ("state s --set disabled", "state")])
 def test_removing_a_version_warns_exactly_if_the_next_latest_encrypts_less(online, command, page):
     registry = Registry(online.url)

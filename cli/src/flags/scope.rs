@@ -5,7 +5,7 @@ use crate::client::ServerFlags;
 use crate::failure::{Exit, Failure};
 use crate::output::{alert, note, note_warnings};
 use crate::subjects::import_switch::EarlierSubjects;
-use crate::subjects::producers::EarlierContracts;
+use crate::subjects::producers::{EarlierContracts, EarlierEncryption};
 use crate::subjects::reach::ContextSetting;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, freeze, no_effect, reach};
 use clap::Args;
@@ -50,6 +50,11 @@ impl ScopeFlags {
 
         let clears_all_contexts = prepares_import && !force && scope.is_empty();
         let earlier_subjects = if clears_all_contexts { Some(EarlierSubjects::read(&client).await) } else { None };
+        let encryption = if changes && setting == Setting::Config {
+            Box::pin(EarlierEncryption::read(&client, &parsed, change.as_ref())).await
+        } else {
+            None
+        };
         if self.reset {
             client.call(calls::reset(setting, &scope)).await?;
         } else if let Some(change) = change.clone() {
@@ -58,6 +63,9 @@ impl ScopeFlags {
             if let Some(contracts) = contracts {
                 contracts.report(&client).await;
             }
+        }
+        if let Some(encryption) = encryption {
+            Box::pin(encryption.report(&client, &parsed)).await;
         }
 
         // A registrar follows every mode that it accepts.

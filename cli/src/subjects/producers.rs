@@ -12,6 +12,8 @@ use serde_json::Value;
 
 const ENCRYPTION: &str = "what happens to encrypted fields";
 const LOOKUPS: &str = "whether producers still find their versions";
+const EXISTING_VERSIONS: &str = "existing versions do not get the rule, and `push` skips an unchanged file, so first give \
+                                 each subject a new version with `registrar register SUBJECT FILE`";
 /// Each subject costs several requests, and a context may have thousands.
 const MAX_CHECKED_SUBJECTS: usize = 25;
 const CONTRACT_OPTIONS: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
@@ -119,7 +121,8 @@ impl EarlierContracts {
     pub(crate) async fn report(self, client: &RegistryClient) {
         let warning = or_noted(LOOKUPS, Box::pin(self.unfindable(client)).await);
         let fields = Vec::from_iter(self.begins_encryption.then(|| "the tagged fields of new versions".to_owned()));
-        report(&LatestChange { warning, note: encryption_note(&fields) });
+        let steps = encryption_note(&fields).map(|for_producers| format!("{EXISTING_VERSIONS}; {for_producers}"));
+        report(&LatestChange { warning, note: steps });
         if !self.unchecked.is_empty() {
             note(&format!(
                 "only the first {MAX_CHECKED_SUBJECTS} subjects with metadata or rules are checked, so it is unknown {LOOKUPS} in {}",
@@ -143,6 +146,45 @@ impl EarlierContracts {
             if others.is_empty() { String::new() } else { format!(" This also affects {}.", name_some(&others)) };
         Ok(first.map(|first| first + &others))
     }
+}
+
+/// The rules that encrypt in a scope, before its configuration is reset or gets other rules.
+pub(crate) struct EarlierEncryption {
+    rule_names: Vec<String>,
+}
+
+impl EarlierEncryption {
+    /// A reset has no `change`. Returns `None` if no such rule is known to be at stake.
+    pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
+        if change.is_some_and(|change| change["defaultRuleSet"].is_null() && change["overrideRuleSet"].is_null()) {
+            return None;
+        }
+        let rule_names = match encrypting_rules(client, scope).await {
+            Err(why) if is_denied_or_missing(&why) => return None,
+            found => or_noted(ENCRYPTION, found),
+        };
+        (!rule_names.is_empty()).then_some(Self { rule_names })
+    }
+
+    /// Warns of those that are out of force once the configuration has changed.
+    pub(crate) async fn report(self, client: &RegistryClient, scope: &Subject) {
+        let Some(kept) = or_noted(ENCRYPTION, encrypting_rules(client, scope).await.map(Some)) else { return };
+        let mut ended = self.rule_names;
+        ended.retain(|name| !kept.contains(name));
+        if !ended.is_empty() {
+            note(&format!(
+                "warning: the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text \
+                 with new versions; to keep the rule, set the rule set again with all its rules",
+                name_some(&ended)
+            ));
+        }
+    }
+}
+
+async fn encrypting_rules(client: &RegistryClient, scope: &Subject) -> Result<Vec<String>, Error> {
+    let in_force = config(client, scope).await?;
+    let rules = Rules::default().effective(None, &in_force).map_err(|error| error.to_string())?;
+    Ok(rules.encrypting_rule_names())
 }
 
 async fn config(client: &RegistryClient, scope: &Subject) -> Result<Value, Error> {
