@@ -145,3 +145,16 @@ def test_the_rules_name_each_file_that_a_producer_may_send(registrar, tmp_path, 
     project = registrar("init", "--dry-run").stdout
     named = [file for start in ("# ", "") for file in re.findall(rf'(?m)^{start}files = "/(\S+\.avsc)', project)]
     assert named[0] == first and set(named) == {file for file in files if file.endswith(".avsc") and "testing" not in file}
+
+
+def test_the_advice_on_lenient_keeps_the_subject_of_a_file(online, tmp_path):
+    rule = '[[subjects]]\nfiles = "user-value.json"\nsubject = "user-value"\n'
+    commit(tmp_path, {"registrar.toml": rule, "user-value.json": {"type": "object", "properties": {"a": {"type": "string"}}}})
+    said(online("push"))
+    write(tmp_path, {"user-value.json": {"type": "object", "properties": {name: {"type": "string"} for name in "ab"}}})
+    advice = online("check", "--git", "HEAD").stdout
+
+    write(tmp_path, {"registrar.toml": rule + re.search("rule of this file.*: (policy = .*)", advice)[1]})
+    said(online("push"))
+    assert online("subjects").stdout.split() == ["user-value"]
+    assert "only if no rule matches it, to a new one" in advice
