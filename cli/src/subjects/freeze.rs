@@ -62,7 +62,7 @@ pub(crate) async fn confirm(client: &RegistryClient, scope: &Subject) -> Result<
             "warning: the registry ignores the mode of {name}; its present contexts are frozen, but a new one is writable"
         )),
         Ok(FreezeOutcome::Unknown) => {
-            note("it is unknown whether the freeze is in force: the registry shows no inherited mode")
+            note("it is unknown whether the freeze is in force: the registry shows no inherited mode");
         }
         Err(why) => note(&format!("it is unknown whether the freeze is in force: {why}")),
     }

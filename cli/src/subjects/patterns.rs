@@ -43,7 +43,8 @@ impl KnownSubjects {
                 known.aliases = coverage.aliases;
             }
             _ => {
-                known.reservation = Some("aliases and hidden subjects are unknown, since the server does not list them")
+                known.reservation =
+                    Some("aliases and hidden subjects are unknown, since the server does not list them");
             }
         }
         Some(known)

@@ -206,7 +206,7 @@ fn no_order_of_upgrades_loses_a_value() {
         for direction in [Direction::Backward, Direction::Forward] {
             let (reader, writer) = direction.arrange(&after.schema, &before.schema);
             let differences = compatibility_with(Policy::Lenient, ProtobufRules::default(), reader, writer);
-            let found = explainer.explain(&after, &before, None, direction, &differences);
+            let found = explainer.explain(&after, &before, Option::None, direction, &differences);
             safety.regard(direction, &found);
         }
         assert_eq!(safety.order(), Some(expected), "{old} to {new}");

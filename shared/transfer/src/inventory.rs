@@ -100,9 +100,9 @@ impl Inventory {
         }
     }
 
-    pub(crate) fn add_reservation(&mut self, reservation: Reservation) {
-        self.reservations.insert(reservation.summary);
-        self.notes.insert(format!("warning: {}", reservation.warning));
+    pub(crate) fn add_reservation(&mut self, Reservation { summary, warning }: Reservation) {
+        self.reservations.insert(summary);
+        self.notes.insert(format!("warning: {warning}"));
     }
 
     /// Replaces the unknown members of a scope's configuration.

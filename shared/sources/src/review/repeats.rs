@@ -117,10 +117,10 @@ pub(super) fn mark_repeats<'a>(findings: impl Iterator<Item = (&'a str, &'a mut 
 
         let (own, first) = &mut printed[position];
         first.take_over(finding);
-        if source != *own {
-            first.reaches.insert(source.to_owned());
-        } else {
+        if source == *own {
             first.add_comparisons_of(finding);
+        } else {
+            first.reaches.insert(source.to_owned());
         }
     }
     mark_older_variants(printed);
@@ -145,7 +145,7 @@ fn mark_older_variants(findings: Vec<(&str, &mut Finding)>) {
         }
         match position {
             Some(position) if finding.is_against_older && variants[position].against != finding.against => {
-                let variant = &mut variants[position];
+                let variant = &mut *variants[position];
                 variant.take_over(finding);
                 variant.add_comparisons_of(finding);
                 variant.reaches.append(&mut finding.reaches);
