@@ -183,8 +183,7 @@ impl EarlierEncryption {
 
 async fn encrypting_rules(client: &RegistryClient, scope: &Subject) -> Result<Vec<String>, Error> {
     let in_force = config(client, scope).await?;
-    let rules = Rules::default().effective(None, &in_force).map_err(|error| error.to_string())?;
-    Ok(rules.encrypting_rule_names())
+    Ok(registrar_transfer::encrypting_rule_names(&in_force).into_iter().map(str::to_owned).collect())
 }
 
 async fn config(client: &RegistryClient, scope: &Subject) -> Result<Value, Error> {

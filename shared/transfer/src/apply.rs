@@ -1,6 +1,6 @@
 //! Registers what a folder has and a registry lacks, with the registry's own ids. It deletes no version.
 
-mod encryption;
+pub(crate) mod encryption;
 
 use crate::api::{Api, live_versions};
 use crate::finding::{Finding, FindingKind};

@@ -1,6 +1,5 @@
 //! A version as a serializer gets it: the schema with its metadata and rules.
 
-use super::coverage::encrypts;
 use crate::explanation::Version;
 use registrar_api as api;
 use registrar_formats::{NamedText, Schema};
@@ -68,7 +67,9 @@ impl<'a> Contract<'a> {
 
     /// Returns the rules that run on the records of this version. Migration rules read those of other versions.
     pub(super) fn active_rules(self) -> impl Iterator<Item = &'a Rule> {
-        active_rules(self.rule_set)
+        let rule_set = self.rule_set.filter(|rules| rules.enable_at != Some(EnableAt::None));
+        let rules = rule_set.into_iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
+        rules.filter(|rule| !rule.disabled)
     }
 
     pub(super) fn runs_in_clients(self) -> bool {
@@ -91,14 +92,6 @@ impl Rules {
     pub fn has_encryption(&self) -> bool {
         let mut rules = self.rule_set.iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
         rules.any(is_encryption)
-    }
-
-    /// Returns the names of the rules that are enabled, and that encrypt fields or whole records.
-    pub fn encrypting_rule_names(&self) -> Vec<String> {
-        active_rules(self.rule_set.as_ref())
-            .filter(|rule| encrypts(rule, "ENCRYPT") || encrypts(rule, "ENCRYPT_PAYLOAD"))
-            .map(|rule| rule_name(rule).to_owned())
-            .collect()
     }
 
     /// Returns the rules of all categories, also those that are disabled.
@@ -126,12 +119,6 @@ impl Rules {
         let rule_set: Option<api::RuleSet<'_>> = serde_json::from_value(with_texts(rule_set, false))?;
         Ok(Self { metadata: metadata.map(Metadata::from), rule_set: rule_set.map(read_rule_set).transpose()? })
     }
-}
-
-fn active_rules(rule_set: Option<&RuleSet>) -> impl Iterator<Item = &Rule> {
-    let rule_set = rule_set.filter(|rules| rules.enable_at != Some(EnableAt::None));
-    let rules = rule_set.into_iter().flat_map(|rules| rules.domain_rules.iter().chain(&rules.encoding_rules));
-    rules.filter(|rule| !rule.disabled)
 }
 
 /// A registry takes a number or a boolean where it expects a text, and a text for the flag `disabled` of a rule.

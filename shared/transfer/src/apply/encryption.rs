@@ -25,6 +25,11 @@ fn encrypting_rules(rule_set: &Value) -> Vec<&str> {
     rules.filter(encrypts).filter_map(|rule| rule["name"].as_str()).collect()
 }
 
+/// Returns the names of the rules of a configuration that make producers encrypt.
+pub fn encrypting_rule_names(config: &Value) -> Vec<&str> {
+    RULE_SETS.iter().flat_map(|option| encrypting_rules(&config[option])).collect()
+}
+
 impl FolderApply<'_> {
     /// `own` is the configuration that the scope has, and `wanted` replaces it.
     pub(super) async fn find_ended_encryption(
@@ -35,7 +40,7 @@ impl FolderApply<'_> {
     ) -> Result<Option<Finding>, Error> {
         let in_force = self.api.find(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await?;
         let in_force = config::tidy(in_force.as_ref().unwrap_or(own));
-        let kept: Vec<_> = RULE_SETS.iter().flat_map(|option| encrypting_rules(&wanted[option])).collect();
+        let kept = encrypting_rule_names(wanted);
 
         let mut ended = Vec::new();
         let mut command = Command::new("config", &[&shown(scope)]);
