@@ -96,11 +96,11 @@ def compilations() -> list[Stage]:
     ]
 
 
-def integration_half(name: str, letters: str, other_letters: str) -> Stage:
+def integration_part(name: str, letters: str) -> Stage:
     """In one stage, these tests would reach its time limit on a slow machine."""
-    command = f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[{other_letters}]*.py'"
+    command = f"{PYTEST} tests/integration --ignore {HELM} --ignore-glob '*/integration/test_[!{letters}]*.py'"
     return Stage(name, sample=[f"{command} -m 'not long'"], long=[command], tools=["curl"], needs=PROGRAM,
-                 note=f"It covers only the files test_[{letters}]*.py. For the whole folder, run `integration integration-2 helm`.")
+                 note=f"It covers only the files test_[{letters}]*.py. For the whole folder, run `integration integration-2 integration-3 helm`.")
 
 
 def with_program() -> list[Stage]:
@@ -110,8 +110,9 @@ def with_program() -> list[Stage]:
     no_cases = f"echo {quote(f'left out: there is no {SHARED}/cases')}; exit {LEFT_OUT}"
     return [
         Stage("server-process", ["python tests/serve/durability/process.py"], needs=PROGRAM, core=True),
-        integration_half("integration", letters="a-o", other_letters="p-z"),
-        integration_half("integration-2", letters="p-z", other_letters="a-o"),
+        integration_part("integration", letters="a-d"),
+        integration_part("integration-2", letters="e-o"),
+        integration_part("integration-3", letters="p-z"),
         Stage("encode-decode", sample=[messages], long=[f"REGISTRAR_LONG=1 {messages}"], needs=PROGRAM),
         Stage("protobuf-suite", long=[f"{PYTEST} -s tests/codecs/test_protobuf_suite.py"], tools=["node-codecs", "glibc"], needs=PROGRAM),
         Stage("avro-java", long=[f"{PYTEST} -s tests/codecs/test_avro_resolution.py"], tools=["java-avro-7.9.5"], needs=PROGRAM),

@@ -33,7 +33,7 @@ def test_a_terminal_learns_what_a_stage_leaves_out():
         subprocess.check_call(LIST, stdout=screen)
 
     paragraphs = {paragraph.split()[0]: paragraph for paragraph in log.getvalue().decode().split("\n\n")}
-    assert "only the files test_[a-o]" in paragraphs["integration"]
+    assert "only the files test_[a-d]" in paragraphs["integration"]
     assert "unpublished data" in paragraphs["bug-reports"]
 
 
