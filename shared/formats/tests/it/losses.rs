@@ -102,7 +102,7 @@ fn avro_drift_is_blamed_only_on_the_version_that_introduces_it() {
         |name, kind, aliases: &[&str]| record(&json!([{"name": name, "type": kind, "default": 0, "aliases": aliases}]));
     let empty = || record(&json!([]));
     let required = || record(&json!([{"name": "a", "type": "int"}]));
-    expect(&[empty(), field("a", "int", &[]), required()], "has no default");
+    expect(&[empty(), field("a", "int", &[]), required()], "loses its default 0");
     expect(&[empty(), field("a", "int", &[]), required(), required()], "");
     expect(&[field("a", "int", &[]), field("b", "int", &["a"]), field("c", "int", &["b"])], "replace a");
     expect(&[field("a", "int", &[]), empty(), field("b", "int", &[])], "");
