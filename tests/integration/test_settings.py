@@ -37,7 +37,8 @@ def test_the_example_of_the_reference_page_takes_effect(serve, config, tmp_path)
     assert "no-cache, no-store" in response.headers["cache-control"]
     assert response.headers["access-control-allow-origin"] == "https://ui.example.com"
     assert server.place == "in memory", "the flag overrides the folder of the file"
-    assert "WARN" not in (tmp_path / "log").read_text()
+    [warning] = [line for line in (tmp_path / "log").read_text().splitlines() if "WARN" in line]
+    assert "these settings are ignored" in warning and "grants" in warning, "the flag opens the registry"
 
 
 def test_grants_in_the_file_close_the_registry(serve, config):
