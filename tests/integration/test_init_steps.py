@@ -56,7 +56,7 @@ def test_every_producer_finds_its_schema(online, tmp_path, monkeypatch, normaliz
     settings = settings_after("In the producers")
     assert settings == {"auto.register.schemas": False}
     if normalizer == "registry":
-        run_after("for the default context only, you can instead run")
+        run_after("default context, you can instead run")
     run_after("Run")
 
     protoc(tmp_path, "--python_out=.")

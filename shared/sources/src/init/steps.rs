@@ -117,7 +117,10 @@ impl NextSteps<'_> {
         if of(SchemaType::Protobuf).next().is_some() {
             lines.push(format!("For Protobuf, {}.", ProducerAdvice::Normalize));
             // The server's setting would hide the versions that others have registered without normalization.
-            lines.push("On a new registry, for the default context only, you can instead run: registrar config --set normalize=true".to_owned());
+            lines.push(
+                "In a new registry's default context, you can instead run: registrar config --set normalize=true"
+                    .to_owned(),
+            );
         }
         if self.nodes.iter().any(has_tags) {
             lines.push(
