@@ -3,17 +3,17 @@
 use super::difference_kind::{JsonDifferenceKind, MessageKind};
 use crate::difference::{AnyDifferenceKind, Difference};
 
-/// A sentence about a schema that would be accepted instead of a new one that does not read old data because of
-/// `difference`. `lenient` is whether the LENIENT policy would accept the new schema.
-pub(crate) fn to_reader(difference: &Difference, lenient: bool) -> String {
+/// Returns one sentence of advice for a new schema that cannot read old data because of `difference`. The sentence says
+/// what would be accepted instead.
+pub(crate) fn to_reader(difference: &Difference, is_accepted_if_lenient: bool) -> String {
     use JsonDifferenceKind as Kind;
     let path = &difference.path;
     let kind = json_kind(difference);
-    if lenient {
+    if is_accepted_if_lenient {
         return with_lenient_policy(kind, path);
     }
 
-    let accepted = match kind {
+    let alternative = match kind {
         Some(
             Kind::OptionalPropertyAddedToOpenContentModel | Kind::RequiredPropertyWithDefaultAddedToOpenContentModel,
         ) => {
@@ -46,19 +46,21 @@ pub(crate) fn to_reader(difference: &Difference, lenient: bool) -> String {
         Some(kind) if kind.sentence() == MessageKind::MissingKeyword => format!("the keyword at '{path}' as it was"),
         _ => format!("the value at '{path}' as it was, or one that allows more"),
     };
-    accepts(&accepted)
+    accepts(&alternative)
 }
 
-/// A sentence about a schema that would be accepted instead of a new one whose data the old schema does not read. The
-/// `difference` is that of the old schema from the new one.
-pub(crate) fn to_writer(difference: &Difference, lenient: bool) -> String {
+/// Returns one sentence of advice for a new schema whose data the old one cannot read. The sentence says what would be
+/// accepted instead.
+///
+/// `difference` describes the step from the new schema to the old one, so what it calls added, the user has removed.
+pub(crate) fn to_writer(difference: &Difference, is_accepted_if_lenient: bool) -> String {
     use JsonDifferenceKind as Kind;
     let path = &difference.path;
-    if lenient {
+    if is_accepted_if_lenient {
         return accepts_leniently("");
     }
 
-    let accepted = match json_kind(difference) {
+    let alternative = match json_kind(difference) {
         Some(Kind::RequiredAttributeAdded) => format!("the property at '{path}' still required"),
         Some(Kind::ItemAddedToOpenContentModel) => format!("the item at '{path}' kept"),
         Some(Kind::ItemRemovedFromClosedContentModel) => format!("no item at '{path}'"),
@@ -82,7 +84,7 @@ pub(crate) fn to_writer(difference: &Difference, lenient: bool) -> String {
         Some(kind) if kind.sentence() == MessageKind::MissingKeyword => format!("the keyword at '{path}' as it was"),
         _ => format!("the value at '{path}' as it was, or one that allows less"),
     };
-    accepts(&accepted)
+    accepts(&alternative)
 }
 
 /// The kind, unless the check failed.

@@ -51,9 +51,9 @@ struct SearchedValue<'j> {
     value: Value<'j>,
     /// The member that it is; empty for an item.
     key: &'j str,
-    around: Arc<str>,
-    /// Whether the value counts as two.
-    twice: bool,
+    outer_base: Arc<str>,
+    /// Whether the value is searched both under `definitions` and as a member of `$defs`, so that its URIs clash.
+    is_duplicate: bool,
 }
 
 impl Anchors {
@@ -66,31 +66,34 @@ impl Anchors {
         self.unread.pop()
     }
 
-    /// Adds the URIs in the document with the given number, which was found as `uri`.
+    /// Records the URIs by which a `$ref` can name the schemas of one document: the document's own `uri`, and each
+    /// `$id` and anchor in it. It fails if two schemas have the same URI.
     pub(super) fn read(&mut self, document: usize, reader: &Reader<'_>, uri: &Arc<str>) -> Result<(), SchemaError> {
         let root = reader.json.root();
-        let mut stack = vec![SearchedValue { value: root, key: "", around: Arc::clone(uri), twice: false }];
+        let mut stack = vec![SearchedValue { value: root, key: "", outer_base: Arc::clone(uri), is_duplicate: false }];
         while let Some(place) = stack.pop() {
             let value = place.value;
-            let error_here = |what: String| reader.error(value, &what);
-            let base = base_within(Draft::Draft2019On, Tolerance::Strict, &place.around, value).map_err(error_here)?;
+            let error_here = |problem: String| reader.error(value, &problem);
+            let base =
+                base_within(Draft::Draft2019On, Tolerance::Strict, &place.outer_base, value).map_err(error_here)?;
             let location = SchemaLocation { document, value: value.id(), base: Arc::clone(&base) };
 
             if value.id() == root.id() {
                 self.claim(uri, &location, false).map_err(error_here)?;
             }
-            self.read_own(&place, &location).map_err(error_here)?;
+            self.add_id_and_anchors(&place, &location).map_err(error_here)?;
 
-            let is_referenced = document > 0;
-            let below = members(value).filter(|(key, _)| !is_referenced || is_searched(place.key, key));
-            stack.extend(below.map(|(key, value)| SearchedValue {
+            // Document 0 is the schema itself. In the documents that it refers to, only certain keywords are searched.
+            let is_referenced_document = document > 0;
+            let children = members(value).filter(|(key, _)| !is_referenced_document || is_searched(place.key, key));
+            stack.extend(children.map(|(key, value)| SearchedValue {
                 value,
                 key,
-                around: Arc::clone(&base),
-                twice: place.twice,
+                outer_base: Arc::clone(&base),
+                is_duplicate: place.is_duplicate,
             }));
             if value.id() == root.id() {
-                stack.extend(definitions(root, is_referenced, &base));
+                stack.extend(definitions(root, is_referenced_document, &base));
             }
         }
 
@@ -111,8 +114,8 @@ impl Anchors {
         add(&top.base, top);
         add(name, top);
         let mut stack = vec![(root, Arc::clone(&top.base))];
-        while let Some((value, around)) = stack.pop() {
-            let base = base_within(Draft::Draft2019On, Tolerance::Tolerant, &around, value).unwrap_or(around);
+        while let Some((value, outer_base)) = stack.pop() {
+            let base = base_within(Draft::Draft2019On, Tolerance::Tolerant, &outer_base, value).unwrap_or(outer_base);
             let location = SchemaLocation { document: top.document, value: value.id(), base };
             if value.get("$id").is_some() {
                 add(&location.base, &location);
@@ -125,13 +128,13 @@ impl Anchors {
     }
 
     /// Adds the URIs that an object gives itself.
-    fn read_own(&mut self, place: &SearchedValue<'_>, location: &SchemaLocation) -> Result<(), String> {
+    fn add_id_and_anchors(&mut self, place: &SearchedValue<'_>, location: &SchemaLocation) -> Result<(), String> {
         let text = |keyword| place.value.get(keyword).and_then(Value::as_str);
         if text("$id").is_some() {
-            self.claim(&location.base, location, place.twice)?;
+            self.claim(&location.base, location, place.is_duplicate)?;
         }
         if let Some(anchor) = text("$anchor") {
-            self.claim(&uri::extend(&location.base, &format!("#{anchor}"))?, location, place.twice)?;
+            self.claim(&uri::extend(&location.base, &format!("#{anchor}"))?, location, place.is_duplicate)?;
         }
         if let Some(anchor) = text("$dynamicAnchor") {
             let full = uri::extend(&location.base, &format!("#{anchor}"))?;
@@ -143,8 +146,8 @@ impl Anchors {
         Ok(())
     }
 
-    fn claim(&mut self, uri: &str, location: &SchemaLocation, twice: bool) -> Result<(), String> {
-        if twice {
+    fn claim(&mut self, uri: &str, location: &SchemaLocation, is_duplicate: bool) -> Result<(), String> {
+        if is_duplicate {
             return Err(format!("two schemas have the URI {uri}, because definitions count as $defs, too"));
         }
         let place = self.places.entry(without_empty_fragment(uri).to_owned()).or_insert_with(|| location.clone());
@@ -187,7 +190,7 @@ fn definitions<'j>(root: Value<'j>, is_referenced: bool, base: &Arc<str>) -> Vec
     let definitions = definitions.into_iter().flat_map(members).filter(|(name, _)| missing(name));
     // In the schema itself they are found as `definitions` as well.
     definitions
-        .map(|(key, value)| SearchedValue { value, key, around: Arc::clone(base), twice: !is_referenced })
+        .map(|(key, value)| SearchedValue { value, key, outer_base: Arc::clone(base), is_duplicate: !is_referenced })
         .collect()
 }
 

@@ -1,7 +1,8 @@
 //! Pairs the branches of a combination in two versions, for sentences, ids and the search for hidden losses alike.
 //!
-//! A branch is *kept* if only one branch of each version has its text, its name or its properties. For the rest, a search takes
-//! every pair that is *possible*, so that no edit is missed, and a sentence takes the one that seems to be a *replacement*.
+//! A branch is *kept* if only one branch of each version has its text, its name or its properties. For the rest, a
+//! search takes every pair that is *possible*, so that no edit is missed, and a sentence takes the one that seems to be
+//! a *replacement*.
 
 use super::written::{DocumentCursor, spell};
 use crate::json_text::Value;
@@ -16,7 +17,7 @@ pub(super) type ValueId = (usize, u32);
 /// A subschema that is more than a `$ref` or a union.
 pub(super) struct Branch<'a> {
     pub(super) node: DocumentCursor<'a>,
-    /// How its union has it, which may be a `$ref`.
+    /// The entry in the list of the union, which may be a `$ref` that leads to `node`.
     pub(super) item: DocumentCursor<'a>,
 }
 
@@ -29,6 +30,7 @@ impl<'a> Branch<'a> {
         list.items().map(Self::at).collect()
     }
 
+    /// Returns the sorted names of the declared properties as one text, or `None` if there are none.
     pub(super) fn property_names(&self) -> Option<String> {
         let mut names: Vec<_> = self.node.names_in("properties").collect();
         names.sort_unstable();
@@ -48,7 +50,9 @@ pub(super) fn branches_and_unions<'a>(
     let branch_at = |item: DocumentCursor<'a>| Branch { node: item.clone(), item };
     let mut waiting: VecDeque<_> = nodes.iter().cloned().map(branch_at).collect();
     let mut seen = HashSet::new();
-    let (mut branches, mut unions) = (Vec::new(), Vec::new());
+    let mut branches = Vec::new();
+    let mut unions = Vec::new();
+
     while let Some(Branch { node, item }) = waiting.pop_front() {
         budget.spend(STEPS_PER_SUBSCHEMA)?;
         budget.spend_copying(node.pointer.len())?;
@@ -87,18 +91,20 @@ pub(super) struct BranchPairs<'b, 'a> {
 }
 
 impl<'b, 'a> BranchPairs<'b, 'a> {
+    /// Pairs the branches that both lists have. The strongest evidence, an equal text, is tried first, and each further
+    /// attempt looks only at the branches that are still unpaired.
     pub(super) fn kept(left: &'b [Branch<'a>], right: &'b [Branch<'a>], budget: &mut Budget) -> Result<Self, Exceeded> {
-        let mut all = Self { pairs: Vec::new(), unpaired: [left, right].map(|list| list.iter().collect()) };
+        let mut pairing = Self { pairs: Vec::new(), unpaired: [left, right].map(|list| list.iter().collect()) };
         let tag_and_names =
             |branch: &Branch<'_>| Some(branch.property_names()? + &branch.node.tag().unwrap_or_default());
 
-        all.pair_by(|branch| Some(branch.item.label() + &spell(branch.node.value)), Ties::InOrder, budget)?;
-        all.pair_by(|branch| Some(spell(branch.node.value)), Ties::InOrder, budget)?;
-        all.pair_by(|branch| branch.item.name(), Ties::Unpaired, budget)?;
-        all.pair_by(|branch| branch.node.tag(), Ties::Unpaired, budget)?;
-        all.pair_by(tag_and_names, Ties::Unpaired, budget)?;
-        all.pair_by(|branch| Some(branch.item.label()), Ties::Unpaired, budget)?;
-        Ok(all)
+        pairing.pair_by(|branch| Some(branch.item.label() + &spell(branch.node.value)), Ties::InOrder, budget)?;
+        pairing.pair_by(|branch| Some(spell(branch.node.value)), Ties::InOrder, budget)?;
+        pairing.pair_by(|branch| branch.item.name(), Ties::Unpaired, budget)?;
+        pairing.pair_by(|branch| branch.node.tag(), Ties::Unpaired, budget)?;
+        pairing.pair_by(tag_and_names, Ties::Unpaired, budget)?;
+        pairing.pair_by(|branch| Some(branch.item.label()), Ties::Unpaired, budget)?;
+        Ok(pairing)
     }
 
     /// Returns the kept pairs, and all others that a value may fit.
@@ -113,7 +119,7 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         Self::kept(left, right, budget)?.with_possible(budget)
     }
 
-    /// Returns these pairs, and all of the unpaired branches that a value may fit.
+    /// Returns these pairs, followed by each pair of unpaired branches whose types and tags allow a common value.
     pub(super) fn with_possible(self, budget: &mut Budget) -> Result<Pairs<'b, 'a>, Exceeded> {
         let Self { mut pairs, unpaired } = self;
 
@@ -156,6 +162,7 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         keyword != "allOf" && self.unpaired.iter().flatten().all(|branch| branch.node.tag().is_some())
     }
 
+    /// Pairs the unpaired branches that have the same `key`. A branch without a key stays unpaired.
     fn pair_by(
         &mut self,
         key: impl Fn(&Branch<'a>) -> Option<String>,
@@ -165,6 +172,7 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
         if self.unpaired.iter().any(Vec::is_empty) {
             return Ok(());
         }
+
         let mut groups = BTreeMap::<String, [Vec<usize>; 2]>::new();
         for (side, list) in self.unpaired.iter().enumerate() {
             for (position, branch) in list.iter().enumerate() {
@@ -179,11 +187,15 @@ impl<'b, 'a> BranchPairs<'b, 'a> {
             Ties::InOrderIfEven => left.len() == right.len(),
             Ties::InOrder => true,
         });
-        let positions: BTreeMap<_, _> =
+        let paired_positions: BTreeMap<_, _> =
             groups.into_values().flat_map(|[left, right]| left.into_iter().zip(right)).collect();
+
+        // Take the paired branches out of both lists, and keep the order of the rest.
         let [mut left, mut right] =
             std::mem::take(&mut self.unpaired).map(|list| list.into_iter().map(Some).collect::<Vec<_>>());
-        self.pairs.extend(positions.into_iter().filter_map(|(one, other)| left[one].take().zip(right[other].take())));
+        for (left_position, right_position) in paired_positions {
+            self.pairs.extend(left[left_position].take().zip(right[right_position].take()));
+        }
         self.unpaired = [left, right].map(|list| list.into_iter().flatten().collect());
         Ok(())
     }
@@ -199,7 +211,8 @@ pub(super) struct OneSidedUnion<'a> {
 }
 
 impl<'a> OneSidedUnion<'a> {
-    /// Returns `None` too if the kept branch is in doubt, or if the budget ends.
+    /// Finds a union that only one of the subschemas is. Returns `None` if there is no such union, if it is unclear
+    /// which branch the other version has, or if the budget ends.
     pub(super) fn find(new: &DocumentCursor<'a>, old: &DocumentCursor<'a>, budget: &mut Budget) -> Option<Self> {
         let (keyword, is_new) = match (new.resolved().union_keyword(), old.resolved().union_keyword()) {
             (Some(keyword), None) => (keyword, true),
@@ -208,7 +221,8 @@ impl<'a> OneSidedUnion<'a> {
         };
         let (union, single) = if is_new { (new, old) } else { (old, new) };
         let single = Branch::at(single.clone());
-        if single.node.get("anyOf").or(single.node.get("oneOf")).is_some() || ValueKind::of(&single).types.len() > 1 {
+        let has_union = single.node.get("anyOf").or(single.node.get("oneOf")).is_some();
+        if has_union || ValueKind::of(&single).types.len() > 1 {
             return None;
         }
 

@@ -17,7 +17,7 @@ impl BreakLikelihood {
         if narrows { Self::Likely } else { Self::Harmless }
     }
 
-    /// Judges the reader's and the writer's value of a keyword, which differ.
+    /// Rates a keyword whose value differs between the reader and the writer. `None` stands for a version without it.
     pub(super) fn of_keyword(keyword: &str, reader: Option<Value<'_>>, writer: Option<Value<'_>>) -> Self {
         let Some(reader) = reader else { return Self::Harmless };
         let number = |value: Value<'_>| value.as_number()?.parse::<f64>().ok();
@@ -25,17 +25,17 @@ impl BreakLikelihood {
 
         match keyword {
             "maximum" | "exclusiveMaximum" | "maxLength" | "maxItems" | "maxProperties" => {
-                Self::likely_if(bounds.is_none_or(|(read, written)| read < written))
+                Self::likely_if(bounds.is_none_or(|(reader_max, writer_max)| reader_max < writer_max))
             }
             "minimum" | "exclusiveMinimum" | "minLength" | "minItems" | "minProperties" => {
-                Self::likely_if(bounds.is_none_or(|(read, written)| read > written))
+                Self::likely_if(bounds.is_none_or(|(reader_min, writer_min)| reader_min > writer_min))
             }
             "type" | "enum" | "anyOf" | "oneOf" => {
-                let mut read = choices(reader);
-                if keyword == "type" && read.contains("\"number\"") {
-                    read.insert("\"integer\"".to_owned());
+                let mut reader_choices = choices(reader);
+                if keyword == "type" && reader_choices.contains("\"number\"") {
+                    reader_choices.insert("\"integer\"".to_owned());
                 }
-                Self::likely_if(writer.is_none_or(|writer| !choices(writer).is_subset(&read)))
+                Self::likely_if(writer.is_none_or(|writer| !choices(writer).is_subset(&reader_choices)))
             }
             "additionalProperties" | "additionalItems" | "items" | "schema" => {
                 Self::likely_if(reader.as_bool() != Some(true))

@@ -55,6 +55,8 @@ impl Forms {
         out
     }
 
+    /// Prints the rules of a node as a text that is equal for nodes which are written alike. A child appears as the
+    /// number of its form, so the children must have been numbered already.
     fn rules(&self, kind: &SchemaKind) -> String {
         match kind {
             SchemaKind::String(rules) => {
@@ -72,17 +74,17 @@ impl Forms {
             }
             SchemaKind::Enum(values) => format!("enum {values:?}"),
             SchemaKind::Const(value) => format!("const {value}"),
-            SchemaKind::Reference(to) => format!("ref {} {}", to.dynamic, to.text),
+            SchemaKind::Reference(reference) => format!("ref {} {}", reference.dynamic, reference.text),
             SchemaKind::Object(rules) => self.object(rules),
             SchemaKind::Array(rules) => self.array(rules),
             SchemaKind::Not(_) | SchemaKind::Conditional(_) | SchemaKind::Combined(_) => {
-                let word = match kind {
+                let keyword = match kind {
                     SchemaKind::Combined(combined) => combined.criterion.word(),
                     SchemaKind::Conditional(parts) if parts.then.is_none() => "if else",
                     SchemaKind::Conditional(_) => "if",
                     _ => "not",
                 };
-                format!("{word} {:?}", self.all(kind.children()))
+                format!("{keyword} {:?}", self.form_numbers(kind.children()))
             }
         }
     }
@@ -101,8 +103,8 @@ impl Forms {
             rules.max_properties,
             rules.needs,
             self.named(rules.needs_schema.iter()),
-            self.all(rules.property_names),
-            self.all(rules.unevaluated),
+            self.form_numbers(rules.property_names),
+            self.form_numbers(rules.unevaluated),
         )
     }
 
@@ -110,16 +112,16 @@ impl Forms {
         format!(
             "array {} {:?} {:?} {:?} {:?} {:?} {:?} {} {:?} {:?} {:?}",
             rules.typed,
-            self.all(rules.items),
-            self.all(rules.tuple.iter().copied()),
+            self.form_numbers(rules.items),
+            self.form_numbers(rules.tuple.iter().copied()),
             self.rest(rules.additional),
-            self.all(rules.contains),
+            self.form_numbers(rules.contains),
             rules.min_items,
             rules.max_items,
             rules.unique,
             rules.min_contains,
             rules.max_contains,
-            self.all(rules.unevaluated),
+            self.form_numbers(rules.unevaluated),
         )
     }
 
@@ -127,7 +129,7 @@ impl Forms {
         list.map(|(name, id)| (name, self.number(id))).collect()
     }
 
-    fn all(&self, ids: impl IntoIterator<Item = NodeId>) -> Vec<usize> {
+    fn form_numbers(&self, ids: impl IntoIterator<Item = NodeId>) -> Vec<usize> {
         ids.into_iter().map(|id| self.number(id)).collect()
     }
 

@@ -12,7 +12,7 @@ use crate::json_text::Value;
 use crate::{Budget, Difference, MAX_DIFFERENCES};
 use std::collections::HashSet;
 
-/// A path does not escape the slash in a name such as `app.io/owner`.
+/// Returns all member names that contain a slash, such as `app.io/owner`. The path of a difference does not escape it.
 fn slashed_names(mut waiting: Vec<Value<'_>>) -> HashSet<&str> {
     let mut names = HashSet::new();
     while let Some(value) = waiting.pop() {
@@ -22,19 +22,23 @@ fn slashed_names(mut waiting: Vec<Value<'_>>) -> HashSet<&str> {
     names
 }
 
-fn steps<'p>(path: &'p str, slashed: &HashSet<&str>) -> Vec<&'p str> {
+/// Splits the path of a difference at each slash that is not part of a name.
+fn steps<'p>(path: &'p str, names_with_slash: &HashSet<&str>) -> Vec<&'p str> {
     let mut rest = path.strip_prefix("#/").unwrap_or_default();
-    let mut all = Vec::new();
+    let mut path_steps = Vec::new();
     while !rest.is_empty() {
         let ends = rest.match_indices('/').map(|(at, _)| at).chain([rest.len()]).take(MAX_HOPS);
-        let end =
-            ends.reduce(|best, end| if slashed.contains(&rest[..end]) { end } else { best }).unwrap_or(rest.len());
-        all.push(&rest[..end]);
+        let end = ends
+            .reduce(|best, end| if names_with_slash.contains(&rest[..end]) { end } else { best })
+            .unwrap_or(rest.len());
+        path_steps.push(&rest[..end]);
         rest = rest.get(end + 1..).unwrap_or_default();
     }
-    all
+    path_steps
 }
 
+/// Explains the `differences` that the compatibility check has found, by the keywords or properties that were edited.
+/// One difference may have several causes.
 pub(super) fn of(
     new: &Graph,
     old: &Graph,
@@ -46,30 +50,47 @@ pub(super) fn of(
         return Vec::new();
     }
 
-    let slashed = slashed_names(new.documents.iter().chain(&old.documents).map(|document| document.root()).collect());
+    let document_roots = new.documents.iter().chain(&old.documents).map(|document| document.root());
+    let names_with_slash = slashed_names(document_roots.collect());
     let top = Place::top(new, old, direction);
-    let explained = |difference: &Difference| {
-        let plain = Cause::plain(difference, direction);
-        let path = steps(&difference.path, &slashed);
-        if !difference.info.is_empty() || budget.spend(path.len() * (STEPS_PER_MEMBER + difference.path.len())).is_err()
-        {
-            return vec![plain];
-        }
-
-        let (place, rest) = top.clone().follow(&path);
-        let is_about_union = rest.is_empty() && OneSidedUnion::find(&place.new, &place.old, budget).is_some();
-        let named = if is_about_union { None } else { place.named(difference.kind.0, rest) };
-        let changes = named.map_or_else(|| place.suspects(budget), |change| vec![change]);
-        if changes.is_empty() {
-            let probe = Probe { route: place.route.clone(), ..Probe::default() };
-            return vec![Cause { name: dotted(&place.route), site: place.new.site(), probe, ..plain }];
-        }
-        changes.into_iter().map(|change| described(change, plain.clone(), direction)).collect()
-    };
-    let causes: Vec<_> = differences.iter().flat_map(explained).take(MAX_DIFFERENCES).collect();
+    let explain =
+        |difference: &Difference| causes_of_difference(difference, &top, &names_with_slash, direction, budget);
+    let causes: Vec<_> = differences.iter().flat_map(explain).take(MAX_DIFFERENCES).collect();
 
     // If the budget ends, as that of a server's advice may, the causes still name the edited keywords.
     value_claims::corrected(new, old, direction, &causes, budget).unwrap_or(causes)
+}
+
+/// Follows the path of a difference from `top`, the root of both versions, and describes the edits that it finds there.
+/// If the budget is used up, the only cause repeats the difference.
+fn causes_of_difference(
+    difference: &Difference,
+    top: &Place<'_>,
+    names_with_slash: &HashSet<&str>,
+    direction: Direction,
+    budget: &mut Budget,
+) -> Vec<Cause> {
+    let plain_cause = Cause::plain(difference, direction);
+    let path = steps(&difference.path, names_with_slash);
+    let cost = path.len() * (STEPS_PER_MEMBER + difference.path.len());
+    if !difference.info.is_empty() || budget.spend(cost).is_err() {
+        return vec![plain_cause];
+    }
+
+    // If the path does not name the edited keyword, the most likely edits below its end are blamed.
+    let (place, remaining_path) = top.clone().follow(&path);
+    let is_about_union = remaining_path.is_empty() && OneSidedUnion::find(&place.new, &place.old, budget).is_some();
+    let named_change = if is_about_union { None } else { place.named(difference.kind.0, remaining_path) };
+    let changes = match named_change {
+        Some(change) => vec![change],
+        None => place.suspects(budget),
+    };
+
+    if changes.is_empty() {
+        let probe = Probe { route: place.route.clone(), ..Probe::default() };
+        return vec![Cause { name: dotted(&place.route), site: place.new.site(), probe, ..plain_cause }];
+    }
+    changes.into_iter().map(|change| described(change, plain_cause.clone(), direction)).collect()
 }
 
 fn described(

@@ -100,13 +100,13 @@ impl<'a> Place<'a> {
     fn compare_branches(
         &self,
         keyword: &'a str,
-        found: &mut Vec<KeywordChange<'a>>,
+        changes: &mut Vec<KeywordChange<'a>>,
         budget: &mut Budget,
     ) -> Result<Vec<Self>, Exceeded> {
         let [new, old] = [&self.new, &self.old].map(Branch::all_in);
         let is_union = keyword != "allOf" && self.both_are(JsonKind::Array);
         let kept = BranchPairs::kept(&new, &old, budget)?;
-        if is_union && let Some(inner) = self.compare_regrouped(keyword, &kept, found, budget)? {
+        if is_union && let Some(inner) = self.compare_regrouped(keyword, &kept, changes, budget)? {
             return Ok(inner);
         }
 
@@ -115,12 +115,12 @@ impl<'a> Place<'a> {
         if is_union && !written.is_empty() {
             let (reader, writer) = self.direction.arrange(&self.new, &self.old);
             let lost = LostItem::of_keyword(keyword, reader, writer, budget)?;
-            found.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
+            changes.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
         } else if is_union && !branches.are_events(keyword) {
             let gain = self.clone().keyword_change(keyword);
-            found.extend(gain.map(|change| KeywordChange { suspicion: BreakLikelihood::Harmless, ..change }));
+            changes.extend(gain.map(|change| KeywordChange { suspicion: BreakLikelihood::Harmless, ..change }));
         } else if !is_union && read.len() != written.len() {
-            found.extend(self.clone().keyword_change(keyword));
+            changes.extend(self.clone().keyword_change(keyword));
         }
         Ok(branches.pairs.into_iter().map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect())
     }
@@ -130,7 +130,7 @@ impl<'a> Place<'a> {
         &self,
         keyword: &'a str,
         kept: &BranchPairs<'_, 'a>,
-        found: &mut Vec<KeywordChange<'a>>,
+        changes: &mut Vec<KeywordChange<'a>>,
         budget: &mut Budget,
     ) -> Result<Option<Vec<Self>>, Exceeded> {
         if kept.unpaired.iter().flatten().all(|branch| branch.node.union_keyword().is_none()) {
@@ -148,11 +148,11 @@ impl<'a> Place<'a> {
         let (_, lost) = self.direction.arrange(&moved.unpaired[0], &moved.unpaired[1]);
         if lost.is_empty() {
             let change = self.clone().keyword_change(keyword);
-            found.extend(change.map(|change| KeywordChange { suspicion: BreakLikelihood::Harmless, ..change }));
+            changes.extend(change.map(|change| KeywordChange { suspicion: BreakLikelihood::Harmless, ..change }));
         } else {
             let shared = shared_tags(lost.iter().map(|branch| branch.item.clone()));
             let lost: Vec<_> = lost.iter().map(|branch| LostItem::branch(&branch.item, &shared)).collect();
-            found.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
+            changes.push(self.clone().change(keyword, describe_loss(&lost, self.direction), BreakLikelihood::Likely));
         }
         let pairs = kept.pairs.iter().chain(&moved.pairs);
         Ok(Some(pairs.map(|(new, old)| self.with(new.item.clone(), old.item.clone())).collect()))
@@ -173,7 +173,7 @@ impl<'a> Place<'a> {
 
     /// Adds the change of a union that only one version has, and returns the branch that stays. That branch may be a
     /// shared definition, which nobody has edited, so the change is where the union stands or stood.
-    fn compare_union(&self, union: OneSidedUnion<'a>, found: &mut Vec<KeywordChange<'a>>) -> Self {
+    fn compare_union(&self, union: OneSidedUnion<'a>, changes: &mut Vec<KeywordChange<'a>>) -> Self {
         let as_writer = if union.is_new { Direction::Forward } else { Direction::Backward };
         let clause = describe_loss(&LostItem::of_one_sided(&union), as_writer);
         let mut place = self.common_target();
@@ -186,7 +186,7 @@ impl<'a> Place<'a> {
         }
 
         let suspicion = BreakLikelihood::likely_if(as_writer == self.direction);
-        found.push(place.child(union.keyword, None).change(union.keyword, clause, suspicion));
+        changes.push(place.child(union.keyword, None).change(union.keyword, clause, suspicion));
         kept
     }
 
@@ -210,21 +210,22 @@ impl<'a> Place<'a> {
             .collect()
     }
 
-    /// Follows a path as far as both versions have a subschema, and returns the rest.
+    /// Descends along the `path` of a difference, such as `properties/id/type`, as far as both versions have a
+    /// subschema. Returns the place that it has reached, and the steps that remain.
     pub(super) fn follow<'p>(mut self, mut path: &'p [&'p str]) -> (Self, &'p [&'p str]) {
         loop {
-            let Some(first) = path.first() else { return (self, path) };
-            if !COMBINATIONS.contains(first) {
-                self = self.resolved_for(first);
+            let Some(first_step) = path.first() else { return (self, path) };
+            if !COMBINATIONS.contains(first_step) {
+                self = self.resolved_for(first_step);
             }
 
-            let (next, rest) = match path {
+            let (next_place, rest) = match path {
                 ["properties", name, rest @ ..] => (self.property(name), rest),
-                // The model orders branches in its own way, and has combinations that no text has, as for a list of
-                // types.
+                // The path comes from the parsed model, which orders branches in its own way, so the walk ends at a
+                // combination. It skips one that is in neither text, such as the model makes for a list of types.
                 [keyword, _, rest @ ..] if COMBINATIONS.contains(keyword) => {
-                    let here = self.resolved_for(keyword);
-                    if here.new.get(keyword).or(here.old.get(keyword)).is_some() {
+                    let holder = self.resolved_for(keyword);
+                    if holder.new.get(keyword).or(holder.old.get(keyword)).is_some() {
                         return (self, &path[..1]);
                     }
                     (self.clone(), rest)
@@ -243,46 +244,61 @@ impl<'a> Place<'a> {
                 _ => return (self, path),
             };
 
-            if !next.both_are(JsonKind::Object) {
+            if !next_place.both_are(JsonKind::Object) {
                 return (self, path);
             }
-            (self, path) = (next, rest);
+            (self, path) = (next_place, rest);
         }
     }
 
+    /// Describes how the property `name` of this object was added, removed, moved, or made required or optional.
+    /// Returns `None` if none of that has happened, even if the property's own subschema differs.
     fn property_change(&self, name: &str) -> Option<KeywordChange<'a>> {
-        let requires = |node: &DocumentCursor<'_>| {
-            node.value
-                .and_then(|one| one.get("required"))
-                .is_some_and(|list| list.items().any(|one| one.as_str() == Some(name)))
+        let place = self.property(name);
+        let is_added = place.new.value.is_some() && place.old.value.is_none();
+        let is_removed = place.new.value.is_none() && place.old.value.is_some();
+        let is_required = requires(&self.new, name);
+        let was_required = requires(&self.old, name);
+
+        let (clause, edit) = if is_removed && self.new.declares_in_part(name) {
+            ("moves into \"allOf\"", None)
+        } else if is_added && !is_required && self.old.declares_in_part(name) {
+            ("moves out of \"allOf\"", None)
+        } else if is_added && is_required && !was_required {
+            ("is new and required", Some(Edit::Optional))
+        } else if is_added {
+            ("is new", None)
+        } else if is_removed {
+            ("is removed", None)
+        } else if is_required && !was_required {
+            ("becomes required", None)
+        } else if was_required && !is_required {
+            ("is no longer required", None)
+        } else {
+            return None;
         };
 
-        let place = self.property(name);
-        let (clause, edit) =
-            match (place.new.value.is_some(), place.old.value.is_some(), requires(&self.new), requires(&self.old)) {
-                (false, true, ..) if self.new.declares_in_part(name) => ("moves into \"allOf\"", None),
-                (true, false, false, _) if self.old.declares_in_part(name) => ("moves out of \"allOf\"", None),
-                (true, false, true, false) => ("is new and required", Some(Edit::Optional)),
-                (true, false, ..) => ("is new", None),
-                (false, true, ..) => ("is removed", None),
-                (_, _, true, false) => ("becomes required", None),
-                (_, _, false, true) => ("is no longer required", None),
-                _ => return None,
-            };
         let removed = if edit.is_some() { self.removed_property() } else { None };
+        let suspicion = self.property_break_likelihood(name, &place);
+        Some(KeywordChange { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
+    }
 
+    /// Rates how likely the reader refuses records because the property `name` of this object is present or missing.
+    fn property_break_likelihood(&self, name: &str, property: &Self) -> BreakLikelihood {
         let (reader, writer) = self.direction.arrange(&self.new, &self.old);
+        if requires(reader, name) && !requires(writer, name) {
+            return BreakLikelihood::Likely;
+        }
+
         let is_closed =
             |node: &DocumentCursor<'_>| node.get("additionalProperties").and_then(Value::as_bool) == Some(false);
-        let suspicion = match self.direction.arrange(place.new.value, place.old.value) {
-            _ if requires(reader) && !requires(writer) => BreakLikelihood::Likely,
+        match self.direction.arrange(property.new.value, property.old.value) {
             (None, Some(_)) => {
                 BreakLikelihood::likely_if(may_refuse_undeclared(reader, &writer.child("properties").child(name)))
             }
             (Some(_), None) if !is_closed(writer) => BreakLikelihood::Possible,
             _ => BreakLikelihood::Harmless,
-        };
-        Some(KeywordChange { place, keyword: "properties", clause: clause.to_owned(), edit, removed, suspicion })
+        }
     }
 
     fn removed_property(&self) -> Option<&'a str> {
@@ -317,8 +333,9 @@ impl<'a> Place<'a> {
         Some(self.change(keyword, clause, suspicion))
     }
 
-    /// Adds the changes of one keyword to `found`, and returns the subschemas that both versions have in it.
-    fn compare(&self, keyword: &'a str, found: &mut Vec<KeywordChange<'a>>) -> Vec<Self> {
+    /// Compares one keyword of this subschema in the new and the old version, and adds what differs to `changes`.
+    /// Returns the subschemas within the keyword, which the caller must compare next.
+    fn compare(&self, keyword: &'a str, changes: &mut Vec<KeywordChange<'a>>) -> Vec<Self> {
         let child = self.child(keyword, None);
         let [new_items, old_items] =
             [child.new.value, child.old.value].map(|list| list.into_iter().flat_map(Value::items).collect::<Vec<_>>());
@@ -326,22 +343,21 @@ impl<'a> Place<'a> {
         match keyword {
             "properties" => {
                 let names = child.keys();
-                found.extend(names.iter().filter_map(|name| self.property_change(name)));
-                return names
-                    .into_iter()
-                    .map(|name| self.property(name))
-                    .filter(|one| one.new.value.and(one.old.value).is_some())
-                    .collect();
+                changes.extend(names.iter().filter_map(|name| self.property_change(name)));
+                let properties = names.into_iter().map(|name| self.property(name));
+                return properties.filter(|place| place.new.value.is_some() && place.old.value.is_some()).collect();
             }
             "required" => {
-                found
-                    .extend(new_items.iter().chain(&old_items).filter_map(|name| self.property_change(name.as_str()?)));
+                let names = new_items.iter().chain(&old_items);
+                changes.extend(names.filter_map(|name| self.property_change(name.as_str()?)));
             }
             "items" | "additionalProperties" if child.both_are(JsonKind::Object) => {
                 return vec![self.child(keyword, Some(step_into(keyword)))];
             }
             "items" | "prefixItems" if child.both_are(JsonKind::Array) && new_items.len() == old_items.len() => {
-                return (0..new_items.len()).map(|at| child.child(&at.to_string(), Some(Step::Item(at)))).collect();
+                return (0..new_items.len())
+                    .map(|index| child.child(&index.to_string(), Some(Step::Item(index))))
+                    .collect();
             }
             "patternProperties" | "dependentSchemas" if child.both_are(JsonKind::Object) => {
                 return child.keys().into_iter().map(|name| child.child(name, None)).collect();
@@ -350,36 +366,40 @@ impl<'a> Place<'a> {
                 return vec![self.resolved()];
             }
             _ if NOTES.contains(&keyword) => {}
-            _ => found.extend(self.change_of(keyword)),
+            _ => changes.extend(self.change_of(keyword)),
         }
         Vec::new()
     }
 
     /// Returns the subschemas that are compared here, which may stand behind a `$ref` or in a union.
-    fn enter(mut self, found: &mut Vec<KeywordChange<'a>>, budget: &mut Budget) -> Self {
+    fn enter(mut self, changes: &mut Vec<KeywordChange<'a>>, budget: &mut Budget) -> Self {
         for _ in 0..MAX_HOPS {
             let Some(union) = OneSidedUnion::find(&self.new, &self.old, budget) else { break };
-            self = self.compare_union(union, found);
+            self = self.compare_union(union, changes);
         }
         if self.new.get("$ref").is_some() == self.old.get("$ref").is_some() { self } else { self.resolved() }
     }
 
-    /// Adds the changes of this subschema to `found`, and returns the subschemas that both versions have in it.
-    fn compare_keywords(&self, found: &mut Vec<KeywordChange<'a>>, budget: &mut Budget) -> Result<Vec<Self>, Exceeded> {
+    /// Adds the changes of this subschema to `changes`, and returns the subschemas that both versions have in it.
+    fn compare_keywords(
+        &self,
+        changes: &mut Vec<KeywordChange<'a>>,
+        budget: &mut Budget,
+    ) -> Result<Vec<Self>, Exceeded> {
         // Members are searched one by one, and each gets a copy of the pointer.
         let members = self.keys().len() + self.child("properties", None).keys().len();
         budget.spend(members * (STEPS_PER_MEMBER + members + self.new.pointer.len()))?;
         if !self.both_are(JsonKind::Object) {
-            found.extend(self.clone().keyword_change("schema"));
+            changes.extend(self.clone().keyword_change("schema"));
             return Ok(Vec::new());
         }
 
         let mut inner = Vec::new();
         for keyword in self.keys() {
             if COMBINATIONS.contains(&keyword) {
-                inner.extend(self.child(keyword, None).compare_branches(keyword, found, budget)?);
+                inner.extend(self.child(keyword, None).compare_branches(keyword, changes, budget)?);
             } else {
-                inner.extend(self.compare(keyword, found));
+                inner.extend(self.compare(keyword, changes));
             }
         }
         Ok(inner)
@@ -393,17 +413,17 @@ impl<'a> Place<'a> {
     fn changes(&self, budget: &mut Budget) -> Vec<KeywordChange<'a>> {
         let mut waiting = VecDeque::from([self.clone()]);
         let mut seen = HashSet::new();
-        let mut found = Vec::new();
-        while found.len() < MAX_CHANGES
+        let mut changes = Vec::new();
+        while changes.len() < MAX_CHANGES
             && let Some(place) = waiting.pop_front()
         {
-            let place = place.enter(&mut found, budget);
+            let place = place.enter(&mut changes, budget);
             if seen.insert(place.value_ids()) {
-                let Ok(inner) = place.compare_keywords(&mut found, budget) else { break };
+                let Ok(inner) = place.compare_keywords(&mut changes, budget) else { break };
                 waiting.extend(inner);
             }
         }
-        found
+        changes
     }
 
     /// Returns each pair of subschemas from here on, once for each edited `$ref` that leads to it.
@@ -430,13 +450,13 @@ impl<'a> Place<'a> {
             return self.property_change(name).or_else(|| self.property(name).keyword_change("schema"));
         }
 
-        let wanted = match (rest.first(), kind) {
+        let named_keyword = match (rest.first(), kind) {
             (Some(&keyword), _) => keyword,
             (None, AnyDifferenceKind::Json(TypeExtended | TypeNarrowed | TypeChanged)) => "type",
             (None, _) => return None,
         };
-        let place = self.resolved_for(wanted);
-        let keyword = place.keys().into_iter().find(|one| *one == wanted && !COMBINATIONS.contains(one))?;
+        let place = self.resolved_for(named_keyword);
+        let keyword = place.keys().into_iter().find(|key| *key == named_keyword && !COMBINATIONS.contains(key))?;
         place.change_of(keyword)
     }
 
@@ -444,18 +464,23 @@ impl<'a> Place<'a> {
     /// one for its presence, and one for its values.
     pub(super) fn suspects(&self, budget: &mut Budget) -> Vec<KeywordChange<'a>> {
         let mut changes = self.changes(budget);
-        let highest = changes.iter().map(|one| one.suspicion).max();
-        changes.sort_by_key(|one| (one.keyword != "type", !ASSERTIONS.contains(&one.keyword)));
+        let highest = changes.iter().map(|change| change.suspicion).max();
+        changes.sort_by_key(|change| (change.keyword != "type", !ASSERTIONS.contains(&change.keyword)));
         let mut seen = HashSet::new();
-        changes.retain(|one| {
-            Some(one.suspicion) == highest
-                && seen.insert((dotted(&one.place.route), one.subschema(), one.keyword == "properties"))
+        changes.retain(|change| {
+            Some(change.suspicion) == highest
+                && seen.insert((dotted(&change.place.route), change.subschema(), change.keyword == "properties"))
         });
         if highest == Some(BreakLikelihood::Harmless) {
             changes.truncate(1);
         }
         changes
     }
+}
+
+/// Whether an object lists the property `name` under `required`.
+fn requires(object: &DocumentCursor<'_>, name: &str) -> bool {
+    object.get("required").is_some_and(|list| list.items().any(|item| item.as_str() == Some(name)))
 }
 
 /// Whether an object that does not declare a property demands more of it than this declaration does.

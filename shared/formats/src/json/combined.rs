@@ -6,6 +6,11 @@ use super::findings::{PathStep, branch_step};
 use super::model::{Combinator, Combined};
 use super::{matching, wide_matching};
 
+/// Reports the differences between two lists of branches, such as those of `oneOf`. Each branch of the shorter list
+/// needs a compatible partner of its own in the other. `swapped` is true within `not`, where the two versions change
+/// roles.
+///
+/// If a pair of branches has not been compared yet, this returns early, and is called again afterwards.
 pub(super) fn compare<'a>(
     checker: &mut Checker<'a>,
     old: &'a Combined,
@@ -20,27 +25,27 @@ pub(super) fn compare<'a>(
         report.add(JsonDifferenceKind::CombinedTypeExtended, PathStep::Here);
     }
     compare_counts(old, new, report);
-    let size = old.distinct.len().min(new.distinct.len());
+    let needed_matches = old.distinct.len().min(new.distinct.len());
 
     // Matched branches have no incompatible difference, so only their number matters here.
-    if size >= wide_matching::MIN_BRANCHES && checker.wanted == DifferenceFilter::Incompatible {
+    if needed_matches >= wide_matching::MIN_BRANCHES && checker.wanted == DifferenceFilter::Incompatible {
         if wide_matching::is_complete(checker, &old.distinct, &new.distinct, swapped) == Some(false) {
             report.add(JsonDifferenceKind::CombinedTypeSubschemasChanged, PathStep::Here);
         }
         return;
     }
 
-    let Some(matched) = match_in_order(checker, old, new, swapped) else {
-        return;
-    };
-    let matched = if matched.len() == size { Some(matched) } else { match_at_best(checker, old, new, swapped) };
-    let Some(matched) = matched else {
-        return;
-    };
-    for (index, outcome) in &matched {
+    // Pairing the branches by position is cheap. Only if that fails is each compared with all others.
+    let Some(mut matches) = match_in_order(checker, old, new, swapped) else { return };
+    if matches.len() != needed_matches {
+        let Some(best_matches) = maximum_matching(checker, old, new, swapped) else { return };
+        matches = best_matches;
+    }
+
+    for (index, outcome) in &matches {
         report.include(*outcome, branch_step(old, *index));
     }
-    if matched.len() < size {
+    if matches.len() < needed_matches {
         report.add(JsonDifferenceKind::CombinedTypeSubschemasChanged, PathStep::Here);
     }
 }
@@ -63,7 +68,7 @@ fn match_in_order(
 }
 
 /// A maximum matching of branches of the old list to different ones of the new list; `None` if that is not known yet.
-fn match_at_best(
+fn maximum_matching(
     checker: &mut Checker<'_>,
     old: &Combined,
     new: &Combined,

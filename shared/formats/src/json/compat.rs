@@ -20,12 +20,12 @@ struct OpenPair {
     /// Pairs to compare before it is looked at again.
     waiting_for: Vec<NodePair>,
     /// How many branches have been tried.
-    tried: usize,
+    tried_branches: usize,
 }
 
 impl OpenPair {
     fn new(pair: NodePair) -> Self {
-        Self { pair, waiting_for: Vec::new(), tried: 0 }
+        Self { pair, waiting_for: Vec::new(), tried_branches: 0 }
     }
 }
 
@@ -54,30 +54,32 @@ pub(super) fn compare(
     }
 }
 
-/// Compares a pair and all that it needs; `None` if the check is to be given up.
+/// Compares the `root` pair of subschemas, and every pair that its outcome depends on. Returns `None` if that exceeds a
+/// limit.
+///
+/// A stack replaces recursion: a pair that needs the outcomes of other pairs waits for them, and is then compared
+/// again.
 fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
     checker.begin(root)?;
     let mut stack = vec![OpenPair::new(root)];
 
-    while let Some(open) = stack.last_mut() {
-        if let Some(next) = open.waiting_for.pop() {
-            if !checker.is_begun(next) {
-                checker.begin(next)?;
-                stack.push(OpenPair::new(next));
+    while let Some(open_pair) = stack.last_mut() {
+        if let Some(dependency) = open_pair.waiting_for.pop() {
+            if !checker.is_begun(dependency) {
+                checker.begin(dependency)?;
+                stack.push(OpenPair::new(dependency));
             }
             continue;
         }
 
-        let pair = open.pair;
-        let mut tried = open.tried;
-        let report = look_at(checker, pair, &mut tried);
-        open.tried = tried;
+        let pair = open_pair.pair;
+        let report = compare_pair(checker, pair, &mut open_pair.tried_branches);
         if checker.is_exhausted() {
             return None;
         }
         if checker.needs_more() {
-            open.waiting_for = checker.take_needs();
-            open.waiting_for.reverse();
+            open_pair.waiting_for = checker.take_needs();
+            open_pair.waiting_for.reverse();
             continue;
         }
 
@@ -87,21 +89,24 @@ fn run(checker: &mut Checker<'_>, root: NodePair) -> Option<PairOutcome> {
     checker.outcome_of(root)
 }
 
-/// Compares a pair, as far as the pairs that it needs are known. `tried` is how many branches have been tried.
-fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> PairReport<'a> {
+/// Returns the differences between two subschemas.
+///
+/// The report is incomplete if it depends on nested pairs that have not been compared yet. The checker notes those, and
+/// the caller tries again afterwards. `tried_branches` keeps the progress of [`try_branches`] between attempts.
+fn compare_pair<'a>(checker: &mut Checker<'a>, pair: NodePair, tried_branches: &mut usize) -> PairReport<'a> {
     let mut report = checker.new_report();
-    if try_branches(checker, pair, tried, &mut report) || checker.needs_more() {
+    if try_branches(checker, pair, tried_branches, &mut report) || checker.needs_more() {
         return report;
     }
 
-    let (left, right) = checker.graphs.sides(pair.swapped);
-    let original = left.node(pair.original);
-    let update = right.node(pair.update);
+    let (original_graph, update_graph) = checker.graphs.sides(pair.swapped);
+    let original = original_graph.node(pair.original);
+    let update = update_graph.node(pair.update);
     if !original.kind.is_like(&update.kind) {
-        let harmless =
+        let only_widens =
             matches!(original.kind, SchemaKind::False) || matches!(update.kind, SchemaKind::Empty | SchemaKind::True);
-        let both_bytes = is_bytes(left, pair.original) && is_bytes(right, pair.update);
-        if !harmless && !both_bytes {
+        let both_bytes = is_bytes(original_graph, pair.original) && is_bytes(update_graph, pair.update);
+        if !only_widens && !both_bytes {
             report.add(JsonDifferenceKind::TypeChanged, PathStep::Here);
         }
         return report;
@@ -121,6 +126,7 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
             report.add(JsonDifferenceKind::EnumArrayChanged, PathStep::Word("const"));
         }
         (SchemaKind::Not(old), SchemaKind::Not(new)) => {
+            // `not` allows more if its subschema allows less, so the versions change roles.
             if let Some(outcome) = checker.ask(*new, *old, !pair.swapped) {
                 let kind = if outcome.compatible {
                     JsonDifferenceKind::NotTypeNarrowed
@@ -144,25 +150,38 @@ fn look_at<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize) -> 
     report
 }
 
-/// Compares a schema with one that has branches; true if a branch decides.
-fn try_branches<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize, report: &mut PairReport<'a>) -> bool {
-    let (left, right) = checker.graphs.sides(pair.swapped);
-    let (branches, one_branch_suffices, kind, update_has_branches) =
-        match (left.kind(pair.original), right.kind(pair.update)) {
-            (SchemaKind::Combined(_), SchemaKind::Combined(_)) => return false,
-            (_, SchemaKind::Combined(new)) => {
-                (&new.branches, new.criterion != Combinator::All, JsonDifferenceKind::SumTypeExtended, true)
-            }
-            (SchemaKind::Combined(old), _) => {
-                (&old.branches, old.criterion == Combinator::All, JsonDifferenceKind::ProductTypeNarrowed, false)
-            }
-            _ => return false,
-        };
+/// Handles a pair in which only one side is a combination, as when a type has become a branch of `anyOf`.
+///
+/// Returns true if one branch makes the pair compatible, and reports that branch. Returns false otherwise, and also if
+/// the next branch has not been compared yet. A later call then resumes at `tried_branches`.
+fn try_branches<'a>(
+    checker: &mut Checker<'a>,
+    pair: NodePair,
+    tried_branches: &mut usize,
+    report: &mut PairReport<'a>,
+) -> bool {
+    let (original_graph, update_graph) = checker.graphs.sides(pair.swapped);
+    let (combination, update_has_branches) = match (original_graph.kind(pair.original), update_graph.kind(pair.update))
+    {
+        (SchemaKind::Combined(_), SchemaKind::Combined(_)) => return false,
+        (_, SchemaKind::Combined(new)) => (new, true),
+        (SchemaKind::Combined(old), _) => (old, false),
+        _ => return false,
+    };
+    let branches = &combination.branches;
+
+    // A new union needs only one branch that accepts the old values. The values of an old `allOf` fit each of its
+    // branches, so the update needs to accept only one.
+    let (one_branch_suffices, kind) = if update_has_branches {
+        (combination.criterion != Combinator::All, JsonDifferenceKind::SumTypeExtended)
+    } else {
+        (combination.criterion == Combinator::All, JsonDifferenceKind::ProductTypeNarrowed)
+    };
     if branches.len() != 1 && !one_branch_suffices {
         return false;
     }
 
-    while let Some(branch) = branches.get(*tried) {
+    while let Some(branch) = branches.get(*tried_branches) {
         let (original, update) = if update_has_branches { (pair.original, *branch) } else { (*branch, pair.update) };
         let Some(outcome) = checker.ask(original, update, pair.swapped) else {
             return false;
@@ -174,7 +193,7 @@ fn try_branches<'a>(checker: &mut Checker<'a>, pair: NodePair, tried: &mut usize
             }
             return true;
         }
-        *tried += 1;
+        *tried_branches += 1;
     }
     false
 }

@@ -1,8 +1,8 @@
 //! Pairs the subschemas of a reader and a writer by the values that they describe, wherever their texts stand.
 //!
-//! A record that has lost its branch of a union violates every other branch too. Those violations are no changes of their own,
-//! and the pairs tell them from real edits. Both versions are walked together, through `$ref` and into unions, and a subschema
-//! without a union counts as a union of one branch.
+//! A record that has lost its branch of a union violates every other branch too. Those violations are no changes of
+//! their own, and the pairs tell them from real edits. Both versions are walked together, through `$ref` and into
+//! unions, and a subschema without a union counts as a union of one branch.
 
 use super::branch_pairs::{Branch, BranchPairs, ValueId, branches_and_unions, id_of};
 use super::changes::step_into;
@@ -20,12 +20,12 @@ const ABOUT_SAME_VALUE: [&str; 9] =
 #[derive(Default)]
 pub(super) struct Counterparts<'a> {
     of_reader: HashMap<Site, Subschema<'a>>,
-    /// By the items of the writer's unions.
+    /// For each item of the writer's unions, whether it has a counterpart in any place where it is used.
     is_kept: HashMap<ValueId, bool>,
     /// The properties that both versions declare, by their sites in the reader and in the writer.
     common_properties: [HashSet<Site>; 2],
     pub(super) lost: Vec<LostBranches<'a>>,
-    /// Without those inside `if` and `not`, which a valid value need not satisfy.
+    /// All pairs but those inside `if` and `not`, which a valid value need not satisfy.
     pub(super) pairs: Vec<Pair<'a>>,
     /// The values that have a union, or other types or constants than before.
     pub(super) values: Vec<ValueBranches<'a>>,
@@ -39,7 +39,7 @@ pub(super) struct ValueBranches<'a> {
     pub(super) writer: DocumentCursor<'a>,
     pub(super) read: Vec<Branch<'a>>,
     pub(super) written: Vec<Branch<'a>>,
-    /// Those of the reader, and those of the writer.
+    /// The unions that were flattened: first those of the reader, then those of the writer.
     pub(super) unions: [Vec<DocumentCursor<'a>>; 2],
     /// For each written branch, the positions of its counterparts in `read`.
     pub(super) partners: Vec<Vec<usize>>,
@@ -91,6 +91,16 @@ pub(super) struct Pair<'a> {
     pub(super) is_guess: bool,
 }
 
+impl Pair<'_> {
+    /// Whether the reader has a `type`, `enum` or `const` that the writer lacks, or has with another value.
+    fn changes_types_or_constants(&self) -> bool {
+        VALUE_KEYWORDS.iter().any(|keyword| match (self.reader.get(keyword), self.writer.get(keyword)) {
+            (Some(reader_value), Some(writer_value)) => !reader_value.same(writer_value),
+            (reader_value, _) => reader_value.is_some(),
+        })
+    }
+}
+
 /// The subschemas that describe one value. A version that lacks them has a node without a value.
 struct Place<'a> {
     reader: Vec<DocumentCursor<'a>>,
@@ -103,12 +113,13 @@ struct Place<'a> {
 }
 
 impl<'a> Counterparts<'a> {
+    /// Walks both schemas from these subschemas down, breadth first, and pairs what they say about each value.
     pub(super) fn of(
         reader: DocumentCursor<'a>,
         writer: DocumentCursor<'a>,
         budget: &mut Budget,
     ) -> Result<Self, Exceeded> {
-        let mut all = Self::default();
+        let mut counterparts = Self::default();
         let mut waiting = VecDeque::from([Place {
             reader: vec![reader],
             writer: vec![writer],
@@ -117,60 +128,76 @@ impl<'a> Counterparts<'a> {
             is_guess: false,
             whole_of_writer: None,
         }]);
-        let mut seen = HashSet::new();
+        let mut seen_pairs = HashSet::new();
+
         while let Some(place) = waiting.pop_front() {
             budget.spend(place.route.len())?;
-            for pair in all.add_place(&place, budget)? {
-                if seen.insert(([&pair.reader, &pair.writer].map(id_of), pair.is_guess)) {
-                    all.add(&pair.reader, std::slice::from_ref(&pair.writer));
+            for pair in counterparts.add_place(&place, budget)? {
+                if seen_pairs.insert(([&pair.reader, &pair.writer].map(id_of), pair.is_guess)) {
+                    counterparts.add_counterparts(&pair.reader, std::slice::from_ref(&pair.writer));
                     waiting.extend(places_within(&pair, &place));
                 }
                 // A shared part may be closed by one branch, and left open by another.
                 if !place.is_condition {
-                    all.pairs.push(pair);
+                    counterparts.pairs.push(pair);
                 }
             }
         }
-        Ok(all)
+        Ok(counterparts)
     }
 
-    /// Returns the pairs of the place's branches.
+    /// Pairs the branches that the reader and the writer have for one value of a record, and returns the pairs. A
+    /// subschema without a union counts as one branch.
+    ///
+    /// It also records the writer's branches that the reader lacks, and the value if it may have lost types or
+    /// constants.
     fn add_place(&mut self, place: &Place<'a>, budget: &mut Budget) -> Result<Vec<Pair<'a>>, Exceeded> {
         self.add_common_property(place);
-        let (read, unions) = branches_and_unions(&place.reader, budget)?;
-        let (written, written_unions) = branches_and_unions(&place.writer, budget)?;
-        for union in &unions {
-            self.add(union, &place.writer);
+        let (reader_branches, reader_unions) = branches_and_unions(&place.reader, budget)?;
+        let (writer_branches, writer_unions) = branches_and_unions(&place.writer, budget)?;
+        for union in &reader_unions {
+            self.add_counterparts(union, &place.writer);
         }
-        for branch in &read {
-            self.add(&branch.node, &[]);
+        // Each branch gets an entry, so that one which stays without a counterpart is known too.
+        for branch in &reader_branches {
+            self.add_counterparts(&branch.node, &[]);
         }
 
-        let (partners, added) = pair_positions(&read, &written, budget)?;
-        self.add_lost(place, &read, &written, &partners);
-        let pairs = place.pairs(&read, &written, &partners, &added);
+        let (partners, added) = pair_positions(&reader_branches, &writer_branches, budget)?;
+        self.add_lost_branches(place, &reader_branches, &writer_branches, &partners);
+        let pairs = place.pairs(&reader_branches, &writer_branches, &partners, &added);
 
-        let differs = |pair: &Pair<'_>| {
-            VALUE_KEYWORDS.iter().any(|keyword| match (pair.reader.get(keyword), pair.writer.get(keyword)) {
-                (Some(read), Some(written)) => !read.same(written),
-                (read, _) => read.is_some(),
-            })
-        };
-        let unions = [unions, written_unions];
-        if (unions.iter().any(|list| !list.is_empty()) || pairs.iter().any(differs))
+        let has_union = !reader_unions.is_empty() || !writer_unions.is_empty();
+        let may_lose_values = has_union || pairs.iter().any(Pair::changes_types_or_constants);
+        if may_lose_values
             && let Some([reader, writer]) = place.whole_subschemas()
             && self.seen_values.insert([&reader, &writer].map(id_of))
         {
-            let route = place.route.clone();
-            let is_guess = place.is_guess;
-            self.values.push(ValueBranches { route, reader, writer, read, written, unions, partners, added, is_guess });
+            self.values.push(ValueBranches {
+                route: place.route.clone(),
+                reader,
+                writer,
+                read: reader_branches,
+                written: writer_branches,
+                unions: [reader_unions, writer_unions],
+                partners,
+                added,
+                is_guess: place.is_guess,
+            });
         }
         Ok(pairs)
     }
 
-    fn add_lost(&mut self, place: &Place<'a>, read: &[Branch<'a>], written: &[Branch<'a>], partners: &[Vec<usize>]) {
+    /// Records which of the writer's branches have no partner among the reader's.
+    fn add_lost_branches(
+        &mut self,
+        place: &Place<'a>,
+        reader_branches: &[Branch<'a>],
+        writer_branches: &[Branch<'a>],
+        partners: &[Vec<usize>],
+    ) {
         let mut items = Vec::new();
-        for (Branch { item, .. }, partners) in written.iter().zip(partners) {
+        for (Branch { item, .. }, partners) in writer_branches.iter().zip(partners) {
             let Some(id) = id_of(item) else { continue };
             *self.is_kept.entry(id).or_default() |= !partners.is_empty();
             if partners.is_empty() {
@@ -179,8 +206,8 @@ impl<'a> Counterparts<'a> {
         }
 
         if !items.is_empty() {
-            let item_of_reader = read.first().map(|branch| branch.item.clone());
-            let has_as_many_branches = read.len() == written.len();
+            let item_of_reader = reader_branches.first().map(|branch| branch.item.clone());
+            let has_as_many_branches = reader_branches.len() == writer_branches.len();
             self.lost.push(LostBranches { route: place.route.clone(), items, item_of_reader, has_as_many_branches });
         }
     }
@@ -206,7 +233,7 @@ impl<'a> Counterparts<'a> {
         direction.arrange(in_reader, in_writer).0.contains(site)
     }
 
-    fn add(&mut self, node: &DocumentCursor<'a>, counterparts: &[DocumentCursor<'a>]) {
+    fn add_counterparts(&mut self, node: &DocumentCursor<'a>, counterparts: &[DocumentCursor<'a>]) {
         if node.value.is_some() {
             let unpaired = || Subschema { node: node.clone(), counterparts: Vec::new() };
             self.of_reader.entry(node.site()).or_insert_with(unpaired).counterparts.extend_from_slice(counterparts);
@@ -228,8 +255,8 @@ impl<'a> Counterparts<'a> {
         let differs_at = |keys: &[&str]| {
             let spelled =
                 |top: &DocumentCursor<'_>| spell(keys.iter().fold(top.clone(), |node, key| node.child(key)).value);
-            let own = spelled(node);
-            counterparts.iter().any(|other| spelled(other) != own)
+            let reader_text = spelled(node);
+            counterparts.iter().any(|counterpart| spelled(counterpart) != reader_text)
         };
 
         match (keyword.as_deref(), route.last()) {
@@ -258,7 +285,8 @@ impl<'a> Counterparts<'a> {
 }
 
 impl<'a> Place<'a> {
-    /// Returns the reader's and the writer's subschema if each says all about the value. For a definition that both use, it is that.
+    /// Returns the reader's and the writer's subschema if each describes the value completely. If both only refer to
+    /// the same definition, it returns the two versions of that definition.
     fn whole_subschemas(&self) -> Option<[DocumentCursor<'a>; 2]> {
         let ([reader], [writer]) = (&self.reader[..], &self.writer[..]) else { return None };
         let is_object = |node: &DocumentCursor<'_>| node.value.is_some_and(|value| value.kind() == JsonKind::Object);
@@ -272,19 +300,20 @@ impl<'a> Place<'a> {
         Some(if is_shared { targets } else { nodes.map(DocumentCursor::clone) })
     }
 
+    /// Makes a pair of each of the writer's branches with each of its partners.
     fn pairs(
         &self,
-        read: &[Branch<'a>],
-        written: &[Branch<'a>],
+        reader_branches: &[Branch<'a>],
+        writer_branches: &[Branch<'a>],
         partners: &[Vec<usize>],
         added: &[usize],
     ) -> Vec<Pair<'a>> {
         let mut pairs = Vec::new();
-        for (Branch { node: writer, .. }, partners) in written.iter().zip(partners) {
-            for at in partners {
-                let reader = read[*at].node.clone();
-                let is_other_event = added.binary_search(at).is_ok()
-                    && reader.tag().zip(writer.tag()).is_some_and(|(read, written)| read != written);
+        for (Branch { node: writer, .. }, partners) in writer_branches.iter().zip(partners) {
+            for position in partners {
+                let reader = reader_branches[*position].node.clone();
+                let is_other_event = added.binary_search(position).is_ok()
+                    && reader.tag().zip(writer.tag()).is_some_and(|(reader_tag, writer_tag)| reader_tag != writer_tag);
                 pairs.push(Pair {
                     route: self.route.clone(),
                     reader,
@@ -300,35 +329,38 @@ impl<'a> Place<'a> {
 
 /// Returns [`ValueBranches::partners`] and [`ValueBranches::added`].
 fn pair_positions<'a>(
-    read: &[Branch<'a>],
-    written: &[Branch<'a>],
+    reader_branches: &[Branch<'a>],
+    writer_branches: &[Branch<'a>],
     budget: &mut Budget,
 ) -> Result<(Vec<Vec<usize>>, Vec<usize>), Exceeded> {
-    if read.len() == 1 && written.len() == 1 {
+    if reader_branches.len() == 1 && writer_branches.len() == 1 {
         return Ok((vec![vec![0]], Vec::new()));
     }
-    let [in_read, in_written] = [read, written]
-        .map(|list| list.iter().enumerate().map(|(at, branch)| (id_of(&branch.node), at)).collect::<HashMap<_, _>>());
+    let [reader_positions, writer_positions] = [reader_branches, writer_branches].map(|list| {
+        list.iter().enumerate().map(|(position, branch)| (id_of(&branch.node), position)).collect::<HashMap<_, _>>()
+    });
 
-    let mut kept = BranchPairs::kept(read, written, budget)?;
-    if read.len() > 1 && written.len() > 1 && kept.are_events("anyOf") {
-        kept = kept.with_retagged_events(budget)?;
+    let mut pairing = BranchPairs::kept(reader_branches, writer_branches, budget)?;
+    if reader_branches.len() > 1 && writer_branches.len() > 1 && pairing.are_events("anyOf") {
+        pairing = pairing.with_retagged_events(budget)?;
     }
 
-    let added = kept.unpaired[0].iter().map(|branch| in_read[&id_of(&branch.node)]).collect();
-    let mut partners = vec![Vec::new(); written.len()];
-    for (reader, writer) in kept.with_possible(budget)? {
-        partners[in_written[&id_of(&writer.node)]].push(in_read[&id_of(&reader.node)]);
+    let added = pairing.unpaired[0].iter().map(|branch| reader_positions[&id_of(&branch.node)]).collect();
+    let mut partners = vec![Vec::new(); writer_branches.len()];
+    for (reader, writer) in pairing.with_possible(budget)? {
+        partners[writer_positions[&id_of(&writer.node)]].push(reader_positions[&id_of(&reader.node)]);
     }
     Ok((partners, added))
 }
 
+/// Returns the places that the walk visits after `pair`, which it found at `outer`. Each holds what the reader and the
+/// writer have one level further down: for a property, an item, the target of a `$ref` or the branches of a union.
 fn places_within<'a>(pair: &Pair<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
     let Pair { reader, writer, whole_of_writer: whole, .. } = pair;
     let mut places = Vec::new();
 
     for keyword in reader.keywords().chain(writer.keywords()).collect::<BTreeSet<_>>() {
-        let mut add = |[reader, writer]: [Vec<DocumentCursor<'a>>; 2], step: Option<Step>| {
+        let mut add_place = |[reader, writer]: [Vec<DocumentCursor<'a>>; 2], step: Option<Step>| {
             let route = outer.route.iter().cloned().chain(step).collect();
             let is_condition = outer.is_condition || matches!(keyword, "if" | "not");
             let whole_of_writer = ABOUT_SAME_VALUE.contains(&keyword).then(|| whole.clone());
@@ -337,23 +369,29 @@ fn places_within<'a>(pair: &Pair<'a>, outer: &Place<'a>) -> Vec<Place<'a>> {
 
         let children = [reader, writer].map(|node| node.child(keyword));
         let is_list = children.iter().any(|child| child.value.is_some_and(|value| value.kind() == JsonKind::Array));
+        let is_map = keyword == "dependencies" || NAME_MAPS.contains(&keyword);
         match keyword {
             "const" | "enum" | "required" | "type" => {}
             "$ref" | "$dynamicRef" => {
-                add([reader, writer].map(|node| vec![node.target().unwrap_or(node.child(keyword))]), None);
+                let targets = [reader, writer].map(|node| vec![node.target().unwrap_or(node.child(keyword))]);
+                add_place(targets, None);
             }
             "anyOf" | "oneOf" => {
-                add(children.map(|list| if list.value.is_some() { list.items().collect() } else { vec![list] }), None);
+                // A version without the union is represented by a cursor that has no value.
+                let branches =
+                    children.map(|list| if list.value.is_some() { list.items().collect() } else { vec![list] });
+                add_place(branches, None);
             }
-            _ if is_list || keyword == "dependencies" || NAME_MAPS.contains(&keyword) => {
+            _ if is_list || is_map => {
                 for key in children.iter().flat_map(keys_of).collect::<BTreeSet<_>>() {
                     let members = children.each_ref().map(|child| vec![child.child(&key)]);
-                    add(members, (keyword == "properties").then_some(Step::Member(key)));
+                    add_place(members, (keyword == "properties").then_some(Step::Member(key)));
                 }
             }
+            // The keyword holds a single subschema, which has assertions in at least one version.
             _ if children.iter().any(|child| child.keywords().next().is_some()) => {
                 let step = matches!(keyword, "items" | "additionalProperties").then(|| step_into(keyword));
-                add(children.map(|child| vec![child]), step);
+                add_place(children.map(|child| vec![child]), step);
             }
             _ => {}
         }

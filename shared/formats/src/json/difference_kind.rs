@@ -365,7 +365,7 @@ impl JsonDifferenceKind {
 }
 
 impl MessageKind {
-    /// The reference's words, as a [`message_template`].
+    /// Returns Confluent's wording of this message, as a [`message_template`].
     fn template(self) -> &'static str {
         match self {
             Self::Empty => "",

@@ -98,6 +98,8 @@ struct Builder<'b, 'l> {
 }
 
 impl Builder<'_, '_> {
+    /// Reads the keywords of a schema object, and returns one part for each kind of rule in it. A value must satisfy
+    /// all parts.
     fn parts(&mut self) -> Result<Vec<SchemaKind>, SchemaError> {
         let mut parts = Vec::new();
         if let Some(values) = self.fields.array("enum")? {
@@ -117,11 +119,12 @@ impl Builder<'_, '_> {
             parts.push(SchemaKind::Const(sorted(value)));
         }
 
+        // `type` uses up the keywords of its types. Those of other types, such as a lone `minLength`, make further
+        // parts.
         parts.extend(self.typed()?);
         for group in [Group::Array, Group::Object, Group::Number, Group::String] {
             if self.has_unused(self.keywords(group)) {
-                let kind = self.rules(group, false, false)?;
-                parts.push(kind);
+                parts.push(self.untyped_rules(group)?);
             }
         }
 
@@ -133,6 +136,11 @@ impl Builder<'_, '_> {
             }));
         }
         Ok(parts)
+    }
+
+    /// Reads the keywords for a kind of value that `type` does not name.
+    fn untyped_rules(&mut self, group: Group) -> Result<SchemaKind, SchemaError> {
+        self.rules(group, false, false)
     }
 
     /// The part for the keyword `type`.
@@ -260,6 +268,7 @@ impl Builder<'_, '_> {
         Ok(rules)
     }
 
+    /// Reads the keywords that restrict objects. `typed` says whether the schema's `type` names `object`.
     fn object_rules(&mut self, typed: bool) -> Result<ObjectRules, SchemaError> {
         let fields = self.fields;
         let required = match fields.get("required") {
@@ -280,7 +289,7 @@ impl Builder<'_, '_> {
         }
         let id_keyword = self.place.draft.id_keyword();
         for (name, value) in fields.members("properties")? {
-            // The reference implementation takes this member for the id of the object with the properties.
+            // Confluent reads such a member as the id of the `properties` object, and not as a property.
             if name == id_keyword && value.kind() != JsonKind::Object {
                 continue;
             }
@@ -293,6 +302,16 @@ impl Builder<'_, '_> {
             rules.patterns.push((name.to_owned(), self.loader.child(self.place, value)?));
         }
 
+        self.read_dependencies(&mut rules)?;
+        if self.place.draft != Draft::Draft4 {
+            rules.property_names = self.loader.schema(self.place, "propertyNames")?;
+        }
+        Ok(rules)
+    }
+
+    /// Reads `dependencies`, in which each member is either a schema or a list of required names.
+    fn read_dependencies(&mut self, rules: &mut ObjectRules) -> Result<(), SchemaError> {
+        let fields = self.fields;
         for (name, value) in fields.members("dependencies")? {
             if self.place.draft == Draft::Draft4 && value.kind() == JsonKind::Bool && self.place.is_strict() {
                 return Err(fields.reader.expected(value, "an array or an object"));
@@ -306,10 +325,6 @@ impl Builder<'_, '_> {
                 rules.needs.insert(name.to_owned(), names.into_iter().map(str::to_owned).collect());
             }
         }
-
-        if self.place.draft != Draft::Draft4 {
-            rules.property_names = self.loader.schema(self.place, "propertyNames")?;
-        }
-        Ok(rules)
+        Ok(())
     }
 }

@@ -75,7 +75,9 @@ struct Builder<'b, 'l> {
 }
 
 impl Builder<'_, '_> {
-    /// The part for a keyword, except for members and the `unevaluated` keywords.
+    /// Reads one keyword of a schema object as a part, which the caller merges with those of the other keywords.
+    ///
+    /// Returns `None` for a keyword that is unknown or is read elsewhere, as `properties` is by [`Self::object_parts`].
     fn keyword(&mut self, key: &str, value: Value<'_>) -> Result<Option<KeywordPart>, SchemaError> {
         let kind = match key {
             // The names of types are checked last, and only within the schema.

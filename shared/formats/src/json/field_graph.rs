@@ -53,25 +53,28 @@ pub(super) fn build(schema: &Graph) -> Result<FieldGraph, SchemaError> {
 }
 
 impl<'a> GraphBuilder<'a> {
+    /// Returns the field for a property, with the types of all subschemas that describe it through `$ref`, `items` or a
+    /// combination. It records their tags and rules in the graph, and queues the nested properties.
     fn read_property(&mut self, property: &Property<'a>) -> Result<FieldNode, SchemaError> {
         let name = property.name.to_owned();
         let full_name = property.parent.as_ref().map_or_else(|| name.clone(), |parent| format!("{parent}.{name}"));
         let mut field = FieldNode { name, full_name, site: property.node.site(), ..FieldNode::default() };
 
         let mut parts = vec![property.node.clone()];
-        let mut seen = HashSet::new();
+        let mut seen_parts = HashSet::new();
         while let Some(part) = parts.pop() {
             let Some(value) = part.value else { continue };
-            let key = (part.document, value.id());
+            let part_key = (part.document, value.id());
             self.spend(field.full_name.len() + part.pointer.len())?;
-            if !seen.insert(key) {
+            if !seen_parts.insert(part_key) {
                 continue;
             }
 
             let site = part.site();
             let tags = self.graph.read_tags(value, &field.full_name, &site);
             self.graph.read_rules(value, std::slice::from_ref(&field.full_name), &site);
-            let is_property_itself = seen.len() == 1;
+            // Only tags directly on the property belong to the field. All others are recorded as misplaced.
+            let is_property_itself = seen_parts.len() == 1;
             if is_property_itself && property.parent.is_some() {
                 field.tags = tags;
             } else {
@@ -81,14 +84,15 @@ impl<'a> GraphBuilder<'a> {
             field.types.extend(scalar_types(value).into_iter().map(str::to_owned));
             field.is_collection |= value.get("items").is_some();
             if value.get("properties").is_some() {
+                // The type of an object is named by its path.
                 field.types.push(field.full_name.clone());
-                self.add_object(&part, key, &field.full_name, &property.ancestors)?;
+                self.add_object(&part, part_key, &field.full_name, &property.ancestors)?;
             }
             if scalar_types(value).is_empty() {
                 self.add_members(value, &field.full_name)?;
             }
 
-            self.search_skipped(&part, &field.full_name)?;
+            self.record_tags_below_skipped_keywords(&part, &field.full_name)?;
             parts.extend(parts_of(&part));
         }
 
@@ -135,7 +139,11 @@ impl<'a> GraphBuilder<'a> {
     }
 
     /// Records the tags anywhere below the keywords of a subschema that serializers skip.
-    fn search_skipped(&mut self, subschema: &DocumentCursor<'a>, path: &str) -> Result<(), SchemaError> {
+    fn record_tags_below_skipped_keywords(
+        &mut self,
+        subschema: &DocumentCursor<'a>,
+        path: &str,
+    ) -> Result<(), SchemaError> {
         for keyword in SKIPPED_KEYWORDS.into_iter().filter(|keyword| subschema.get(keyword).is_some()) {
             let mut nodes = vec![subschema.child(keyword)];
             while let Some(node) = nodes.pop() {

@@ -39,6 +39,14 @@ struct Subschemas<'a> {
     old: DocumentCursor<'a>,
 }
 
+/// A use of a subschema that differs from what the old version has in its place.
+struct ChangedUse<'s> {
+    /// The edited `$ref`, or else the site of the cause.
+    site: &'s Site,
+    property_path: String,
+    harms: Vec<Harm>,
+}
+
 impl<'a> JsonHarms<'a> {
     pub(super) fn between(new: &'a Graph, old: &'a Graph) -> Self {
         Self { new, old, branches: HashMap::new(), uses: None, values: HashMap::new() }
@@ -143,47 +151,43 @@ impl<'a> JsonHarms<'a> {
         self.in_place(cause, None, &site, direction)
     }
 
-    /// Where a `$ref` has got another target, each of its uses is a change of its own, in the document that has the
-    /// `$ref`.
+    /// Names the harms of a cause in the subschema `target`, to which a new or redirected `$ref` leads.
+    ///
+    /// Each of its `uses` may replace another old subschema, so each is a change of its own, in the document that has
+    /// the `$ref`. Returns `None` if no use has changed, or if one cannot be compared.
     fn of_uses(
         &mut self,
         cause: &Cause,
-        lost: Option<&[LostItem]>,
+        lost_items: Option<&[LostItem]>,
         target: &Subschemas<'a>,
-        rest: &[String],
+        steps_to_cause: &[String],
         uses: &[Place<'a>],
         direction: Direction,
     ) -> Option<NamedHarms> {
-        let mut changed = Vec::new();
+        let mut changed_uses = Vec::new();
         let mut is_certain = target.is_certain;
-        for used in uses {
-            let mut place = Subschemas { old: used.old.clone(), ..target.clone() };
-            if let Some(site) = &used.edited_ref {
-                let (holder, _) = self.follow(site)?;
-                place.element = format!("{} {}", holder.element, target.element);
-                place.is_certain = holder.is_certain;
+        for usage in uses {
+            let mut place = Subschemas { old: usage.old.clone(), ..target.clone() };
+            if let Some(site) = &usage.edited_ref {
+                let (ref_holder, _) = self.follow(site)?;
+                place.element = format!("{} {}", ref_holder.element, target.element);
+                place.is_certain = ref_holder.is_certain;
             }
-            let harms = place.harms(cause, lost, rest, direction)?;
+            let harms = place.harms(cause, lost_items, steps_to_cause, direction)?;
             if harms.iter().any(Harm::is_change) {
                 is_certain &= place.is_certain;
-                changed.push((used.edited_ref.as_ref().unwrap_or(&cause.site), dotted(&used.route), harms));
+                let site = usage.edited_ref.as_ref().unwrap_or(&cause.site);
+                changed_uses.push(ChangedUse { site, property_path: dotted(&usage.route), harms });
             }
         }
 
-        let edited = changed.first()?.0;
-        is_certain &= changed.iter().all(|(site, ..)| site.reference == edited.reference);
-        let has_several = changed.len() > 1;
-        let mut all = Vec::new();
-        for (site, name, harms) in changed {
-            let used_at = format!("{name} (at {})", site.owner);
-            all.extend(harms.into_iter().map(|harm| match harm.item.clone() {
-                _ if !has_several => harm,
-                Some(item) => harm.for_item(format!("{item} of {used_at}")),
-                None => harm.for_item(&used_at),
-            }));
-        }
-        let edited_site = (edited.reference != cause.site.reference).then(|| edited.clone());
-        Some(NamedHarms { edited_site, ..named(all, is_certain, direction) })
+        // The harms get ids only if their names are certain, which needs all edits to be in one document.
+        let first_site = changed_uses.first()?.site;
+        is_certain &= changed_uses.iter().all(|usage| usage.site.reference == first_site.reference);
+
+        let harms = harms_labelled_by_use(changed_uses);
+        let edited_site = (first_site.reference != cause.site.reference).then(|| first_site.clone());
+        Some(NamedHarms { edited_site, ..named(harms, is_certain, direction) })
     }
 
     /// A schema that is too large for the walk has no known uses.
@@ -209,7 +213,10 @@ impl<'a> JsonHarms<'a> {
         Subschemas { element: "#".to_owned(), is_certain: true, new, old }
     }
 
-    /// Goes to the innermost subschema around a site, and returns the steps within that.
+    /// Follows the JSON pointer of a site in the new version, and finds the matching place in the old one on the way.
+    ///
+    /// Returns both versions of the innermost subschema around the site, and the steps from there to the site. Returns
+    /// `None` if the pointer is invalid, or if the branches of a combination on the way cannot be paired.
     fn follow(&mut self, site: &Site) -> Option<(Subschemas<'a>, Vec<String>)> {
         let steps: Vec<_> = site.owner.strip_prefix('#')?.split('/').skip(1).map(unescape_pointer_step).collect();
         let mut steps = &steps[..];
@@ -220,6 +227,7 @@ impl<'a> JsonHarms<'a> {
             if place.old.get(keyword).is_none() && place.new.get("$ref").is_none() {
                 place.old = place.old.resolved();
             }
+            // It may also have had the keyword in a branch, as when the object was nullable.
             if place.old.get(keyword).is_none() && !rest.is_empty() {
                 place.enter_former_branch(keyword)?;
             }
@@ -229,9 +237,10 @@ impl<'a> JsonHarms<'a> {
             (place, steps) = match rest {
                 [] => break,
                 [_] if has_members => break,
+                // Branches may have been reordered, so the index is valid only in the new version.
                 [index, rest @ ..] if is_combination => {
-                    let known = self.branches.entry(place.new.child(keyword).site());
-                    let branches = known.or_insert_with(|| place.branches(keyword).unwrap_or_default());
+                    let cache_entry = self.branches.entry(place.new.child(keyword).site());
+                    let branches = cache_entry.or_insert_with(|| place.branches(keyword).unwrap_or_default());
                     (branches.get(index.parse::<usize>().ok()?)?.clone(), rest)
                 }
                 [name, rest @ ..] if has_members => (place.child(keyword).child(name), rest),
@@ -240,6 +249,21 @@ impl<'a> JsonHarms<'a> {
         }
         Some((place, steps.to_vec()))
     }
+}
+
+/// Returns the harms of all uses. If there are several uses, the item of each harm says which one it belongs to.
+fn harms_labelled_by_use(uses: Vec<ChangedUse<'_>>) -> Vec<Harm> {
+    let has_several_uses = uses.len() > 1;
+    let mut labelled_harms = Vec::new();
+    for ChangedUse { site, property_path, harms } in uses {
+        let used_at = format!("{property_path} (at {})", site.owner);
+        labelled_harms.extend(harms.into_iter().map(|harm| match harm.item.clone() {
+            _ if !has_several_uses => harm,
+            Some(item) => harm.for_item(format!("{item} of {used_at}")),
+            None => harm.for_item(&used_at),
+        }));
+    }
+    labelled_harms
 }
 
 pub(crate) fn is_union(site: &Site) -> bool {
@@ -336,23 +360,32 @@ impl Subschemas<'_> {
         HarmKind::Keyword.change(&self.element, spell(self.old.value), spell(self.new.value))
     }
 
-    /// Names each new branch of a combination after the old one that it continues, which no further edit can change.
+    /// Returns each branch of the new version's combination `keyword`, with the old branch that it continues. Returns
+    /// `None` if there are too many to pair.
+    ///
+    /// A branch is named after the old one, because no further edit can change that name. Without a unique name, it is
+    /// marked as uncertain.
     fn branches(&self, keyword: &str) -> Option<Vec<Self>> {
         let list = self.child(keyword);
-        let new = Branch::all_in(&list.new);
-        let old = match [keyword, "anyOf", "oneOf"].into_iter().find(|keyword| self.old.get(keyword).is_some()) {
+        let new_branches = Branch::all_in(&list.new);
+        let old_keyword = [keyword, "anyOf", "oneOf"].into_iter().find(|keyword| self.old.get(keyword).is_some());
+        let old_branches = match old_keyword {
             Some(keyword) => Branch::all_in(&self.old.child(keyword)),
             None => vec![Branch::at(self.old.clone())],
         };
-        let budget = &mut Budget::default();
-        let pairs = BranchPairs::kept(&new, &old, budget).ok()?.with_replacements(keyword, budget).ok()?.pairs;
-        let former: HashMap<_, _> = pairs.into_iter().map(|(new, old)| (&new.item.pointer, &old.item)).collect();
 
-        let [new_names, old_names] = [unique_names(&new), unique_names(&old)];
+        let budget = &mut Budget::default();
+        let pairing = BranchPairs::kept(&new_branches, &old_branches, budget).ok()?;
+        let pairs = pairing.with_replacements(keyword, budget).ok()?.pairs;
+        let old_item_by_pointer: HashMap<_, _> =
+            pairs.into_iter().map(|(new, old)| (&new.item.pointer, &old.item)).collect();
+
+        let new_names = unique_names(&new_branches);
+        let old_names = unique_names(&old_branches);
         let mut branches = Vec::new();
-        for Branch { item, .. } in &new {
-            let old = former.get(&item.pointer).copied();
-            let name = match old {
+        for Branch { item, .. } in &new_branches {
+            let old_item = old_item_by_pointer.get(&item.pointer).copied();
+            let name = match old_item {
                 Some(old) if old.label() == item.label() => old_names.get(&*old.pointer).cloned(),
                 Some(old) => old_names.get(&*old.pointer).map(|name| format!("{name} to {}", item.label())),
                 None => new_names.get(&*item.pointer).cloned(),
@@ -361,7 +394,8 @@ impl Subschemas<'_> {
                 is_certain: self.is_certain && name.is_some(),
                 element: format!("{}/({})", list.element, name.unwrap_or_default()),
                 new: item.clone(),
-                old: old.cloned().unwrap_or_else(|| list.old.child("")),
+                // An added branch gets a cursor without a value.
+                old: old_item.cloned().unwrap_or_else(|| list.old.child("")),
             });
         }
         Some(branches)

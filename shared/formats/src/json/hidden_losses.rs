@@ -17,6 +17,9 @@ use crate::{Budget, Exceeded};
 use registrar_model::Policy;
 use std::collections::HashSet;
 
+/// Returns the further ways in which the reader refuses the writer's records, beyond the causes in `reported`.
+///
+/// A report has only one cause for a property or a combination, which can hide other losses in the same place.
 pub(super) fn find(
     new: &Graph,
     old: &Graph,
@@ -30,32 +33,42 @@ pub(super) fn find(
     let values = ValueIndex::of(std::mem::take(&mut counterparts.values), direction, budget)?;
     let listing = Listing::EachKeyword(&counterparts, reported);
     let search = LossSearch { new, old, former_reader: None, direction, policy: Policy::Lenient, listing };
-    let mut found = violated_keywords(search, &counterparts, budget)?;
+    let mut hidden_losses = violated_keywords(search, &counterparts, budget)?;
 
-    // A report has one cause for a property, which need not be about the branches that it has lost.
-    let lost = counterparts.lost.iter().filter(|lost| !is_reported_as_retyped(lost, reported));
-    let lost = lost.filter_map(|lost| loss_of_branches(lost, direction));
-    found.extend(lost.filter(|loss| reported.iter().any(|known| is_inside(&loss.name, &known.name))));
-
-    // The check has one difference for a whole combination. A search by its policy would list each keyword of such a
-    // property.
-    if policy != Policy::Lenient {
-        for pair in &counterparts.pairs {
-            let members = undeclared::find(pair, budget)?;
-            let losses = members.into_iter().map(|member| loss_of_undeclared(pair, member, direction));
-            found.extend(losses.filter(|loss| !reported.iter().any(|known| is_part_of(known, loss))));
+    // Add the branches that unions have lost within the reported properties.
+    for lost_branches in &counterparts.lost {
+        if !is_reported_as_retyped(lost_branches, reported)
+            && let Some(loss) = loss_of_branches(lost_branches, direction)
+            && reported.iter().any(|cause| is_inside(&loss.name, &cause.name))
+        {
+            hidden_losses.push(loss);
         }
     }
 
-    // The cause at a property that both versions declare says only that it is required, and nothing of its keywords.
-    for known in reported.iter().filter(|known| !counterparts.is_in_both(&known.site, direction)) {
-        found.retain(|loss| !is_part_of(loss, known));
+    // Add the properties that only the reader declares. The search above is always lenient and ignores them, because
+    // it would list each of their keywords.
+    if policy != Policy::Lenient {
+        for pair in &counterparts.pairs {
+            for member in undeclared::find(pair, budget)? {
+                let loss = loss_of_undeclared(pair, member, direction);
+                if !reported.iter().any(|cause| is_part_of(cause, &loss)) {
+                    hidden_losses.push(loss);
+                }
+            }
+        }
     }
 
+    // Drop what a reported cause covers. A cause at a property that both versions declare says only that it is
+    // required, so it covers none of its keywords.
+    for cause in reported.iter().filter(|cause| !counterparts.is_in_both(&cause.site, direction)) {
+        hidden_losses.retain(|loss| !is_part_of(loss, cause));
+    }
+
+    // Drop the losses of values that another branch accepts, and add those that the search has missed.
     let mut claims = ValueClaims::new(new, old, values);
-    let mut found = claims.confirm(found, reported, budget)?;
-    add_missed(search, &counterparts, &mut claims, reported, &mut found, budget)?;
-    Ok(found)
+    let mut hidden_losses = claims.confirm(hidden_losses, reported, budget)?;
+    add_missed(search, &counterparts, &mut claims, reported, &mut hidden_losses, budget)?;
+    Ok(hidden_losses)
 }
 
 /// Adds the losses that the pairs of subschemas show, and for which the search has blamed nothing or something else.
@@ -64,16 +77,16 @@ fn add_missed(
     counterparts: &Counterparts<'_>,
     claims: &mut ValueClaims<'_>,
     reported: &[&Cause],
-    found: &mut Vec<Cause>,
+    hidden_losses: &mut Vec<Cause>,
     budget: &mut Budget,
 ) -> Result<(), Exceeded> {
-    let searched = found.len();
-    pair_losses::add_removed_properties(counterparts, search.direction, found, budget)?;
-    let mut missed = found.split_off(searched);
+    let searched_count = hidden_losses.len();
+    pair_losses::add_removed_properties(counterparts, search.direction, hidden_losses, budget)?;
+    let mut missed = hidden_losses.split_off(searched_count);
     let elements: HashSet<_> = reported.iter().map(|known| element_of(known)).collect();
     missed.retain(|loss| !elements.contains(&element_of(loss)));
 
-    let known: Vec<_> = reported.iter().copied().chain(found.iter()).collect();
+    let known: Vec<_> = reported.iter().copied().chain(hidden_losses.iter()).collect();
     missed.extend(pair_losses::find_limits(search, counterparts, &known, budget)?);
     missed.extend(claims.unnamed_losses(&known, budget)?);
     pair_losses::cut_long_list(&mut missed);
@@ -83,13 +96,15 @@ fn add_missed(
     if !missed.is_empty()
         && losses::may_refuse(&DocumentCursor::root(reader), &DocumentCursor::root(writer), None, budget)?
     {
-        found.append(&mut missed);
+        hidden_losses.append(&mut missed);
     }
     Ok(())
 }
 
-/// If edited keywords explain every refused record, no others are listed: a record also violates the branches that it
-/// never had.
+/// Returns a loss for each keyword of the reader that refuses a record of the writer.
+///
+/// If edited keywords explain every refused record, no others are listed, because a record also violates the branches
+/// that it never had.
 fn violated_keywords(
     search: LossSearch<'_>,
     counterparts: &Counterparts<'_>,
@@ -107,11 +122,11 @@ fn violated_keywords(
         edits.retain(is_decided);
     }
 
-    let mut found = Vec::new();
-    losses::find(search, budget, &mut found)?;
-    edits.retain(|edit| !found.iter().any(|loss| loss.site == edit.site && loss.name == edit.name));
-    found.append(&mut edits);
-    Ok(found)
+    let mut violations = Vec::new();
+    losses::find(search, budget, &mut violations)?;
+    edits.retain(|edit| !violations.iter().any(|loss| loss.site == edit.site && loss.name == edit.name));
+    violations.append(&mut edits);
+    Ok(violations)
 }
 
 fn is_reported_as_retyped(lost: &LostBranches<'_>, reported: &[&Cause]) -> bool {

@@ -89,7 +89,8 @@ impl<'a> ValueComparison<'a> {
         for &at in added {
             if self.read[at].overlaps(&self.written[position]) {
                 self.is_regrouped = true;
-                self.is_ambiguous |= partners[position].iter().any(|&own| own != at && self.read[own].is_restricted);
+                self.is_ambiguous |=
+                    partners[position].iter().any(|&partner| partner != at && self.read[partner].is_restricted);
             }
         }
         Ok(())
@@ -127,34 +128,41 @@ impl<'a> ValueComparison<'a> {
         Ok(())
     }
 
+    /// Records the JSON types that the writer's branch at `position` allows, and that the reader no longer accepts in
+    /// full.
     fn add_lost_types(&mut self, position: usize, budget: &mut Budget) -> Result<(), Exceeded> {
-        let mut types = self.written[position].types;
-        for &at in &self.branches.partners[position] {
-            if self.read[at].constants.is_none() {
-                types &= !self.read[at].types;
+        // A type is not lost if the branch's counterpart in the reader still has it, and lists no constants.
+        let mut lost_types = self.written[position].types;
+        for &reader_position in &self.branches.partners[position] {
+            if self.read[reader_position].constants.is_none() {
+                lost_types &= !self.read[reader_position].types;
             }
         }
-        if types == 0 {
+        if lost_types == 0 {
             return Ok(());
         }
 
+        // Nor is it lost if any other branch of the reader accepts it without restrictions.
         budget.spend(self.read.len())?;
-        let readers: Vec<_> = self.readers_of(position).collect();
-        for &at in &readers {
-            self.is_regrouped |= !self.branches.partners[position].contains(&at);
-            if self.read[at].constants.is_none() && !self.read[at].is_restricted {
-                types &= !self.read[at].types;
+        let overlapping_readers: Vec<_> = self.readers_of(position).collect();
+        for &reader_position in &overlapping_readers {
+            self.is_regrouped |= !self.branches.partners[position].contains(&reader_position);
+            if self.read[reader_position].constants.is_none() && !self.read[reader_position].is_restricted {
+                lost_types &= !self.read[reader_position].types;
             }
         }
+
+        // Branches with restrictions may still accept every value, which only the solver can tell.
         let writer = &self.branches.written[position].node;
-        let may_be_kept = readers.iter().any(|&at| self.read[at].types & types != 0);
-        if types == 0 || (may_be_kept && !may_refuse(&self.branches.reader, writer, None, budget)?) {
+        let may_be_accepted =
+            overlapping_readers.iter().any(|&reader_position| self.read[reader_position].types & lost_types != 0);
+        if lost_types == 0 || (may_be_accepted && !may_refuse(&self.branches.reader, writer, None, budget)?) {
             return Ok(());
         }
 
-        for (types, item) in self.name_types(position, types) {
-            let item = self.without_kept_values(item, types, &readers);
-            self.lost.push(LostValue { item, branch: position, types, constant: None });
+        for (item_types, item) in self.name_types(position, lost_types) {
+            let item = self.without_kept_values(item, item_types, &overlapping_readers);
+            self.lost.push(LostValue { item, branch: position, types: item_types, constant: None });
         }
         Ok(())
     }

@@ -4,32 +4,36 @@ use std::collections::VecDeque;
 
 /// The right partner of each left place in a maximum matching; `edges` lists the right places that fit each left one.
 pub(super) fn maximum(edges: &[Vec<usize>], right: usize) -> Vec<Option<usize>> {
-    let mut of_left: Vec<Option<usize>> = vec![None; edges.len()];
-    let mut of_right: Vec<Option<usize>> = vec![None; right];
-    while let Some(mut levels) = levels(edges, &of_left, &of_right) {
-        let mut next = vec![0; edges.len()];
+    let mut partner_of_left: Vec<Option<usize>> = vec![None; edges.len()];
+    let mut partner_of_right: Vec<Option<usize>> = vec![None; right];
+    while let Some(mut levels) = levels(edges, &partner_of_left, &partner_of_right) {
+        let mut next_edge = vec![0; edges.len()];
         for start in 0..edges.len() {
-            if of_left[start].is_none() {
-                augment(start, edges, &mut levels, &mut next, &mut of_left, &mut of_right);
+            if partner_of_left[start].is_none() {
+                augment(start, edges, &mut levels, &mut next_edge, &mut partner_of_left, &mut partner_of_right);
             }
         }
     }
-    of_left
+    partner_of_left
 }
 
 /// How many exchanges each left place is away from a free one; `None` if no free right place can be reached.
-fn levels(edges: &[Vec<usize>], of_left: &[Option<usize>], of_right: &[Option<usize>]) -> Option<Vec<Option<usize>>> {
-    let mut levels: Vec<Option<usize>> = of_left.iter().map(|partner| partner.is_none().then_some(0)).collect();
+fn levels(
+    edges: &[Vec<usize>],
+    partner_of_left: &[Option<usize>],
+    partner_of_right: &[Option<usize>],
+) -> Option<Vec<Option<usize>>> {
+    let mut levels: Vec<Option<usize>> = partner_of_left.iter().map(|partner| partner.is_none().then_some(0)).collect();
     let mut queue: VecDeque<usize> = (0..edges.len()).filter(|left| levels[*left].is_some()).collect();
     let mut reached = false;
     while let Some(left) = queue.pop_front() {
         let level = levels[left].unwrap_or(0);
         for place in &edges[left] {
-            match of_right[*place] {
+            match partner_of_right[*place] {
                 None => reached = true,
-                Some(other) if levels[other].is_none() => {
-                    levels[other] = Some(level + 1);
-                    queue.push_back(other);
+                Some(rival) if levels[rival].is_none() => {
+                    levels[rival] = Some(level + 1);
+                    queue.push_back(rival);
                 }
                 Some(_) => {}
             }
@@ -38,40 +42,44 @@ fn levels(edges: &[Vec<usize>], of_left: &[Option<usize>], of_right: &[Option<us
     reached.then_some(levels)
 }
 
-/// Looks for an augmenting path, from an unmatched left vertex to an unmatched right one, and swaps the partners along
-/// it.
+/// Tries to find a partner for the left vertex `start`, by the depth-first step of the Hopcroft-Karp algorithm.
+///
+/// A vertex may take the partner of a rival on the next of the `levels`, which then needs another one. If such a path
+/// ends at a free right vertex, each vertex on it gets its new partner. `next_edge` has the edge that each vertex
+/// tries.
 fn augment(
     start: usize,
     edges: &[Vec<usize>],
     levels: &mut [Option<usize>],
-    next: &mut [usize],
-    of_left: &mut [Option<usize>],
-    of_right: &mut [Option<usize>],
+    next_edge: &mut [usize],
+    partner_of_left: &mut [Option<usize>],
+    partner_of_right: &mut [Option<usize>],
 ) {
     let mut path = vec![start];
     while let Some(left) = path.last().copied() {
-        let Some(right) = edges[left].get(next[left]).copied() else {
+        let Some(right) = edges[left].get(next_edge[left]).copied() else {
+            // This vertex is a dead end. Without a level, no later path enters it.
             levels[left] = None;
             path.pop();
-            if let Some(before) = path.last() {
-                next[*before] += 1;
+            if let Some(previous) = path.last() {
+                next_edge[*previous] += 1;
             }
             continue;
         };
 
-        match of_right[right] {
+        match partner_of_right[right] {
             None => {
                 for left in path.iter().rev() {
-                    let right = edges[*left][next[*left]];
-                    of_left[*left] = Some(right);
-                    of_right[right] = Some(*left);
+                    let right = edges[*left][next_edge[*left]];
+                    partner_of_left[*left] = Some(right);
+                    partner_of_right[right] = Some(*left);
                 }
                 return;
             }
-            Some(other) if levels[other].is_some() && levels[other] == levels[left].map(|level| level + 1) => {
-                path.push(other);
+            Some(rival) if levels[rival].is_some() && levels[rival] == levels[left].map(|level| level + 1) => {
+                path.push(rival);
             }
-            Some(_) => next[left] += 1,
+            Some(_) => next_edge[left] += 1,
         }
     }
 }

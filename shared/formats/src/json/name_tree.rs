@@ -30,20 +30,25 @@ enum Relation<'j> {
     Part,
 }
 
+/// Parses a JSON Schema, and returns the tree of its names with their descriptions and tags. Properties become fields.
+/// The root, definitions, and objects with a `title` become records.
 pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
     let json = Arc::new(text::read(text)?);
     let outlying = SubschemaGraph::of(&json)?.outlying()?;
     let mut tree = NameTree::default();
     let root = add_record(&mut tree, None, member(json.root(), "title").unwrap_or_default(), "$".to_owned());
 
-    let others = outlying
-        .iter()
-        .rev()
-        .map(|one| (one.value, Relation::Outlying { pointer: &one.pointer, name: one.name.unwrap_or_default() }, root));
-    let mut waiting: Vec<_> = others.chain([(json.root(), Relation::Root, root)]).collect();
+    // Outlying subschemas, such as `#/components/A`, are reached only by a `$ref`. They are visited last.
+    let mut waiting = Vec::new();
+    for target in outlying.iter().rev() {
+        let relation = Relation::Outlying { pointer: &target.pointer, name: target.name.unwrap_or_default() };
+        waiting.push((target.value, relation, root));
+    }
+    waiting.push((json.root(), Relation::Root, root));
+
     let mut seen = HashSet::new();
     while let Some((value, relation, parent)) = waiting.pop() {
-        let mut at = match relation {
+        let mut node = match relation {
             Relation::Root | Relation::Part => parent,
             Relation::Property(name) => tree.add(Some(parent), Some(EntityKind::Field), name),
             Relation::Outlying { pointer, name } => {
@@ -54,17 +59,17 @@ pub(crate) fn of(text: &str) -> Result<NameTree, SchemaError> {
             }
         };
 
-        tree.describe(at, member(value, "description"), value.get(TAGS).map(texts).unwrap_or_default());
+        tree.describe(node, member(value, "description"), value.get(TAGS).map(texts).unwrap_or_default());
         match (member(value, "title"), relation) {
             (_, Relation::Root) => {}
             (Some(title), Relation::Property(_) | Relation::Part) if value.get("properties").is_some() => {
-                at = add_record(&mut tree, Some(at), title, String::new());
+                node = add_record(&mut tree, Some(node), title, String::new());
             }
-            (title, _) => tree.describe(at, title, Vec::new()),
+            (title, _) => tree.describe(node, title, Vec::new()),
         }
 
         if seen.insert(value.id()) {
-            waiting.extend(children(value).iter().rev().map(|child| (child.value, relation_of(child), at)));
+            waiting.extend(children(value).iter().rev().map(|child| (child.value, relation_of(child), node)));
         }
     }
     Ok(tree)

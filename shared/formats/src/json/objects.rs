@@ -50,6 +50,11 @@ pub(super) enum ContentModel {
     Closed,
 }
 
+/// Reports the differences between the rules of two objects. `swapped` is true within `not`, where the two versions
+/// change roles.
+///
+/// A property that only one version declares is judged by the other's content model, which says what an undeclared
+/// member may be.
 pub(super) fn compare<'a>(
     checker: &mut Checker<'a>,
     old: &'a ObjectRules,
@@ -57,32 +62,32 @@ pub(super) fn compare<'a>(
     swapped: bool,
     report: &mut PairReport<'a>,
 ) {
-    let (left, right) = checker.graphs.sides(swapped);
-    compare_required(old, new, right, report);
+    let (old_graph, new_graph) = checker.graphs.sides(swapped);
+    compare_required(old, new, new_graph, report);
 
-    for (name, original) in old.properties.iter() {
+    for (name, old_property) in old.properties.iter() {
         let step = PathStep::Name("properties", name);
         if checker.is_exhausted() {
             return;
         }
-        let Some(update) = new.properties.get(name) else {
-            let content = content(checker, right, new, name);
-            removed(checker, original, name, content, swapped, report);
+        let Some(new_property) = new.properties.get(name) else {
+            let content = content_model(checker, new_graph, new, name);
+            report_removed_property(checker, old_property, name, content, swapped, report);
             continue;
         };
-        checker.include(original, update, swapped, step, report);
+        checker.include(old_property, new_property, swapped, step, report);
     }
 
-    for (name, update) in new.properties.iter().filter(|(name, _)| old.properties.get(name).is_none()) {
+    for (name, new_property) in new.properties.iter().filter(|(name, _)| old.properties.get(name).is_none()) {
         if checker.is_exhausted() {
             return;
         }
-        let content = content(checker, left, old, name);
-        added(checker, update, name, content, new, swapped, report);
+        let content = content_model(checker, old_graph, old, name);
+        report_added_property(checker, new_property, name, content, new, swapped, report);
     }
 
-    compare_needs(old, new, report);
-    compare_needed_schemas(checker, old, new, swapped, report);
+    compare_dependent_required(old, new, report);
+    compare_dependent_schemas(checker, old, new, swapped, report);
     compare_additional(checker, old.additional, new.additional, swapped, report);
     UNEVALUATED.compare(checker, old.unevaluated, new.unevaluated, swapped, report);
     MAX_PROPERTIES.compare(old.max_properties, new.max_properties, report);
@@ -108,7 +113,7 @@ fn has_default(graph: &Graph, id: NodeId) -> bool {
 }
 
 /// The content model for the member `name`.
-fn content<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a ObjectRules, name: &str) -> ContentModel {
+fn content_model<'a>(checker: &mut Checker<'a>, graph: &'a Graph, rules: &'a ObjectRules, name: &str) -> ContentModel {
     let unevaluated = rules.unevaluated.filter(|id| !is_anything(graph, *id));
     if rules.additional == AdditionalRule::Allowed && rules.patterns.is_empty() && unevaluated.is_none() {
         return ContentModel::Open;
@@ -127,7 +132,7 @@ pub(super) fn is_anything(graph: &Graph, id: NodeId) -> bool {
     matches!(graph.kind(id), SchemaKind::Empty | SchemaKind::True)
 }
 
-fn removed<'a>(
+fn report_removed_property<'a>(
     checker: &mut Checker<'a>,
     original: NodeId,
     name: &'a str,
@@ -157,23 +162,29 @@ fn removed<'a>(
     report.add(kind, step);
 }
 
-fn added<'a>(
+/// Reports the property `name`, which only the new object declares.
+///
+/// `old_content` says what the old object allowed under that name: any value, no value, or the values of a subschema
+/// such as `additionalProperties`.
+fn report_added_property<'a>(
     checker: &mut Checker<'a>,
-    update: NodeId,
+    new_property: NodeId,
     name: &'a str,
-    content: ContentModel,
+    old_content: ContentModel,
     new: &ObjectRules,
     swapped: bool,
     report: &mut PairReport<'a>,
 ) {
     let step = PathStep::Name("properties", name);
-    let (_, right) = checker.graphs.sides(swapped);
-    let required = new.required.contains(name);
-    let with_default = has_default(right, update);
+    let (_, new_graph) = checker.graphs.sides(swapped);
+    let is_required = new.required.contains(name);
+    let with_default = has_default(new_graph, new_property);
 
-    if let ContentModel::Open = content {
-        let kind = match (required, with_default) {
-            _ if is_anything(right, update) => JsonDifferenceKind::PropertyWithEmptySchemaAddedToOpenContentModel,
+    if let ContentModel::Open = old_content {
+        let kind = match (is_required, with_default) {
+            _ if is_anything(new_graph, new_property) => {
+                JsonDifferenceKind::PropertyWithEmptySchemaAddedToOpenContentModel
+            }
             (true, true) => JsonDifferenceKind::RequiredPropertyWithDefaultAddedToOpenContentModel,
             (true, false) => JsonDifferenceKind::RequiredPropertyAddedToOpenContentModel,
             (false, _) => JsonDifferenceKind::OptionalPropertyAddedToOpenContentModel,
@@ -181,8 +192,8 @@ fn added<'a>(
         return report.add(kind, step);
     }
 
-    if let ContentModel::Covered(by) = content {
-        let Some(outcome) = checker.ask(by, update, swapped) else { return };
+    if let ContentModel::Covered(covering_schema) = old_content {
+        let Some(outcome) = checker.ask(covering_schema, new_property, swapped) else { return };
         report.include(outcome, step);
         let kind = match outcome {
             PairOutcome { compatible: true, .. } => {
@@ -193,7 +204,7 @@ fn added<'a>(
         report.add(kind, step);
     }
 
-    let kind = match (required, with_default) {
+    let kind = match (is_required, with_default) {
         (true, true) => JsonDifferenceKind::RequiredPropertyWithDefaultAddedToUnopenContentModel,
         (true, false) => JsonDifferenceKind::RequiredPropertyAddedToUnopenContentModel,
         (false, _) => JsonDifferenceKind::OptionalPropertyAddedToUnopenContentModel,
@@ -201,7 +212,7 @@ fn added<'a>(
     report.add(kind, step);
 }
 
-fn compare_needs<'a>(old: &'a ObjectRules, new: &'a ObjectRules, report: &mut PairReport<'a>) {
+fn compare_dependent_required<'a>(old: &'a ObjectRules, new: &'a ObjectRules, report: &mut PairReport<'a>) {
     let names: BTreeSet<&String> = old.needs.keys().chain(new.needs.keys()).collect();
     for name in names {
         let kind = match (old.needs.get(name), new.needs.get(name)) {
@@ -216,7 +227,7 @@ fn compare_needs<'a>(old: &'a ObjectRules, new: &'a ObjectRules, report: &mut Pa
     }
 }
 
-fn compare_needed_schemas<'a>(
+fn compare_dependent_schemas<'a>(
     checker: &mut Checker<'a>,
     old: &'a ObjectRules,
     new: &'a ObjectRules,

@@ -37,26 +37,28 @@ impl Keys<'_> {
         key
     }
 
+    /// Builds the sort key of a node. Comparing two keys byte by byte orders their nodes by kind, then by title,
+    /// description and default, and then by their rules.
     fn build(&mut self, id: NodeId, depth: usize) -> Vec<u8> {
         let node = self.graph.node(id);
         let mut key = vec![rank(&node.kind)];
         add_optional(&mut key, node.notes().title.as_deref());
         add_optional(&mut key, node.notes().description.as_deref());
-        add_optional(&mut key, node.notes().default.as_ref().map(|default| plain(&default.text)));
+        add_optional(&mut key, node.notes().default.as_ref().map(|default| unquoted(&default.text)));
         if depth >= MAX_DEPTH {
             return key;
         }
 
         match &node.kind {
-            SchemaKind::Const(value) => add(&mut key, plain(value)),
-            SchemaKind::Enum(values) => add_all(&mut key, values.iter().map(|value| plain(value)).collect()),
+            SchemaKind::Const(value) => add_text(&mut key, unquoted(value)),
+            SchemaKind::Enum(values) => add_text_set(&mut key, values.iter().map(|value| unquoted(value)).collect()),
             SchemaKind::Combined(combined) => {
-                add(&mut key, combined.criterion.word());
+                add_text(&mut key, combined.criterion.word());
                 add_count(&mut key, combined.branches.len());
-                let mut branches: Vec<Rc<[u8]>> =
+                let mut branch_keys: Vec<Rc<[u8]>> =
                     combined.branches.iter().map(|branch| self.of(*branch, depth + 1)).collect();
-                branches.sort();
-                key.extend(branches.iter().flat_map(|branch| branch.iter()));
+                branch_keys.sort();
+                key.extend(branch_keys.iter().flat_map(|branch| branch.iter()));
             }
             SchemaKind::Not(inner) => key.extend_from_slice(&self.of(*inner, depth + 1)),
             SchemaKind::Conditional(parts) => {
@@ -65,11 +67,11 @@ impl Keys<'_> {
                 }
             }
             SchemaKind::Object(rules) => {
-                add_all(&mut key, rules.properties.iter().map(|(name, _)| name).collect());
-                add_all(&mut key, rules.required.iter().map(String::as_str).collect());
+                add_text_set(&mut key, rules.properties.iter().map(|(name, _)| name).collect());
+                add_text_set(&mut key, rules.required.iter().map(String::as_str).collect());
             }
             SchemaKind::Array(rules) => self.add_node(&mut key, rules.items, depth, None),
-            SchemaKind::Reference(to) => self.add_node(&mut key, Some(to.target), depth, None),
+            SchemaKind::Reference(reference) => self.add_node(&mut key, Some(reference.target), depth, None),
             _ => {}
         }
         key
@@ -107,19 +109,19 @@ fn rank(kind: &SchemaKind) -> u8 {
 }
 
 /// A string without the quotes of JSON, anything else as it is.
-fn plain(json: &str) -> &str {
+fn unquoted(json: &str) -> &str {
     json.strip_prefix('"').and_then(|text| text.strip_suffix('"')).unwrap_or(json)
 }
 
 fn add_optional(key: &mut Vec<u8>, text: Option<&str>) {
     key.push(u8::from(text.is_some()));
     if let Some(text) = text {
-        add(key, text);
+        add_text(key, text);
     }
 }
 
 /// Java orders strings by their UTF-16 units.
-fn add(key: &mut Vec<u8>, text: &str) {
+fn add_text(key: &mut Vec<u8>, text: &str) {
     key.extend(text.encode_utf16().take(MAX_KEY / 2).flat_map(u16::to_be_bytes));
     key.extend([0, 0]);
 }
@@ -129,11 +131,11 @@ fn add_count(key: &mut Vec<u8>, count: usize) {
 }
 
 /// Adds a set: its size decides first, then its sorted members.
-fn add_all(key: &mut Vec<u8>, mut texts: Vec<&str>) {
+fn add_text_set(key: &mut Vec<u8>, mut texts: Vec<&str>) {
     add_count(key, texts.len());
     texts.sort_unstable();
     for text in texts {
-        add(key, text);
+        add_text(key, text);
         if key.len() > MAX_KEY {
             return;
         }

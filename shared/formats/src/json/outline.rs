@@ -20,22 +20,27 @@ struct Subschema<'a> {
     is_condition: bool,
 }
 
+/// Returns the outline of a JSON Schema: a single type named `#`, whose fields are all subschemas, each named by its
+/// JSON pointer.
 pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
     let root = json.root();
     let graph = SubschemaGraph::of(json)?;
     let conditions = graph.conditions();
 
-    let start = |pointer, value, role| Subschema { pointer, value, role, is_required: false, is_condition: false };
-    let top = start(String::new(), root, SubschemaRole::Part);
-    let head = Declaration { name: "#".to_owned(), ..top.declaration() };
+    let starting_point =
+        |pointer, value, role| Subschema { pointer, value, role, is_required: false, is_condition: false };
+    let top = starting_point(String::new(), root, SubschemaRole::Part);
+    let root_declaration = Declaration { name: "#".to_owned(), ..top.declaration() };
+
+    // Outlying subschemas, such as `#/components/A`, are reached only by a `$ref`. They are listed last.
     let outlying = graph.outlying()?.into_iter().rev().map(|target| {
         let role = if target.name.is_some() { SubschemaRole::Definition } else { SubschemaRole::Part };
-        start(target.pointer, target.value, role)
+        starting_point(target.pointer, target.value, role)
     });
     let mut waiting: Vec<_> = outlying.chain([top]).collect();
 
     let mut fields = Vec::new();
-    let mut bytes = PointerBytes::default();
+    let mut pointer_bytes = PointerBytes::default();
     let mut seen = HashSet::new();
     while let Some(parent) = waiting.pop() {
         let is_root = parent.pointer.is_empty();
@@ -49,7 +54,7 @@ pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
         let required: HashSet<_> = required(parent.value).collect();
         let is_condition = conditions.contains(&parent.value.id());
         for Child { keyword, place, value } in children(parent.value).into_iter().rev() {
-            bytes.add(parent.pointer.len())?;
+            pointer_bytes.add(parent.pointer.len())?;
             let (role, is_required) = match (keyword, place) {
                 ("properties", Place::Member(name)) => (SubschemaRole::Property, required.contains(name)),
                 ("definitions" | "$defs", _) => (SubschemaRole::Definition, false),
@@ -61,7 +66,7 @@ pub(super) fn of(json: &Arc<Json>) -> Result<Outline, SchemaError> {
     }
 
     let name = root.get("title").and_then(Value::as_str);
-    let types = vec![TypeOutline::new(head, fields)];
+    let types = vec![TypeOutline::new(root_declaration, fields)];
     Ok(Outline { schema_type: SchemaType::Json, name: name.map(str::to_owned), namespace: id(root), types })
 }
 

@@ -7,32 +7,37 @@ use super::canonical_form;
 use super::model::{Graph, NodeId, SchemaKind};
 use crate::SchemaError;
 
+/// Finishes a graph once all its nodes are loaded. It refuses a cycle of `$dynamicRef`, flattens the branches of each
+/// combination, and records which of them are distinct.
 pub(super) fn run(graph: &mut Graph) -> Result<(), SchemaError> {
-    let dynamic = graph.nodes.iter().any(|node| matches!(&node.kind, SchemaKind::Reference(to) if to.dynamic));
-    if dynamic && has_dynamic_circle(graph) {
+    let has_dynamic_ref =
+        graph.nodes.iter().any(|node| matches!(&node.kind, SchemaKind::Reference(reference) if reference.dynamic));
+    if has_dynamic_ref && has_dynamic_circle(graph) {
         return Err(SchemaError::new("a $dynamicRef that leads back to itself is not supported"));
     }
 
-    let lists: Vec<NodeId> =
+    let combinations: Vec<NodeId> =
         (0..graph.nodes.len()).filter(|id| matches!(graph.kind(*id), SchemaKind::Combined(_))).collect();
-    for id in &lists {
+    for id in &combinations {
         flatten(graph, *id);
     }
 
     let mut forms = canonical_form::Forms::default();
-    for id in lists {
+    for id in combinations {
         let SchemaKind::Combined(combined) = graph.kind(id) else { continue };
         // Branches of different kinds cannot be written alike.
         let mut kinds = HashSet::new();
-        if combined.branches.iter().all(|branch| kinds.insert(std::mem::discriminant(graph.kind(*branch)))) {
+        let all_kinds_differ =
+            combined.branches.iter().all(|branch| kinds.insert(std::mem::discriminant(graph.kind(*branch))));
+        if all_kinds_differ {
             let branches = combined.branches.clone();
             set_distinct(graph, id, branches);
             continue;
         }
 
-        let mut seen = HashSet::new();
+        let mut seen_forms = HashSet::new();
         let distinct =
-            combined.branches.iter().copied().filter(|branch| seen.insert(forms.of(graph, *branch))).collect();
+            combined.branches.iter().copied().filter(|branch| seen_forms.insert(forms.of(graph, *branch))).collect();
         set_distinct(graph, id, distinct);
     }
     Ok(())
@@ -64,24 +69,24 @@ fn flatten(graph: &mut Graph, id: NodeId) {
 fn has_dynamic_circle(graph: &Graph) -> bool {
     #[derive(Clone, Copy, PartialEq)]
     enum Mark {
-        New,
-        Open,
+        Unvisited,
+        OnPath,
         Done,
     }
 
-    let below = |id: NodeId| match graph.kind(id) {
-        SchemaKind::Reference(to) if to.dynamic => vec![to.target],
+    let children_of = |id: NodeId| match graph.kind(id) {
+        SchemaKind::Reference(reference) if reference.dynamic => vec![reference.target],
         kind => kind.children(),
     };
 
-    let mut marks = vec![Mark::New; graph.nodes.len()];
+    let mut marks = vec![Mark::Unvisited; graph.nodes.len()];
     for start in 0..graph.nodes.len() {
-        if marks[start] != Mark::New {
+        if marks[start] != Mark::Unvisited {
             continue;
         }
 
-        marks[start] = Mark::Open;
-        let mut stack = vec![(start, below(start))];
+        marks[start] = Mark::OnPath;
+        let mut stack = vec![(start, children_of(start))];
         while let Some((id, children)) = stack.last_mut() {
             let Some(child) = children.pop() else {
                 marks[*id] = Mark::Done;
@@ -89,11 +94,11 @@ fn has_dynamic_circle(graph: &Graph) -> bool {
                 continue;
             };
             match marks[child] {
-                Mark::Open => return true,
+                Mark::OnPath => return true,
                 Mark::Done => {}
-                Mark::New => {
-                    marks[child] = Mark::Open;
-                    stack.push((child, below(child)));
+                Mark::Unvisited => {
+                    marks[child] = Mark::OnPath;
+                    stack.push((child, children_of(child)));
                 }
             }
         }

@@ -26,11 +26,11 @@ pub(super) fn find(
         (Draft::Draft2019On, Tolerance::Tolerant) => find_modern_tolerantly,
         _ => find_classic,
     };
-    let found = find(documents, from, reference)?;
-    if let Some(place) = found.place {
+    let resolved = find(documents, from, reference)?;
+    if let Some(place) = resolved.place {
         return Ok(ReferenceTarget::Place(place));
     }
-    let (document, fragment) = uri::split_fragment(&found.uri);
+    let (document, fragment) = uri::split_fragment(&resolved.uri);
     if reference.is_empty() {
         return Err(SchemaError::new("a reference that is empty"));
     }
@@ -38,7 +38,7 @@ pub(super) fn find(
         return Err(unknown(document));
     }
     let fragment = fragment.filter(|fragment| !fragment.is_empty());
-    Ok(ReferenceTarget::MetaSchema(fragment.map_or_else(|| document.to_owned(), |_| found.uri.clone())))
+    Ok(ReferenceTarget::MetaSchema(fragment.map_or_else(|| document.to_owned(), |_| resolved.uri.clone())))
 }
 
 /// What a reference leads to: its full URI, and the place if it is in one of the documents.
@@ -47,7 +47,8 @@ struct ResolvedReference {
     place: Option<SchemaLocation>,
 }
 
-/// Resolves a reference as the older drafts do: a subschema whose id is the full URI takes precedence.
+/// Resolves a `$ref` that is written at `from`, by the rules of drafts 4 to 7. A subschema whose id is the full URI
+/// takes precedence over a document with that URI. The result has no place if the document is unknown.
 fn find_classic(
     documents: &mut Documents<'_>,
     from: &SchemaLocation,
@@ -63,31 +64,33 @@ fn find_classic(
         });
     }
 
-    let full = uri::resolve_checked(&from.base, reference).map_err(SchemaError::new)?;
-    if let Some(place) = documents.by_id(from.document, &full)? {
-        return Ok(ResolvedReference { uri: full, place: Some(place) });
+    let full_uri = uri::resolve_checked(&from.base, reference).map_err(SchemaError::new)?;
+    if let Some(place) = documents.by_id(from.document, &full_uri)? {
+        return Ok(ResolvedReference { uri: full_uri, place: Some(place) });
     }
     if reference.starts_with('#') {
         let place = in_document(documents, from.document, reference)?;
-        return Ok(ResolvedReference { uri: full, place: Some(place) });
+        return Ok(ResolvedReference { uri: full_uri, place: Some(place) });
     }
 
-    let (name, fragment) = uri::split_fragment(&full);
+    let (document_uri, fragment) = uri::split_fragment(&full_uri);
     let fragment = fragment.map(|fragment| format!("#{fragment}")).unwrap_or_default();
-    let Some(document) = documents.by_uri(name, draft)? else {
-        let own = if reference.is_empty() { None } else { by_own_id(documents, from.document, name)? };
-        let place = own.map(|document| in_document(documents, document, &fragment)).transpose()?;
-        return Ok(ResolvedReference { uri: full, place });
+    let Some(document) = documents.by_uri(document_uri, draft)? else {
+        // No referenced document has this URI, but the schema may refer to itself by its id.
+        let document_with_id =
+            if reference.is_empty() { None } else { by_own_id(documents, from.document, document_uri)? };
+        let place = document_with_id.map(|document| in_document(documents, document, &fragment)).transpose()?;
+        return Ok(ResolvedReference { uri: full_uri, place });
     };
 
     let mut place = in_document(documents, document, &fragment)?;
     if tolerance == Tolerance::Strict {
         // The ids around the target do not count if the reference comes from another document.
         let json = documents.json(document);
-        let base = base_within(documents.draft(document), tolerance, &name.into(), json.value(place.value));
+        let base = base_within(documents.draft(document), tolerance, &document_uri.into(), json.value(place.value));
         place.base = base.map_err(SchemaError::new)?;
     }
-    Ok(ResolvedReference { place: Some(place), uri: full })
+    Ok(ResolvedReference { place: Some(place), uri: full_uri })
 }
 
 /// Older drafts: the document `from`, or the schema itself, if its own id is `name`. The reference implementation would

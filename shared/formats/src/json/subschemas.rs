@@ -73,19 +73,19 @@ pub(super) fn lists_names(keyword: &str, member: Value<'_>) -> bool {
 }
 
 pub(super) fn children(schema: Value<'_>) -> Vec<Child<'_>> {
-    let mut found = Vec::new();
-    for (keyword, held) in schema.members().filter(|&(keyword, value)| holds_schemas(keyword, value)) {
+    let mut subschemas = Vec::new();
+    for (keyword, keyword_value) in schema.members().filter(|&(keyword, value)| holds_schemas(keyword, value)) {
         let child = |place, value| Child { keyword, place, value };
         if HOLD_NAMED_SCHEMAS.contains(&keyword) {
-            let schemas = held.members().filter(|&(_, value)| !lists_names(keyword, value));
-            found.extend(schemas.map(|(name, value)| child(Place::Member(name), value)));
-        } else if held.kind() == JsonKind::Array {
-            found.extend(held.items().enumerate().map(|(index, value)| child(Place::Item(index), value)));
+            let schemas = keyword_value.members().filter(|&(_, value)| !lists_names(keyword, value));
+            subschemas.extend(schemas.map(|(name, value)| child(Place::Member(name), value)));
+        } else if keyword_value.kind() == JsonKind::Array {
+            subschemas.extend(keyword_value.items().enumerate().map(|(index, value)| child(Place::Item(index), value)));
         } else {
-            found.push(child(Place::Whole, held));
+            subschemas.push(child(Place::Whole, keyword_value));
         }
     }
-    found
+    subschemas
 }
 
 /// Counts the bytes of pointers.
@@ -119,6 +119,17 @@ enum Edge {
     Refers,
 }
 
+impl Edge {
+    /// Returns the edge from a schema to a subschema of its `keyword`.
+    fn of_keyword(keyword: &str) -> Self {
+        match keyword {
+            "not" | "if" => Self::Tests,
+            "definitions" | "$defs" => Self::Defines,
+            _ => Self::Applies,
+        }
+    }
+}
+
 /// Which subschema leads to which, by the ids of their values.
 pub(super) struct SubschemaGraph<'j> {
     json: &'j Json,
@@ -126,55 +137,55 @@ pub(super) struct SubschemaGraph<'j> {
 }
 
 impl<'j> SubschemaGraph<'j> {
-    /// Visits each subschema once. References are resolved as for the model, but not into other documents. A stored
-    /// text need not be valid, and then has only the references that can be resolved.
+    /// Builds the graph of which subschema contains or refers to which, within one document.
+    ///
+    /// A stored text need not be valid, so references that cannot be resolved are left out. It fails only if too many
+    /// of them point into this document.
     pub(super) fn of(json: &'j Arc<Json>) -> Result<Self, SchemaError> {
         let draft = Draft::of(json.root(), Tolerance::Strict).unwrap_or(Draft::Draft2019On);
-        let read = |tolerance| Documents::new(draft, tolerance, Arc::clone(json), &[]).ok();
-        let mut documents = read(Tolerance::Strict).or_else(|| read(Tolerance::Tolerant));
+        let read_documents = |tolerance| Documents::new(draft, tolerance, Arc::clone(json), &[]).ok();
+        let mut documents = read_documents(Tolerance::Strict).or_else(|| read_documents(Tolerance::Tolerant));
         let top = documents.as_ref().and_then(|documents| documents.top(0).ok());
 
         let mut waiting = vec![top.unwrap_or(SchemaLocation { document: 0, value: json.root().id(), base: "".into() })];
         // These are visited last, so that a subschema gets its base URI from where it is written.
         let mut reference_targets = Vec::new();
         let mut edges = HashMap::new();
-        let mut dangling = 0;
-        while let Some(at) = waiting.pop().or_else(|| reference_targets.pop()) {
-            if edges.contains_key(&at.value) {
+        let mut dangling_count = 0;
+        while let Some(location) = waiting.pop().or_else(|| reference_targets.pop()) {
+            if edges.contains_key(&location.value) {
                 continue;
             }
 
-            let schema = json.value(at.value);
+            let schema = json.value(location.value);
             let mut outgoing = Vec::new();
             for Child { keyword, value, .. } in children(schema) {
-                let edge = match keyword {
-                    "not" | "if" => Edge::Tests,
-                    "definitions" | "$defs" => Edge::Defines,
-                    _ => Edge::Applies,
-                };
-                outgoing.push((edge, value.id()));
-                let base =
-                    base_within(draft, Tolerance::Strict, &at.base, value).unwrap_or_else(|_| Arc::clone(&at.base));
+                outgoing.push((Edge::of_keyword(keyword), value.id()));
+                let base = base_within(draft, Tolerance::Strict, &location.base, value)
+                    .unwrap_or_else(|_| Arc::clone(&location.base));
                 waiting.push(SchemaLocation { document: 0, value: value.id(), base });
             }
 
             for reference in REFERENCES.into_iter().filter_map(|keyword| schema.get(keyword)?.as_str()) {
                 let Some(documents) = &mut documents else { break };
-                if let Ok(ReferenceTarget::Place(target)) = find(documents, &at, reference) {
+                if let Ok(ReferenceTarget::Place(target)) = find(documents, &location, reference) {
                     outgoing.push((Edge::Refers, target.value));
                     reference_targets.push(target);
-                } else {
-                    let document = uri::split_fragment(reference).0;
-                    let is_in_this_document =
-                        document.is_empty() || matches!(find(documents, &at, document), Ok(ReferenceTarget::Place(_)));
-                    dangling += usize::from(is_in_this_document);
+                    continue;
+                }
+
+                let document = uri::split_fragment(reference).0;
+                let is_in_this_document = document.is_empty()
+                    || matches!(find(documents, &location, document), Ok(ReferenceTarget::Place(_)));
+                if is_in_this_document {
+                    dangling_count += 1;
                 }
             }
 
-            if dangling > MAX_DANGLING {
+            if dangling_count > MAX_DANGLING {
                 return Err(SchemaError::new(format!("more than {MAX_DANGLING} references lead nowhere")));
             }
-            edges.insert(at.value, outgoing);
+            edges.insert(location.value, outgoing);
         }
         Ok(Self { json, edges })
     }
@@ -203,24 +214,24 @@ impl<'j> SubschemaGraph<'j> {
     /// Returns the outlying subschemas, sorted by their pointers.
     pub(super) fn outlying(&self) -> Result<Vec<DetachedTarget<'j>>, SchemaError> {
         let root = self.json.root();
-        let held: HashSet<u32> = self.ends(|edge| edge != Edge::Refers).chain([root.id()]).collect();
-        let ids: Vec<u32> = self.edges.keys().copied().filter(|id| !held.contains(id)).collect();
+        let contained_ids: HashSet<u32> = self.ends(|edge| edge != Edge::Refers).chain([root.id()]).collect();
+        let ids: Vec<u32> = self.edges.keys().copied().filter(|id| !contained_ids.contains(id)).collect();
         if ids.is_empty() {
             return Ok(Vec::new());
         }
         let parents = parents(root);
         let mut bytes = PointerBytes::default();
-        let mut found = Vec::new();
+        let mut targets = Vec::new();
         for id in ids {
-            let way = std::iter::successors(parents.get(&id), |(parent, _)| parents.get(parent));
-            let steps: Vec<String> = way.map(|(_, place)| place.step()).collect();
+            let ancestors = std::iter::successors(parents.get(&id), |(parent, _)| parents.get(parent));
+            let steps: Vec<String> = ancestors.map(|(_, place)| place.step()).collect();
             let pointer: String = steps.into_iter().rev().collect();
             bytes.add(pointer.len())?;
             let name = if let Some(&(_, Place::Member(name))) = parents.get(&id) { Some(name) } else { None };
-            found.push(DetachedTarget { pointer, name, value: self.json.value(id) });
+            targets.push(DetachedTarget { pointer, name, value: self.json.value(id) });
         }
-        found.sort_by(|left, right| left.pointer.cmp(&right.pointer));
-        Ok(found)
+        targets.sort_by(|left, right| left.pointer.cmp(&right.pointer));
+        Ok(targets)
     }
 }
 

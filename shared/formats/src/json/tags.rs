@@ -51,19 +51,23 @@ fn find(json: &Arc<Json>, graph: &Graph, edits: &[TagEdit]) -> Result<Vec<u32>, 
     edits.iter().map(find).collect()
 }
 
-/// Follows a path through the text alone: properties can be named without the lists around them in the model.
+/// Follows the path of a tag edit, such as `object.address.object.city`, through the JSON text. Returns the id of the
+/// value at its end, or `None` if the path leads nowhere.
+///
+/// Unlike a path through the parsed model, it need not name the combinations that only the model has.
 fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
     let mut words = path.split('.').peekable();
     let mut value = root;
     while let Some(word) = words.next() {
         value = match word {
             "object" => {
-                let Some(next) = words.peek().copied() else { return Some(value.id()) };
-                let keyword = if matches!(next, "definitions" | "$defs") { next } else { "properties" };
-                if keyword == next {
+                let Some(next_word) = words.peek().copied() else { return Some(value.id()) };
+                let keyword = if matches!(next_word, "definitions" | "$defs") { next_word } else { "properties" };
+                if keyword == next_word {
                     words.next();
                 }
 
+                // A name may contain dots, so it grows by a word at a time until it matches a member.
                 let members = value.get(keyword)?;
                 let mut name = words.next()?.to_owned();
                 while members.get(&name).is_none() {
@@ -83,6 +87,7 @@ fn by_text(root: Value<'_>, path: &str) -> Option<u32> {
                 };
                 match value.get(keyword) {
                     Some(list) => list.item(index.parse().ok()?)?,
+                    // Only the model has this combination, so the step is skipped.
                     None => value,
                 }
             }
@@ -117,21 +122,28 @@ struct TagWalker<'a> {
     /// The place before, and the text that is added to its path.
     places: Vec<(usize, String)>,
     stack: Vec<Visit>,
-    found: Vec<Entity>,
+    pending_entities: Vec<Entity>,
 }
 
 impl<'a> TagWalker<'a> {
     fn new(json: &'a Arc<Json>, graph: &'a Graph) -> Self {
         let start = Visit { graph: 0, id: graph.root, place: 0, in_field: false };
-        Self { json, graph, parts: Vec::new(), places: vec![(0, String::new())], stack: vec![start], found: Vec::new() }
+        Self {
+            json,
+            graph,
+            parts: Vec::new(),
+            places: vec![(0, String::new())],
+            stack: vec![start],
+            pending_entities: Vec::new(),
+        }
     }
 
     fn next(&mut self) -> Option<Entity> {
-        while self.found.is_empty() {
+        while self.pending_entities.is_empty() {
             let visit = self.stack.pop()?;
             self.visit(&visit);
         }
-        self.found.pop()
+        self.pending_entities.pop()
     }
 
     fn path(&self, place: usize) -> String {
@@ -156,7 +168,7 @@ impl<'a> TagWalker<'a> {
         length
     }
 
-    fn place(&mut self, before: usize, part: String) -> usize {
+    fn extend_path(&mut self, before: usize, part: String) -> usize {
         self.places.push((before, part));
         self.places.len() - 1
     }
@@ -185,11 +197,13 @@ impl<'a> TagWalker<'a> {
             _ => return,
         };
         for (id, part) in below {
-            let place = self.place(visit.place, part);
+            let place = self.extend_path(visit.place, part);
             self.stack.push(Visit { graph: visit.graph, id, place, in_field: false });
         }
     }
 
+    /// Records an object and its properties as entities that can have tags, and queues the subschemas of its properties
+    /// and definitions.
     fn visit_object(&mut self, visit: &Visit) {
         let graph = self.graph(visit.graph);
         let SchemaKind::Object(rules) = graph.kind(visit.id) else { return };
@@ -200,30 +214,32 @@ impl<'a> TagWalker<'a> {
         let definitions: Vec<(&'static str, String, NodeId)> =
             graph.definitions.get(&visit.id).cloned().unwrap_or_default();
 
-        let object = self.place(visit.place, "object".to_owned());
+        let object_path = self.extend_path(visit.place, "object".to_owned());
+        // An object that is directly a property's schema has been recorded as that field.
         if !visit.in_field
             && let Some(value) = object_value
         {
-            self.found.push(Entity { place: object, kind: EntityKind::Record, value });
+            self.pending_entities.push(Entity { place: object_path, kind: EntityKind::Record, value });
         }
 
         for (name, id, value) in properties {
-            let field = self.place(object, format!(".{name}"));
+            let field_path = self.extend_path(object_path, format!(".{name}"));
             if let Some(value) = value {
-                self.found.push(Entity { place: field, kind: EntityKind::Field, value });
+                self.pending_entities.push(Entity { place: field_path, kind: EntityKind::Field, value });
             }
-            let place = self.place(field, ".".to_owned());
+            let place = self.extend_path(field_path, ".".to_owned());
             self.stack.push(Visit { graph: visit.graph, id, place, in_field: true });
         }
 
         for (keyword, name, id) in definitions {
-            let place = self.place(object, format!(".{keyword}.{name}."));
+            let place = self.extend_path(object_path, format!(".{keyword}.{name}."));
             self.stack.push(Visit { graph: visit.graph, id, place, in_field: false });
         }
-        if !self.graph.splits_branches
-            && let Some(value) = object_value
-        {
-            self.visit_definitions(object, value);
+
+        // The model of an older draft has no definitions, so they are read from the text.
+        let is_older_draft = !self.graph.splits_branches;
+        if is_older_draft && let Some(value) = object_value {
+            self.visit_definitions(object_path, value);
         }
     }
 
@@ -235,7 +251,7 @@ impl<'a> TagWalker<'a> {
             let Ok(part) = parse::load_part(json, definition.id()) else { continue };
             let id = part.root;
             self.parts.push(part);
-            let place = self.place(object, format!(".definitions.{name}."));
+            let place = self.extend_path(object, format!(".definitions.{name}."));
             self.stack.push(Visit { graph: self.parts.len(), id, place, in_field: false });
         }
     }

@@ -16,7 +16,7 @@ struct UriParts<'a> {
     fragment: Option<&'a str>,
 }
 
-/// Checks that `text` can be a URI reference; the error is the problem.
+/// Checks that `text` is a valid URI reference. The error is a message that says what is wrong.
 pub(super) fn check(text: &str) -> Result<(), String> {
     let parts = cut(text);
     check_length(text)?;
@@ -31,9 +31,9 @@ pub(super) fn check(text: &str) -> Result<(), String> {
     }
 
     let authority = parts.authority.unwrap_or_default();
-    let open = authority.matches('[').count();
-    let close = authority.matches(']').count();
-    if open != close || open > 1 {
+    let opening_brackets = authority.matches('[').count();
+    let closing_brackets = authority.matches(']').count();
+    if opening_brackets != closing_brackets || opening_brackets > 1 {
         return Err(format!("Expected a closing bracket for an IPv6 address: {text}"));
     }
     let brackets_elsewhere = [Some(parts.path), parts.scheme].iter().flatten().any(|part| part.contains(['[', ']']));

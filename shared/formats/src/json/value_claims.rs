@@ -33,7 +33,10 @@ pub(super) struct ValueClaims<'a> {
     harms: JsonHarms<'a>,
 }
 
-/// Replaces the false ones among the causes of a refusal, or among the losses of an accepted change.
+/// Returns `causes`, with the misleading ones about types, constants and branches corrected.
+///
+/// Such a cause compares one keyword of two subschemas. If a union was regrouped, another branch may accept what the
+/// cause calls lost. The cause is then replaced by one that says what the value has lost across all its branches.
 pub(super) fn corrected(
     new: &Graph,
     old: &Graph,
@@ -46,32 +49,35 @@ pub(super) fn corrected(
     }
     let mut claims = ValueClaims::new(new, old, ValueIndex::between(new, old, direction, budget)?);
 
-    let mut corrected = Vec::new();
-    let mut without_loss = Vec::new();
+    let mut corrected_causes = Vec::new();
+    let mut harmless_causes = Vec::new();
     for mut cause in causes.iter().cloned() {
-        let Some((position, claim)) = claims.of_regrouped_value(&cause, budget)? else {
-            corrected.push(cause);
+        let Some((position, claim)) = claims.claim_if_regrouped(&cause, budget)? else {
+            corrected_causes.push(cause);
             continue;
         };
+
         let value = &claims.values.all[position];
+        let explains_refusal = cause.difference.is_some();
         match claim {
-            Claim::False if !value.lost.is_empty() || cause.difference.is_some() => {
+            Claim::False if !value.lost.is_empty() || explains_refusal => {
                 cause = claims.values.cause_of(value, &cause);
             }
             Claim::OtherList(_) => cause.sentence = claims.values.sentence_of(value, &cause.name),
             Claim::False | Claim::Lost(_) => {}
         }
+
         let is_only_regrouped = value.lost.is_empty() && cause.difference.is_some() && !matches!(claim, Claim::Lost(_));
-        if is_only_regrouped { without_loss.push(cause) } else { corrected.push(cause) }
+        if is_only_regrouped { harmless_causes.push(cause) } else { corrected_causes.push(cause) }
     }
 
-    // Each difference needs a cause.
-    for cause in without_loss {
-        if corrected.iter().all(|known| known.difference != cause.difference) {
-            corrected.push(cause);
+    // A regrouping that loses nothing is listed only if its difference would otherwise have no cause.
+    for cause in harmless_causes {
+        if corrected_causes.iter().all(|listed| listed.difference != cause.difference) {
+            corrected_causes.push(cause);
         }
     }
-    Ok(corrected)
+    Ok(corrected_causes)
 }
 
 impl<'a> ValueClaims<'a> {
@@ -91,7 +97,7 @@ impl<'a> ValueClaims<'a> {
 
         let mut confirmed = Vec::new();
         for loss in hidden {
-            match self.of_regrouped_value(&loss, budget)? {
+            match self.claim_if_regrouped(&loss, budget)? {
                 Some((position, _)) if complete.contains(&position) => {}
                 None | Some((_, Claim::Lost(_))) => confirmed.push(loss),
                 Some((position, Claim::OtherList(lost))) if !lost.is_empty() => {
@@ -128,8 +134,9 @@ impl<'a> ValueClaims<'a> {
         Ok(losses)
     }
 
-    /// Returns `None` if the branches of the cause's value correspond one to one, so that nothing can mislead.
-    fn of_regrouped_value(&mut self, cause: &Cause, budget: &mut Budget) -> Result<Option<(usize, Claim)>, Exceeded> {
+    /// Returns the position of the value that a cause is about, and the verdict on what the cause claims. Returns
+    /// `None` if the branches of that value correspond one to one, so that nothing can mislead.
+    fn claim_if_regrouped(&mut self, cause: &Cause, budget: &mut Budget) -> Result<Option<(usize, Claim)>, Exceeded> {
         let positions = self.values.positions_of(cause);
         budget.spend(positions.len())?;
         let has_name = |at: &&usize| dotted(&self.values.all[**at].branches.route) == cause.name;

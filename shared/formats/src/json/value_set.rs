@@ -20,16 +20,19 @@ pub(super) struct ValueSet<'a> {
 }
 
 impl<'a> ValueSet<'a> {
+    /// Summarizes which values a subschema allows, together with the parts that its `$ref` and `allOf` apply.
     pub(super) fn of(node: &DocumentCursor<'a>) -> Self {
         let parts = node.parts();
-        let all = |keyword: &'static str| parts.iter().filter_map(move |part| part.get(keyword));
+        let values_of = |keyword: &'static str| parts.iter().filter_map(move |part| part.get(keyword));
 
-        let unlimited = if node.is_false() { 0 } else { ANY_TYPE };
-        let mut types = all("type").fold(unlimited, |types, names| types & types_in(names));
-        let mut constants = all("const").next().map(|only| vec![only]);
+        let initial_types = if node.is_false() { 0 } else { ANY_TYPE };
+        let mut types = values_of("type").fold(initial_types, |types, names| types & types_in(names));
+        let mut constants = values_of("const").next().map(|constant| vec![constant]);
         if constants.is_none() {
-            constants = all("enum").next().map(|list| list.items().collect());
+            constants = values_of("enum").next().map(|list| list.items().collect());
         }
+
+        // Types and constants narrow each other.
         if let Some(constants) = &mut constants {
             constants.retain(|constant| types & type_of(*constant) != 0);
             types = constants.iter().fold(0, |types, constant| types | type_of(*constant));
@@ -43,13 +46,14 @@ impl<'a> ValueSet<'a> {
             constants,
             is_restricted: lists_containers || node.keywords().any(|keyword| !VALUE_KEYWORDS.contains(&keyword)),
             tags: tags.collect(),
-            declared: all("properties").flat_map(Value::members).map(|(name, _)| name).collect(),
-            required: all("required").flat_map(Value::items).filter_map(Value::as_str).collect(),
+            declared: values_of("properties").flat_map(Value::members).map(|(name, _)| name).collect(),
+            required: values_of("required").flat_map(Value::items).filter_map(Value::as_str).collect(),
             is_closed: node.child("additionalProperties").is_false() && node.get("patternProperties").is_none(),
         }
     }
 
-    /// Returns what producers write, or `None` if the branch does not say. One that declares properties means objects.
+    /// Returns the values that producers write, or `None` if the branch does not say. A branch that declares properties
+    /// and no type is taken to describe objects.
     pub(super) fn of_writer(node: &DocumentCursor<'a>) -> Option<Self> {
         let set = Self::of(node);
         if set.types != ANY_TYPE {
@@ -75,11 +79,14 @@ impl<'a> ValueSet<'a> {
         }
     }
 
-    /// Generators make a tag optional if it has a default. Beside a required tag, an optional constant is only a property.
+    /// Whether a constant property has another value here than in the writer.
+    ///
+    /// Generators make a tag optional if it has a default, so optional constants count too, unless the writer has a
+    /// required one.
     fn has_other_tag(&self, writer: &Self) -> bool {
         let has_required_tag = writer.tags.keys().any(|name| writer.required.contains(name));
         let mut tags = writer.tags.iter().filter(|(name, _)| !has_required_tag || writer.required.contains(*name));
-        tags.any(|(name, written)| self.tags.get(name).is_some_and(|tag| tag != written))
+        tags.any(|(name, writer_tag)| self.tags.get(name).is_some_and(|tag| tag != writer_tag))
     }
 
     fn refuses_objects_of(&self, writer: &Self) -> bool {

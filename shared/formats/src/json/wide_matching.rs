@@ -16,59 +16,102 @@ pub(super) const MIN_BRANCHES: usize = 8;
 /// After so many rounds, all remaining pairs are compared at once.
 const MAX_ROUNDS: usize = 3;
 
-/// Returns `None` while the outcome of some pair is not known.
+/// Whether each branch of the shorter list has a compatible partner of its own in the other list. Returns `None` while
+/// the outcome of some pair is not known.
+///
+/// Comparing all pairs would be quadratic, so each old branch is first compared only with a guessed partner.
 pub(super) fn is_complete(checker: &mut Checker<'_>, old: &[NodeId], new: &[NodeId], swapped: bool) -> Option<bool> {
-    let guesses = guess_partners(checker, old, new, swapped);
-    let fits = |checker: &mut Checker<'_>, row: usize, column: usize| {
-        checker.ask(old[row], new[column], swapped).is_some_and(|outcome| outcome.compatible)
-    };
-    let mut edges: Vec<Vec<usize>> = Vec::new();
-    for (row, guess) in guesses.into_iter().enumerate() {
-        edges.push(guess.into_iter().filter(|&column| fits(checker, row, column)).collect());
-    }
+    let lists = BranchLists { old, new, swapped };
 
+    // `edges[row]` has the new branches that are known to be compatible with the old branch `row`.
+    let mut edges = vec![Vec::new(); old.len()];
+    for (row, guess) in guess_partners(checker, old, new, swapped).into_iter().enumerate() {
+        if let Some(column) = guess
+            && lists.are_compatible(checker, row, column)
+        {
+            edges[row].push(column);
+        }
+    }
     if checker.needs_more() {
         return None;
     }
 
-    // A break in a shared definition leaves every branch unmatched. The first few that fit nothing decide already.
-    let needed = old.len().min(new.len());
-    let spare = old.len() - needed;
-    let unmatched: Vec<_> = (0..old.len()).filter(|&row| edges[row].is_empty()).collect();
-    let mut hopeless = 0;
-    for &row in unmatched.get(..=spare).unwrap_or_default() {
-        if checker.is_exhausted() {
-            return None;
-        }
-        hopeless += usize::from(!(0..new.len()).any(|column| fits(checker, row, column)));
-    }
-    if hopeless > spare && !checker.needs_more() {
+    if lists.has_too_many_unmatchable(checker, &edges)? {
         return Some(false);
     }
+    lists.complete_matching(checker, edges)
+}
 
-    let mut incomplete: Vec<_> = (0..old.len()).collect();
-    let mut contested = HashSet::<usize>::new();
-    let mut round = 0;
-    while !checker.needs_more() {
-        let partners = matching::maximum(&edges, new.len());
-        let count = partners.iter().flatten().count();
-        let may_gain =
-            |row: &mut usize| round == MAX_ROUNDS || partners[*row].is_none_or(|column| contested.contains(&column));
-        let rows: Vec<_> = incomplete.extract_if(.., may_gain).collect();
-        if count == needed || rows.is_empty() {
-            return Some(count == needed);
-        }
+/// The two lists of branches. A row is a position in `old`, and a column is a position in `new`.
+struct BranchLists<'l> {
+    old: &'l [NodeId],
+    new: &'l [NodeId],
+    swapped: bool,
+}
 
-        for row in rows {
-            edges[row] = (0..new.len()).filter(|&column| fits(checker, row, column)).collect();
-            contested.extend(&edges[row]);
+impl BranchLists<'_> {
+    fn needed_matches(&self) -> usize {
+        self.old.len().min(self.new.len())
+    }
+
+    /// Also returns false for a pair that has not been compared yet, which the checker then notes as needed.
+    fn are_compatible(&self, checker: &mut Checker<'_>, row: usize, column: usize) -> bool {
+        checker.ask(self.old[row], self.new[column], self.swapped).is_some_and(|outcome| outcome.compatible)
+    }
+
+    /// Whether the first few unmatched rows already prove that the matching cannot be complete. That saves work when a
+    /// break in a shared definition leaves every branch unmatched. Returns `None` if the checker exceeds a limit.
+    fn has_too_many_unmatchable(&self, checker: &mut Checker<'_>, edges: &[Vec<usize>]) -> Option<bool> {
+        let spare_rows = self.old.len() - self.needed_matches();
+        let unmatched_rows: Vec<_> = (0..self.old.len()).filter(|&row| edges[row].is_empty()).collect();
+
+        let mut unmatchable_count = 0;
+        for &row in unmatched_rows.get(..=spare_rows).unwrap_or_default() {
             if checker.is_exhausted() {
                 return None;
             }
+            let has_partner = (0..self.new.len()).any(|column| self.are_compatible(checker, row, column));
+            if !has_partner {
+                unmatchable_count += 1;
+            }
         }
-        round += 1;
+        Some(unmatchable_count > spare_rows && !checker.needs_more())
     }
-    None
+
+    /// Adds compatible pairs to `edges` until the matching is complete (`true`) or cannot grow (`false`). Returns
+    /// `None` while the outcome of some pair is not known.
+    ///
+    /// Each round expands some old branches, which means comparing them with all new ones: those without a partner,
+    /// and those whose partner an expanded branch could use.
+    fn complete_matching(&self, checker: &mut Checker<'_>, mut edges: Vec<Vec<usize>>) -> Option<bool> {
+        let mut unexpanded_rows: Vec<_> = (0..self.old.len()).collect();
+        let mut contested_columns = HashSet::<usize>::new();
+        let mut round = 0;
+        while !checker.needs_more() {
+            let partners = matching::maximum(&edges, self.new.len());
+            if partners.iter().flatten().count() == self.needed_matches() {
+                return Some(true);
+            }
+
+            let needs_expansion = |row: &mut usize| {
+                round == MAX_ROUNDS || partners[*row].is_none_or(|column| contested_columns.contains(&column))
+            };
+            let rows_to_expand: Vec<_> = unexpanded_rows.extract_if(.., needs_expansion).collect();
+            if rows_to_expand.is_empty() {
+                return Some(false);
+            }
+
+            for row in rows_to_expand {
+                edges[row] = (0..self.new.len()).filter(|&column| self.are_compatible(checker, row, column)).collect();
+                contested_columns.extend(&edges[row]);
+                if checker.is_exhausted() {
+                    return None;
+                }
+            }
+            round += 1;
+        }
+        None
+    }
 }
 
 /// Pairs the branches that have the same constants, and then the others in their order.

@@ -7,61 +7,81 @@ use crate::cause::Step;
 use std::ops::Range;
 
 impl Solver<'_, '_> {
+    /// Looks for an array that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
+    /// constraint must hold, or that it must fail.
     pub(super) fn find_array(&mut self, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
-        let mut sizes = self.sizes(ARRAY, atoms);
-        // From this index on, all items have the same constraints.
-        let mut tail = 0;
-        for &atom in atoms {
-            match (formulas.constraint(atom), atom.holds) {
-                (Constraint::Item(index) | Constraint::ItemsFrom(index), false) => {
-                    sizes.start = sizes.start.max(index + 1);
-                }
-                (Constraint::Contains(count), true) => sizes.start = sizes.start.max(*count),
-                (Constraint::Unique, false) => sizes.start = sizes.start.max(2),
-                _ => {}
-            }
-            match formulas.constraint(atom) {
-                Constraint::Item(index) => tail = tail.max(index + 1),
-                Constraint::ItemsFrom(index) => tail = tail.max(*index),
-                _ => {}
-            }
-        }
+        let sizes = self.array_sizes(atoms);
         if sizes.is_empty() {
             return Ok(None);
         }
 
+        // All items from `tuple_length` on have the same constraints, so the first of them stands for the rest.
+        let distinct_positions = self.tuple_length(atoms) + 1;
+
+        // Each item of the shortest allowed array must have a possible value.
         let mut witness = Witness::default();
-        for index in 0..sizes.start.min(tail + 1) {
+        for index in 0..sizes.start.min(distinct_positions) {
             let Some((_, item)) = self.find_item(atoms, index..index + 1, &[])? else { return Ok(None) };
-            if let Some(atom) =
-                atoms.iter().find(|atom| !atom.holds && *formulas.constraint(**atom) == Constraint::Item(index))
-            {
+            let violated_atom =
+                atoms.iter().find(|atom| !atom.holds && *formulas.constraint(**atom) == Constraint::Item(index));
+            if let Some(atom) = violated_atom {
                 witness.include(item, Step::Item(index), formulas.is_changed(atom.term));
             } else {
                 witness.is_uncertain |= item.is_uncertain;
             }
         }
 
-        let end = (sizes.end - 1).min(tail + 1);
+        // A failing `items` needs an item that violates its subschema, and `contains` needs one that satisfies it.
+        let search_end = (sizes.end - 1).min(distinct_positions);
         for &atom in atoms {
-            let first = match (formulas.constraint(atom), atom.holds) {
-                (Constraint::ItemsFrom(first), false) => *first,
+            let first_index = match (formulas.constraint(atom), atom.holds) {
+                (Constraint::ItemsFrom(first_index), false) => *first_index,
                 (Constraint::Contains(1..), true) => 0,
-                (Constraint::Contains(count), false) if self.must_contain(atoms, atom, *count, end)? => {
+                (Constraint::Contains(count), false) if self.must_contain(atoms, atom, *count, search_end)? => {
                     return Ok(None);
                 }
                 _ => continue,
             };
 
-            let wanted = Literal { term: formulas.operand(atom, 0), ..atom };
-            let Some((index, mut item)) = self.find_item(atoms, first..end, &[wanted])? else { return Ok(None) };
+            let item_demand = Literal { term: formulas.operand(atom, 0), ..atom };
+            let Some((index, mut item)) = self.find_item(atoms, first_index..search_end, &[item_demand])? else {
+                return Ok(None);
+            };
             if atom.holds {
                 item.violation = None;
             }
             witness.include(item, Step::Item(index), formulas.is_changed(atom.term));
         }
         Ok(Some(witness))
+    }
+
+    /// Returns the lengths that an array may have. Some atoms need items to exist: a failing `uniqueItems` needs two.
+    fn array_sizes(&self, atoms: &[Literal]) -> Range<usize> {
+        let mut sizes = self.sizes(ARRAY, atoms);
+        for &atom in atoms {
+            let needed_items = match (self.formulas.constraint(atom), atom.holds) {
+                (Constraint::Item(index) | Constraint::ItemsFrom(index), false) => index + 1,
+                (Constraint::Contains(count), true) => *count,
+                (Constraint::Unique, false) => 2,
+                _ => continue,
+            };
+            sizes.start = sizes.start.max(needed_items);
+        }
+        sizes
+    }
+
+    /// Returns the index from which all items have the same constraints.
+    fn tuple_length(&self, atoms: &[Literal]) -> usize {
+        let mut length = 0;
+        for &atom in atoms {
+            match self.formulas.constraint(atom) {
+                Constraint::Item(index) => length = length.max(index + 1),
+                Constraint::ItemsFrom(index) => length = length.max(*index),
+                _ => {}
+            }
+        }
+        length
     }
 
     /// Whether the other constraints force at least `count` items to satisfy the operand of `contains`.
@@ -92,12 +112,12 @@ impl Solver<'_, '_> {
         Ok(false)
     }
 
-    /// Returns the first of the indexes at which an item can also satisfy `wanted`.
+    /// Returns the first of the indexes at which an item can satisfy both the `atoms` of its array and `extra_demands`.
     fn find_item(
         &mut self,
         atoms: &[Literal],
         indexes: Range<usize>,
-        wanted: &[Literal],
+        extra_demands: &[Literal],
     ) -> Result<Option<(usize, Witness)>, Exceeded> {
         let formulas = self.formulas;
         for index in indexes {
@@ -110,7 +130,7 @@ impl Solver<'_, '_> {
             };
             let literals =
                 atoms.iter().filter(applies).map(|&atom| Literal { term: formulas.operand(atom, 0), ..atom });
-            if let Some(item) = self.find_value(literals.chain(wanted.iter().copied()).collect())? {
+            if let Some(item) = self.find_value(literals.chain(extra_demands.iter().copied()).collect())? {
                 return Ok(Some((index, item)));
             }
         }

@@ -211,38 +211,42 @@ impl<'a> Formulas<'a> {
         !self.classes_of_both.contains(&self.classes[term])
     }
 
-    /// Finds the equal terms by partition refinement. All references begin as equal, and each round looks through one
-    /// more.
+    /// Gives equal terms the same number in `classes`, and records which classes occur in both versions.
+    ///
+    /// Two terms are equal if they have the same constraint and equal operands. References can form cycles, so this
+    /// uses partition refinement: all references begin as equal, and each round tells them apart by the classes that
+    /// their targets had in the round before. It ends when a round splits no class.
     pub(super) fn classify(&mut self, budget: &mut Budget) -> Result<(), Exceeded> {
         let mut constraints = HashMap::new();
-        let labels: Vec<_> = self.terms.iter().map(|term| intern(&mut constraints, &term.constraint)).collect();
+        let constraint_ids: Vec<_> = self.terms.iter().map(|term| intern(&mut constraints, &term.constraint)).collect();
         let has_references = constraints.contains_key(&Constraint::Reference);
 
         self.classes = vec![0; self.terms.len()];
-        let mut count = 0;
+        let mut class_count = 0;
         loop {
             budget.spend(self.terms.len())?;
-            let previous = self.classes.clone();
+            let previous_classes = self.classes.clone();
             let mut signatures = HashMap::new();
             for &id in self.top_down.iter().rev() {
                 let term = &self.terms[id];
-                let classes = if term.constraint == Constraint::Reference { &previous } else { &self.classes };
-                let mut operands: Vec<_> = term.operands.iter().map(|&operand| classes[operand]).collect();
+                let classes = if term.constraint == Constraint::Reference { &previous_classes } else { &self.classes };
+                let mut operand_classes: Vec<_> = term.operands.iter().map(|&operand| classes[operand]).collect();
+                // The order of operands does not matter in `allOf` and other logical combinations.
                 if term.constraint.is_connective() {
-                    operands.sort_unstable();
+                    operand_classes.sort_unstable();
                 }
-                self.classes[id] = intern(&mut signatures, (labels[id], operands));
+                self.classes[id] = intern(&mut signatures, (constraint_ids[id], operand_classes));
             }
 
-            if !has_references || signatures.len() == count {
+            if !has_references || signatures.len() == class_count {
                 break;
             }
-            count = signatures.len();
+            class_count = signatures.len();
         }
 
-        let (of_writer, of_reader) = self.classes.split_at(self.reader_root);
-        let of_writer: HashSet<_> = of_writer.iter().collect();
-        self.classes_of_both = of_reader.iter().filter(|class| of_writer.contains(class)).copied().collect();
+        let (writer_classes, reader_classes) = self.classes.split_at(self.reader_root);
+        let writer_classes: HashSet<_> = writer_classes.iter().collect();
+        self.classes_of_both = reader_classes.iter().filter(|class| writer_classes.contains(class)).copied().collect();
         Ok(())
     }
 }

@@ -60,6 +60,7 @@ pub(super) enum Listing<'a> {
 }
 
 impl Listing<'_> {
+    /// Whether to report the reader's `keyword`, which the value at `route` violates.
     fn has(self, keyword: impl FnOnce() -> Site, route: &[Step]) -> bool {
         match self {
             Self::FirstOfEachProperty => true,
@@ -76,20 +77,26 @@ impl Listing<'_> {
     }
 }
 
+/// Adds to `losses` the keywords of the reader's schema that refuse a record which is valid for the writer.
+///
+/// Both schemas become logical formulas, and a solver looks for a value that satisfies the writer's and violates the
+/// reader's. Each value reveals one keyword, which the next search leaves out. If the searches cannot be completed, the
+/// last cause that is added says so.
 pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec<Cause>) -> Result<(), Exceeded> {
     let LossSearch { new, old, former_reader, direction, policy, listing } = search;
     let (reader, writer) = direction.arrange(new, old);
-    let (read, written, route) = match listing {
+    let (reader_schema, writer_schema, route_prefix) = match listing {
         Listing::LimitsOf(pair) => (pair.reader.clone(), pair.writer.clone(), &pair.route[..]),
         _ => (DocumentCursor::root(reader), DocumentCursor::root(writer), &[][..]),
     };
 
     let mut formulas = Formulas::default();
-    let mut problem = vec![Literal::holding(translate::translate_part(&written, None, &mut formulas, budget)?)];
+    let writer_root = translate::translate_part(&writer_schema, None, &mut formulas, budget)?;
+    let mut problem = vec![Literal::holding(writer_root)];
     if let Some(former_reader) = former_reader {
         problem.push(Literal::holding(translate::translate(former_reader, &mut formulas, budget)?));
     }
-    formulas.reader_root = translate::translate_part(&read, None, &mut formulas, budget)?;
+    formulas.reader_root = translate::translate_part(&reader_schema, None, &mut formulas, budget)?;
     problem.push(Literal::failing(formulas.reader_root));
     if formulas.is_too_large() {
         losses.push(Cause::undecided(&format!("it needs more than {MAX_MEGABYTES} MB of memory")));
@@ -100,28 +107,31 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
     let describer = Describer { formulas: &formulas, reader, writer, direction };
     let mut solver = Solver::new(&formulas, policy, budget);
     if let Listing::EditsOfKeptBranches(counterparts) = listing {
-        lost_branches(&formulas, counterparts).for_each(|branch| solver.rule_out(branch));
+        for branch in lost_branches(&formulas, counterparts) {
+            solver.rule_out(branch);
+        }
     }
-    let document_bytes: LazyCell<usize, _> = LazyCell::new(|| {
-        let documents = reader.documents.iter().chain(writer.documents.iter());
-        documents.map(|document| document.root().to_text(KeyOrder::Kept).len()).sum()
-    });
+    let document_bytes: LazyCell<usize, _> = LazyCell::new(|| text_bytes(reader) + text_bytes(writer));
 
-    let mut names = HashSet::new();
+    let mut seen_properties = HashSet::new();
     for _ in 0..MAX_SEARCHES {
         let Some(witness) = solver.find_value(problem.clone())? else { return Ok(()) };
         let Some(mut violation) = witness.violation else { break };
-        violation.route = [route, &violation.route].concat();
+        violation.route = [route_prefix, &violation.route].concat();
         let term = violation.term;
-        let name = dotted(&violation.route);
-        solver.budget.spend_reading(name.len())?;
-        if !names.insert(name) && matches!(listing, Listing::FirstOfEachProperty) {
+
+        let property_path = dotted(&violation.route);
+        solver.budget.spend_reading(property_path.len())?;
+        let is_repeated_property = !seen_properties.insert(property_path);
+        if is_repeated_property && matches!(listing, Listing::FirstOfEachProperty) {
             solver.exclude(term);
             continue;
         }
 
         let is_listed = listing.has(|| site_of(reader, formulas.terms[term].keyword), &violation.route);
         match listing {
+            // A record fails a union only if it violates every branch, so later values must still be free to violate
+            // this term.
             Listing::EditsOfKeptBranches(_) if !is_listed => solver.excuse(term),
             _ => solver.exclude(term),
         }
@@ -130,12 +140,18 @@ pub(super) fn find(search: LossSearch<'_>, budget: &mut Budget, losses: &mut Vec
             solver.budget.spend_reading(loss.name.len() + loss.site.owner.len())?;
             losses.push(loss);
         }
+
         // Finding a pointer and quoting a keyword can each walk the whole document.
         solver.budget.spend(formulas.terms.len())?;
         solver.budget.spend_copying(*document_bytes)?;
     }
     losses.push(Cause::undecided("the schema has further changes of validating keywords"));
     Ok(())
+}
+
+/// Returns the length of all documents of a schema as JSON text.
+fn text_bytes(graph: &Graph) -> usize {
+    graph.documents.iter().map(|document| document.root().to_text(KeyOrder::Kept).len()).sum()
 }
 
 /// Returns false only if the reader accepts each value of the writer that has only declared properties, or this one
@@ -203,33 +219,37 @@ fn quote(keyword: Keyword<'_>) -> String {
 
 impl Describer<'_, '_> {
     /// Returns a clause on how the reader's keyword differs from the writer's, if it does.
-    fn contrast(&self, read: Keyword<'_>, written: Keyword<'_>) -> Option<String> {
-        if read.name == "enum" && written.name == "enum" {
+    fn contrast(&self, reader_keyword: Keyword<'_>, writer_keyword: Keyword<'_>) -> Option<String> {
+        if reader_keyword.name == "enum" && writer_keyword.name == "enum" {
             let lost = LostItem::of_enum(
-                &DocumentCursor::at(self.reader, read.document, read.value),
-                &DocumentCursor::at(self.writer, written.document, written.value),
+                &DocumentCursor::at(self.reader, reader_keyword.document, reader_keyword.value),
+                &DocumentCursor::at(self.writer, writer_keyword.document, writer_keyword.value),
             );
             return (!lost.is_empty()).then(|| describe_loss(&lost, self.direction));
         }
 
         let (reader, writer) = self.direction.arrange("new", "old");
-        let [demand, other] = brief_pair(&read.value.to_text(KeyOrder::Kept), &written.value.to_text(KeyOrder::Kept));
-        (read.name != written.name || demand != other).then(|| {
+        let [reader_text, writer_text] =
+            brief_pair(&reader_keyword.value.to_text(KeyOrder::Kept), &writer_keyword.value.to_text(KeyOrder::Kept));
+        (reader_keyword.name != writer_keyword.name || reader_text != writer_text).then(|| {
             format!(
-                "has \"{}\": {other} in the {writer} version and \"{}\": {demand} in the {reader} one",
-                written.name, read.name
+                "has \"{}\": {writer_text} in the {writer} version and \"{}\": {reader_text} in the {reader} one",
+                writer_keyword.name, reader_keyword.name
             )
         })
     }
 
+    /// Turns a violated keyword of the reader into a cause, whose sentence says what has changed and what that means
+    /// for consumers. `is_uncertain` means that the solver could not tell whether a violating record exists.
     fn describe(&self, violation: Violation, is_uncertain: bool) -> Cause {
         let (reader, writer) = self.direction.arrange("new", "old");
         let term = &self.formulas.terms[violation.term];
-        let counterpart = violation.counterpart.map(|term| self.formulas.terms[term].keyword);
+        let writer_keyword = violation.counterpart.map(|term| self.formulas.terms[term].keyword);
         let mut site = site_of(self.reader, term.keyword);
 
         let demand = quote(term.keyword);
-        let change = match (&term.constraint, counterpart.and_then(|other| self.contrast(term.keyword, other))) {
+        let contrast = writer_keyword.and_then(|keyword| self.contrast(term.keyword, keyword));
+        let change = match (&term.constraint, contrast) {
             (Constraint::Required(_), _) => {
                 format!(
                     "may be missing in the {writer} version, and the {reader} one requires it at {}",
@@ -243,17 +263,21 @@ impl Describer<'_, '_> {
             _ => format!("allows values in the {writer} version that must satisfy {demand} in the {reader} one"),
         };
 
-        if let (Direction::Forward, Some(keyword)) = (self.direction, counterpart) {
+        // Point to the new version, which is the writer in a forward check.
+        if let (Direction::Forward, Some(keyword)) = (self.direction, writer_keyword) {
             site = site_of(self.writer, keyword);
         }
 
         let name = dotted(&violation.route);
         let subject = subject_named(&name);
-        let checked = if matches!(term.constraint, Constraint::Format(_)) { " formats" } else { "" };
+        let format_qualifier = if matches!(term.constraint, Constraint::Format(_)) { " formats" } else { "" };
         let (kind, effect) = if is_uncertain {
             (LossKind::Undecided, format!(". The analysis cannot decide whether every {writer} record stays valid"))
         } else {
-            (LossKind::RecordRefused, format!(", so consumers that validate{checked} refuse some {writer} records"))
+            (
+                LossKind::RecordRefused,
+                format!(", so consumers that validate{format_qualifier} refuse some {writer} records"),
+            )
         };
 
         let probe = Probe { route: violation.route, ..Probe::default() };

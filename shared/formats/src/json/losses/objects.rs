@@ -62,19 +62,28 @@ impl<'a> Solver<'_, 'a> {
         Ok(demands.by_name.contains_key(name) && self.find_member(demands, name, invalid)?.is_none())
     }
 
+    /// Looks for an object that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
+    /// constraint must hold, or that it must fail.
     pub(super) fn find_object(&mut self, branch: &Branch<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let demands = self.object_demands(atoms);
         let sizes = self.sizes(OBJECT, atoms);
-        if sizes.start.max(demands.present.len()) >= sizes.end || !demands.present.is_disjoint(&demands.absent) {
+        let min_members = sizes.start.max(demands.present.len());
+        if min_members >= sizes.end || !demands.present.is_disjoint(&demands.absent) {
             return Ok(None);
         }
 
+        // Each member that must be present needs a possible value.
         let mut witness = Witness::default();
         for &name in &demands.present {
             let terms = || demands.by_name[name].iter().map(|atom| atom.term);
-            let is_of_writer = demands.by_name[name].iter().any(|atom| atom.holds && !formulas.is_of_reader(atom.term));
-            if self.policy == Policy::Lenient && !is_of_writer && !self.may_be_written(branch, &demands, name)? {
+            // The lenient policy assumes that producers write only the properties that their schema declares.
+            let is_declared_by_writer =
+                demands.by_name[name].iter().any(|atom| atom.holds && !formulas.is_of_reader(atom.term));
+            if self.policy == Policy::Lenient
+                && !is_declared_by_writer
+                && !self.may_be_written(branch, &demands, name)?
+            {
                 return Ok(None);
             }
 
@@ -85,12 +94,16 @@ impl<'a> Solver<'_, 'a> {
             }
         }
 
-        let has_room = demands.present.len() + 1 < sizes.end;
+        // Each rule that must fail, such as `additionalProperties`, needs a member that violates it.
+        let has_room_for_member = demands.present.len() + 1 < sizes.end;
         for &rule in &demands.violated_rules {
-            let Some((name, member)) = self.find_violating_member(&demands, rule, has_room)? else { return Ok(None) };
+            let Some((name, member)) = self.find_violating_member(&demands, rule, has_room_for_member)? else {
+                return Ok(None);
+            };
             witness.include(member, Step::Member(name.to_owned()), formulas.is_changed(rule.term));
         }
 
+        // The minimum size may demand more members than the constraints name.
         let needs_other_names = sizes.start > demands.by_name.len() - demands.absent.len();
         if needs_other_names && self.find_unnamed_member(&demands, UnnamedMember::default())?.is_none() {
             return Ok(None);
@@ -118,17 +131,23 @@ impl<'a> Solver<'_, 'a> {
         let formulas = self.formulas;
         let names_beside =
             |term: TermId| formulas.terms[term].keyword.value.members().map(|(name, _)| name).collect::<HashSet<_>>();
-        let of_other_branch = names_beside(declaration);
-        self.budget.spend(demands.by_name.len() + of_other_branch.len())?;
-        let is_own = |atom: &Literal| atom.holds && !formulas.is_of_reader(atom.term);
-        let own =
-            demands.by_name.iter().filter(|(name, atoms)| atoms.iter().any(is_own) && !of_other_branch.contains(*name));
-        let own: HashSet<_> = own.map(|(name, _)| *name).collect();
+        let other_branch_names = names_beside(declaration);
+        self.budget.spend(demands.by_name.len() + other_branch_names.len())?;
+        let holds_for_writer = |atom: &Literal| atom.holds && !formulas.is_of_reader(atom.term);
+        let chosen_branch_names = demands
+            .by_name
+            .iter()
+            .filter(|(name, atoms)| atoms.iter().any(holds_for_writer) && !other_branch_names.contains(*name));
+        let chosen_branch_names: HashSet<_> = chosen_branch_names.map(|(name, _)| *name).collect();
 
-        let of_reader = demands.by_name[name].iter().filter(|atom| formulas.is_of_reader(atom.term));
-        let mut readers = of_reader.map(|atom| names_beside(atom.term));
-        Ok(!own.is_empty()
-            && readers.all(|read| read.contains(name) && read.is_superset(&of_other_branch) && read.is_disjoint(&own)))
+        let reader_atoms = demands.by_name[name].iter().filter(|atom| formulas.is_of_reader(atom.term));
+        let mut reader_name_sets = reader_atoms.map(|atom| names_beside(atom.term));
+        Ok(!chosen_branch_names.is_empty()
+            && reader_name_sets.all(|names| {
+                names.contains(name)
+                    && names.is_superset(&other_branch_names)
+                    && names.is_disjoint(&chosen_branch_names)
+            }))
     }
 
     /// Returns a term of the writer that declares a name. `narrow` chooses among the operands of a union.

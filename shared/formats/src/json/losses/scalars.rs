@@ -34,6 +34,16 @@ impl RangeEnd {
     }
 }
 
+/// What the limits and `multipleOf` constraints among some atoms demand of a number.
+struct NumberDemands<'a> {
+    lower: RangeEnd,
+    negated_upper: RangeEnd,
+    /// The number must be a multiple of each of these.
+    divisors: Vec<&'a str>,
+    /// The number must be a multiple of none of these.
+    non_divisors: Vec<&'a str>,
+}
+
 fn is_literal(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-_:/@ ".contains(letter)
 }
@@ -170,46 +180,37 @@ impl<'a> Solver<'_, 'a> {
         sizes
     }
 
+    /// Looks for a number that satisfies all `atoms`, and returns `None` if there is none. `json_type` is either
+    /// `INTEGER` or `FRACTION`. Each atom says that one constraint must hold, or that it must fail.
     fn find_number(&mut self, json_type: Types, atoms: &[Literal]) -> Solution {
-        let mut lower = RangeEnd { value: f64::NEG_INFINITY, is_exclusive: false };
-        // The upper end is stored negated, so that the greater of two limits is the stricter one at both ends.
-        let mut upper = lower;
-        let mut divisors = Vec::new();
-        let mut non_divisors = Vec::new();
-        for &atom in atoms {
-            match *self.formulas.constraint(atom) {
-                Constraint::Limit { value, is_upper, is_exclusive } => {
-                    let (end, sign) = if is_upper == atom.holds { (&mut upper, -1.0) } else { (&mut lower, 1.0) };
-                    let limit = RangeEnd { value: sign * as_double(value), is_exclusive: is_exclusive == atom.holds };
-                    if limit > *end {
-                        *end = limit;
-                    }
-                }
-                Constraint::MultipleOf(divisor) if atom.holds => divisors.push(divisor),
-                Constraint::MultipleOf(divisor) => non_divisors.push(divisor),
-                _ => {}
-            }
-        }
+        let NumberDemands { lower, negated_upper, mut divisors, mut non_divisors } = self.number_demands(atoms);
 
-        if lower.value >= -upper.value {
+        // If the limits meet or cross, the lower one is the only candidate.
+        if lower.value >= -negated_upper.value {
             return self.try_values([&Scalar::number(&lower.value.to_string())], json_type, atoms);
         }
 
         // In a short range, every integer is tried.
-        let first = lower.first_integer();
-        let width = -upper.first_integer() - first;
+        let first_integer = lower.first_integer();
+        let last_integer = -negated_upper.first_integer();
+        let width = last_integer - first_integer;
         if json_type == INTEGER && width < f64::from(MAX_TRIED) {
             let offsets = (0..MAX_TRIED).map(f64::from).take_while(|offset| *offset <= width);
-            let values: Vec<_> = offsets.map(|offset| Scalar::number(&(first + offset).to_string())).collect();
+            let values: Vec<_> = offsets.map(|offset| Scalar::number(&(first_integer + offset).to_string())).collect();
             return self.try_values(&values, json_type, atoms);
         }
 
+        // No candidates are tried in other ranges, so it stays open whether a common multiple lies within the limits.
         let is_uncertain = divisors.len() > 1 || (!divisors.is_empty() && width.is_finite());
+
+        // An integer is a multiple of 1, and a fraction is not.
         if json_type == INTEGER {
             divisors.push("1");
         } else {
             non_divisors.push("1");
         }
+
+        // The demands may contradict each other: no multiple of 4 can avoid being a multiple of 2.
         for divisor in divisors {
             for non_divisor in &non_divisors {
                 if self.divides(non_divisor, divisor)? {
@@ -220,6 +221,38 @@ impl<'a> Solver<'_, 'a> {
         Ok(Some(Witness::uncertain_if(is_uncertain)))
     }
 
+    /// Collects the strictest limits, and the divisors.
+    fn number_demands(&self, atoms: &[Literal]) -> NumberDemands<'a> {
+        let unlimited = RangeEnd { value: f64::NEG_INFINITY, is_exclusive: false };
+        let mut demands = NumberDemands {
+            lower: unlimited,
+            negated_upper: unlimited,
+            divisors: Vec::new(),
+            non_divisors: Vec::new(),
+        };
+
+        for &atom in atoms {
+            match *self.formulas.constraint(atom) {
+                Constraint::Limit { value, is_upper, is_exclusive } => {
+                    // A limit that must fail turns into its opposite: "not at most 5" means "more than 5".
+                    let limits_from_above = is_upper == atom.holds;
+                    let (end, sign) =
+                        if limits_from_above { (&mut demands.negated_upper, -1.0) } else { (&mut demands.lower, 1.0) };
+                    let limit = RangeEnd { value: sign * as_double(value), is_exclusive: is_exclusive == atom.holds };
+                    if limit > *end {
+                        *end = limit;
+                    }
+                }
+                Constraint::MultipleOf(divisor) if atom.holds => demands.divisors.push(divisor),
+                Constraint::MultipleOf(divisor) => demands.non_divisors.push(divisor),
+                _ => {}
+            }
+        }
+        demands
+    }
+
+    /// Looks for a string that satisfies all `atoms`, and returns `None` if there is none. Each atom says that one
+    /// constraint must hold, or that it must fail.
     fn find_string(&mut self, goal: &SolverGoal<'a>, atoms: &[Literal]) -> Solution {
         let formulas = self.formulas;
         let sizes = self.sizes(STRING, atoms);
@@ -230,6 +263,7 @@ impl<'a> Solver<'_, 'a> {
             return self.try_values([&Scalar::Text("")], STRING, atoms);
         }
 
+        // If a pattern spells out its matches, as `^(a|b)$` does, those are the only candidates.
         for &atom in atoms.iter().filter(|atom| atom.holds) {
             if let Constraint::Pattern(pattern) = *formulas.constraint(atom)
                 && let Some(values) = list_matches(pattern, sizes.end)
@@ -238,32 +272,48 @@ impl<'a> Solver<'_, 'a> {
             }
         }
 
-        let is_syntax =
+        // Otherwise a string is assumed to exist, unless the patterns and formats plainly contradict each other.
+        let is_pattern_or_format =
             |atom: &Literal| matches!(formulas.constraint(*atom), Constraint::Pattern(_) | Constraint::Format(_));
-        let (met, unmet): (Vec<_>, Vec<_>) = atoms.iter().copied().filter(is_syntax).partition(|atom| atom.holds);
-        self.budget.spend(met.len() * atoms.len())?;
-        let every_string = Constraint::Pattern("");
-        for known in met.iter().map(|&atom| formulas.constraint(atom)).chain([&every_string]) {
-            if met
-                .iter()
-                .chain(&unmet)
-                .any(|&atom| implied_truth(known, formulas.constraint(atom)) == Some(!atom.holds))
-            {
-                return Ok(None);
-            }
+        let (must_match, must_not_match): (Vec<_>, Vec<_>) =
+            atoms.iter().copied().filter(is_pattern_or_format).partition(|atom| atom.holds);
+        self.budget.spend(must_match.len() * atoms.len())?;
+        if self.has_syntax_contradiction(&must_match, &must_not_match) {
+            return Ok(None);
         }
 
-        // A pattern or format may imply a length, a list of values or another pattern.
-        let may_be_implied =
-            |known: Literal, other: Literal| match (formulas.constraint(known), formulas.constraint(other)) {
-                (Constraint::Format(_), Constraint::Format(_)) | (_, Constraint::Type(_)) => false,
-                (known, demand) => !other.holds && implied_truth(known, demand) != Some(false),
-            };
-        let is_uncertain = met.iter().any(|&known| {
-            formulas.constraint(known) != formulas.constraint(met[0])
-                || atoms.iter().any(|&other| may_be_implied(known, other))
-        });
+        let is_uncertain = self.may_hide_contradiction(&must_match, atoms);
         Ok(Some(Witness::uncertain_if(is_uncertain)))
+    }
+
+    /// Whether it is easy to see that no string has all patterns and formats of one list, and none of the other.
+    fn has_syntax_contradiction(&self, must_match: &[Literal], must_not_match: &[Literal]) -> bool {
+        let every_string = Constraint::Pattern("");
+        let premises = must_match.iter().map(|&atom| self.formulas.constraint(atom));
+        for premise in premises.chain([&every_string]) {
+            for &atom in must_match.iter().chain(must_not_match) {
+                if implied_truth(premise, self.formulas.constraint(atom)) == Some(!atom.holds) {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// Whether the patterns and formats in `must_match` may contradict each other or `atoms` in a way that the solver
+    /// cannot see. Each may imply a length, a list of values or another pattern.
+    fn may_hide_contradiction(&self, must_match: &[Literal], atoms: &[Literal]) -> bool {
+        let formulas = self.formulas;
+        let may_contradict =
+            |premise: Literal, atom: Literal| match (formulas.constraint(premise), formulas.constraint(atom)) {
+                (Constraint::Format(_), Constraint::Format(_)) | (_, Constraint::Type(_)) => false,
+                (syntax, demand) => !atom.holds && implied_truth(syntax, demand) != Some(false),
+            };
+
+        must_match.iter().any(|&premise| {
+            let differs_from_first = formulas.constraint(premise) != formulas.constraint(must_match[0]);
+            differs_from_first || atoms.iter().any(|&atom| may_contradict(premise, atom))
+        })
     }
 }
 

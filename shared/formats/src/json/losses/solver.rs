@@ -115,7 +115,7 @@ pub(super) struct Solver<'s, 'a> {
     solved: HashMap<Vec<Literal>, Witness>,
     /// The problems without a solution and those in progress, each with whether another one has relied on that.
     unsolvable: HashMap<Vec<Literal>, bool>,
-    begun: Vec<Vec<Literal>>,
+    started_problems: Vec<Vec<Literal>>,
     depth: usize,
 }
 
@@ -131,7 +131,7 @@ impl<'s, 'a> Solver<'s, 'a> {
             excused: HashSet::new(),
             solved: HashMap::new(),
             unsolvable: HashMap::new(),
-            begun: Vec::new(),
+            started_problems: Vec::new(),
             depth: 0,
         }
     }
@@ -153,8 +153,14 @@ impl<'s, 'a> Solver<'s, 'a> {
         self.solved.clear();
     }
 
+    /// Looks for a JSON value that satisfies all `literals`, and returns `None` if there is none. Results are cached.
+    ///
+    /// A recursive schema can pose the same problem again within itself. Values are finite, so a problem counts as
+    /// unsolvable while it is in progress.
     pub(super) fn find_value(&mut self, mut literals: Vec<Literal>) -> Solution {
         self.budget.spend(1 + literals.len())?;
+
+        // Normalize the list, because it is the key of the caches.
         for literal in &mut literals {
             literal.term = self.formulas.skip_references(literal.term);
         }
@@ -169,14 +175,15 @@ impl<'s, 'a> Solver<'s, 'a> {
             return Ok(None);
         }
 
-        let position = self.begun.len();
-        self.begun.push(literals.clone());
+        let start_position = self.started_problems.len();
+        self.started_problems.push(literals.clone());
         self.unsolvable.insert(literals.clone(), false);
         let Some(witness) = self.find(SolverGoal::Value, literals.clone())? else { return Ok(None) };
 
-        if self.unsolvable.remove(&literals) == Some(true) {
-            // The proofs since then may rest on an assumption that has turned out wrong.
-            for problem in self.begun.drain(position..) {
+        let was_relied_on = self.unsolvable.remove(&literals) == Some(true);
+        if was_relied_on {
+            // Problems that started after this one may count as unsolvable only because this one did.
+            for problem in self.started_problems.drain(start_position..) {
                 self.unsolvable.remove(&problem);
             }
         }
@@ -191,20 +198,26 @@ impl<'s, 'a> Solver<'s, 'a> {
         })
     }
 
-    fn explore(&mut self, mut branch: Branch<'a>, mut added: Vec<Literal>) -> Result<Outcome, Exceeded> {
+    /// Adds `new_literals` to a branch of the search, and looks for a value that satisfies the whole branch.
+    ///
+    /// The outcome is `Open` if such a value may exist. It is `Closed` if the branch is contradictory, and then names
+    /// the disjunctions that the proof has used.
+    fn explore(&mut self, mut branch: Branch<'a>, mut new_literals: Vec<Literal>) -> Result<Outcome, Exceeded> {
         self.budget.spend(STEPS_PER_BRANCH + branch.literals.len())?;
-        let mut used = HashSet::new();
-        let split = loop {
-            if !self.assume(&mut branch, added)? {
-                return Ok(Outcome::Closed(used));
+
+        // Draw every conclusion that needs no choice, until a disjunction with several cases is next, or none is.
+        let mut used_disjunctions = HashSet::new();
+        let next_split = loop {
+            if !self.assume(&mut branch, new_literals)? {
+                return Ok(Outcome::Closed(used_disjunctions));
             }
             match self.take_disjunction(&mut branch)? {
                 Some((disjunction, mut cases)) if cases.len() < 2 => {
-                    used.insert(disjunction);
-                    let Some(only) = cases.pop() else { return Ok(Outcome::Closed(used)) };
-                    added = only;
+                    used_disjunctions.insert(disjunction);
+                    let Some(only_case) = cases.pop() else { return Ok(Outcome::Closed(used_disjunctions)) };
+                    new_literals = only_case;
                 }
-                split => break split,
+                next_split => break next_split,
             }
         };
 
@@ -212,8 +225,9 @@ impl<'s, 'a> Solver<'s, 'a> {
             return Ok(Outcome::Open(self.blame(&branch, Witness::uncertain_if(true))));
         }
 
+        // Splitting into cases is only worthwhile if some value fits the constraints that are known so far.
         self.depth += 1;
-        let mut outcome = match (self.check_constraints(&branch)?, split) {
+        let mut outcome = match (self.check_constraints(&branch)?, next_split) {
             (None, _) => Outcome::Closed(HashSet::new()),
             (Some(witness), None) => Outcome::Open(self.blame(&branch, witness)),
             (Some(_), Some((disjunction, cases))) => self.split(&branch, disjunction, cases)?,
@@ -221,22 +235,27 @@ impl<'s, 'a> Solver<'s, 'a> {
         self.depth -= 1;
 
         if let Outcome::Closed(proof) = &mut outcome {
-            proof.extend(used);
+            proof.extend(used_disjunctions);
         }
         Ok(outcome)
     }
 
+    /// Explores each case of a disjunction in a copy of `branch`, and returns the first `Open` outcome, which has a
+    /// value. If every case is contradictory, it returns `Closed` with the disjunctions that the proofs have used.
     fn split(&mut self, branch: &Branch<'a>, disjunction: Literal, cases: Cases) -> Result<Outcome, Exceeded> {
-        let mut used = HashSet::from([disjunction]);
-        // Without the tag that this split gives, a proof would have to refute each operand of a wide union that fails.
+        let mut used_disjunctions = HashSet::from([disjunction]);
+
+        // Backjumping tries a proof again without this split, so that unrelated disjunctions do not multiply the work.
+        // It does not pay if the split determines the value's tag, the constant that selects an operand of a union.
+        // Without the tag, a proof would have to refute each operand of a wide union that must fail.
         let gives_tag = disjunction.holds
             && self.is_wide(disjunction.term)
             && self.open_unions(branch, false).into_iter().any(|union| self.is_wide(union));
-        let mut may_try_without = !gives_tag;
+        let mut may_backjump = !gives_tag;
 
-        let object = self.object_demands(branch.literals.iter());
+        let object_demands = self.object_demands(branch.literals.iter());
         for case in cases {
-            if self.is_ruled_out_by_member(&object, &case)? {
+            if self.is_ruled_out_by_member(&object_demands, &case)? {
                 continue;
             }
             let proof = match self.explore(branch.clone(), case)? {
@@ -244,18 +263,18 @@ impl<'s, 'a> Solver<'s, 'a> {
                 open @ Outcome::Open(_) => return Ok(open),
             };
 
-            // Backjumping: if the proof also works without this split, unrelated disjunctions do not multiply the work.
-            if may_try_without && branch.disjunctions.iter().any(|other| proof.contains(other)) {
-                may_try_without = false;
-                let mut reduced = branch.clone();
-                reduced.disjunctions.retain(|other| proof.contains(other));
-                if let closed @ Outcome::Closed(_) = self.explore(reduced, Vec::new())? {
+            // Backjump at most once, with only those pending disjunctions that this proof has used.
+            if may_backjump && branch.disjunctions.iter().any(|pending| proof.contains(pending)) {
+                may_backjump = false;
+                let mut reduced_branch = branch.clone();
+                reduced_branch.disjunctions.retain(|pending| proof.contains(pending));
+                if let closed @ Outcome::Closed(_) = self.explore(reduced_branch, Vec::new())? {
                     return Ok(closed);
                 }
             }
-            used.extend(proof);
+            used_disjunctions.extend(proof);
         }
-        Ok(Outcome::Closed(used))
+        Ok(Outcome::Closed(used_disjunctions))
     }
 
     /// Whether the branch already says that a literal is true, or that it is false.
@@ -315,19 +334,24 @@ impl<'s, 'a> Solver<'s, 'a> {
         Ok(best.map(|(_, index, cases)| (branch.disjunctions.remove(index), cases)))
     }
 
-    /// Returns `None` for a disjunction that demands nothing yet.
+    /// Returns the ways in which `disjunction` can still be satisfied in this branch of the search. Each case is a list
+    /// of literals that must all be true. `None` means that the disjunction must wait until more is known.
+    ///
+    /// A tag is a constant that selects an operand of a union, such as the `kind` of an event.
     fn cases(&mut self, branch: &Branch<'a>, disjunction: Literal) -> Result<Option<Cases>, Exceeded> {
         let term = &self.formulas.terms[disjunction.term];
         let is_union = term.constraint != Constraint::All;
-        let possible = if is_union { self.possible_operands(branch, disjunction.term)? } else { None };
-        let operands = possible.as_ref().unwrap_or(&term.operands);
+        let narrowed_operands = if is_union { self.possible_operands(branch, disjunction.term)? } else { None };
+        let operands = narrowed_operands.as_ref().unwrap_or(&term.operands);
         self.budget.spend(1 + operands.len())?;
 
         let mut cases: Cases = match (&term.constraint, disjunction.holds) {
+            // Once one operand of a `oneOf` holds, all others must fail.
             (Constraint::AtMostOne, true) => {
-                let chosen = operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true));
-                let Some(chosen) = chosen else { return Ok(None) };
-                vec![operands.iter().filter(|term| *term != chosen).copied().map(Literal::failing).collect()]
+                let holding_operand =
+                    operands.iter().find(|&&term| self.truth(branch, Literal::holding(term)) == Some(true));
+                let Some(holding_operand) = holding_operand else { return Ok(None) };
+                vec![operands.iter().filter(|term| *term != holding_operand).copied().map(Literal::failing).collect()]
             }
             (Constraint::AtMostOne, false) => self.overlaps(branch, disjunction.term)?,
             (Constraint::Any, false) if operands.len() > 1 && self.may_learn_tag(branch) => return Ok(None),
@@ -338,10 +362,11 @@ impl<'s, 'a> Solver<'s, 'a> {
             (_, holds) => operands.iter().map(|&term| vec![Literal { term, holds }]).collect(),
         };
 
+        // Drop the cases that the branch contradicts. If it already satisfies a case, no other needs to be tried.
         cases.retain(|case| case.iter().all(|&literal| self.truth(branch, literal) != Some(false)));
-        let satisfied =
+        let satisfied_case =
             cases.iter().position(|case| case.iter().all(|&literal| self.truth(branch, literal) == Some(true)));
-        Ok(Some(match satisfied {
+        Ok(Some(match satisfied_case {
             Some(index) => vec![cases.swap_remove(index)],
             None => cases,
         }))

@@ -66,7 +66,8 @@ pub(super) fn translate<'a>(
     translate_part(&DocumentCursor::root(graph), None, formulas, budget)
 }
 
-/// The same for a subschema, or for only one `constant` that it lists.
+/// Adds the terms of the subschema `part` to `formulas`, and returns the root term. If `constant` is given, the terms
+/// allow only that value instead. The formulas stay unfinished once they are too large.
 pub(super) fn translate_part<'a>(
     part: &DocumentCursor<'a>,
     constant: Option<Value<'a>>,
@@ -85,9 +86,11 @@ pub(super) fn translate_part<'a>(
         finished: Vec::new(),
     };
 
-    let root = translator.enqueue(constant.map_or(Input::Schema(keyword.value), Input::Constant), keyword);
+    let root_input = constant.map_or(Input::Schema(keyword.value), Input::Constant);
+    let root = translator.enqueue(root_input, keyword);
     translator.targets.insert(SchemaSource { document, value: keyword.value.id() }, root);
 
+    // A queued term has no operands yet. Translating its input supplies them, and queues the nested subschemas.
     while !translator.formulas.is_too_large()
         && let Some((id, input)) = translator.queue.pop_front()
     {
@@ -246,6 +249,7 @@ impl<'a> Translator<'_, 'a> {
         Ok(terms)
     }
 
+    /// Translates `self.keyword`, which is a member of `schema`, into terms that must all hold. An annotation has none.
     fn current_keyword(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
         let Keyword { name, value, .. } = self.keyword;
         Ok(match name {
@@ -273,6 +277,7 @@ impl<'a> Translator<'_, 'a> {
                 vec![self.other_members(&names_in(schema, "properties"), &names_in(schema, "patternProperties"))]
             }
             "propertyNames" => {
+                // A member whose name violates the subschema gets the empty set of types, so it cannot exist.
                 let operands = vec![self.apply(Constraint::Not, value), self.leaf(Constraint::Type(0))];
                 vec![self.add(Constraint::Members, operands)]
             }
@@ -283,8 +288,8 @@ impl<'a> Translator<'_, 'a> {
                 value.items().enumerate().map(|(index, item)| self.apply(Constraint::Item(index), item)).collect()
             }
             "items" => {
-                let first = self.sibling(schema, "prefixItems").map_or(0, |tuple| tuple.items().len());
-                vec![self.apply(Constraint::ItemsFrom(first), value)]
+                let first_index = self.sibling(schema, "prefixItems").map_or(0, |tuple| tuple.items().len());
+                vec![self.apply(Constraint::ItemsFrom(first_index), value)]
             }
             "additionalItems" => {
                 let tuple = schema.get("items").filter(|items| items.kind() == JsonKind::Array);

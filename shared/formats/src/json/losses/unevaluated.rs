@@ -39,9 +39,11 @@ impl<'a> Translator<'_, 'a> {
         Ok(Some(evaluators))
     }
 
+    /// Returns the subschemas that the keyword `name` of `outer` applies to the same value. Each comes with its guards,
+    /// the conditions under which it applies. `None` means that a reference has no known target.
     fn evaluators_in(&mut self, outer: &Evaluator<'a>, name: &'a str, value: Value<'a>) -> Option<Vec<Evaluator<'a>>> {
         let document = outer.document;
-        let inner = |schema, guard: Option<TermId>| Evaluator {
+        let evaluator = |schema, guard: Option<TermId>| Evaluator {
             document,
             schema,
             guards: outer.guards.iter().copied().chain(guard).collect(),
@@ -50,23 +52,23 @@ impl<'a> Translator<'_, 'a> {
         Some(match name {
             "$ref" | "$dynamicRef" | "$recursiveRef" => {
                 let (document, target) = self.resolve(Keyword { document, name, value })?;
-                vec![Evaluator { document, ..inner(target, None) }]
+                vec![Evaluator { document, ..evaluator(target, None) }]
             }
-            "allOf" => value.items().map(|part| inner(part, None)).collect(),
+            "allOf" => value.items().map(|part| evaluator(part, None)).collect(),
             "anyOf" | "oneOf" => {
-                value.items().map(|branch| inner(branch, Some(self.refer_to(document, branch)))).collect()
+                value.items().map(|branch| evaluator(branch, Some(self.refer_to(document, branch)))).collect()
             }
             "dependentSchemas" => value
                 .members()
-                .map(|(name, part)| inner(part, Some(self.add(Constraint::Required(name), Vec::new()))))
+                .map(|(name, part)| evaluator(part, Some(self.add(Constraint::Required(name), Vec::new()))))
                 .collect(),
             "if" => {
-                let met = self.refer_to(document, value);
-                let unmet = self.add(Constraint::Not, vec![met]);
-                let parts = [("if", met), ("then", met), ("else", unmet)];
+                let condition_holds = self.refer_to(document, value);
+                let condition_fails = self.add(Constraint::Not, vec![condition_holds]);
+                let parts = [("if", condition_holds), ("then", condition_holds), ("else", condition_fails)];
                 parts
                     .into_iter()
-                    .filter_map(|(name, guard)| Some(inner(outer.schema.get(name)?, Some(guard))))
+                    .filter_map(|(name, guard)| Some(evaluator(outer.schema.get(name)?, Some(guard))))
                     .collect()
             }
             _ => Vec::new(),
@@ -79,14 +81,18 @@ impl<'a> Translator<'_, 'a> {
         vec![self.add(Constraint::Opaque(self.keyword.name), operands)]
     }
 
+    /// Translates the `unevaluatedProperties` of `schema`, which applies to the members that no evaluator covers.
+    ///
+    /// An evaluator is `schema` itself or a subschema for the same object, such as a branch of `anyOf`. It counts only
+    /// if its guards hold. What cannot be expressed becomes an opaque term, which can only be recognized as unchanged.
     pub(super) fn unevaluated_properties(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {
         let Some(evaluators) = self.evaluators(schema)? else { return Ok(self.opaque(schema)) };
 
         let mut guards_by_name = BTreeMap::<_, Vec<_>>::new();
         let mut always_evaluated = HashSet::new();
         let mut patterns = Vec::new();
-        // If one of these holds, no member is left.
-        let mut choices = Vec::new();
+        // The keyword is satisfied if any of these terms holds.
+        let mut alternatives = Vec::new();
         for (index, Evaluator { schema: part, guards, .. }) in evaluators.into_iter().enumerate() {
             if guards.is_empty() {
                 always_evaluated.extend(names_in(part, "properties"));
@@ -96,29 +102,33 @@ impl<'a> Translator<'_, 'a> {
             }
 
             let guard = self.add(Constraint::All, guards);
-            if part.get("additionalProperties").is_some() || (index > 0 && part.get("unevaluatedProperties").is_some())
-            {
-                choices.push(guard);
+            let is_nested = index > 0;
+            let covers_all_members = part.get("additionalProperties").is_some()
+                || (is_nested && part.get("unevaluatedProperties").is_some());
+            if covers_all_members {
+                alternatives.push(guard);
             }
             for name in names_in(part, "properties") {
                 guards_by_name.entry(name).or_default().push(guard);
             }
         }
 
-        let names: Vec<_> = guards_by_name.keys().copied().collect();
+        let declared_names: Vec<_> = guards_by_name.keys().copied().collect();
         guards_by_name.retain(|name, _| !always_evaluated.contains(name));
         if !guards_by_name.is_empty() && !patterns.is_empty() {
             return Ok(self.opaque(schema));
         }
 
-        let mut terms = vec![self.other_members(&names, &patterns)];
-        let rest = self.formulas.terms[terms[0]].operands[1];
+        // Undeclared members must satisfy the keyword's subschema. So must a declared one if none of its guards holds.
+        let undeclared_members = self.other_members(&declared_names, &patterns);
+        let unevaluated_schema = self.formulas.terms[undeclared_members].operands[1];
+        let mut terms = vec![undeclared_members];
         for (name, mut guards) in guards_by_name {
-            guards.push(self.add(Constraint::Property(name), vec![rest]));
+            guards.push(self.add(Constraint::Property(name), vec![unevaluated_schema]));
             terms.push(self.add(Constraint::Any, guards));
         }
-        choices.push(self.add(Constraint::All, terms));
-        Ok(vec![self.add(Constraint::Any, choices)])
+        alternatives.push(self.add(Constraint::All, terms));
+        Ok(vec![self.add(Constraint::Any, alternatives)])
     }
 
     pub(super) fn unevaluated_items(&mut self, schema: Value<'a>) -> Result<Vec<TermId>, Exceeded> {

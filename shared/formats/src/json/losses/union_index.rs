@@ -41,17 +41,17 @@ pub(super) struct UnionIndex<'s, 'a> {
 pub(super) fn conjuncts(formulas: &Formulas<'_>, term: TermId, budget: &mut Budget) -> Result<Vec<TermId>, Exceeded> {
     let mut waiting = vec![term];
     let mut references = HashSet::new();
-    let mut found = Vec::new();
+    let mut terms = Vec::new();
     while let Some(id) = waiting.pop() {
         budget.spend(1)?;
         let term = &formulas.terms[id];
         match term.constraint {
             Constraint::Reference if !references.insert(id) => {}
             Constraint::All | Constraint::Reference => waiting.extend(&term.operands),
-            _ => found.push(id),
+            _ => terms.push(id),
         }
     }
-    Ok(found)
+    Ok(terms)
 }
 
 /// Returns the only values that a subschema allows, if it lists them.
@@ -102,32 +102,34 @@ impl<'s, 'a> Demands<'s, 'a> {
 }
 
 impl<'s, 'a> UnionIndex<'s, 'a> {
+    /// Indexes the `operands` of a union by their tags. A tag is a `const` or `enum` that tells the branches apart,
+    /// either on the value itself or on a property such as `kind`.
     pub(super) fn build(
         formulas: &'s Formulas<'a>,
         operands: &[TermId],
         budget: &mut Budget,
     ) -> Result<Self, Exceeded> {
         let mut branches = Vec::new();
-        let mut first_values = BTreeMap::<_, HashSet<_>>::new();
+        let mut first_tags_by_place = BTreeMap::<_, HashSet<_>>::new();
         for &operand in operands {
             let demands = Demands::of(formulas, conjuncts(formulas, operand, budget)?);
             for (&place, &values) in &demands.tags {
-                first_values.entry(place).or_default().insert(values.first());
+                first_tags_by_place.entry(place).or_default().insert(values.first());
             }
             branches.push(demands);
         }
 
         // The tag is in the place where the branches differ most.
-        let best = first_values.into_iter().max_by_key(|(_, values)| values.len());
-        let only_for_objects = branches.iter().filter(|branch| branch.constrained_types & !OBJECT == 0);
+        let most_distinct = first_tags_by_place.into_iter().max_by_key(|(_, values)| values.len());
+        let object_only_branches = branches.iter().filter(|branch| branch.constrained_types & !OBJECT == 0);
         let mut index = Self {
             classes: operands.iter().map(|&operand| formulas.classes[operand]).collect(),
-            place: best.map_or(TagPlace::Value, |(place, _)| place),
+            place: most_distinct.map_or(TagPlace::Value, |(place, _)| place),
             by_tag: BTreeMap::new(),
             untagged: Vec::new(),
             tagged_types: 0,
             is_tag_required: true,
-            overlaps_outside_objects: only_for_objects.count() > 1,
+            overlaps_outside_objects: object_only_branches.count() > 1,
         };
 
         for (&operand, branch) in operands.iter().zip(&branches) {
