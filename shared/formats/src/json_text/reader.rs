@@ -96,6 +96,7 @@ impl<'a> Reader<'a> {
         Self { text, position: 0, syntax, json: Json::new() }
     }
 
+    /// Reads one complete JSON value as a tree. Open arrays and objects are on a stack, so nesting needs no recursion.
     fn value(&mut self) -> Result<Json, JsonError> {
         if u32::try_from(self.text.len()).is_err() {
             return Err(self.error("the text is longer than 4 GiB"));
@@ -103,7 +104,7 @@ impl<'a> Reader<'a> {
 
         let mut stack: Vec<OpenContainer> = Vec::new();
         loop {
-            let mut done = match self.start(stack.len())? {
+            let mut finished_id = match self.start_value(stack.len())? {
                 ValueStart::Done(id) => id,
                 ValueStart::Opened(open) => {
                     stack.push(open);
@@ -113,15 +114,16 @@ impl<'a> Reader<'a> {
 
             // Add the finished value to its container, and close each container that ends with it.
             loop {
-                let Some(top) = stack.last_mut() else {
-                    self.json.set_root(done);
+                let Some(container) = stack.last_mut() else {
+                    self.json.set_root(finished_id);
                     return Ok(std::mem::replace(&mut self.json, Json::new()));
                 };
-                match top {
-                    OpenContainer::Array(items) => items.push(done),
-                    OpenContainer::Object { members, key } => members.push((std::mem::take(key), done)),
+                match container {
+                    OpenContainer::Array(items) => items.push(finished_id),
+                    OpenContainer::Object { members, key } => members.push((std::mem::take(key), finished_id)),
                 }
-                if self.another(top)? {
+                let has_more = self.read_separator(container)?;
+                if has_more {
                     break;
                 }
 
@@ -130,13 +132,13 @@ impl<'a> Reader<'a> {
                     Some(OpenContainer::Object { members, .. }) => Node::Object(merge_duplicates(members)),
                     None => Node::Null,
                 };
-                done = self.json.push(closed);
+                finished_id = self.json.push(closed);
             }
         }
     }
 
     /// Reads a scalar or an empty container, or opens a container; `depth` containers are open already.
-    fn start(&mut self, depth: usize) -> Result<ValueStart, JsonError> {
+    fn start_value(&mut self, depth: usize) -> Result<ValueStart, JsonError> {
         self.skip_space()?;
         let node = match self.peek() {
             None => return Err(self.error("unexpected end of the text, expected a value")),
@@ -173,8 +175,9 @@ impl<'a> Reader<'a> {
         Ok(ValueStart::Opened(OpenContainer::Object { members: Vec::new(), key }))
     }
 
-    /// After a value within `open`: true if another follows, false if the container closes.
-    fn another(&mut self, open: &mut OpenContainer) -> Result<bool, JsonError> {
+    /// Reads what follows a value within `open`. Returns true after a comma, and in an object the next key too. Returns
+    /// false after the closing bracket.
+    fn read_separator(&mut self, open: &mut OpenContainer) -> Result<bool, JsonError> {
         self.skip_space()?;
         match (self.peek(), open) {
             (Some(b','), OpenContainer::Array(_)) => {
@@ -209,6 +212,8 @@ impl<'a> Reader<'a> {
         Ok(key)
     }
 
+    /// Reads a string from its opening quote on, and decodes its escapes. The plain text between escapes is copied in
+    /// whole runs.
     fn string(&mut self) -> Result<Box<str>, JsonError> {
         self.position += 1;
         let mut plain_start = self.position;
@@ -218,12 +223,12 @@ impl<'a> Reader<'a> {
             match self.peek() {
                 None => return Err(self.error("unexpected end of the text in a string")),
                 Some(b'"') => {
-                    let last = &self.text[plain_start..self.position];
+                    let last_run = &self.text[plain_start..self.position];
                     self.position += 1;
                     if decoded.is_empty() {
-                        return Ok(last.into());
+                        return Ok(last_run.into());
                     }
-                    decoded.push_str(last);
+                    decoded.push_str(last_run);
                     return Ok(decoded.into());
                 }
                 Some(b'\\') => {
@@ -295,11 +300,13 @@ impl<'a> Reader<'a> {
         Ok(digits.iter().fold(0, |code, digit| code * 16 + char::from(*digit).to_digit(16).unwrap_or(0)))
     }
 
+    /// Reads a number, and returns its text as it is written.
     fn number(&mut self) -> Result<Box<str>, JsonError> {
         let begin = self.position;
         if self.peek() == Some(b'-') {
             self.position += 1;
             if self.peek() == Some(b'I') {
+                // This fails unless the word is `Infinity` and the syntax allows it.
                 self.word()?;
                 return Ok("-Infinity".into());
             }

@@ -35,7 +35,7 @@ impl Value<'_> {
 /// Appends the compact text of `value` to `out`.
 pub fn write(value: Value<'_>, order: KeyOrder, out: &mut String) {
     let mut stack: Vec<Pending<'_>> = Vec::new();
-    open(value, order, out, &mut stack);
+    start_value(value, order, out, &mut stack);
 
     while let Some(top) = stack.last_mut() {
         let child = match top {
@@ -66,11 +66,12 @@ pub fn write(value: Value<'_>, order: KeyOrder, out: &mut String) {
                 member
             }
         };
-        open(child, order, out, &mut stack);
+        start_value(child, order, out, &mut stack);
     }
 }
 
-fn open<'a>(value: Value<'a>, order: KeyOrder, out: &mut String, stack: &mut Vec<Pending<'a>>) {
+/// Writes a scalar completely. Of an array or object it writes the opening bracket, and leaves the rest on `stack`.
+fn start_value<'a>(value: Value<'a>, order: KeyOrder, out: &mut String, stack: &mut Vec<Pending<'a>>) {
     match value.node() {
         Node::Null => out.push_str("null"),
         Node::Bool(true) => out.push_str("true"),

@@ -34,7 +34,9 @@ fn non_finite(nan: bool, infinite: bool, negative: bool) -> Option<&'static str>
     }
 }
 
-/// Lays `d.ddde±n` out: plain from 10⁻³ up to below 10⁷, with an exponent otherwise, always with a fraction.
+/// Rewrites a number from Rust's scientific notation, such as `1.25e2`, as Java prints it, such as `125.0`.
+///
+/// Java uses an exponent only below 10⁻³ and from 10⁷ on, and always prints a fraction.
 fn layout(scientific: &str) -> String {
     let (mantissa, exponent) = scientific.split_once('e').unwrap_or((scientific, "0"));
     let exponent: i32 = exponent.parse().unwrap_or(0);
@@ -46,16 +48,16 @@ fn layout(scientific: &str) -> String {
     let mut out = String::from(sign);
     match exponent {
         0..7 => {
-            let whole = usize::try_from(exponent).unwrap_or(0) + 1;
-            let padded = format!("{digits:0<whole$}");
-            let (integer, fraction) = padded.split_at(whole);
+            let integer_length = usize::try_from(exponent).unwrap_or(0) + 1;
+            let padded = format!("{digits:0<integer_length$}");
+            let (integer, fraction) = padded.split_at(integer_length);
             let fraction = if fraction.is_empty() { "0" } else { fraction };
             // Writing to a string cannot fail.
             let _ = write!(out, "{integer}.{fraction}");
         }
         -3..0 => {
-            let zeros = usize::try_from(-exponent - 1).unwrap_or(0);
-            let _ = write!(out, "0.{:0<zeros$}{digits}", "");
+            let leading_zeros = usize::try_from(-exponent - 1).unwrap_or(0);
+            let _ = write!(out, "0.{:0<leading_zeros$}{digits}", "");
         }
         _ => {
             let (first, rest) = digits.split_at(1);

@@ -54,7 +54,8 @@ impl SearchTerms {
         self.matches_counting(subject, content, &mut PathSteps::default())
     }
 
-    /// As [`SearchTerms::matches`], and counts the work on paths in `steps`.
+    /// Returns the types and fields that the terms find in a schema, with exact names first, or `None` unless all terms
+    /// hold. Unlike [`SearchTerms::matches`], it adds the work of comparing paths to the caller's `steps`.
     ///
     /// # Errors
     /// The errors of [`SearchTerms::matches`].
@@ -71,46 +72,41 @@ impl SearchTerms {
 
         let tree = name_tree(content)?;
         let mut judge = EntityJudge { tree: &tree, content, steps };
-        let Some(mut found) = judge.described(self)? else { return Ok(None) };
+        let Some(mut entities) = judge.select_entities(self)? else { return Ok(None) };
 
-        // If other terms have selected entities, words must match too, but add no entities to the result.
-        let shows_words = found.is_empty();
+        // If terms such as `field:` have selected entities, plain words must match too, but add no entities.
+        let words_add_entities = entities.is_empty();
         let words = self.of(TermKind::Word).collect::<Vec<_>>();
-        let mut exact = BTreeSet::new();
-        for group in words.chunk_by(|one, other| one.group == other.group) {
-            let mut with_all_words: Option<Vec<usize>> = None;
-            for word in group {
-                let mut places = judge.with_word(word)?;
-                if places.is_empty() && !word.is_in(subject) && !owners(content).any(|owner| word.is_in(owner)) {
-                    return Ok(None);
-                }
-                if let Some(before) = &with_all_words {
-                    places.retain(|at| before.binary_search(at).is_ok());
-                }
-                with_all_words = Some(places);
-            }
-
-            for at in with_all_words.into_iter().flatten() {
-                let node = &tree.nodes[at];
-                if !shows_words || node.kind.is_none() {
+        let mut exact_matches = BTreeSet::new();
+        // A group has the words that were typed as one, such as `trace_id`.
+        for group in words.chunk_by(|word, next_word| word.group == next_word.group) {
+            let Some(positions) = judge.with_all_words(group, subject)? else { return Ok(None) };
+            for position in positions {
+                let node = &tree.nodes[position];
+                if !words_add_entities || node.kind.is_none() {
                     continue;
                 }
-                let letters = node.name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase);
-                if letters.eq(group.iter().flat_map(|word| word.text.chars())) {
-                    exact.insert(at);
+                if consists_of_words(&node.name, group) {
+                    exact_matches.insert(position);
                 }
-                found.insert(at);
+                entities.insert(position);
             }
         }
 
-        let mut matches = Matches { count: found.len(), ..Matches::default() };
-        for &at in exact.iter().chain(found.difference(&exact)).take(MAX_SHOWN) {
+        let mut matches = Matches { count: entities.len(), ..Matches::default() };
+        for &position in exact_matches.iter().chain(entities.difference(&exact_matches)).take(MAX_SHOWN) {
             if matches.bytes() <= SHOWN_BYTES {
-                matches.shown.extend(judge.entity(at)?);
+                matches.shown.extend(judge.entity(position)?);
             }
         }
         Ok(Some(Matches { owners: owners(content).map(str::to_owned).collect(), ..matches }))
     }
+}
+
+/// Whether a name is exactly these words in their order, apart from case and punctuation.
+fn consists_of_words(name: &str, words: &[&Term]) -> bool {
+    let letters = name.chars().filter(|letter| letter.is_alphanumeric()).flat_map(char::to_lowercase);
+    letters.eq(words.iter().flat_map(|word| word.text.chars()))
 }
 
 /// Judges the nodes of one content, each named by its position.
@@ -121,46 +117,69 @@ struct EntityJudge<'a> {
 }
 
 impl<'a> EntityJudge<'a> {
-    /// Returns the entities that the terms `field`, `record`, `doc` and `tag` describe together. The set is empty if
-    /// the search has no such term. Returns `None` if nothing matches, or if one of the `field` terms matches no field.
-    fn described(&mut self, terms: &SearchTerms) -> Result<Option<BTreeSet<usize>>, SchemaError> {
-        let has = |kind| terms.of(kind).next().is_some();
+    /// Returns the positions of the types and fields that the terms `field:`, `record:`, `doc:` and `tag:` select
+    /// together. The set is empty if the search has no such term. Returns `None` if nothing matches, or if one of the
+    /// `field:` terms matches no field.
+    fn select_entities(&mut self, terms: &SearchTerms) -> Result<Option<BTreeSet<usize>>, SchemaError> {
+        let has_term = |kind| terms.of(kind).next().is_some();
         let nodes = &self.tree.nodes;
-        let is_named =
-            |field: &Term, at: usize| nodes[at].kind == Some(EntityKind::Field) && field.names(&nodes[at].name);
+        let is_named = |field: &Term, index: usize| {
+            nodes[index].kind == Some(EntityKind::Field) && field.names(&nodes[index].name)
+        };
 
-        let mut found: Vec<usize> = (0..nodes.len()).filter(|&at| nodes[at].kind.is_some()).collect();
-        if has(TermKind::Field) {
-            found.retain(|&at| terms.of(TermKind::Field).any(|field| is_named(field, at)));
-        } else if !has(TermKind::Doc) && !has(TermKind::Tag) {
-            if !has(TermKind::Record) {
+        // `field:` selects fields, and `record:` alone selects types. Otherwise both are candidates.
+        let mut candidates: Vec<usize> = (0..nodes.len()).filter(|&index| nodes[index].kind.is_some()).collect();
+        if has_term(TermKind::Field) {
+            candidates.retain(|&index| terms.of(TermKind::Field).any(|field| is_named(field, index)));
+        } else if !has_term(TermKind::Doc) && !has_term(TermKind::Tag) {
+            if !has_term(TermKind::Record) {
                 return Ok(Some(BTreeSet::new()));
             }
-            found.retain(|&at| nodes[at].kind == Some(EntityKind::Record));
+            candidates.retain(|&index| nodes[index].kind == Some(EntityKind::Record));
         }
 
-        let has_doc_word = |at: usize, word: &Term| nodes[at].docs.iter().any(|doc| word.is_in(doc));
-        found.retain(|&at| terms.of(TermKind::Doc).all(|word| has_doc_word(at, word)));
+        // Each further term narrows the candidates.
+        let has_doc_word = |index: usize, word: &Term| nodes[index].docs.iter().any(|doc| word.is_in(doc));
+        candidates.retain(|&index| terms.of(TermKind::Doc).all(|word| has_doc_word(index, word)));
         for record in terms.of(TermKind::Record) {
-            found = retained(found, |at| self.is_within(at, record))?;
+            candidates = retained(candidates, |index| self.is_within(index, record))?;
         }
-        for wanted in terms.of(TermKind::Tag) {
-            let patterns = self.patterns(|tag| wanted.names(tag));
-            let is_inline = |at: usize| nodes[at].tags.iter().any(|tag| wanted.names(tag));
-            found = retained(found, |at| Ok(is_inline(at) || !self.tags_at(at, &patterns)?.is_empty()))?;
+        for tag_term in terms.of(TermKind::Tag) {
+            let patterns = self.metadata_tag_patterns(|tag| tag_term.names(tag));
+            let has_inline_tag = |index: usize| nodes[index].tags.iter().any(|tag| tag_term.names(tag));
+            candidates =
+                retained(candidates, |index| Ok(has_inline_tag(index) || !self.tags_at(index, &patterns)?.is_empty()))?;
         }
 
-        let has_each_field = terms.of(TermKind::Field).all(|field| found.iter().any(|&at| is_named(field, at)));
-        if found.is_empty() || !has_each_field {
+        let has_each_field =
+            terms.of(TermKind::Field).all(|field| candidates.iter().any(|&index| is_named(field, index)));
+        if candidates.is_empty() || !has_each_field {
             return Ok(None);
         }
-        Ok(Some(found.into_iter().collect()))
+        Ok(Some(candidates.into_iter().collect()))
+    }
+
+    /// Returns the nodes that have all of these words. Returns `None` if a word occurs nowhere: neither in a node, nor
+    /// in the subject or an owner.
+    fn with_all_words(&mut self, words: &[&Term], subject: &str) -> Result<Option<Vec<usize>>, SchemaError> {
+        let mut common_nodes: Option<Vec<usize>> = None;
+        for word in words {
+            let mut nodes = self.with_word(word)?;
+            if nodes.is_empty() && !word.is_in(subject) && !owners(self.content).any(|owner| word.is_in(owner)) {
+                return Ok(None);
+            }
+            if let Some(earlier_nodes) = &common_nodes {
+                nodes.retain(|node| earlier_nodes.binary_search(node).is_ok());
+            }
+            common_nodes = Some(nodes);
+        }
+        Ok(Some(common_nodes.unwrap_or_default()))
     }
 
     /// Returns the nodes that have a word in their name, documentation or tags.
     fn with_word(&mut self, word: &Term) -> Result<Vec<usize>, SchemaError> {
         let nodes = &self.tree.nodes;
-        let patterns = self.patterns(|tag| word.is_in(tag));
+        let patterns = self.metadata_tag_patterns(|tag| word.is_in(tag));
         retained((0..nodes.len()).collect(), |at| {
             let node = &nodes[at];
             let is_written = [&node.name].into_iter().chain(&node.docs).chain(&node.tags).any(|text| word.is_in(text));
@@ -174,7 +193,7 @@ impl<'a> EntityJudge<'a> {
         Ok(term.names(&self.tree.nodes[record].name) || (term.is_path() && term.names(&self.path(record)?)))
     }
 
-    fn patterns(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<(&'a str, &'a str)> {
+    fn metadata_tag_patterns(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<(&'a str, &'a str)> {
         tags_by_path(self.content).filter(|(_, tag)| is_wanted(tag)).collect()
     }
 
@@ -196,7 +215,7 @@ impl<'a> EntityJudge<'a> {
 
     fn entity(&mut self, at: usize) -> Result<Option<MatchedEntity>, SchemaError> {
         let node = &self.tree.nodes[at];
-        let of_metadata = self.tags_at(at, &self.patterns(|_| true))?;
+        let of_metadata = self.tags_at(at, &self.metadata_tag_patterns(|_| true))?;
         let tags: BTreeSet<&str> = node.tags.iter().map(String::as_str).chain(of_metadata).collect();
         let path = self.path(at)?;
         let tags = tags.into_iter().map(str::to_owned).collect();

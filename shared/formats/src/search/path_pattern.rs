@@ -23,36 +23,39 @@ impl PathSteps {
         Ok(())
     }
 
-    /// Returns whether the path of a tag names the field with this full name.
+    /// Returns whether the `pattern` of a metadata tag matches `path`, the full name of a field. `**` matches any text,
+    /// `*` any text without a dot, and `?` one character other than a dot.
     #[doc(hidden)]
     pub fn fits(&mut self, pattern: &str, path: &str) -> Result<bool, SchemaError> {
         self.take(pattern.len() + 1)?;
-        let Some((_, end)) = pattern.rsplit_once(['*', '?']) else { return Ok(pattern == path) };
-        if !path.ends_with(end) {
+        let Some((_, literal_suffix)) = pattern.rsplit_once(['*', '?']) else { return Ok(pattern == path) };
+        if !path.ends_with(literal_suffix) {
             return Ok(false);
         }
 
         self.take(pattern.len().saturating_mul(path.len()))?;
         let path: Vec<char> = path.chars().collect();
         // For each length, whether the pattern so far fits that much of the path.
-        let mut reached = vec![false; path.len() + 1];
-        reached[0] = true;
+        let mut matches_prefix = vec![false; path.len() + 1];
+        matches_prefix[0] = true;
 
-        let mut letters = pattern.chars().peekable();
-        while let Some(wanted) = letters.next() {
-            if wanted == '*' {
-                let passes_dots = letters.next_if_eq(&'*').is_some();
-                for (at, &letter) in path.iter().enumerate() {
-                    reached[at + 1] |= reached[at] && (passes_dots || letter != '.');
+        let mut symbols = pattern.chars().peekable();
+        while let Some(symbol) = symbols.next() {
+            if symbol == '*' {
+                let passes_dots = symbols.next_if_eq(&'*').is_some();
+                for (index, &letter) in path.iter().enumerate() {
+                    matches_prefix[index + 1] |= matches_prefix[index] && (passes_dots || letter != '.');
                 }
             } else {
-                for (at, &letter) in path.iter().enumerate().rev() {
-                    reached[at + 1] = reached[at] && (letter == wanted || (wanted == '?' && letter != '.'));
+                // This goes backwards, so that each entry is read before it is overwritten.
+                for (index, &letter) in path.iter().enumerate().rev() {
+                    matches_prefix[index + 1] =
+                        matches_prefix[index] && (letter == symbol || (symbol == '?' && letter != '.'));
                 }
-                reached[0] = false;
+                matches_prefix[0] = false;
             }
         }
-        Ok(reached[path.len()])
+        Ok(matches_prefix[path.len()])
     }
 }
 
