@@ -13,18 +13,21 @@ pub(crate) fn class(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
     Ok(set)
 }
 
+/// Reads a character class such as `[a-z&&[^aeiou]]`, from after its opening bracket through the closing one. Members
+/// form a union, and `&&` intersects those before it with those after it.
 fn members(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
-    let negative = cursor.skip('^');
-    let mut left: Option<Set> = None;
+    let is_negated = cursor.skip('^');
+    let mut left_operand: Option<Set> = None;
     let mut parts: Vec<Set> = Vec::new();
 
     loop {
-        let next = cursor.peek();
-        match next {
-            Some(']') if left.is_some() || !parts.is_empty() => {
+        let has_members = left_operand.is_some() || !parts.is_empty();
+        match cursor.peek() {
+            // As the first member, `]` is an ordinary character.
+            Some(']') if has_members => {
                 cursor.advance();
-                let set = both(left, parts);
-                return Ok(if negative { set.not() } else { set });
+                let set = intersection(left_operand, parts);
+                return Ok(if is_negated { set.not() } else { set });
             }
             Some('[') => {
                 cursor.advance();
@@ -34,13 +37,13 @@ fn members(cursor: &mut Cursor) -> Result<Set, SyntaxError> {
                 while cursor.skip('&') {}
                 if matches!(cursor.peek(), Some(']')) {
                     // An empty right side changes nothing, but two empty sides are an error.
-                    if left.is_none() && parts.is_empty() {
+                    if !has_members {
                         return Err(cursor.error("Bad class syntax"));
                     }
                     continue;
                 }
-                if left.is_some() || !parts.is_empty() {
-                    left = Some(both(left, std::mem::take(&mut parts)));
+                if has_members {
+                    left_operand = Some(intersection(left_operand, std::mem::take(&mut parts)));
                 }
             }
             _ if cursor.letter().is_none() => return Err(cursor.error("Unclosed character class")),
@@ -92,7 +95,7 @@ fn class_letter(cursor: &mut Cursor) -> Result<Escaped, SyntaxError> {
 }
 
 /// The characters that are in any of `parts` and, if there is a left side, in that as well.
-fn both(left: Option<Set>, parts: Vec<Set>) -> Set {
+fn intersection(left: Option<Set>, parts: Vec<Set>) -> Set {
     match left {
         None => Set::Any(parts),
         Some(left) if parts.is_empty() => left,

@@ -9,7 +9,7 @@ const SETS_PER_STEP: usize = 8;
 
 /// The program that matches `node`.
 pub(crate) fn compile(node: &Node) -> Program {
-    let mut compiler = Compiler { blocks: Vec::new(), slots: 0, known: Properties::new() };
+    let mut compiler = Compiler { blocks: Vec::new(), slots: 0, unicode_properties: Properties::new() };
     compiler.slots = 2 * (groups(node) + 1);
     compiler.block(node);
     Program { blocks: compiler.blocks, slots: compiler.slots }
@@ -30,7 +30,7 @@ fn groups(node: &Node) -> usize {
 struct Compiler {
     blocks: Vec<Vec<MatchStep>>,
     slots: usize,
-    known: Properties,
+    unicode_properties: Properties,
 }
 
 impl Compiler {
@@ -45,18 +45,20 @@ impl Compiler {
         number
     }
 
+    /// Appends the steps that match a node of the syntax tree. A lookaround or an atomic group gets a block of its own.
     fn add(&mut self, node: &Node, steps: &mut Vec<MatchStep>) {
         match node {
             Node::Nothing => {}
             Node::Char(c, fold) => steps.push(MatchStep::Char(*c, *fold)),
             Node::Set(set) => {
-                let (set, size) = set.clone().resolved(&mut self.known);
+                let (set, size) = set.clone().resolved(&mut self.unicode_properties);
                 steps.push(MatchStep::Set(set, size / SETS_PER_STEP));
             }
             Node::Assert(assert) => steps.push(MatchStep::Assert(*assert)),
             Node::Sequence(parts) => parts.iter().for_each(|part| self.add(part, steps)),
             Node::Either(parts) => self.either(parts, steps),
             Node::Group(inner, number) => {
+                // Each capturing group has two slots, for its start and its end.
                 steps.push(MatchStep::Save(2 * number));
                 self.add(inner, steps);
                 steps.push(MatchStep::Save(2 * number + 1));

@@ -16,25 +16,25 @@ pub(crate) enum Escaped {
     Node(Node),
 }
 
-/// Reads an escape after its backslash.
+/// Reads an escape after its backslash. `in_class` is true within `[…]`, which allows no anchors or back references.
 pub(crate) fn read(cursor: &mut Cursor, in_class: bool) -> Result<Escaped, SyntaxError> {
     let Some(c) = cursor.take() else {
         return Err(cursor.error("Unexpected internal error"));
     };
 
     let set = |named| Ok(Escaped::Set(Set::Named(named)));
-    let no_set = |named| Ok(Escaped::Set(Set::Named(named).not()));
+    let negated_set = |named| Ok(Escaped::Set(Set::Named(named).not()));
     match c {
         'd' => set(NamedClass::Digit),
-        'D' => no_set(NamedClass::Digit),
+        'D' => negated_set(NamedClass::Digit),
         's' => set(NamedClass::Space),
-        'S' => no_set(NamedClass::Space),
+        'S' => negated_set(NamedClass::Space),
         'w' => set(NamedClass::Word),
-        'W' => no_set(NamedClass::Word),
+        'W' => negated_set(NamedClass::Word),
         'h' => set(NamedClass::HorizontalSpace),
-        'H' => no_set(NamedClass::HorizontalSpace),
+        'H' => negated_set(NamedClass::HorizontalSpace),
         'v' => set(NamedClass::VerticalSpace),
-        'V' => no_set(NamedClass::VerticalSpace),
+        'V' => negated_set(NamedClass::VerticalSpace),
         'p' => property(cursor).map(Escaped::Set),
         'P' => property(cursor).map(|set| Escaped::Set(set.not())),
         'a' => Ok(Escaped::Char('\u{7}')),

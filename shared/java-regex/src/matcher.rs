@@ -12,26 +12,26 @@ const UNSET: usize = usize::MAX;
 const COPIED_PER_STEP: usize = 16;
 
 /// Whether there is a match anywhere in `text`, and how many steps the search took.
-pub(crate) fn search(program: &Program, text: &str, most_steps: usize) -> (bool, usize) {
+pub(crate) fn search(program: &Program, text: &str, max_steps: usize) -> (bool, usize) {
     let text: Vec<char> = text.chars().collect();
-    let mut matcher = Matcher { program, text: &text, slots: vec![UNSET; program.slots], steps: 0, most_steps };
+    let mut matcher = Matcher { program, text: &text, slots: vec![UNSET; program.slots], steps_taken: 0, max_steps };
     for start in 0..=text.len() {
         matcher.slots.fill(UNSET);
-        matcher.steps += matcher.slots.len() / COPIED_PER_STEP;
+        matcher.steps_taken += matcher.slots.len() / COPIED_PER_STEP;
         if matcher.run(0, start, None).is_some() {
-            return (true, matcher.steps);
+            return (true, matcher.steps_taken);
         }
-        if matcher.steps >= most_steps {
+        if matcher.steps_taken >= max_steps {
             break;
         }
     }
-    (false, matcher.steps)
+    (false, matcher.steps_taken)
 }
 
 /// Something to go back to when a match fails.
 enum BacktrackPoint {
     /// Another way on: a step and a position in the text.
-    Way(usize, usize),
+    Alternative(usize, usize),
     /// A slot and its value before.
     Slot(usize, usize),
 }
@@ -40,167 +40,177 @@ struct Matcher<'a> {
     program: &'a Program,
     text: &'a [char],
     slots: Vec<usize>,
-    steps: usize,
-    most_steps: usize,
+    steps_taken: usize,
+    max_steps: usize,
 }
 
 impl Matcher<'_> {
-    /// Matches a block from `start`, up to `end` if that is given, and returns the end of the match.
-    fn run(&mut self, block: usize, start: usize, end: Option<usize>) -> Option<usize> {
+    /// Runs one block of the compiled pattern from the position `start` of the text, with backtracking. If
+    /// `required_end` is given, the match must end there.
+    ///
+    /// Returns the end of the match, or `None` if there is no match or the limit of steps is reached.
+    fn run(&mut self, block: usize, start: usize, required_end: Option<usize>) -> Option<usize> {
         let program = self.program;
         let steps = program.blocks.get(block)?;
-        let mut choices: Vec<BacktrackPoint> = Vec::new();
+        let mut backtrack_stack: Vec<BacktrackPoint> = Vec::new();
         let mut step_index = 0;
         let mut position = start;
 
         loop {
-            self.steps += 1;
-            if self.steps >= self.most_steps {
+            self.steps_taken += 1;
+            if self.steps_taken >= self.max_steps {
                 return None;
             }
 
             // The next step and position in the text, or `None` if this step fails and the matcher must backtrack.
             let next = match &steps[step_index] {
-                MatchStep::Done if end.is_none_or(|end| end == position) => return Some(position),
+                MatchStep::Done if required_end.is_none_or(|end| end == position) => return Some(position),
                 MatchStep::Done => None,
-                MatchStep::Jump(to) => Some((*to, position)),
+                MatchStep::Jump(target) => Some((*target, position)),
                 MatchStep::Split(first, second) => {
-                    choices.push(BacktrackPoint::Way(*second, position));
+                    backtrack_stack.push(BacktrackPoint::Alternative(*second, position));
                     Some((*first, position))
                 }
                 MatchStep::Save(slot) => {
-                    self.set(*slot, position, &mut choices);
+                    self.set_slot(*slot, position, &mut backtrack_stack);
                     Some((step_index + 1, position))
                 }
                 MatchStep::Clear(slot) => {
-                    self.set(*slot, 0, &mut choices);
+                    self.set_slot(*slot, 0, &mut backtrack_stack);
                     Some((step_index + 1, position))
                 }
                 MatchStep::Enter { counter, mark } => {
-                    self.set(*counter, self.slots[*counter] + 1, &mut choices);
-                    self.set(*mark, position, &mut choices);
+                    self.set_slot(*counter, self.slots[*counter] + 1, &mut backtrack_stack);
+                    self.set_slot(*mark, position, &mut backtrack_stack);
                     Some((step_index + 1, position))
                 }
-                MatchStep::Loop(around) => Some((self.next_round(around, position, &mut choices), position)),
+                MatchStep::Loop(repetition) => {
+                    Some((self.next_round(repetition, position, &mut backtrack_stack), position))
+                }
                 MatchStep::Look { block, negative, behind } => {
-                    let found = self.look(*block, position, *behind, &mut choices, *negative);
-                    (found != *negative).then_some((step_index + 1, position))
+                    let is_match = self.matches_lookaround(*block, position, *behind, &mut backtrack_stack, *negative);
+                    (is_match != *negative).then_some((step_index + 1, position))
                 }
                 MatchStep::Atomic(block) => {
-                    let before = self.copy_slots();
+                    let saved_slots = self.copy_slots();
                     let end = self.run(*block, position, None);
-                    self.keep_undo(&before, &mut choices);
+                    self.record_slot_changes(&saved_slots, &mut backtrack_stack);
                     end.map(|end| (step_index + 1, end))
                 }
                 MatchStep::Char(c, fold) => {
-                    let is_match = self.text.get(position).is_some_and(|other| same(*c, *other, *fold));
+                    let is_match = self.text.get(position).is_some_and(|actual| same(*c, *actual, *fold));
                     is_match.then_some((step_index + 1, position + 1))
                 }
                 MatchStep::Set(set, cost) => {
-                    self.steps += cost;
+                    self.steps_taken += cost;
                     let is_match = self.text.get(position).is_some_and(|c| set.contains(*c));
                     is_match.then_some((step_index + 1, position + 1))
                 }
                 MatchStep::Assert(assert) => self.holds(*assert, position).then_some((step_index + 1, position)),
-                MatchStep::Back(group, fold) => self.repeats(*group, *fold, position).map(|end| (step_index + 1, end)),
+                MatchStep::Back(group, fold) => {
+                    self.match_back_reference(*group, *fold, position).map(|end| (step_index + 1, end))
+                }
             };
 
             (step_index, position) = match next {
                 Some(next) => next,
-                None => self.go_back(&mut choices)?,
+                None => self.backtrack(&mut backtrack_stack)?,
             };
         }
     }
 
-    fn set(&mut self, slot: usize, value: usize, choices: &mut Vec<BacktrackPoint>) {
-        choices.push(BacktrackPoint::Slot(slot, self.slots[slot]));
+    fn set_slot(&mut self, slot: usize, value: usize, backtrack_stack: &mut Vec<BacktrackPoint>) {
+        backtrack_stack.push(BacktrackPoint::Slot(slot, self.slots[slot]));
         self.slots[slot] = value;
     }
 
     /// Restores the slots set since the last choice, and returns the other way on.
-    fn go_back(&mut self, choices: &mut Vec<BacktrackPoint>) -> Option<(usize, usize)> {
+    fn backtrack(&mut self, backtrack_stack: &mut Vec<BacktrackPoint>) -> Option<(usize, usize)> {
         loop {
-            match choices.pop()? {
-                BacktrackPoint::Way(at, place) => return Some((at, place)),
+            match backtrack_stack.pop()? {
+                BacktrackPoint::Alternative(at, position) => return Some((at, position)),
                 BacktrackPoint::Slot(slot, value) => self.slots[slot] = value,
             }
         }
     }
 
     fn copy_slots(&mut self) -> Vec<usize> {
-        self.steps += self.slots.len() / COPIED_PER_STEP;
+        self.steps_taken += self.slots.len() / COPIED_PER_STEP;
         self.slots.clone()
     }
 
     /// The step after a round of a loop: its body or the step past it.
-    fn next_round(&self, around: &Loop, place: usize, choices: &mut Vec<BacktrackPoint>) -> usize {
-        let count = self.slots[around.counter];
+    fn next_round(&self, repetition: &Loop, position: usize, backtrack_stack: &mut Vec<BacktrackPoint>) -> usize {
+        let count = self.slots[repetition.counter];
         // A round that matched nothing is the last.
-        let idle = count > around.min && self.slots[around.mark] == place;
-        if count >= around.max || idle {
-            return around.after;
+        let idle = count > repetition.min && self.slots[repetition.mark] == position;
+        if count >= repetition.max || idle {
+            return repetition.after;
         }
-        if count < around.min {
-            return around.body;
+        if count < repetition.min {
+            return repetition.body;
         }
-        let (first, second) = if around.greedy { (around.body, around.after) } else { (around.after, around.body) };
-        choices.push(BacktrackPoint::Way(second, place));
+        let (first, second) =
+            if repetition.greedy { (repetition.body, repetition.after) } else { (repetition.after, repetition.body) };
+        backtrack_stack.push(BacktrackPoint::Alternative(second, position));
         first
     }
 
-    fn look(
+    fn matches_lookaround(
         &mut self,
         block: usize,
-        place: usize,
+        position: usize,
         behind: Option<(usize, usize)>,
-        choices: &mut Vec<BacktrackPoint>,
+        backtrack_stack: &mut Vec<BacktrackPoint>,
         negative: bool,
     ) -> bool {
         let before = self.copy_slots();
         let found = match behind {
-            None => self.run(block, place, None).is_some(),
+            None => self.run(block, position, None).is_some(),
             Some((min, max)) => {
-                (min..=max.min(place)).any(|length| self.run(block, place - length, Some(place)).is_some())
+                (min..=max.min(position)).any(|length| self.run(block, position - length, Some(position)).is_some())
             }
         };
         if negative || !found {
             self.slots = before;
         } else {
-            self.keep_undo(&before, choices);
+            self.record_slot_changes(&before, backtrack_stack);
         }
         found
     }
 
     /// Adds the changes of slots since `before` to those that going back restores.
-    fn keep_undo(&self, before: &[usize], choices: &mut Vec<BacktrackPoint>) {
+    fn record_slot_changes(&self, before: &[usize], backtrack_stack: &mut Vec<BacktrackPoint>) {
         for (slot, (old, new)) in before.iter().zip(&self.slots).enumerate() {
             if old != new {
-                choices.push(BacktrackPoint::Slot(slot, *old));
+                backtrack_stack.push(BacktrackPoint::Slot(slot, *old));
             }
         }
     }
 
-    fn repeats(&self, group: usize, fold: CaseFolding, place: usize) -> Option<usize> {
+    fn match_back_reference(&self, group: usize, fold: CaseFolding, position: usize) -> Option<usize> {
         let start = *self.slots.get(2 * group)?;
         let end = *self.slots.get(2 * group + 1)?;
         let captured = self.text.get(start..end)?;
-        let here = self.text.get(place..place + captured.len())?;
-        captured.iter().zip(here).all(|(left, right)| same(*left, *right, fold)).then_some(place + captured.len())
+        let here = self.text.get(position..position + captured.len())?;
+        captured.iter().zip(here).all(|(left, right)| same(*left, *right, fold)).then_some(position + captured.len())
     }
 
-    fn holds(&self, assert: Assert, place: usize) -> bool {
+    fn holds(&self, assert: Assert, position: usize) -> bool {
         let length = self.text.len();
         let terminator = |c: &char| Set::Named(NamedClass::Terminator).contains(*c);
-        let before = place.checked_sub(1).and_then(|index| self.text.get(index));
-        let here = self.text.get(place);
+        let before = position.checked_sub(1).and_then(|index| self.text.get(index));
+        let here = self.text.get(position);
         let in_line_break = before == Some(&'\r') && here == Some(&'\n');
         match assert {
-            Assert::Start => place == 0,
-            Assert::End => place == length,
-            Assert::LineStart => place == 0 || (place < length && before.is_some_and(terminator) && !in_line_break),
-            Assert::LineEnd => place == length || (here.is_some_and(terminator) && !in_line_break),
+            Assert::Start => position == 0,
+            Assert::End => position == length,
+            Assert::LineStart => {
+                position == 0 || (position < length && before.is_some_and(terminator) && !in_line_break)
+            }
+            Assert::LineEnd => position == length || (here.is_some_and(terminator) && !in_line_break),
             Assert::LastLineEnd => {
-                let line_break = &self.text[place.min(length)..];
+                let line_break = &self.text[position.min(length)..];
                 let ends = matches!(line_break, []) || matches!(line_break, [c] if terminator(c));
                 (ends && !in_line_break) || line_break == ['\r', '\n']
             }

@@ -62,6 +62,8 @@ impl Parser {
         }
     }
 
+    /// Reads one element without its quantifier: a group, a class, an escape, an anchor or a character. `next` is the
+    /// character at the cursor, or `None` if that is quoted by `\Q…\E` and so means only itself.
     fn atom(&mut self, next: Option<char>) -> Result<Node, SyntaxError> {
         let Some(c) = next else {
             let c = self.cursor.take().unwrap_or_default();
@@ -143,19 +145,20 @@ impl Parser {
         if !lazy && self.cursor.skip('+') { Node::Atomic(Box::new(repeat)) } else { repeat }
     }
 
-    /// Reads a group after its bracket.
+    /// Reads a group after its opening parenthesis: a capturing group, or one of the forms that begin with `(?`.
     fn group(&mut self) -> Result<Node, SyntaxError> {
-        let flags = self.cursor.flags;
+        // Flags that are set within a group end with it.
+        let outer_flags = self.cursor.flags;
         if !self.cursor.skip_text("?") {
             self.cursor.groups += 1;
             let number = self.cursor.groups;
-            let node = self.rest_of_group(flags)?;
+            let node = self.rest_of_group(outer_flags)?;
             return Ok(Node::Group(Box::new(node), number));
         }
 
         if self.cursor.skip_text("<=") || self.cursor.skip_text("<!") {
             let negative = self.cursor.previous() == Some('!');
-            let node = self.rest_of_group(flags)?;
+            let node = self.rest_of_group(outer_flags)?;
             let behind = node.lengths();
             if behind.is_none() {
                 return Err(self.cursor.error("Look-behind group does not have an obvious maximum length"));
@@ -164,16 +167,17 @@ impl Parser {
         }
 
         match self.cursor.take() {
-            Some(':') => self.rest_of_group(flags),
+            Some(':') => self.rest_of_group(outer_flags),
             Some(c @ ('=' | '!')) => {
-                let node = self.rest_of_group(flags)?;
+                let node = self.rest_of_group(outer_flags)?;
                 Ok(Node::Look(Box::new(Look { node, negative: c == '!', behind: None })))
             }
-            Some('>') => Ok(Node::Atomic(Box::new(self.rest_of_group(flags)?))),
-            Some('<') => self.named_group(flags),
+            Some('>') => Ok(Node::Atomic(Box::new(self.rest_of_group(outer_flags)?))),
+            Some('<') => self.named_group(outer_flags),
             Some(_) => {
+                // The character is the first of the flags, as in `(?i)`, so it must be read again.
                 self.cursor.position -= 1;
-                self.flag_group(flags)
+                self.flag_group(outer_flags)
             }
             None => Err(self.cursor.error("Unknown inline modifier")),
         }

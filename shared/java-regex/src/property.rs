@@ -106,7 +106,8 @@ fn posix(name: &str) -> Option<Set> {
     })
 }
 
-/// The classes that are named after methods of `java.lang.Character`.
+/// Returns the set for a name such as `javaLowerCase` in `\p{…}`, which stands for a method of `java.lang.Character`.
+/// Returns `None` for any other name.
 fn java(name: &str) -> Option<Set> {
     let set = match name.strip_prefix("java")? {
         "LowerCase" => Set::Named(NamedClass::Lowercase),
