@@ -36,11 +36,13 @@ pub(crate) enum NamingTarget {
 }
 
 impl CompiledRule {
+    /// Reads the JSON `config` of a rule, and compiles the patterns, schema or expression in it. It fails if the config
+    /// is invalid, or if the budget is used up.
     pub(crate) fn of(rule: &ContentRule, budget: &mut Budget) -> Result<Self, Undecided> {
         budget.spend_reading(rule.config.len())?;
         let mut config = RuleConfig::parse(&rule.config)?;
 
-        let check = match rule.rule_type {
+        let compiled = match rule.rule_type {
             ContentRuleType::MaxSize => {
                 Self::MaxSize(config.required("max_bytes", "a whole number from 0", |value| value.as_u64())?)
             }
@@ -78,7 +80,7 @@ impl CompiledRule {
         };
 
         config.finish()?;
-        Ok(check)
+        Ok(compiled)
     }
 
     /// Reads a pattern, and from `member` the names that must match it.

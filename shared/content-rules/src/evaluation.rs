@@ -50,41 +50,50 @@ pub fn verify(rule: &ContentRule) -> Result<(), String> {
     })
 }
 
-/// Applies rules within `steps` for all of them. A rule without a verdict counts as broken: otherwise a schema could
-/// evade a rule by its size. Rules of severity ERROR come first, so that a warning never takes the steps that they
-/// need.
-pub fn evaluate(rules: &[ContentRule], trial: RuleInput<'_>, steps: u64) -> RuleResults {
+/// Applies all rules to a schema within one budget of `steps`, and returns their violations.
+///
+/// A rule without a verdict counts as broken, because a schema could otherwise evade a rule by its size. Rules of
+/// severity ERROR are applied first, so that a warning never takes the steps that they need.
+pub fn evaluate(rules: &[ContentRule], input: RuleInput<'_>, steps: u64) -> RuleResults {
     let mut rules: Vec<_> = rules.iter().collect();
     rules.sort_by_key(|rule| rule.severity);
+
     stacker::grow(STACK_BYTES, || {
         let mut budget = Budget::new(steps);
-        let mut parts = SchemaViews { trial, view: None, outline: None, cel: None };
-        let mut judged = RuleResults { violations: Vec::new(), is_out_of_steps: false };
+        let mut views = SchemaViews { input, view: None, outline: None, cel: None };
+        let mut results = RuleResults { violations: Vec::new(), is_out_of_steps: false };
+
         for rule in rules {
             let compiled = CompiledRule::of(rule, &mut budget);
-            let found = compiled.as_ref().map_err(Undecided::clone).and_then(|check| parts.apply(check, &mut budget));
-            let mut found = found.unwrap_or_else(|undecided| {
-                judged.is_out_of_steps |= matches!(undecided, Undecided::OutOfSteps);
-                vec![Finding::whole(match undecided {
-                    Undecided::OutOfSteps => {
-                        format!("the rules take more than {steps} steps (REGISTRAR_MAX_CHECK_STEPS)")
-                    }
-                    Undecided::Because(reason) => format!("the rule has no verdict: {reason}"),
-                })]
-            });
-            if found.len() > MAX_PLACES {
-                let others = found.drain(MAX_PLACES..).count();
-                found.push(Finding::whole(format!("and {others} more")));
+            let outcome = match &compiled {
+                Ok(check) => views.apply(check, &mut budget),
+                Err(undecided) => Err(undecided.clone()),
+            };
+            results.is_out_of_steps |= matches!(outcome, Err(Undecided::OutOfSteps));
+
+            let mut findings = outcome.unwrap_or_else(|undecided| vec![finding_without_verdict(undecided, steps)]);
+            if findings.len() > MAX_PLACES {
+                let omitted_count = findings.drain(MAX_PLACES..).count();
+                findings.push(Finding::whole(format!("and {omitted_count} more")));
             }
 
-            let mut violations = found.into_iter().map(|finding| violation(rule, finding)).collect();
+            let mut violations = findings.into_iter().map(|finding| violation(rule, finding)).collect();
             if let Ok(CompiledRule::Lint(selection)) = &compiled {
-                conclude_lint(rule, selection, trial, &mut violations);
+                conclude_lint(rule, selection, input, &mut violations);
             }
-            judged.violations.append(&mut violations);
+            results.violations.append(&mut violations);
         }
-        judged.violations.sort_by_key(|violation| violation.severity);
-        judged
+
+        results.violations.sort_by_key(|violation| violation.severity);
+        results
+    })
+}
+
+/// Says why a rule could not be decided. `steps` is the budget of all rules.
+fn finding_without_verdict(undecided: Undecided, steps: u64) -> Finding {
+    Finding::whole(match undecided {
+        Undecided::OutOfSteps => format!("the rules take more than {steps} steps (REGISTRAR_MAX_CHECK_STEPS)"),
+        Undecided::Because(reason) => format!("the rule has no verdict: {reason}"),
     })
 }
 
@@ -119,33 +128,34 @@ fn conclude_lint(rule: &ContentRule, selection: &LintSelection, input: RuleInput
 
 /// The forms of the schema. Each is made when the first rule needs it.
 struct SchemaViews<'a> {
-    trial: RuleInput<'a>,
+    input: RuleInput<'a>,
     view: Option<SchemaView>,
     outline: Option<Value>,
     cel: Option<CelScope>,
 }
 
 impl SchemaViews<'_> {
+    /// Applies one rule, and returns a finding for each place where the schema breaks it.
     fn apply(&mut self, check: &CompiledRule, budget: &mut Budget) -> Result<Vec<Finding>, Undecided> {
-        let RuleInput { subject, content, change, .. } = self.trial;
-        let whole = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));
+        let RuleInput { subject, content, change, .. } = self.input;
+        let finding_if = |is_broken: bool, message: String| Vec::from_iter(is_broken.then(|| Finding::whole(message)));
 
         Ok(match check {
-            CompiledRule::MaxSize(most) => {
+            CompiledRule::MaxSize(max_bytes) => {
                 let size = content.text.len();
-                whole(size as u64 > *most, format!("the schema has {size} bytes, more than {most}"))
+                finding_if(size as u64 > *max_bytes, format!("the schema has {size} bytes, more than {max_bytes}"))
             }
             CompiledRule::Regex { pattern, must_match } => {
                 let verb = if *must_match { "does not match" } else { "matches the forbidden" };
                 let message = format!("the schema {verb} '{}'", pattern.shown());
-                whole(pattern.is_in(&content.text, budget)? != *must_match, message)
+                finding_if(pattern.is_in(&content.text, budget)? != *must_match, message)
             }
-            CompiledRule::Naming(named, pattern) => {
-                check::naming(*named, pattern, self.view(budget)?, subject.name(), budget)?
+            CompiledRule::Naming(target, pattern) => {
+                check::naming(*target, pattern, self.view(budget)?, subject.name(), budget)?
             }
             CompiledRule::FieldRequired { fields, top_level } => {
                 let view = self.view(budget)?;
-                // `view` has paid for the first name.
+                // Each required name costs a pass over all fields, and `view` has charged the budget for one pass.
                 budget.spend(view.fields.len().saturating_mul(fields.len().saturating_sub(1)))?;
                 fields.iter().filter_map(|field| check::field_required(field, *top_level, view)).collect()
             }
@@ -177,7 +187,7 @@ impl SchemaViews<'_> {
     fn view(&mut self, budget: &mut Budget) -> Result<&SchemaView, Undecided> {
         let view = match self.view.take() {
             Some(view) => view,
-            None => SchemaView::of(self.trial.schema, self.trial.content, budget)?,
+            None => SchemaView::of(self.input.schema, self.input.content, budget)?,
         };
         let view = self.view.insert(view);
         budget.spend(view.types.len() + view.fields.len())?;
@@ -185,7 +195,7 @@ impl SchemaViews<'_> {
     }
 
     fn outline(&mut self, budget: &mut Budget) -> Result<&Value, Undecided> {
-        let content = self.trial.content;
+        let content = self.input.content;
         let outline = match self.outline.take() {
             Some(outline) => outline,
             None => view_json::outline(self.view(budget)?, content, budget)?,

@@ -84,7 +84,7 @@ impl<'a> Checker<'a, '_> {
         self.depth += 1;
         let outcome = keywords.iter().try_for_each(|(keyword, argument)| {
             self.budget.spend(STEPS)?;
-            let holds = self.holds_for_any(keyword, argument, keywords, value)?
+            let holds = self.holds_for_any_type(keyword, argument, keywords, value)?
                 && match value {
                     Value::Object(members) => self.holds_for_object(keyword, argument, keywords, value, members)?,
                     Value::Array(items) => self.holds_for_array(keyword, argument, keywords, items)?,
@@ -124,31 +124,36 @@ impl<'a> Checker<'a, '_> {
         }
     }
 
-    fn holds_for_any<'v>(
+    /// Checks a keyword that applies to values of every type. Any other keyword passes. `argument` is the keyword's
+    /// value, and `siblings` is the schema object that has it.
+    ///
+    /// Returns false if the keyword itself is violated. A violation within `allOf`, `then`, `else` or `$ref` is
+    /// returned as an error instead, so that the innermost keyword is reported.
+    fn holds_for_any_type<'v>(
         &mut self,
         keyword: &str,
         argument: &'a Value,
-        all: &'a Members,
+        siblings: &'a Members,
         value: &'v Value,
     ) -> Result<bool, ValidationStop<'v>>
     where
         'a: 'v,
     {
-        let listed = argument.as_array().map_or(std::slice::from_ref(argument), Vec::as_slice);
+        let entries = argument.as_array().map_or(std::slice::from_ref(argument), Vec::as_slice);
         match keyword {
             "type" => {
-                self.budget.spend(listed.len())?;
-                return Ok(listed.iter().any(|name| has_type(value, name)));
+                self.budget.spend(entries.len())?;
+                return Ok(entries.iter().any(|name| has_type(value, name)));
             }
             "const" => return Ok(self.are_equal(argument, value)?),
-            "enum" => return Ok(self.count(listed, 1, |checker, one| checker.are_equal(one, value))? == 1),
+            "enum" => return Ok(self.count_up_to(entries, 1, |checker, entry| checker.are_equal(entry, value))? == 1),
             "not" => return Ok(!self.fits(argument, value)?),
-            "anyOf" => return Ok(self.count(listed, 1, |checker, one| checker.fits(one, value))? == 1),
-            "oneOf" => return Ok(self.count(listed, 2, |checker, one| checker.fits(one, value))? == 1),
-            "allOf" => listed.iter().try_for_each(|one| self.check(one, value))?,
+            "anyOf" => return Ok(self.count_up_to(entries, 1, |checker, entry| checker.fits(entry, value))? == 1),
+            "oneOf" => return Ok(self.count_up_to(entries, 2, |checker, entry| checker.fits(entry, value))? == 1),
+            "allOf" => entries.iter().try_for_each(|entry| self.check(entry, value))?,
             "if" => {
                 let branch_keyword = if self.fits(argument, value)? { "then" } else { "else" };
-                if let Some(branch) = all.get(branch_keyword) {
+                if let Some(branch) = siblings.get(branch_keyword) {
                     self.check(branch, value)?;
                 }
             }
@@ -163,11 +168,16 @@ impl<'a> Checker<'a, '_> {
         Ok(true)
     }
 
+    /// Checks a keyword that restricts objects. Any other keyword passes. `argument` is the keyword's value, and
+    /// `siblings` is the schema object that has it.
+    ///
+    /// Returns false if the keyword itself is violated. A violation within a subschema is returned as an error instead,
+    /// so that the innermost keyword is reported.
     fn holds_for_object<'v>(
         &mut self,
         keyword: &str,
         argument: &'a Value,
-        all: &'a Members,
+        siblings: &'a Members,
         object: &'v Value,
         members: &'v Members,
     ) -> Result<bool, ValidationStop<'v>>
@@ -180,23 +190,32 @@ impl<'a> Checker<'a, '_> {
             "dependencies" | "dependentRequired" | "dependentSchemas" => {
                 for (name, demand) in argument.as_object().into_iter().flatten() {
                     self.spend_on(name)?;
-                    match demand {
-                        _ if !members.contains_key(name) => {}
-                        Value::Array(_) if !self.has_all(members, demand)? => return Ok(false),
-                        Value::Array(_) => {}
-                        schema => self.check(schema, object)?,
+                    if !members.contains_key(name) {
+                        continue;
+                    }
+
+                    // A dependency is either a schema for the whole object, or a list of required names.
+                    if !demand.is_array() {
+                        self.check(demand, object)?;
+                    } else if !self.has_all(members, demand)? {
+                        return Ok(false);
                     }
                 }
             }
             "propertyNames" | "properties" | "patternProperties" | "additionalProperties" => {
                 for (name, member) in members {
                     self.spend_on(name)?;
-                    let is_named = || all.get("properties").is_some_and(|named| named.get(name).is_some());
+                    let is_declared =
+                        || siblings.get("properties").is_some_and(|properties| properties.get(name).is_some());
                     let schemas = match keyword {
                         "propertyNames" if !self.fits(argument, &Value::from(&**name))? => return Ok(false),
                         "properties" => Vec::from_iter(argument.get(name)),
-                        "patternProperties" => self.matching(all, name)?,
-                        "additionalProperties" if !is_named() && self.matching(all, name)?.is_empty() => vec![argument],
+                        "patternProperties" => self.pattern_schemas_for(siblings, name)?,
+                        "additionalProperties"
+                            if !is_declared() && self.pattern_schemas_for(siblings, name)?.is_empty() =>
+                        {
+                            vec![argument]
+                        }
                         _ => Vec::new(),
                     };
 
@@ -210,45 +229,59 @@ impl<'a> Checker<'a, '_> {
         Ok(true)
     }
 
+    /// Checks a keyword that restricts arrays. Any other keyword passes. `argument` is the keyword's value, and
+    /// `siblings` is the schema object that has it.
+    ///
+    /// Returns false if the keyword itself is violated. A violation within an item is returned as an error instead, so
+    /// that the innermost keyword is reported.
     fn holds_for_array<'v>(
         &mut self,
         keyword: &str,
         argument: &'a Value,
-        all: &'a Members,
+        siblings: &'a Members,
         items: &'v [Value],
     ) -> Result<bool, ValidationStop<'v>>
     where
         'a: 'v,
     {
-        let tuple_length = |keyword| all.get(keyword).and_then(Value::as_array).map(Vec::len);
-        // The index from which `argument` is the schema of every item, if the keyword has one.
-        let rest_from = match (keyword, argument) {
+        let tuple_length = |keyword| siblings.get(keyword).and_then(Value::as_array).map(Vec::len);
+
+        // Only the keywords that give one schema to all items after a tuple get past this match.
+        let first_after_tuple = match (keyword, argument) {
             ("minItems" | "maxItems", _) => return Ok(is_within(keyword, argument, items.len())),
-            ("uniqueItems", Value::Bool(true)) => {
-                for (index, item) in items.iter().enumerate() {
-                    if self.count(&items[..index], 1, |checker, other| checker.are_equal(item, other))? > 0 {
-                        return Ok(false);
-                    }
-                }
-                None
-            }
+            ("uniqueItems", Value::Bool(true)) => return Ok(self.are_unique(items)?),
             ("contains", _) => {
-                let count = self.count(items, usize::MAX, |checker, item| checker.fits(argument, item))?;
-                let is_within = |bound| all.get(bound).map(|limit| is_within(bound, limit, count));
-                return Ok(is_within("minContains").unwrap_or(count > 0) && is_within("maxContains").unwrap_or(true));
+                let count = self.count_up_to(items, usize::MAX, |checker, item| checker.fits(argument, item))?;
+                let meets_bound = |bound| siblings.get(bound).map(|limit| is_within(bound, limit, count));
+                let has_enough = meets_bound("minContains").unwrap_or(count > 0);
+                return Ok(has_enough && meets_bound("maxContains").unwrap_or(true));
             }
             ("prefixItems" | "items", Value::Array(schemas)) => {
-                let mut pairs = schemas.iter().zip(items).enumerate();
-                pairs.try_for_each(|(index, (schema, item))| self.check_at(PathSegment::Item(index), schema, item))?;
-                None
+                for (index, (schema, item)) in schemas.iter().zip(items).enumerate() {
+                    self.check_at(PathSegment::Item(index), schema, item)?;
+                }
+                return Ok(true);
             }
-            ("items", _) => Some(tuple_length("prefixItems").unwrap_or(0)),
-            ("additionalItems", _) => tuple_length("items"),
-            _ => None,
+            ("items", _) => tuple_length("prefixItems").unwrap_or(0),
+            // Without a tuple, `additionalItems` applies to no item.
+            ("additionalItems", _) => tuple_length("items").unwrap_or(items.len()),
+            _ => return Ok(true),
         };
 
-        let mut rest = items.iter().enumerate().skip(rest_from.unwrap_or(items.len()));
-        rest.try_for_each(|(index, item)| self.check_at(PathSegment::Item(index), argument, item))?;
+        for (index, item) in items.iter().enumerate().skip(first_after_tuple) {
+            self.check_at(PathSegment::Item(index), argument, item)?;
+        }
+        Ok(true)
+    }
+
+    fn are_unique(&mut self, items: &[Value]) -> Result<bool, Undecided> {
+        for (index, item) in items.iter().enumerate() {
+            for earlier_item in &items[..index] {
+                if self.are_equal(item, earlier_item)? {
+                    return Ok(false);
+                }
+            }
+        }
         Ok(true)
     }
 
@@ -263,9 +296,9 @@ impl<'a> Checker<'a, '_> {
     }
 
     /// Returns the schemas of `patternProperties` that hold for a member.
-    fn matching(&mut self, all: &'a Members, name: &str) -> Result<Vec<&'a Value>, Undecided> {
+    fn pattern_schemas_for(&mut self, siblings: &'a Members, name: &str) -> Result<Vec<&'a Value>, Undecided> {
         let mut schemas = Vec::new();
-        for (pattern, schema) in all.get("patternProperties").and_then(Value::as_object).into_iter().flatten() {
+        for (pattern, schema) in siblings.get("patternProperties").and_then(Value::as_object).into_iter().flatten() {
             schemas.extend(self.is_in(pattern, name)?.then_some(schema));
         }
         Ok(schemas)
@@ -281,11 +314,11 @@ impl<'a> Checker<'a, '_> {
             let name = name.as_str().unwrap_or_default();
             checker.spend_on(name).map(|()| !members.contains_key(name))
         };
-        Ok(self.count(names.as_array().map_or(&[], Vec::as_slice), 1, is_missing)? == 0)
+        Ok(self.count_up_to(names.as_array().map_or(&[], Vec::as_slice), 1, is_missing)? == 0)
     }
 
     /// Counts the values that pass a test, up to `enough`.
-    fn count<'v>(
+    fn count_up_to<'v>(
         &mut self,
         values: &'v [Value],
         enough: usize,

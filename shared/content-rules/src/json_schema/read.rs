@@ -48,15 +48,17 @@ impl<'s> Reader<'_, 's> {
         Ok(())
     }
 
-    /// Returns whether the value is of the right kind.
-    fn keyword(&mut self, keyword: &str, value: &'s Value, at: &str) -> Result<bool, Undecided> {
+    /// Reads one keyword of a rule's schema, with its subschemas, and collects patterns and `$ref` targets.
+    ///
+    /// Returns false if the keyword's value is invalid, and an error if the keyword is not supported.
+    fn keyword(&mut self, keyword: &str, value: &'s Value, pointer: &str) -> Result<bool, Undecided> {
         let is_type = |value: &Value| value.as_str().is_some_and(|name| TYPES.contains(&name));
         let are_names = |value: &Value| value.as_array().is_some_and(|names| names.iter().all(Value::is_string));
 
         match (keyword, value) {
             ("allOf" | "anyOf" | "oneOf" | "prefixItems" | "items", Value::Array(schemas)) => {
                 for (index, schema) in schemas.iter().enumerate() {
-                    self.below(schema, at, &index.to_string())?;
+                    self.child_schema(schema, pointer, &index.to_string())?;
                 }
                 return Ok(!schemas.is_empty());
             }
@@ -71,25 +73,26 @@ impl<'s> Reader<'_, 's> {
                 | "additionalProperties"
                 | "propertyNames",
                 _,
-            ) => self.schema(value, at.to_owned())?,
+            ) => self.schema(value, pointer.to_owned())?,
             (
                 "properties" | "patternProperties" | "$defs" | "definitions" | "dependentSchemas" | "dependencies",
                 Value::Object(members),
             ) => {
-                for (name, member) in
-                    members.iter().filter(|(_, member)| keyword != "dependencies" || !are_names(member))
-                {
+                for (name, member) in members {
+                    if keyword == "dependencies" && are_names(member) {
+                        continue;
+                    }
                     if keyword == "patternProperties" {
                         self.pattern(name)?;
                     }
-                    self.below(member, at, name)?;
+                    self.child_schema(member, pointer, name)?;
                 }
             }
             ("pattern", Value::String(text)) => self.pattern(text)?,
             ("$ref", Value::String(target)) => self.targets.push(target),
             ("dependentRequired", Value::Object(members)) => return Ok(members.values().all(are_names)),
             ("required", _) => return Ok(are_names(value)),
-            ("type", _) => return Ok(is_type(value) || value.as_array().is_some_and(|all| all.iter().all(is_type))),
+            ("type", _) => return Ok(is_type(value) || value.as_array().is_some_and(|names| names.iter().all(is_type))),
             ("minimum" | "maximum" | "exclusiveMinimum" | "exclusiveMaximum", _) => return Ok(value.is_number()),
             ("multipleOf", _) => return Ok(value.as_f64().is_some_and(|number| number > 0.0)),
             (
@@ -100,23 +103,27 @@ impl<'s> Reader<'_, 's> {
             ("enum", _) => return Ok(value.is_array()),
             ("uniqueItems", _) => return Ok(value.is_boolean()),
             // Below the top, `$id` would change what a `$ref` means.
-            ("$id", _) if at == "#/$id" => {}
+            ("$id", _) if pointer == "#/$id" => {}
             (
                 "const" | "$schema" | "$comment" | "title" | "description" | "default" | "examples" | "deprecated"
                 | "readOnly" | "writeOnly",
                 _,
             ) => {}
+            // With a value of the right JSON type, these keywords have matched above.
             (
                 "allOf" | "anyOf" | "oneOf" | "prefixItems" | "properties" | "patternProperties" | "$defs"
                 | "definitions" | "dependentSchemas" | "dependencies" | "dependentRequired" | "pattern" | "$ref",
                 _,
             ) => return Ok(false),
-            _ => return Err(format!("{} of config.schema is a keyword that is not supported", shortened(at)).into()),
+            _ => {
+                let message = format!("{} of config.schema is a keyword that is not supported", shortened(pointer));
+                return Err(message.into());
+            }
         }
         Ok(true)
     }
 
-    fn below(&mut self, schema: &'s Value, at: &str, name: &str) -> Result<(), Undecided> {
+    fn child_schema(&mut self, schema: &'s Value, at: &str, name: &str) -> Result<(), Undecided> {
         self.budget.spend(1 + at.len() / 8)?;
         self.schema(schema, format!("{at}/{}", escape_pointer_step(name)))
     }
