@@ -224,8 +224,9 @@ fn invalid_mode(reason: InvalidMode) -> &'static str {
     }
 }
 
+/// Returns the message for an operation that is not permitted.
 fn denied(reason: &DeniedOperation) -> String {
-    let not_in = |subject: &Subject, mode: &str| {
+    let not_in_mode = |subject: &Subject, mode: &str| {
         format!("Subject {subject} in context {} is not in {mode} mode", subject.context().qualified())
     };
     match reason {
@@ -237,8 +238,8 @@ fn denied(reason: &DeniedOperation) -> String {
         DeniedOperation::ReadOnlyAssociation(subject) => {
             format!("Subject {} in context {} is in read-only mode", subject.name(), subject.context().as_str())
         }
-        DeniedOperation::NotImport(subject) => not_in(subject, "import"),
-        DeniedOperation::NotReadWrite(subject) => not_in(subject, "read-write"),
+        DeniedOperation::NotImport(subject) => not_in_mode(subject, "import"),
+        DeniedOperation::NotReadWrite(subject) => not_in_mode(subject, "read-write"),
         DeniedOperation::OverwriteId(subject, id) => {
             let context = subject.context().qualified();
             format!("Overwrite new schema with id {id} in context {context} is not permitted.")

@@ -14,10 +14,10 @@ use registrar_store::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What runs of changes left.
+/// The result of one or more groups of changes.
 #[derive(Default)]
 struct AppliedChanges {
-    /// The resource's associations after the last run, by type.
+    /// The resource's associations after the last group, by type.
     all: Vec<ResourceAssociation>,
     /// The new and changed ones, in order of the request.
     new: Vec<AssociatedSchema>,
@@ -63,14 +63,14 @@ impl Registry {
         dry_run: bool,
     ) -> Result<AppliedChanges, RegistryError> {
         let mut changed = AppliedChanges::default();
-        for wanted in ValidatedGroup::read(request, origin, dry_run)? {
-            if wanted.has_schemas() && !dry_run {
-                // A refused run must not have registered any schema.
-                Box::pin(self.change(&wanted, true)).await?;
+        for group in ValidatedGroup::read(request, origin, dry_run)? {
+            if group.has_schemas() && !dry_run {
+                // A refused group must not have registered any schema.
+                Box::pin(self.change(&group, true)).await?;
             }
-            let run = Box::pin(self.change(&wanted, dry_run)).await?;
-            changed.all = run.all;
-            changed.new.extend(run.new);
+            let applied = Box::pin(self.change(&group, dry_run)).await?;
+            changed.all = applied.all;
+            changed.new.extend(applied.new);
         }
         Ok(changed)
     }
@@ -91,76 +91,92 @@ impl Registry {
         Box::pin(self.change(&ValidatedGroup::delete(id, types, cascade), dry_run)).await.map(drop)
     }
 
-    async fn change(&self, wanted: &ValidatedGroup, dry_run: bool) -> Result<AppliedChanges, RegistryError> {
-        self.retry_with("change associations", RegisteredSchemas::new(), |mut done| async move {
-            let outcome = self.try_change(wanted, dry_run, &mut done).await;
-            (outcome, done)
+    async fn change(&self, group: &ValidatedGroup, dry_run: bool) -> Result<AppliedChanges, RegistryError> {
+        self.retry_with("change associations", RegisteredSchemas::new(), |mut registered_schemas| async move {
+            let outcome = self.try_change(group, dry_run, &mut registered_schemas).await;
+            (outcome, registered_schemas)
         })
         .await
     }
 
+    /// Makes one attempt to apply a group of changes to a resource's associations: it reads, computes the result, and
+    /// commits it. `registered_schemas` has the schemas that earlier attempts have registered. A dry run returns no
+    /// associations.
     async fn try_change(
         &self,
-        wanted: &ValidatedGroup,
+        group: &ValidatedGroup,
         dry_run: bool,
-        done: &mut RegisteredSchemas,
+        registered_schemas: &mut RegisteredSchemas,
     ) -> Result<AppliedChanges, Abort> {
-        let mut read = self.resource_state(wanted).await?;
-        let followed = wanted.with_subjects(|info| if self.follows_aliases { read.alias_target(info) } else { None });
-        if let Some(followed) = &followed {
-            read = Box::pin(self.resource_state(followed)).await?;
-        }
-        let wanted = followed.as_ref().unwrap_or(wanted);
+        let mut resource_state = self.resource_state(group).await?;
 
-        if let Some(swept) = read.subjects.values().find(|state| self.must_sweep(&state.head)) {
-            self.sweep(&swept.subject).await?;
+        // If the request names aliases, continue with their targets.
+        let dealiased_group = if self.follows_aliases {
+            group.with_subjects(|requested| resource_state.alias_target(requested))
+        } else {
+            None
+        };
+        if let Some(dealiased_group) = &dealiased_group {
+            resource_state = Box::pin(self.resource_state(dealiased_group)).await?;
+        }
+        let group = dealiased_group.as_ref().unwrap_or(group);
+
+        // An unfinished permanent delete is finished first, and then the attempt restarts.
+        if let Some(unswept_state) = resource_state.subjects.values().find(|state| self.must_sweep(&state.head)) {
+            self.sweep(&unswept_state.subject).await?;
             return Err(Abort::Conflict);
         }
 
-        let runtime = self.store.runtime();
-        let (guid, updated) = match self.original_history() {
-            Some(history) => (history.guid, history.updated),
-            None => (None, None),
-        };
-        let guids = std::array::from_fn(|_| guid.unwrap_or_else(|| Guid(runtime.random_uuid())));
-        let stamp = Stamp { now: self.written(), updated, guids };
-        let projection = match self.project(wanted, &read, &stamp, done, dry_run).await {
-            Err(Abort::Failed(refusal)) => return self.refuse_association(wanted, &read, refusal).await,
+        let stamp = self.new_association_stamp();
+        let projection = match self.project(group, &resource_state, &stamp, registered_schemas, dry_run).await {
+            Err(Abort::Failed(refusal)) => return self.refuse_association(group, &resource_state, refusal).await,
             projected => projected?,
         };
 
         for subject in &projection.subjects_to_delete {
             self.demand_found(Action::DeletePermanently, subject)?;
         }
-        self.check_response_size(|| Ok(pending_response(wanted, &projection, done)))?;
+        self.check_response_size(|| Ok(pending_response(group, &projection, registered_schemas)))?;
         if dry_run {
             return Ok(AppliedChanges::default());
         }
 
         let after: Vec<Association> = projection.after.values().cloned().collect();
-        if after != read.associations() {
-            self.commit_associations(wanted, &read, &projection, &after).await?;
+        if after != resource_state.associations() {
+            self.commit_associations(group, &resource_state, &projection, &after).await?;
         }
 
-        let with_resource = |association| Some(ResourceAssociation { resource: resource(wanted, &read)?, association });
+        let with_resource =
+            |association| Some(ResourceAssociation { resource: resource(group, &resource_state)?, association });
         let all = after.into_iter().filter_map(with_resource).collect();
-        Ok(AppliedChanges { all, new: told(&projection, done) })
+        Ok(AppliedChanges { all, new: written_associations(&projection, registered_schemas) })
+    }
+
+    /// Returns the times and guids for new associations. A restore brings the original ones.
+    fn new_association_stamp(&self) -> Stamp {
+        let runtime = self.store.runtime();
+        let (guid, updated) = match self.original_history() {
+            Some(history) => (history.guid, history.updated),
+            None => (None, None),
+        };
+        let guids = std::array::from_fn(|_| guid.unwrap_or_else(|| Guid(runtime.random_uuid())));
+        Stamp { now: self.written(), updated, guids }
     }
 
     /// Decides what becomes of the resource, and registers the schemas that come with the request.
     async fn project<'a>(
         &self,
-        wanted: &'a ValidatedGroup,
-        read: &'a ResourceState,
+        group: &'a ValidatedGroup,
+        resource_state: &'a ResourceState,
         stamp: &'a Stamp,
-        done: &mut RegisteredSchemas,
+        registered_schemas: &mut RegisteredSchemas,
         dry_run: bool,
     ) -> Result<Projection<'a>, Abort> {
-        let mut projection = Projection::of(wanted, read, stamp)?;
+        let mut projection = Projection::of(group, resource_state, stamp)?;
         if !dry_run {
             projection.check_conflict()?;
         }
-        self.register_schemas(&mut projection, read, done, dry_run).await?;
+        self.register_schemas(&mut projection, resource_state, registered_schemas, dry_run).await?;
         projection.check_conflict()?;
         Ok(projection)
     }
@@ -168,34 +184,38 @@ impl Registry {
     /// Returns the refusal if everything that it rests on is unchanged.
     async fn refuse_association<T>(
         &self,
-        wanted: &ValidatedGroup,
-        read: &ResourceState,
+        group: &ValidatedGroup,
+        resource_state: &ResourceState,
         refusal: RegistryError,
     ) -> Result<T, Abort> {
         if matches!(refusal, RegistryError::Store(_)) {
             return Err(refusal.into());
         }
-        let now = self.resource_state(wanted).await?;
-        let same = |before: &SubjectState, now: &SubjectState| {
+        let now = self.resource_state(group).await?;
+        let is_same_state = |before: &SubjectState, now: &SubjectState| {
             before.head.revision == now.head.revision && before.seen == now.seen
         };
-        let stands = now.before == read.before
-            && now.subjects.keys().all(|subject| now.is_referred(subject) == read.is_referred(subject))
-            && now.subjects.keys().eq(read.subjects.keys())
-            && now.subjects.values().zip(read.subjects.values()).all(|(now, before)| same(before, now));
-        restart_unless(self.store.confirms(ProtocolStep::RefusalResource, stands))?;
+        let is_unchanged = now.before == resource_state.before
+            && now.subjects.keys().all(|subject| now.is_referred(subject) == resource_state.is_referred(subject))
+            && now.subjects.keys().eq(resource_state.subjects.keys())
+            && now
+                .subjects
+                .values()
+                .zip(resource_state.subjects.values())
+                .all(|(now, before)| is_same_state(before, now));
+        restart_unless(self.store.confirms(ProtocolStep::RefusalResource, is_unchanged))?;
         Err(refusal.into())
     }
 
     /// Reads the resource, then every subject that the request may touch.
-    async fn resource_state(&self, wanted: &ValidatedGroup) -> Result<ResourceState, RegistryError> {
-        let before = match (&wanted.id, &wanted.names) {
+    async fn resource_state(&self, group: &ValidatedGroup) -> Result<ResourceState, RegistryError> {
+        let before = match (&group.id, &group.names) {
             (Some(id), _) => self.store.resource(id).await?,
             (None, Some((name, namespace))) => newest(self.store.resources_named(name, Some(namespace)).await?),
             (None, None) => None,
         };
-        self.demand_associations(wanted, before.as_ref().map_or(&[], |item| &item.associations))?;
-        let subjects = touched(wanted, before.as_ref());
+        self.demand_associations(group, before.as_ref().map_or(&[], |item| &item.associations))?;
+        let subjects = affected_subjects(group, before.as_ref());
         let fetched = self.store.fetch_with_configs(subjects.iter().flat_map(SubjectState::keys)).await?;
         let mut states = BTreeMap::new();
         let mut referred = BTreeMap::new();
@@ -208,56 +228,63 @@ impl Registry {
         Ok(ResourceState { before, subjects: states, referred })
     }
 
-    /// Commits the associations in one transaction, and then sweeps the subjects that it deleted.
+    /// Replaces the resource's associations with `after` in one transaction. Then it removes the rows of the subjects
+    /// that the transaction has deleted.
     async fn commit_associations(
         &self,
-        wanted: &ValidatedGroup,
-        read: &ResourceState,
+        group: &ValidatedGroup,
+        resource_state: &ResourceState,
         projection: &Projection<'_>,
         after: &[Association],
     ) -> Result<(), Abort> {
-        let Some(resource) = resource(wanted, read) else {
+        let Some(resource) = resource(group, resource_state) else {
             return Err(StoreError::Broken("a change of associations without a resource".to_owned()).into());
         };
-        let subjects: Vec<AssociatedSubject<'_>> = changed(read.associations(), after)
+        let subjects: Vec<AssociatedSubject<'_>> = changed_subjects(resource_state.associations(), after)
             .into_iter()
-            .filter_map(|subject| read.subjects.get(subject))
+            .filter_map(|subject| resource_state.subjects.get(subject))
             .map(|state| AssociatedSubject {
                 seen: state.seen(),
                 deletes_subject: projection.subjects_to_delete.contains(&state.subject),
             })
             .collect();
 
-        for (subject, referred) in &read.referred {
+        // No schema may refer to a deleted or STRONG subject, so stop the registrations that are about to.
+        for (subject, referrers) in &resource_state.referred {
             let is_strong = |new: &Association| new.subject == *subject && new.lifecycle == Lifecycle::Strong;
             if projection.subjects_to_delete.contains(subject) || after.iter().any(is_strong) {
-                self.settle(referred).await?;
+                self.settle(referrers).await?;
             }
         }
 
-        if read.before.is_none() {
+        if resource_state.before.is_none() {
             self.store.put_namespace(&resource.namespace).await?;
         }
 
-        let before = read.before.as_ref();
+        let before = resource_state.before.as_ref();
         let plan = change_associations(&AssociationChange { resource: &resource, before, after, subjects: &subjects });
-
-        // A new schema changes at most an association's update time. That is not audited, because the registration has
-        // its own event.
-        let timeless = [read.associations(), after].map(without_update_times);
-        let audited = changed(&timeless[0], &timeless[1]);
-        let audited = subjects.iter().filter(|subject| audited.contains(subject.seen.subject));
-        self.commit_change(
-            plan,
-            audited.map(|subject| effect(subject, &resource, read.associations(), after)).collect(),
-        )
-        .await?;
+        self.commit_change(plan, audit_effects(&subjects, &resource, resource_state.associations(), after)).await?;
 
         for subject in &projection.subjects_to_delete {
             self.sweep_after_commit(subject).await?;
         }
         Ok(())
     }
+}
+
+/// Returns an audit effect for each subject whose associations differ in more than their update times. A new schema
+/// changes only that time, and its registration has its own event.
+fn audit_effects(
+    subjects: &[AssociatedSubject<'_>],
+    resource: &Resource,
+    before: &[Association],
+    after: &[Association],
+) -> Vec<Effect> {
+    let timeless_before = without_update_times(before);
+    let timeless_after = without_update_times(after);
+    let changed = changed_subjects(&timeless_before, &timeless_after);
+    let audited_subjects = subjects.iter().filter(|subject| changed.contains(subject.seen.subject));
+    audited_subjects.map(|subject| effect(subject, resource, before, after)).collect()
 }
 
 fn effect(
@@ -282,33 +309,37 @@ fn effect(
 }
 
 /// The resource as it was read or, for a new one, as the request names it.
-fn resource(wanted: &ValidatedGroup, read: &ResourceState) -> Option<Resource> {
+fn resource(group: &ValidatedGroup, resource_state: &ResourceState) -> Option<Resource> {
     let named = || {
-        let (name, namespace) = wanted.names.clone()?;
-        Some(Resource { name, namespace, id: wanted.id.clone()? })
+        let (name, namespace) = group.names.clone()?;
+        Some(Resource { name, namespace, id: group.id.clone()? })
     };
-    read.before.as_ref().map(|item| item.resource.clone()).or_else(named)
+    resource_state.before.as_ref().map(|item| item.resource.clone()).or_else(named)
 }
 
 /// Of several resources that had a name one after the other, the one that has it now.
 fn newest(found: Vec<ResourceItem>) -> Option<ResourceItem> {
-    let written = |item: &ResourceItem| item.associations.iter().map(|it| it.updated).max();
+    let written = |item: &ResourceItem| item.associations.iter().map(|association| association.updated).max();
     found.into_iter().max_by(|a, b| written(a).cmp(&written(b)).then_with(|| a.resource.id.cmp(&b.resource.id)))
 }
 
 /// Every subject that the changes may concern: those named, the resource's own, and those of its associations.
-fn touched(wanted: &ValidatedGroup, before: Option<&ResourceItem>) -> BTreeSet<Subject> {
+fn affected_subjects(group: &ValidatedGroup, before: Option<&ResourceItem>) -> BTreeSet<Subject> {
     let known = |association_type: AssociationType| {
         let all = before.map_or(&[][..], |item| &item.associations);
-        all.iter().find(|it| it.association_type == association_type).map(|it| it.subject.clone())
+        all.iter()
+            .find(|association| association.association_type == association_type)
+            .map(|association| association.subject.clone())
     };
-    let named = |info: &RequestedAssociation| {
-        let given = info.subject.clone().unwrap_or_else(|| info.own.clone());
-        [Some(given), known(info.association_type)]
+    let named = |requested: &RequestedAssociation| {
+        let given = requested.subject.clone().unwrap_or_else(|| requested.default_subject.clone());
+        [Some(given), known(requested.association_type)]
     };
     let of_all = || AssociationType::ALL.to_vec();
-    match &wanted.run {
-        ChangeGroup::Create(infos) | ChangeGroup::Upsert(infos) => infos.iter().flat_map(named).flatten().collect(),
+    match &group.changes {
+        ChangeGroup::Create(requests) | ChangeGroup::Upsert(requests) => {
+            requests.iter().flat_map(named).flatten().collect()
+        }
         ChangeGroup::Delete { types, .. } => {
             types.clone().unwrap_or_else(of_all).into_iter().filter_map(known).collect()
         }
@@ -316,7 +347,7 @@ fn touched(wanted: &ValidatedGroup, before: Option<&ResourceItem>) -> BTreeSet<S
 }
 
 /// The subjects of associations that came, went or changed.
-fn changed<'a>(before: &'a [Association], after: &'a [Association]) -> BTreeSet<&'a Subject> {
+fn changed_subjects<'a>(before: &'a [Association], after: &'a [Association]) -> BTreeSet<&'a Subject> {
     let gone = before.iter().filter(|old| !after.contains(old));
     let new = after.iter().filter(|new| !before.contains(new));
     gone.chain(new).map(|association| &association.subject).collect()
@@ -327,26 +358,33 @@ fn without_update_times(associations: &[Association]) -> Vec<Association> {
 }
 
 /// The new and changed associations in order of the request, with the schemas that came with them.
-fn told(projection: &Projection<'_>, done: &RegisteredSchemas) -> Vec<AssociatedSchema> {
+fn written_associations(projection: &Projection<'_>, registered_schemas: &RegisteredSchemas) -> Vec<AssociatedSchema> {
     let shown = |&association_type: &AssociationType| {
         let association = projection.after.get(&association_type)?.clone();
-        let schema = done.get(&association_type).map(|registered| schema(&association.subject, registered));
+        let schema =
+            registered_schemas.get(&association_type).map(|registered| schema(&association.subject, registered));
         Some(AssociatedSchema { association, schema })
     };
     projection.written.iter().filter_map(shown).collect()
 }
 
-/// The longest answer that a run can have.
-fn pending_response(wanted: &ValidatedGroup, projection: &Projection<'_>, done: &RegisteredSchemas) -> PendingResponse {
+/// The longest response that a group of changes can have.
+fn pending_response(
+    group: &ValidatedGroup,
+    projection: &Projection<'_>,
+    registered_schemas: &RegisteredSchemas,
+) -> PendingResponse {
     let shown = |association: &Association| AssociatedSchema {
         association: association.clone(),
-        schema: done.get(&association.association_type).map(|registered| schema(&association.subject, registered)),
+        schema: registered_schemas
+            .get(&association.association_type)
+            .map(|registered| schema(&association.subject, registered)),
     };
-    let (resource_name, resource_namespace) = wanted.names.clone().unzip();
+    let (resource_name, resource_namespace) = group.names.clone().unzip();
     PendingResponse::Associated(ResourceAssociations {
         resource_name,
         resource_namespace,
-        resource_id: wanted.id.clone(),
+        resource_id: group.id.clone(),
         resource_type: Some(TOPIC.to_owned()),
         associations: projection.after.values().map(shown).collect(),
     })

@@ -16,14 +16,17 @@ pub(super) struct NewAssociation {
 pub(super) fn settle(info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
     let lifecycle = info.lifecycle.unwrap_or(Lifecycle::Weak);
     check_frozen(lifecycle, info.frozen)?;
-    let own = &info.own;
+    let default_subject = &info.default_subject;
     match (lifecycle, &info.subject) {
-        (Lifecycle::Strong, None) => Ok(NewAssociation { subject: own.clone(), lifecycle }),
+        (Lifecycle::Strong, None) => Ok(NewAssociation { subject: default_subject.clone(), lifecycle }),
         (Lifecycle::Weak, None) => Err(RegistryError::weak_without_subject()),
-        (Lifecycle::Strong, Some(subject)) if subject != own => Err(RegistryError::frozen_with_other_subject(own)),
-        (Lifecycle::Weak, Some(subject)) if subject == own => {
-            Err(RegistryError::association("subject", format!("WEAK associations cannot use subject '{own}'")))
+        (Lifecycle::Strong, Some(subject)) if subject != default_subject => {
+            Err(RegistryError::frozen_with_other_subject(default_subject))
         }
+        (Lifecycle::Weak, Some(subject)) if subject == default_subject => Err(RegistryError::association(
+            "subject",
+            format!("WEAK associations cannot use subject '{default_subject}'"),
+        )),
         (_, Some(subject)) => Ok(NewAssociation { subject: subject.clone(), lifecycle }),
     }
 }

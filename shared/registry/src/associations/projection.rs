@@ -26,9 +26,12 @@ impl ResourceState {
 
     /// The subject that the named one is an alias of. The resource's own subject, and one that it is associated with
     /// already, stand for themselves, so that a request can be repeated.
-    pub(super) fn alias_target(&self, info: &RequestedAssociation) -> Option<Subject> {
+    pub(super) fn alias_target(&self, requested: &RequestedAssociation) -> Option<Subject> {
         let is_known = |subject: &Subject| self.associations().iter().any(|old| old.subject == *subject);
-        let subject = info.subject.as_ref().filter(|subject| **subject != info.own && !is_known(subject))?;
+        let subject = requested
+            .subject
+            .as_ref()
+            .filter(|subject| **subject != requested.default_subject && !is_known(subject))?;
         Some(subject.alias_target(self.subjects.get(subject)?.head.alias()?))
     }
 
@@ -52,13 +55,13 @@ impl Stamp {
     }
 }
 
-/// The resource as a run leaves it.
+/// The resource as it will be after a group of changes.
 pub(super) struct Projection<'a> {
-    wanted: &'a ValidatedGroup,
+    group: &'a ValidatedGroup,
     /// The resource, if it has associations already.
     known: Option<&'a Resource>,
     stamp: &'a Stamp,
-    standings: BTreeMap<Subject, ProjectedSubject<'a>>,
+    subjects: BTreeMap<Subject, ProjectedSubject<'a>>,
     /// Its associations, by type.
     pub(super) after: BTreeMap<AssociationType, Association>,
     /// The schemas to be registered, or known.
@@ -67,7 +70,7 @@ pub(super) struct Projection<'a> {
     pub(super) written: Vec<AssociationType>,
     /// The subjects that are deleted with their associations.
     pub(super) subjects_to_delete: BTreeSet<Subject>,
-    /// A subject that has other associations already. Other schemas of the subject are told first.
+    /// The error for a subject that has other associations already. It waits until the schemas have been checked.
     conflict: Option<RegistryError>,
 }
 
@@ -78,18 +81,18 @@ pub(super) struct SchemaTask {
     pub(super) subject: Subject,
     pub(super) schema: SchemaRequest,
     pub(super) normalize: bool,
-    pub(super) need: SubjectRequirement,
+    pub(super) requirement: SubjectRequirement,
 }
 
 /// What the request demands of the subject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SubjectRequirement {
     /// The subject has the schema: a create that is repeated.
-    Known,
+    HasSchema,
     /// The subject has no other schema: a create of a STRONG association.
-    Only,
+    NoOtherSchema,
     /// The subject accepts the schema.
-    Any,
+    AcceptsSchema,
 }
 
 /// A subject with its counts after the changes so far.
@@ -102,34 +105,42 @@ struct ProjectedSubject<'a> {
 }
 
 impl<'a> Projection<'a> {
-    /// Applies the run to the items that were read, or refuses it.
+    /// Computes in memory which associations the resource has after a group of changes, or refuses the changes.
     pub(super) fn of(
-        wanted: &'a ValidatedGroup,
-        read: &'a ResourceState,
+        group: &'a ValidatedGroup,
+        resource_state: &'a ResourceState,
         stamp: &'a Stamp,
     ) -> Result<Self, RegistryError> {
-        let standing = |state: &'a SubjectState| ProjectedSubject {
+        let project_subject = |state: &'a SubjectState| ProjectedSubject {
             state,
             associations: state.head.associations,
             strong: state.head.strong,
             live: state.head.live,
-            is_referred: read.is_referred(&state.subject),
+            is_referred: resource_state.is_referred(&state.subject),
         };
         let mut projection = Self {
-            wanted,
-            known: read.before.as_ref().map(|item| &item.resource),
+            group,
+            known: resource_state.before.as_ref().map(|item| &item.resource),
             stamp,
-            standings: read.subjects.iter().map(|(subject, state)| (subject.clone(), standing(state))).collect(),
-            after: read.associations().iter().map(|it| (it.association_type, it.clone())).collect(),
+            subjects: resource_state
+                .subjects
+                .iter()
+                .map(|(subject, state)| (subject.clone(), project_subject(state)))
+                .collect(),
+            after: resource_state
+                .associations()
+                .iter()
+                .map(|association| (association.association_type, association.clone()))
+                .collect(),
             tasks: Vec::new(),
             written: Vec::new(),
             subjects_to_delete: BTreeSet::new(),
             conflict: None,
         };
 
-        match &wanted.run {
-            ChangeGroup::Create(infos) => projection.create(infos)?,
-            ChangeGroup::Upsert(infos) => projection.upsert(infos)?,
+        match &group.changes {
+            ChangeGroup::Create(requests) => projection.create(requests)?,
+            ChangeGroup::Upsert(requests) => projection.upsert(requests)?,
             ChangeGroup::Delete { types, cascade, must_exist } => {
                 projection.delete(types.as_deref(), *cascade, *must_exist)?;
             }
@@ -142,57 +153,62 @@ impl<'a> Projection<'a> {
         self.conflict.take().map_or(Ok(()), Err)
     }
 
-    fn create(&mut self, infos: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
-        self.check_writable(infos.iter().map(|info| info.subject.as_ref().unwrap_or(&info.own)))?;
-        check_types(infos)?;
+    fn create(&mut self, requests: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
+        self.check_writable(
+            requests.iter().map(|requested| requested.subject.as_ref().unwrap_or(&requested.default_subject)),
+        )?;
+        check_types(requests)?;
         let mut added = Vec::new();
-        for info in infos {
-            let new = settle(info)?;
-            self.check_import(info, &new.subject)?;
-            if let Some(old) = self.after.get(&info.association_type) {
-                check_own_subject(info, old)?;
+        for requested in requests {
+            let new = settle(requested)?;
+            self.check_import(requested, &new.subject)?;
+            if let Some(old) = self.after.get(&requested.association_type) {
+                check_own_subject(requested, old)?;
                 if old.subject != new.subject || old.lifecycle != new.lifecycle {
-                    return Err(self.exists(info.association_type));
+                    return Err(self.exists(requested.association_type));
                 }
-                self.ask(info, &new.subject, SubjectRequirement::Known);
+                self.queue_schema(requested, &new.subject, SubjectRequirement::HasSchema);
                 continue;
             }
-            self.check_first_schema(info, &new)?;
-            added.push((info, new));
+            self.check_first_schema(requested, &new)?;
+            added.push((requested, new));
         }
         self.add(added)
     }
 
     /// Without a schema, an upsert of an association that exists changes nothing. Defaults are filled in first, for all
-    /// associations of the run.
-    fn upsert(&mut self, infos: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
-        let known = |info: &RequestedAssociation| self.after.get(&info.association_type).map(|old| &old.subject);
-        self.check_writable(infos.iter().filter_map(|info| info.subject.as_ref().or_else(|| known(info))))?;
-        check_types(infos)?;
+    /// associations of the group.
+    fn upsert(&mut self, requests: &'a [RequestedAssociation]) -> Result<(), RegistryError> {
+        let known =
+            |requested: &RequestedAssociation| self.after.get(&requested.association_type).map(|old| &old.subject);
+        self.check_writable(
+            requests.iter().filter_map(|requested| requested.subject.as_ref().or_else(|| known(requested))),
+        )?;
+        check_types(requests)?;
         let mut added = Vec::new();
-        for info in infos {
-            match self.after.get(&info.association_type) {
-                Some(old) => check_schema_allowed(info, old)?,
-                None => added.push((info, self.new_by_upsert(info)?)),
+        for requested in requests {
+            match self.after.get(&requested.association_type) {
+                Some(old) => check_schema_allowed(requested, old)?,
+                None => added.push((requested, self.new_by_upsert(requested)?)),
             }
         }
-        for info in infos {
-            if let Some(old) = self.after.get(&info.association_type).cloned() {
-                self.update(info, &old)?;
+        for requested in requests {
+            if let Some(old) = self.after.get(&requested.association_type).cloned() {
+                self.update(requested, &old)?;
             }
         }
         self.add(added)
     }
 
     /// A STRONG association is created together with its topic, by a create. In IMPORT an upsert may do it as well.
-    fn new_by_upsert(&self, info: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
-        if info.schema.is_some() {
+    fn new_by_upsert(&self, requested: &RequestedAssociation) -> Result<NewAssociation, RegistryError> {
+        if requested.schema.is_some() {
             let detail = "cannot be provided when adding an association to an existing topic; an association with a \
                           schema must be created with the topic";
             return Err(RegistryError::association("schema", detail));
         }
-        let new = settle(info)?;
-        if new.lifecycle == Lifecycle::Strong && !self.imports(&new.subject) {
+        let new = settle(requested)?;
+        if new.lifecycle == Lifecycle::Strong && !self.is_importing(&new.subject) {
             let detail =
                 "cannot be STRONG when creating an association; STRONG associations must be created with the topic";
             return Err(RegistryError::association("lifecycle", detail));
@@ -201,25 +217,25 @@ impl<'a> Projection<'a> {
     }
 
     /// An association cannot be changed; an upsert can only bring another schema for a STRONG one.
-    fn update(&mut self, info: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
-        if info.subject.as_ref().is_some_and(|subject| *subject != old.subject) {
-            check_own_subject(info, old)?;
-            if info.lifecycle.is_none() && info.schema.is_none() {
+    fn update(&mut self, requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
+        if requested.subject.as_ref().is_some_and(|subject| *subject != old.subject) {
+            check_own_subject(requested, old)?;
+            if requested.lifecycle.is_none() && requested.schema.is_none() {
                 let detail = "at least lifecycle or schema must be provided for update";
                 return Err(RegistryError::association("lifecycle", detail));
             }
             return Err(RegistryError::association("subject", "subject of association cannot be changed"));
         }
-        if info.frozen.is_some_and(|frozen| frozen != old.lifecycle.is_frozen()) {
+        if requested.frozen.is_some_and(|frozen| frozen != old.lifecycle.is_frozen()) {
             return Err(RegistryError::association("frozen", "frozen attribute of association cannot be changed"));
         }
-        match (old.lifecycle, info.lifecycle) {
+        match (old.lifecycle, requested.lifecycle) {
             (Lifecycle::Strong, Some(Lifecycle::Weak)) => return Err(frozen(old)),
             (Lifecycle::Weak, Some(strong @ Lifecycle::Strong)) => check_frozen(strong, Some(false))?,
             _ => {}
         }
-        self.check_import(info, &old.subject)?;
-        self.ask(info, &old.subject, SubjectRequirement::Any);
+        self.check_import(requested, &old.subject)?;
+        self.queue_schema(requested, &old.subject, SubjectRequirement::AcceptsSchema);
         Ok(())
     }
 
@@ -229,14 +245,14 @@ impl<'a> Projection<'a> {
             return Ok(());
         }
         self.check_lifecycles(&added)?;
-        for (info, new) in &added {
-            let live = self.standings.get(&new.subject).map_or(0, |standing| standing.live);
-            if info.schema.is_none() && live == 0 {
+        for (requested, new) in &added {
+            let live = self.subjects.get(&new.subject).map_or(0, |projected| projected.live);
+            if requested.schema.is_none() && live == 0 {
                 return Err(RegistryError::NoActiveVersion(new.subject.clone()));
             }
         }
-        for (info, new) in added {
-            self.associate(info, new)?;
+        for (requested, new) in added {
+            self.associate(requested, new)?;
         }
         self.check_names()
     }
@@ -244,7 +260,8 @@ impl<'a> Projection<'a> {
     /// All associations of a resource have one lifecycle.
     fn check_lifecycles(&self, added: &[(&RequestedAssociation, NewAssociation)]) -> Result<(), RegistryError> {
         let old = self.after.values().map(|old| (old.association_type, old.lifecycle));
-        let all: Vec<_> = old.chain(added.iter().map(|(info, new)| (info.association_type, new.lifecycle))).collect();
+        let all: Vec<_> =
+            old.chain(added.iter().map(|(requested, new)| (requested.association_type, new.lifecycle))).collect();
         if all.iter().all(|(_, lifecycle)| *lifecycle == all[0].1) {
             return Ok(());
         }
@@ -257,7 +274,7 @@ impl<'a> Projection<'a> {
 
     /// The names of a resource never change.
     fn check_names(&self) -> Result<(), RegistryError> {
-        let (Some((name, namespace)), Some(known)) = (&self.wanted.names, self.known) else { return Ok(()) };
+        let (Some((name, namespace)), Some(known)) = (&self.group.names, self.known) else { return Ok(()) };
         let pairs = [("resourceName", name, &known.name), ("resourceNamespace", namespace, &known.namespace)];
         match pairs.into_iter().find(|(_, given, known)| given != known) {
             None => Ok(()),
@@ -268,13 +285,13 @@ impl<'a> Projection<'a> {
         }
     }
 
-    fn imports(&self, subject: &Subject) -> bool {
-        self.standings.get(subject).is_some_and(|standing| standing.state.mode().takes_ids())
+    fn is_importing(&self, subject: &Subject) -> bool {
+        self.subjects.get(subject).is_some_and(|projected| projected.state.mode().takes_ids())
     }
 
     fn check_writable<'s>(&self, mut subjects: impl Iterator<Item = &'s Subject>) -> Result<(), RegistryError> {
         let read_only = |subject: &&Subject| {
-            self.standings.get(*subject).is_some_and(|standing| standing.state.mode().is_read_only())
+            self.subjects.get(*subject).is_some_and(|projected| projected.state.mode().is_read_only())
         };
         match subjects.find(read_only) {
             None => Ok(()),
@@ -283,60 +300,63 @@ impl<'a> Projection<'a> {
     }
 
     /// In IMPORT versions are imported by themselves, and associations come without schemas.
-    fn check_import(&self, info: &RequestedAssociation, subject: &Subject) -> Result<(), RegistryError> {
-        if info.schema.is_some() && self.imports(subject) {
+    fn check_import(&self, requested: &RequestedAssociation, subject: &Subject) -> Result<(), RegistryError> {
+        if requested.schema.is_some() && self.is_importing(subject) {
             return Err(RegistryError::association("schema", "cannot be provided in IMPORT mode"));
         }
         Ok(())
     }
 
     /// Outside IMPORT the subject of a STRONG association is created with its first schema.
-    fn check_first_schema(&self, info: &RequestedAssociation, new: &NewAssociation) -> Result<(), RegistryError> {
-        if new.lifecycle == Lifecycle::Weak || self.imports(&new.subject) {
+    fn check_first_schema(&self, requested: &RequestedAssociation, new: &NewAssociation) -> Result<(), RegistryError> {
+        if new.lifecycle == Lifecycle::Weak || self.is_importing(&new.subject) {
             return Ok(());
         }
-        if info.schema.is_none() {
+        if requested.schema.is_none() {
             let detail = "schema must be provided when creating a frozen association";
             return Err(RegistryError::association("schema", detail));
         }
         Ok(())
     }
 
-    fn associate(&mut self, info: &RequestedAssociation, new: NewAssociation) -> Result<(), RegistryError> {
+    /// Adds a new association to the projection, and queues its schema for registration. The subject of a STRONG
+    /// association can have no other association, and no other subject may refer to it.
+    fn associate(&mut self, requested: &RequestedAssociation, new: NewAssociation) -> Result<(), RegistryError> {
         let NewAssociation { subject, lifecycle } = new;
-        let strong = lifecycle == Lifecycle::Strong;
-        if let Some(standing) = self.standings.get_mut(&subject) {
-            if strong && standing.associations > 0 {
+        let is_strong = lifecycle == Lifecycle::Strong;
+        if let Some(projected) = self.subjects.get_mut(&subject) {
+            if is_strong && projected.associations > 0 {
+                // `check_conflict` reports this later, because an error about the schema comes first.
                 self.conflict.get_or_insert(RegistryError::SubjectAssociated(subject.clone()));
-            } else if standing.strong > 0 {
+            } else if projected.strong > 0 {
                 return Err(RegistryError::SubjectStronglyAssociated(subject));
-            } else if strong && standing.is_referred {
+            } else if is_strong && projected.is_referred {
                 return Err(RegistryError::SubjectReferenced(subject));
             }
-            standing.associations += 1;
-            standing.strong += u64::from(strong);
+            projected.associations += 1;
+            projected.strong += u64::from(is_strong);
         }
 
-        self.ask(info, &subject, SubjectRequirement::Only);
+        self.queue_schema(requested, &subject, SubjectRequirement::NoOtherSchema);
         let association = Association {
             subject,
-            guid: self.stamp.guid(info.association_type),
-            association_type: info.association_type,
+            guid: self.stamp.guid(requested.association_type),
+            association_type: requested.association_type,
             lifecycle,
             created: self.stamp.now,
             updated: self.stamp.updated.unwrap_or(self.stamp.now),
         };
-        self.written.push(info.association_type);
-        self.after.insert(info.association_type, association);
+        self.written.push(requested.association_type);
+        self.after.insert(requested.association_type, association);
         Ok(())
     }
 
     /// Notes the schema of an association, if it has one.
-    fn ask(&mut self, info: &RequestedAssociation, subject: &Subject, need: SubjectRequirement) {
-        let Some(schema) = info.schema.clone() else { return };
-        let association_type = info.association_type;
-        let normalize = info.normalize;
-        self.tasks.push(SchemaTask { association_type, subject: subject.clone(), schema, normalize, need });
+    fn queue_schema(&mut self, requested: &RequestedAssociation, subject: &Subject, requirement: SubjectRequirement) {
+        let Some(schema) = requested.schema.clone() else { return };
+        let association_type = requested.association_type;
+        let normalize = requested.normalize;
+        self.tasks.push(SchemaTask { association_type, subject: subject.clone(), schema, normalize, requirement });
     }
 
     /// A schema was registered for an existing association.
@@ -347,34 +367,38 @@ impl<'a> Projection<'a> {
         }
     }
 
+    /// Removes the associations of these `types`, or of all types, from the projection. A STRONG association needs
+    /// `cascade`, and its subject is deleted with it unless that is in IMPORT mode. With `must_exist`, it is an error
+    /// if there is nothing to remove.
     fn delete(
         &mut self,
         types: Option<&[AssociationType]>,
         cascade: bool,
         must_exist: bool,
     ) -> Result<(), RegistryError> {
-        let is_selected = |it: &&Association| types.is_none_or(|types| types.contains(&it.association_type));
+        let is_selected =
+            |association: &&Association| types.is_none_or(|types| types.contains(&association.association_type));
         let to_delete: Vec<Association> = self.after.values().filter(is_selected).cloned().collect();
         if to_delete.is_empty() && must_exist {
-            return Err(RegistryError::AssociationNotFound(self.wanted.id.clone().unwrap_or_default()));
+            return Err(RegistryError::AssociationNotFound(self.group.id.clone().unwrap_or_default()));
         }
 
         for old in to_delete {
             self.check_writable(std::iter::once(&old.subject))?;
-            let strong = old.lifecycle == Lifecycle::Strong;
-            if strong && !cascade {
+            let is_strong = old.lifecycle == Lifecycle::Strong;
+            if is_strong && !cascade {
                 return Err(frozen(&old));
             }
 
-            let deletes_subject = strong && !self.imports(&old.subject);
-            if let Some(standing) = self.standings.get_mut(&old.subject) {
-                if deletes_subject && standing.is_referred {
+            let deletes_subject = is_strong && !self.is_importing(&old.subject);
+            if let Some(projected) = self.subjects.get_mut(&old.subject) {
+                if deletes_subject && projected.is_referred {
                     return Err(RegistryError::SubjectReferenced(old.subject));
                 }
-                standing.associations = standing.associations.saturating_sub(1);
-                standing.strong = standing.strong.saturating_sub(u64::from(strong));
+                projected.associations = projected.associations.saturating_sub(1);
+                projected.strong = projected.strong.saturating_sub(u64::from(is_strong));
                 if deletes_subject {
-                    standing.live = 0;
+                    projected.live = 0;
                 }
             }
 
@@ -394,26 +418,28 @@ impl<'a> Projection<'a> {
     }
 }
 
-/// A type that a run names twice is refused after the subjects that cannot be written.
-fn check_types(infos: &[RequestedAssociation]) -> Result<(), RegistryError> {
+/// A type that a group names twice is refused after the subjects that cannot be written.
+fn check_types(requests: &[RequestedAssociation]) -> Result<(), RegistryError> {
     let mut seen = BTreeSet::new();
-    match infos.iter().find(|info| !seen.insert(info.association_type)) {
+    match requests.iter().find(|requested| !seen.insert(requested.association_type)) {
         None => Ok(()),
         Some(twice) => Err(RegistryError::repeated_association_type(twice.association_type)),
     }
 }
 
 /// Where a STRONG association exists, a request can name only the subject that belongs to the resource.
-fn check_own_subject(info: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
-    if old.lifecycle == Lifecycle::Strong && info.subject.as_ref().is_some_and(|subject| *subject != info.own) {
-        return Err(RegistryError::frozen_with_other_subject(&info.own));
+fn check_own_subject(requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
+    if old.lifecycle == Lifecycle::Strong
+        && requested.subject.as_ref().is_some_and(|subject| *subject != requested.default_subject)
+    {
+        return Err(RegistryError::frozen_with_other_subject(&requested.default_subject));
     }
     Ok(())
 }
 
 /// An association keeps its lifecycle if the request gives none.
-fn check_schema_allowed(info: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
-    if info.schema.is_some() && info.lifecycle.unwrap_or(old.lifecycle) == Lifecycle::Weak {
+fn check_schema_allowed(requested: &RequestedAssociation, old: &Association) -> Result<(), RegistryError> {
+    if requested.schema.is_some() && requested.lifecycle.unwrap_or(old.lifecycle) == Lifecycle::Weak {
         return Err(RegistryError::weak_with_schema());
     }
     Ok(())

@@ -7,14 +7,14 @@ use crate::{RegistryError, SchemaRequest};
 use registrar_model::{AssociationType, Lifecycle, Resource, Subject, TOPIC, name_fault};
 use std::collections::BTreeSet;
 
-/// One run of a request that is valid by itself.
+/// Adjacent changes of one kind in a request, which have passed the checks that need no read.
 #[derive(Clone, Debug)]
 pub(super) struct ValidatedGroup {
     /// Name and namespace; a delete of a known resource needs neither.
     pub(super) names: Option<(String, String)>,
     /// The id; only a dry run may lack it.
     pub(super) id: Option<String>,
-    pub(super) run: ChangeGroup,
+    pub(super) changes: ChangeGroup,
 }
 
 /// Adjacent changes of one kind. They are decided and written together.
@@ -36,7 +36,7 @@ pub(super) enum ChangeGroup {
 pub(super) struct RequestedAssociation {
     pub(super) association_type: AssociationType,
     /// The subject that belongs to the resource.
-    pub(super) own: Subject,
+    pub(super) default_subject: Subject,
     pub(super) subject: Option<Subject>,
     pub(super) lifecycle: Option<Lifecycle>,
     pub(super) frozen: Option<bool>,
@@ -82,7 +82,8 @@ impl RegistryError {
 }
 
 impl ValidatedGroup {
-    /// Checks a request, the resource first, then each change; the first fault is the error. Returns its runs.
+    /// Checks a request, the resource first, then each change; the first fault is the error. Returns its groups of
+    /// changes.
     pub(super) fn read(
         request: &AssociationRequest,
         origin: Origin,
@@ -104,24 +105,28 @@ impl ValidatedGroup {
         if request.ops.is_empty() {
             return Err(RegistryError::empty_association_member("associations"));
         }
-        let wanted =
-            |run| Self { names: Some((resource.name.clone(), resource.namespace.clone())), id: id.clone(), run };
-        Ok(runs(&resource, &request.ops, origin)?.into_iter().map(wanted).collect())
+        let wanted = |changes| Self {
+            names: Some((resource.name.clone(), resource.namespace.clone())),
+            id: id.clone(),
+            changes,
+        };
+        Ok(groups(&resource, &request.ops, origin)?.into_iter().map(wanted).collect())
     }
 
     /// A delete of a resource's associations: of some types, or all where none is named. Unknown types match nothing.
     pub(super) fn delete(id: &str, types: &[String], cascade: bool) -> Self {
         let named = types.iter().filter_map(|name| AssociationType::parse(name)).collect();
         let types = (!types.is_empty()).then_some(named);
-        Self { names: None, id: Some(id.to_owned()), run: ChangeGroup::Delete { types, cascade, must_exist: true } }
+        Self { names: None, id: Some(id.to_owned()), changes: ChangeGroup::Delete { types, cascade, must_exist: true } }
     }
 
-    /// The same run with other subjects in place of those that it names; `None` if `target` replaces none.
+    /// Returns a copy of the group with other subjects in place of those that it names; `None` if `target` replaces
+    /// none.
     pub(super) fn with_subjects(&self, target: impl Fn(&RequestedAssociation) -> Option<Subject>) -> Option<Self> {
-        self.run.infos().iter().find_map(&target)?;
+        self.changes.requests().iter().find_map(&target)?;
         let mut wanted = self.clone();
-        if let ChangeGroup::Create(infos) | ChangeGroup::Upsert(infos) = &mut wanted.run {
-            for info in infos {
+        if let ChangeGroup::Create(requests) | ChangeGroup::Upsert(requests) = &mut wanted.changes {
+            for info in requests {
                 info.subject = target(info).or_else(|| info.subject.take());
             }
         }
@@ -130,12 +135,12 @@ impl ValidatedGroup {
 
     /// Whether schemas are to be registered first.
     pub(super) fn has_schemas(&self) -> bool {
-        self.run.infos().iter().any(|info| info.schema.is_some())
+        self.changes.requests().iter().any(|info| info.schema.is_some())
     }
 }
 
-fn runs(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Vec<ChangeGroup>, RegistryError> {
-    let mut runs: Vec<ChangeGroup> = Vec::new();
+fn groups(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Vec<ChangeGroup>, RegistryError> {
+    let mut groups: Vec<ChangeGroup> = Vec::new();
     let mut seen = BTreeSet::new();
     for op in ops {
         let one = ChangeGroup::read(resource, op, origin)?;
@@ -144,25 +149,25 @@ fn runs(resource: &Resource, ops: &[AssociationOp], origin: Origin) -> Result<Ve
         {
             return Err(RegistryError::repeated_association_type(twice));
         }
-        if let ChangeGroup::Create(infos) = &one {
-            infos.iter().try_for_each(|info| settle(info).map(drop))?;
+        if let ChangeGroup::Create(requests) = &one {
+            requests.iter().try_for_each(|info| settle(info).map(drop))?;
         }
-        match (runs.last_mut(), one) {
-            (Some(ChangeGroup::Create(all)), ChangeGroup::Create(infos))
-            | (Some(ChangeGroup::Upsert(all)), ChangeGroup::Upsert(infos)) => {
-                all.extend(infos);
+        match (groups.last_mut(), one) {
+            (Some(ChangeGroup::Create(all)), ChangeGroup::Create(requests))
+            | (Some(ChangeGroup::Upsert(all)), ChangeGroup::Upsert(requests)) => {
+                all.extend(requests);
             }
-            (_, one) => runs.push(one),
+            (_, one) => groups.push(one),
         }
     }
-    Ok(runs)
+    Ok(groups)
 }
 
 impl ChangeGroup {
     /// The associations to create or to change.
-    pub(super) fn infos(&self) -> &[RequestedAssociation] {
+    pub(super) fn requests(&self) -> &[RequestedAssociation] {
         match self {
-            Self::Create(infos) | Self::Upsert(infos) => infos,
+            Self::Create(requests) | Self::Upsert(requests) => requests,
             Self::Delete { .. } => &[],
         }
     }
@@ -180,7 +185,9 @@ impl ChangeGroup {
 
     fn types(&self) -> Vec<AssociationType> {
         match self {
-            Self::Create(infos) | Self::Upsert(infos) => infos.iter().map(|info| info.association_type).collect(),
+            Self::Create(requests) | Self::Upsert(requests) => {
+                requests.iter().map(|info| info.association_type).collect()
+            }
             Self::Delete { types, .. } => types.clone().unwrap_or_default(),
         }
     }
@@ -194,7 +201,7 @@ impl RequestedAssociation {
         let association_type = type_of(info.association_type.as_deref())?;
         Ok(Self {
             association_type,
-            own: Resource::default_subject(&resource.name, &resource.namespace, association_type),
+            default_subject: Resource::default_subject(&resource.name, &resource.namespace, association_type),
             subject: info.subject.as_deref().map(Subject::parse),
             lifecycle: info.lifecycle,
             frozen: info.frozen,

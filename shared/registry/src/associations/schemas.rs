@@ -15,57 +15,74 @@ use std::collections::BTreeMap;
 pub(super) type RegisteredSchemas = BTreeMap<AssociationType, Registered>;
 
 impl Registry {
-    /// Registers all schemas of a request. If one of them is new, everything has to be read again.
+    /// Registers the schemas that came with the associations, except those that an earlier attempt has put into
+    /// `registered_schemas`. If that writes a new version, the subjects that were read are outdated, so it returns
+    /// `Abort::Conflict` to restart the operation.
     pub(super) async fn register_schemas(
         &self,
         projection: &mut Projection<'_>,
-        read: &ResourceState,
-        done: &mut RegisteredSchemas,
+        resource_state: &ResourceState,
+        registered_schemas: &mut RegisteredSchemas,
         dry_run: bool,
     ) -> Result<(), Abort> {
         let mut has_written = false;
         for task in std::mem::take(&mut projection.tasks) {
-            if let Some(registered) = done.get(&task.association_type) {
-                if task.need == SubjectRequirement::Only && !is_only(read, &task.subject, registered) {
-                    return Err(others_exist().into());
+            if let Some(registered) = registered_schemas.get(&task.association_type) {
+                if task.requirement == SubjectRequirement::NoOtherSchema
+                    && !is_only_version(resource_state, &task.subject, registered)
+                {
+                    return Err(other_schemas_error().into());
                 }
-                if task.need == SubjectRequirement::Any && registered.is_new {
+                if task.requirement == SubjectRequirement::AcceptsSchema && registered.is_new {
                     projection.touch(task.association_type);
                 }
                 continue;
             }
 
-            let total = read.subjects.get(&task.subject).map_or(0, |state| state.head.total);
-            // A schema that must not be registered is tried in a dry run.
-            let is_dry_run = dry_run
-                || task.need == SubjectRequirement::Known
-                || (task.need == SubjectRequirement::Only && total > 0);
-            let registered = match self.register_with(&task, is_dry_run).await {
-                // Other schemas of the subject are reported first.
-                Err(RegistryError::IncompatibleAssociation(_)) if task.need == SubjectRequirement::Only => {
-                    return Err(others_exist().into());
-                }
-                Err(RegistryError::IncompatibleAssociation(_)) if task.need == SubjectRequirement::Known => {
-                    return Err(projection.exists(task.association_type).into());
-                }
-                outcome => outcome?,
+            let version_count = resource_state.subjects.get(&task.subject).map_or(0, |state| state.head.total);
+            // If the subject must not get a new version, a dry run tells whether it has the schema already.
+            let forbids_new_version = match task.requirement {
+                SubjectRequirement::HasSchema => true,
+                SubjectRequirement::NoOtherSchema => version_count > 0,
+                SubjectRequirement::AcceptsSchema => false,
             };
-
-            match task.need {
-                SubjectRequirement::Known if registered.is_new => {
-                    return Err(projection.exists(task.association_type).into());
-                }
-                SubjectRequirement::Only if is_dry_run && total > u64::from(!registered.is_new) => {
-                    return Err(others_exist().into());
-                }
-                _ => {}
-            }
-
+            let is_dry_run = dry_run || forbids_new_version;
+            let registered = self.register_as_required(&task, projection, version_count, is_dry_run).await?;
             has_written |= !is_dry_run && registered.is_new;
-            done.insert(task.association_type, registered);
+            registered_schemas.insert(task.association_type, registered);
         }
 
         restart_unless(!has_written)
+    }
+
+    /// Registers one schema, or tries that in a dry run, and refuses if the result breaks the task's requirement.
+    /// `version_count` is the number of versions that the subject had before.
+    async fn register_as_required(
+        &self,
+        task: &SchemaTask,
+        projection: &Projection<'_>,
+        version_count: u64,
+        is_dry_run: bool,
+    ) -> Result<Registered, RegistryError> {
+        let must_have_schema = task.requirement == SubjectRequirement::HasSchema;
+        let must_have_no_other = task.requirement == SubjectRequirement::NoOtherSchema;
+        let registered = match self.register_with(task, is_dry_run).await {
+            // An incompatible schema shows that the subject has another one, and that error comes first.
+            Err(RegistryError::IncompatibleAssociation(_)) if must_have_no_other => return Err(other_schemas_error()),
+            Err(RegistryError::IncompatibleAssociation(_)) if must_have_schema => {
+                return Err(projection.exists(task.association_type));
+            }
+            outcome => outcome?,
+        };
+
+        if must_have_schema && registered.is_new {
+            return Err(projection.exists(task.association_type));
+        }
+        let versions_with_schema = u64::from(!registered.is_new);
+        if must_have_no_other && is_dry_run && version_count > versions_with_schema {
+            return Err(other_schemas_error());
+        }
+        Ok(registered)
     }
 
     async fn register_with(&self, task: &SchemaTask, dry_run: bool) -> Result<Registered, RegistryError> {
@@ -80,12 +97,12 @@ impl Registry {
 }
 
 /// Whether the subject, as it was read, has this version and no other.
-fn is_only(read: &ResourceState, subject: &Subject, registered: &Registered) -> bool {
-    let head = read.subjects.get(subject).map(|state| &state.head);
+fn is_only_version(resource_state: &ResourceState, subject: &Subject, registered: &Registered) -> bool {
+    let head = resource_state.subjects.get(subject).map(|state| &state.head);
     head.is_some_and(|head| head.total == 1 && head.live == 1 && head.latest == Some(registered.version))
 }
 
-fn others_exist() -> RegistryError {
+fn other_schemas_error() -> RegistryError {
     let detail = "cannot create a frozen association when schemas already exist in the subject";
     RegistryError::association("frozen", detail)
 }

@@ -87,6 +87,8 @@ impl Registry {
         Ok(Conflict { compared: progress.latest, ..Conflict::default() })
     }
 
+    /// Compares the candidate with one earlier version, at the configured compatibility level. The returned conflict
+    /// has no messages if they are compatible. The work is charged to the budget that all versions of the check share.
     async fn check_earlier_version(
         &self,
         subject: &Subject,
@@ -105,20 +107,20 @@ impl Registry {
         }
 
         let stored = self.stored_with(subject.context(), content, references).await?;
-        let finish = |conflict: Conflict| {
+        let with_compared_version = |conflict: Conflict| {
             let compared = ComparedVersion { form: stored.form.clone(), is_readable: stored.is_readable };
             Conflict { compared: Some(Box::new(compared)), ..conflict.shown_if(|| stored.is_readable) }
         };
 
-        let comparison = candidate.form.comparison(&stored.form, config.level, config.policy);
-        if let Some(steps) = comparison.and_then(|key| self.schemas.compatible.get(&key)) {
+        let cache_key = candidate.form.comparison(&stored.form, config.level, config.policy);
+        if let Some(steps) = cache_key.and_then(|key| self.schemas.compatible.get(&key)) {
             // A cached verdict costs as many steps as the comparison did, so that no response depends on the cache.
             budget.spend_reading(stored.form.bytes())?;
             budget.spend(steps.try_into().unwrap_or(usize::MAX))?;
-            return Ok(finish(Conflict::default()));
+            return Ok(with_compared_version(Conflict::default()));
         }
 
-        let old = stored.schema()?;
+        let old_schema = stored.schema()?;
         budget.spend_reading(stored.form.bytes())?;
         let rules = ComparisonRules {
             level: config.level,
@@ -126,21 +128,26 @@ impl Registry {
             protobuf: self.settings.protobuf_rules,
             advice: self.settings.values.get(&REGISTRAR_COMPATIBILITY_ADVICE),
         };
-        let new = candidate.schema_to_compare()?;
+        let new_schema = candidate.schema_to_compare()?;
 
-        let mut first = budget.at_most(self.light_steps());
-        if let Ok(conflict) = rules.compare(&mut first, &new, &old, latest.as_deref(), row.version, &content.text) {
-            *budget = budget.after(first);
-            if let Some(key) = comparison
+        // Try with a small part of the budget first, which needs no thread for long work.
+        let mut light_budget = budget.at_most(self.light_steps());
+        if let Ok(conflict) =
+            rules.compare(&mut light_budget, &new_schema, &old_schema, latest.as_deref(), row.version, &content.text)
+        {
+            *budget = budget.after(light_budget);
+            if let Some(key) = cache_key
                 && conflict.messages.is_empty()
             {
-                self.schemas.compatible.insert(key, first.spent(), 0);
+                self.schemas.compatible.insert(key, light_budget.spent(), 0);
             }
-            return Ok(finish(conflict));
+            return Ok(with_compared_version(conflict));
         }
 
         // The check is long: it starts again on a thread for long work.
         self.admit_long().await;
-        Ok(finish(rules.compare(budget, &new, &old, latest.as_deref(), row.version, &content.text)?))
+        let conflict =
+            rules.compare(budget, &new_schema, &old_schema, latest.as_deref(), row.version, &content.text)?;
+        Ok(with_compared_version(conflict))
     }
 }

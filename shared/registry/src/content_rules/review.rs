@@ -59,6 +59,9 @@ impl Registry {
 }
 
 impl StoredHistory<'_> {
+    /// Compares the candidate with the subject's versions, from the newest to the oldest, and returns the findings of
+    /// `checks`. The newest eligible version is always compared, and an older one only if the change can affect it.
+    /// `steps` limits the work.
     async fn review(&mut self, candidate: &Candidate, checks: Checks, steps: u64) -> Result<ReviewedChange, Abort> {
         let context = self.state.subject.context();
         let config = self.registry.config_for_registration(self.state);
@@ -67,31 +70,31 @@ impl StoredHistory<'_> {
         let mut review = ChangeReview::new(new, config.level, config.policy, checks, Budget::new(steps));
 
         let mut imports = AffectedImports::default();
-        let mut has_latest = false;
+        let mut has_compared_latest = false;
 
-        // A few at a time: contents may be large.
-        for end in (1..=self.rows.len()).rev().step_by(AT_A_TIME) {
+        // Contents may be large, so they are read in small batches.
+        for batch_end in (1..=self.rows.len()).rev().step_by(AT_A_TIME) {
             if !review.needs_more() {
                 break;
             }
-            let mut rows = self.rows[end.saturating_sub(AT_A_TIME)..end].to_vec();
+            let mut rows = self.rows[batch_end.saturating_sub(AT_A_TIME)..batch_end].to_vec();
             self.registry.fill_contents(rows.iter_mut().map(|row| (context.clone(), row))).await?;
 
-            let mut older = Vec::new();
+            let mut older_rows = Vec::new();
             for row in rows.into_iter().rev() {
                 let content = content_of(&row)?;
                 let role = selector.select(availability_of(&row), content.metadata.as_ref());
                 if matches!(role, Role::Skipped(_)) || content.schema_type != candidate.content.schema_type {
                     continue;
                 }
-                if has_latest {
-                    older.push(row);
+                if has_compared_latest {
+                    older_rows.push(row);
                 } else {
                     self.compare(&row, &mut review).await?;
-                    has_latest = true;
+                    has_compared_latest = true;
                 }
             }
-            self.compare_affected(older, &mut imports, &mut review).await?;
+            self.compare_affected(older_rows, &mut imports, &mut review).await?;
         }
         Ok(ReviewedChange { findings: review.finish(), is_hidden: self.is_hidden })
     }

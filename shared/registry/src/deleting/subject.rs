@@ -16,6 +16,8 @@ impl Registry {
         self.retry("delete a subject", || self.try_delete_subject(subject, permanent)).await
     }
 
+    /// Makes one attempt to delete a subject, and returns the numbers of the deleted versions. A permanent delete
+    /// commits by marking the subject's head, and a *sweep* then removes the rows.
     async fn try_delete_subject(&self, subject: &Subject, permanent: bool) -> Result<Vec<Version>, Abort> {
         let fetched = self.store.fetch_with_configs(SubjectState::keys(subject)).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
@@ -61,14 +63,14 @@ impl Registry {
         let versions: Vec<Version> = rows.iter().map(|row| row.version).collect();
         self.check_response_size(|| Ok(PendingResponse::Versions(versions.clone())))?;
 
-        let (plan, outcome) = if permanent {
+        let (plan, change_kind) = if permanent {
             (purge_subject(state.seen(), &versions), ChangeKind::SubjectDeletedPermanently)
         } else {
             (soft_delete_subject(state.seen()), ChangeKind::SubjectDeleted)
         };
         let numbers: Vec<_> = versions.iter().map(ToString::to_string).collect();
         let detail = format!("versions {}", shortened(&numbers.join(", ")));
-        self.commit_change(plan, vec![deletion(subject, rows.last(), outcome).detailed(detail)]).await?;
+        self.commit_change(plan, vec![deletion(subject, rows.last(), change_kind).detailed(detail)]).await?;
 
         if permanent {
             self.sweep_after_commit(subject).await?;

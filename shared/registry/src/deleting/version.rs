@@ -21,6 +21,7 @@ impl Registry {
         self.retry("delete a version", || self.try_delete_version(subject, version, permanent)).await
     }
 
+    /// Makes one attempt to delete a version, and returns its number. A permanent delete needs a soft delete before it.
     async fn try_delete_version(
         &self,
         subject: &Subject,
@@ -45,18 +46,20 @@ impl Registry {
             self.confirm_unchanged(&state).await?;
             return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
+        // A subject with associations must keep a live version.
         if !permanent && head.associations > 0 && head.live == 1 {
             return Err(RegistryError::SubjectAssociated(subject.clone()).into());
         }
 
-        // Referrers in the same subject count, too.
-        let referred = self.version_referred(subject, &row, |referrer| referrer.counts(permanent)).await?;
-        referred.check(subject)?;
+        // A live referrer blocks any delete, even from the same subject. A soft-deleted one blocks a permanent delete.
+        let referrers = self.version_referred(subject, &row, |referrer| referrer.counts(permanent)).await?;
+        referrers.check(subject)?;
         if permanent && row.is_live(head) {
             return Err(RegistryError::VersionNotSoftDeleted(subject.clone(), version).into());
         }
 
-        self.settle(&referred).await?;
+        // Stop the registrations that are about to refer to the version.
+        self.settle(&referrers).await?;
         if permanent {
             self.purge_version(&state, row, false).await?;
         } else {

@@ -21,24 +21,26 @@ impl Registry {
         self.retry("create a draft", || Box::pin(self.try_create_draft(subject, &request))).await
     }
 
+    /// Makes one attempt to store a draft. If the author already has a draft with this content, it returns that one.
     async fn try_create_draft(&self, subject: &Subject, request: &SchemaRequest) -> Result<DraftEntry, Abort> {
         let DraftsRead { state, list, .. } = self.read_drafts(subject, None).await?;
         self.check_name(subject)?;
         self.check_strict_name(subject)?;
         self.check_drafts_mode(&state).await?;
 
-        let content = self.drafted(&state, request).await?;
+        let content = self.validated_draft_content(&state, request).await?;
         self.check_type_enabled(content.schema_type)?;
         let hash = content_hash(&content);
         let author = self.author();
 
-        // Two authors may have drafted one content, and a restore without authors keeps both.
-        let restored = self.original_number().map(DraftNumber).filter(|number| *number >= list.next_number());
-        let same = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author);
-        if let Some(same) = same
-            && restored.is_none()
+        // A restore brings the original number of a draft. Such a draft is stored even if it is a duplicate, because
+        // two authors may have drafted one content, and the restore may lack their names.
+        let restored_number = self.original_number().map(DraftNumber).filter(|number| *number >= list.next_number());
+        let duplicate = list.entries.iter().find(|entry| entry.hash == hash && entry.author.as_deref() == author);
+        if let Some(duplicate) = duplicate
+            && restored_number.is_none()
         {
-            return Ok(same.clone());
+            return Ok(duplicate.clone());
         }
 
         if list.entries.len() >= MAX_DRAFTS {
@@ -51,7 +53,7 @@ impl Registry {
         };
 
         let entry = DraftEntry {
-            number: restored.unwrap_or_else(|| list.next_number()),
+            number: restored_number.unwrap_or_else(|| list.next_number()),
             schema_type: content.schema_type,
             hash,
             author: author.map(str::to_owned),
@@ -65,7 +67,11 @@ impl Registry {
 
     /// Returns the content of a new draft, if it parses as a new version would. A reference to version −1 gets its
     /// number now, so that an approval registers what its reviewer has read.
-    async fn drafted(&self, state: &SubjectState, request: &SchemaRequest) -> Result<SchemaContent, RegistryError> {
+    async fn validated_draft_content(
+        &self,
+        state: &SubjectState,
+        request: &SchemaRequest,
+    ) -> Result<SchemaContent, RegistryError> {
         let incoming = self.incoming(&state.subject, request).await?;
         let lenient = incoming.parse(Strictness::Existing)?;
         self.validate_schema(&incoming, &lenient, state).await?;

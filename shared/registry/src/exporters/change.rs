@@ -24,12 +24,12 @@ pub enum ExporterChange {
 impl Registry {
     /// Creates an exporter, which starts by itself, and turns on the feed that drives it.
     pub async fn create_exporter(&self, name: &str, request: ExporterRequest) -> Result<(), RegistryError> {
-        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-        if !name.bytes().all(is_plain) || name.len() > MAX_NAME_BYTES || name.trim_matches('.').is_empty() {
+        let is_name_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+        if !name.bytes().all(is_name_byte) || name.len() > MAX_NAME_BYTES || name.trim_matches('.').is_empty() {
             return Err(ExporterError::InvalidName.into());
         }
 
-        let blank = ExporterItem {
+        let defaults = ExporterItem {
             name: name.to_owned(),
             instance: self.store.runtime().entropy.next() | 1,
             revision: 1,
@@ -39,14 +39,14 @@ impl Registry {
             context_type: "AUTO".to_owned(),
             ..ExporterItem::default()
         };
-        let exporter = self.applied(&blank, request)?;
+        let exporter = self.apply_exporter_request(&defaults, request)?;
 
         self.retry("create an exporter", || async {
-            let all = self.store.exporters().await?;
-            if all.iter().any(|other| other.name == name) {
+            let exporters = self.store.exporters().await?;
+            if exporters.iter().any(|existing| existing.name == name) {
                 return Err(ExporterError::Exists(name.to_owned()).into());
             }
-            if all.len() >= MAX_EXPORTERS {
+            if exporters.len() >= MAX_EXPORTERS {
                 return Err(ExporterError::TooMany.into());
             }
 
@@ -60,43 +60,69 @@ impl Registry {
         .await
     }
 
-    /// Changes an exporter or its state.
+    /// Pauses, resumes, resets or updates an exporter. All but a pause need an exporter that is paused, whether by a
+    /// client or by a conflict. Nothing is written if nothing changes.
     pub async fn change_exporter(&self, name: &str, change: ExporterChange) -> Result<(), RegistryError> {
         self.retry("change an exporter", || async {
             let old = self.store.exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()))?;
             let is_paused = self.store.exporter_progress(old.instance).await?.state(&old) == ExporterState::Paused;
 
-            let before = old.clone();
-            let (new, outcome) = match change.clone() {
-                ExporterChange::Pause if old.is_paused => return Ok(()),
-                ExporterChange::Pause => (ExporterItem { is_paused: true, ..old }, ChangeKind::ExporterPaused),
-                ExporterChange::Resume if !is_paused => return Err(ExporterError::Running(old.name).into()),
-                ExporterChange::Resume => {
-                    (ExporterItem { is_paused: false, run: old.run + 1, ..old }, ChangeKind::ExporterResumed)
-                }
-                _ if !is_paused => return Err(ExporterError::NotPaused(old.name).into()),
-                ExporterChange::Reset => (
-                    ExporterItem { is_paused: true, pass: old.pass + 1, run: old.run + 1, ..old },
-                    ChangeKind::ExporterReset,
-                ),
-                ExporterChange::Update(request) => {
-                    let new = self.applied(&old, *request)?;
-                    if new == old {
-                        return Ok(());
-                    }
-                    let pass = old.pass + u64::from(!copies_alike(&old, &new));
-                    (ExporterItem { is_paused: true, pass, ..new }, ChangeKind::ExporterChanged)
-                }
+            let Some((mut new, change_kind)) = self.exporter_after(&old, change.clone(), is_paused)? else {
+                return Ok(());
             };
-
             if !new.is_paused {
                 self.switch_feed(true).await?;
             }
 
-            let new = ExporterItem { revision: new.revision + 1, ..new };
-            self.commit_change(set_exporter(&new), effect(&new, outcome, &changes(Some(&before), Some(&new)))).await
+            new.revision += 1;
+            self.commit_change(set_exporter(&new), effect(&new, change_kind, &changes(Some(&old), Some(&new)))).await
         })
         .await
+    }
+
+    /// Returns the exporter after a change, and the kind of its audit event, or `None` if nothing changes. `is_paused`
+    /// includes a pause by a conflict, whereas `old.is_paused` is set only by clients.
+    fn exporter_after(
+        &self,
+        old: &ExporterItem,
+        change: ExporterChange,
+        is_paused: bool,
+    ) -> Result<Option<(ExporterItem, ChangeKind)>, RegistryError> {
+        let mut new = old.clone();
+        let change_kind = match change {
+            ExporterChange::Pause if old.is_paused => return Ok(None),
+            ExporterChange::Pause => {
+                new.is_paused = true;
+                ChangeKind::ExporterPaused
+            }
+            ExporterChange::Resume if !is_paused => return Err(ExporterError::Running(new.name).into()),
+            ExporterChange::Resume => {
+                // A new run ends a pause by a conflict.
+                new.run += 1;
+                new.is_paused = false;
+                ChangeKind::ExporterResumed
+            }
+            _ if !is_paused => return Err(ExporterError::NotPaused(new.name).into()),
+            ExporterChange::Reset => {
+                // A new pass starts the copy from the beginning.
+                new.pass += 1;
+                new.run += 1;
+                new.is_paused = true;
+                ChangeKind::ExporterReset
+            }
+            ExporterChange::Update(request) => {
+                new = self.apply_exporter_request(old, *request)?;
+                if new == *old {
+                    return Ok(None);
+                }
+                if !copies_alike(old, &new) {
+                    new.pass += 1;
+                }
+                new.is_paused = true;
+                ChangeKind::ExporterChanged
+            }
+        };
+        Ok(Some((new, change_kind)))
     }
 
     /// Deletes an exporter. What it has copied stays at the destination.

@@ -54,8 +54,12 @@ fn addresses(exporter: &ExporterItem) -> [Option<&str>; 2] {
 }
 
 impl Registry {
-    /// Returns the exporter with the members of the request.
-    pub(super) fn applied(&self, old: &ExporterItem, request: ExporterRequest) -> Result<ExporterItem, RegistryError> {
+    /// Returns a copy of `old` with the members that the request sets, or an error if that is no valid exporter.
+    pub(super) fn apply_exporter_request(
+        &self,
+        old: &ExporterItem,
+        request: ExporterRequest,
+    ) -> Result<ExporterItem, RegistryError> {
         let mut new = old.clone();
         new.subjects = request.subjects.unwrap_or(new.subjects);
         new.context_type = request.context_type.filter(|name| !name.is_empty()).unwrap_or(new.context_type);
@@ -75,7 +79,8 @@ impl Registry {
 
         self.settings.exporter_destinations.check(&new).map_err(InvalidConfig)?;
         check_kept_secrets(old, &new)?;
-        check_credentials(&new).and_then(|()| check_names(&new)).map_err(InvalidConfig)?;
+        check_credentials(&new).map_err(InvalidConfig)?;
+        check_names(&new).map_err(InvalidConfig)?;
         if let Some(pattern) = new.subjects.iter().find(|pattern| !is_pattern(pattern)) {
             return Err(InvalidSubjects(pattern.clone()).into());
         }
@@ -135,25 +140,30 @@ fn check_credentials(exporter: &ExporterItem) -> Result<(), String> {
     needed.iter().find(is_missing).map_or(Ok(()), |name| Err(format!("{name} is missing")))
 }
 
+/// Checks how an exporter names contexts, subjects and KEKs at the destination, and its `registrar.*` settings. The
+/// error is a message for the client.
 fn check_names(exporter: &ExporterItem) -> Result<(), String> {
-    let given = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
+    let non_empty = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
     match exporter.context_type.as_str() {
         "AUTO" | "NONE" => {}
         "CUSTOM" => {
-            let context = given(&exporter.context).as_deref().and_then(ContextName::parse_lenient);
-            let context = context.filter(|context| Subject::new(context.clone(), "s").check().is_ok());
-            context.ok_or("contextType CUSTOM needs the name of a context in context")?;
+            let context = non_empty(&exporter.context).as_deref().and_then(ContextName::parse_lenient);
+            // A context is valid if a subject in it is.
+            let is_valid = context.is_some_and(|context| Subject::new(context, "s").check().is_ok());
+            if !is_valid {
+                return Err("contextType CUSTOM needs the name of a context in context".to_owned());
+            }
         }
         _ => return Err("contextType must be AUTO, CUSTOM or NONE".to_owned()),
     }
 
-    let is_format = |format: String| {
+    let is_valid_format = |format: String| {
         format.contains("${subject}") && !format.starts_with(':') && !format.chars().any(char::is_control)
     };
-    if !given(&exporter.subject_rename_format).is_none_or(is_format) {
+    if non_empty(&exporter.subject_rename_format).is_some_and(|format| !is_valid_format(format)) {
         return Err("subjectRenameFormat must contain ${subject}, and cannot name a context".to_owned());
     }
-    if given(&exporter.kek_rename_format).is_some_and(|format| format != "${kek}") {
+    if non_empty(&exporter.kek_rename_format).is_some_and(|format| format != "${kek}") {
         return Err("kekRenameFormat can only be ${kek}, since the rules of schemas name their KEKs".to_owned());
     }
 

@@ -56,36 +56,43 @@ impl Registry {
         self.retry("delete or undelete a DEK", || self.try_change_dek(name, which, change)).await
     }
 
-    async fn try_change_dek(&self, name: &DekName, which: DekVersions, change: DekChange) -> Result<(), Abort> {
+    /// Makes one attempt to delete or undelete the selected versions of a data encryption key (DEK). Versions that are
+    /// in the requested state already stay as they are.
+    async fn try_change_dek(&self, name: &DekName, selection: DekVersions, change: DekChange) -> Result<(), Abort> {
         let state = self.dek_state(name, true).await?;
-        state.find(if let DekVersions::One(version) = which { version } else { VersionSpec::Latest }, true)?;
+        let required_version = match selection {
+            DekVersions::One(version) => version,
+            DekVersions::All => VersionSpec::Latest,
+        };
+        // This fails unless the version exists, soft-deleted or not.
+        state.find(required_version, true)?;
 
-        let addressed = || state.item.versions.iter().filter(|dek| which.include(dek));
+        let selected_deks = || state.item.versions.iter().filter(|dek| selection.include(dek));
         if change == DekChange::Undelete && state.kek.deleted {
             return Err(Error::KekSoftDeleted(name.kek.clone()).into());
         }
-        if change == DekChange::PermanentDelete && addressed().any(|dek| !dek.deleted) {
+        if change == DekChange::PermanentDelete && selected_deks().any(|dek| !dek.deleted) {
             return Err(Error::NotSoftDeleted(state.subject()).into());
         }
 
-        let is_altered = |dek: &Dek| which.include(dek) && change.alters(dek);
-        let altered: Vec<i32> = addressed().filter(|dek| is_altered(dek)).map(|dek| dek.version).collect();
-        let versions = match altered[..] {
+        let is_altered = |dek: &Dek| selection.include(dek) && change.alters(dek);
+        let altered_versions: Vec<i32> = selected_deks().filter(|dek| is_altered(dek)).map(|dek| dek.version).collect();
+        let audit_detail = match altered_versions[..] {
             [] => return Ok(()),
             [only] => format!("version {only}"),
-            [first, .., last] => format!("{} versions from {first} to {last}", altered.len()),
+            [first, .., last] => format!("{} versions from {first} to {last}", altered_versions.len()),
         };
 
-        let mut changed = state.item.clone();
+        let mut new_item = state.item.clone();
         if change == DekChange::PermanentDelete {
-            changed.versions.retain(|dek| !is_altered(dek));
+            new_item.versions.retain(|dek| !is_altered(dek));
         }
         let written = self.store.runtime().now_millis();
-        for dek in changed.versions.iter_mut().filter(|dek| is_altered(dek)) {
+        for dek in new_item.versions.iter_mut().filter(|dek| is_altered(dek)) {
             dek.deleted = !dek.deleted;
             dek.written = written;
         }
 
-        self.write_deks(&state, &changed, change.outcome(), &versions).await
+        self.write_deks(&state, &new_item, change.outcome(), &audit_detail).await
     }
 }

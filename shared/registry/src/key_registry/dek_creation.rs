@@ -40,13 +40,15 @@ impl Registry {
         self.retry("create a DEK", || self.try_create_dek(name, request)).await
     }
 
+    /// Makes one attempt to store a version of a data encryption key (DEK). If that version exists, the request can
+    /// only rewrap, soft-delete or undelete it, which needs a further permission.
     async fn try_create_dek(&self, name: &DekName, request: &DekRequest) -> Result<ShownDek, Abort> {
         let state = self.dek_state(name, request.deleted).await?;
-        let place = state.item.versions.binary_search_by_key(&request.version, |dek| dek.version);
-        let seen = place.ok().and_then(|at| state.item.versions.get(at));
+        let position = state.item.versions.binary_search_by_key(&request.version, |dek| dek.version);
+        let existing_dek = position.ok().and_then(|index| state.item.versions.get(index));
 
-        if let Some(seen) = seen {
-            if !request.replaces(seen, state.kek.shared) {
+        if let Some(existing_dek) = existing_dek {
+            if !request.replaces(existing_dek, state.kek.shared) {
                 return Err(Error::Exists(state.subject()).into());
             }
             self.require_permission(Action::ManageDeks, Resource::Subject(&name.subject.subject()))?;
@@ -56,32 +58,33 @@ impl Registry {
             self.insist(Action::CreateDek, Resource::Subject(&name.subject.subject()))?;
         }
 
-        let (encrypted_material, material) = self.material_of(&state, seen, request).await?;
-        if let Some(seen) = seen.filter(|seen| seen.encrypted_material == encrypted_material)
-            && seen.deleted == request.deleted
+        let (encrypted_material, plaintext_material) = self.material_of(&state, existing_dek, request).await?;
+        if let Some(existing_dek) = existing_dek
+            && existing_dek.encrypted_material == encrypted_material
+            && existing_dek.deleted == request.deleted
         {
-            return Ok(self.shown_dek(name, seen.clone(), material));
+            return Ok(self.shown_dek(name, existing_dek.clone(), plaintext_material));
         }
 
         let written = self.written();
         let dek = Dek { version: request.version, encrypted_material, deleted: request.deleted, written };
-        let mut changed = state.item.clone();
-        match place {
-            Ok(at) => changed.versions[at] = dek.clone(),
-            Err(at) => changed.versions.insert(at, dek.clone()),
+        let mut new_item = state.item.clone();
+        match position {
+            Ok(index) => new_item.versions[index] = dek.clone(),
+            Err(index) => new_item.versions.insert(index, dek.clone()),
         }
-        if changed.stored_size() > MAX_DEK_BYTES {
+        if new_item.stored_size() > MAX_DEK_BYTES {
             return Err(Error::TooMany(state.item.versions.len()).into());
         }
 
-        let outcome = match seen {
+        let change_kind = match existing_dek {
             None => ChangeKind::DekCreated,
             Some(_) if request.rewrap => ChangeKind::DekRewrapped,
             Some(_) if request.deleted => DekChange::SoftDelete.outcome(),
             Some(_) => DekChange::Undelete.outcome(),
         };
-        self.write_deks(&state, &changed, outcome, &format!("version {}", dek.version)).await?;
-        Ok(self.shown_dek(name, dek, material))
+        self.write_deks(&state, &new_item, change_kind, &format!("version {}", dek.version)).await?;
+        Ok(self.shown_dek(name, dek, plaintext_material))
     }
 
     /// Returns the wrapped key to store, and the key in clear if the server knows it.

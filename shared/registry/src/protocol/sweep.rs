@@ -61,36 +61,42 @@ impl Registry {
         self.retry("sweep a deleted subject", || self.try_sweep(subject)).await
     }
 
-    /// One attempt, overtaken if another sweeper commits first.
+    /// Makes one attempt to remove the rows of a permanently deleted subject, page by page, and then the mark of that
+    /// delete in its head. Returns `Abort::Conflict` if another sweeper commits first.
     async fn try_sweep(&self, subject: &Subject) -> Result<(), Abort> {
         let Some(purge_revision) = self.store.head(subject).await?.purge_revision else { return Ok(()) };
         if !self.store.enabled(ProtocolStep::RowsBeforePurgeEnd) {
+            // Only the race tests get here, to show that the mark must be removed last.
             self.store.commit(end_purge(subject, purge_revision)).await?;
         }
 
-        let mut after = None;
+        let mut cursor = None;
         loop {
-            let mut rows = self.store.versions_after(subject, after, ROWS).await?;
-            after = if rows.len() >= ROWS { rows.last().map(|last| last.version) } else { None };
+            let mut rows = self.store.versions_after(subject, cursor, ROWS).await?;
+            cursor = if rows.len() >= ROWS { rows.last().map(|last| last.version) } else { None };
             rows.retain(|row| row.created_at_revision < purge_revision);
 
-            let pins = self.store.pins_per_commit();
             for group in groups(rows) {
-                let fetched = self.store.fetch(group.iter().flat_map(|row| DeletedRow::keys(subject, row))).await?;
-                let deleted = group
-                    .into_iter()
-                    .map(|row| DeletedRow::read(&fetched, subject, row))
-                    .collect::<Result<Vec<_>, _>>()?;
-                // The chunks of one schema may have nearly all the bytes of a transaction.
-                for rows in deleted.chunk_by(|a, b| !a.ids.has_chunks() && !b.ids.has_chunks()) {
-                    self.commit(sweep_rows(subject, rows, pins)?).await?;
-                }
+                self.sweep_group(subject, group).await?;
             }
 
-            if after.is_none() {
+            if cursor.is_none() {
                 return self.commit(end_purge(subject, purge_revision)).await;
             }
         }
+    }
+
+    /// Removes a group of rows, with the ids and references that they hold.
+    async fn sweep_group(&self, subject: &Subject, rows: Vec<VersionRow>) -> Result<(), Abort> {
+        let fetched = self.store.fetch(rows.iter().flat_map(|row| DeletedRow::keys(subject, row))).await?;
+        let deleted_rows =
+            rows.into_iter().map(|row| DeletedRow::read(&fetched, subject, row)).collect::<Result<Vec<_>, _>>()?;
+
+        // A row with chunks gets a transaction of its own, because they may take nearly all its bytes.
+        for batch in deleted_rows.chunk_by(|row, next_row| !row.ids.has_chunks() && !next_row.ids.has_chunks()) {
+            self.commit(sweep_rows(subject, batch, self.store.pins_per_commit())?).await?;
+        }
+        Ok(())
     }
 }
 

@@ -118,6 +118,8 @@ impl Registry {
         Ok((Subjects { known: subjects.into(), entries: None, filter, needs_latest: false }, aliases))
     }
 
+    /// Collects the version rows for one page of the list of schemas. It reads `subjects` in batches until the page is
+    /// full, and sizes each batch by how many rows the earlier subjects have yielded.
     async fn rows_of(
         &self,
         mut subjects: Subjects<'_>,
@@ -125,37 +127,40 @@ impl Registry {
         locked: LockedContents,
     ) -> Result<Paged<ListedRow>, RegistryError> {
         let mut page = PageCollector::new(&query.window);
-        let by_content = locked == LockedContents::LeaveOut || !query.rule_type.is_empty();
-        if query.latest_only && !by_content && !query.aliases && query.associations.is_none() {
-            // Each entry of the directory stands for one schema.
+        let filters_by_content = locked == LockedContents::LeaveOut || !query.rule_type.is_empty();
+        let has_one_row_per_subject =
+            query.latest_only && !filters_by_content && !query.aliases && query.associations.is_none();
+        if has_one_row_per_subject {
+            // The offset can be skipped by counting subjects, without reading them.
             while page.is_skipping() && !subjects.take(1).await?.is_empty() {
                 page.skips(1);
             }
         }
 
-        // The subject of the cursor may have no further version.
-        let mut spare = usize::from(query.window.after.is_some());
-        let wanted_at_first = page.wanted();
-        let mut read = 0;
+        // The subject of the cursor may have no further version, so one more subject is read.
+        let mut extra_subjects = usize::from(query.window.after.is_some());
+        let rows_needed = page.wanted();
+        let mut subjects_read = 0;
         while page.wanted() > 0 {
-            let most = subjects_to_read(read, wanted_at_first - page.wanted(), page.wanted());
-            let next = subjects.take(page.wanted().saturating_add(spare).min(most)).await?;
-            read += next.len();
-            if next.is_empty() {
+            let rows_found = rows_needed - page.wanted();
+            let max_batch_size = subjects_to_read(subjects_read, rows_found, page.wanted());
+            let batch = subjects.take(page.wanted().saturating_add(extra_subjects).min(max_batch_size)).await?;
+            subjects_read += batch.len();
+            if batch.is_empty() {
                 break;
             }
 
-            // With a filter that few subjects pass, the reads grow.
-            spare = if by_content || query.associations.is_some() { next.len() } else { 0 };
+            // A filter may reject most subjects, so the batches grow if there is one.
+            extra_subjects = if filters_by_content || query.associations.is_some() { batch.len() } else { 0 };
 
-            let mut listed = VecDeque::from(self.listed_subjects(next, query).await?);
-            if !by_content {
-                // Drop the subjects that lie wholly before the page's offset, without reading their rows.
-                while listed.pop_front_if(|one| one.count().is_some_and(|count| page.skips(count))).is_some() {}
+            let mut listed = VecDeque::from(self.listed_subjects(batch, query).await?);
+            if !filters_by_content {
+                skip_subjects_before_offset(&mut listed, &mut page);
             }
-            self.collect_rows(listed.make_contiguous(), query, by_content.then_some(locked), &mut page).await?;
+            self.collect_rows(listed.make_contiguous(), query, filters_by_content.then_some(locked), &mut page).await?;
         }
 
+        // If custom policies have ended the scan early, the next page starts after the last subject that they judged.
         page.stop = subjects.entries.and_then(|entries| entries.stop).map(|subject| (subject, Version::MAX.get()));
         Ok(page.finish(|listed| (listed.subject.clone(), listed.row.version.get())))
     }
@@ -210,6 +215,16 @@ impl Registry {
             }
         }
         Ok(readable)
+    }
+}
+
+/// Drops the leading subjects whose rows all lie before the page's offset, so that those rows are never read.
+fn skip_subjects_before_offset(subjects: &mut VecDeque<ListedSubject>, page: &mut PageCollector<ListedRow>) {
+    while let Some(subject) = subjects.front()
+        && let Some(row_count) = subject.count()
+        && page.skips(row_count)
+    {
+        subjects.pop_front();
     }
 }
 

@@ -23,36 +23,40 @@ impl Registry {
         subject: &Subject,
         id: SchemaId,
     ) -> Result<Option<Usage>, RegistryError> {
-        let look = |subject| async move { Ok(self.store.usage_in(&subject, id).await?) };
+        let look_up = |subject| async move { Ok(self.store.usage_in(&subject, id).await?) };
         // Without a hidden subject, the id would be taken for one of the default context. The caller judges what is
         // found.
-        Box::pin(self.search(subject, HiddenSubjects::Last, |head| has_versions(head, true), look)).await
+        Box::pin(self.search(subject, HiddenSubjects::Last, |head| has_versions(head, true), look_up)).await
     }
 
-    /// The result of `look` in the first context where it finds something under the name of `subject`; the default
-    /// context comes first. `None` for a subject of another context, which is never looked for elsewhere. `counts` says
-    /// of a head whether there is anything to look at.
+    /// The result of `look_up` in the first context where it finds something under the name of `subject`; the default
+    /// context comes first. `None` for a subject of another context, which is never looked for elsewhere. `may_match`
+    /// says of a head whether there is anything to look at.
     ///
     /// The contexts are read one after the other, so the search starts again if any of them has changed since. So the
     /// response was right at one moment.
     pub(super) async fn search_contexts<T, F>(
         &self,
         subject: &Subject,
-        counts: impl Fn(&Head) -> bool,
-        look: impl Fn(Subject) -> F,
+        may_match: impl Fn(&Head) -> bool,
+        look_up: impl Fn(Subject) -> F,
     ) -> Result<Option<T>, RegistryError>
     where
         F: Future<Output = Result<Option<T>, RegistryError>>,
     {
-        self.search(subject, HiddenSubjects::LeftOut, counts, look).await
+        self.search(subject, HiddenSubjects::LeftOut, may_match, look_up).await
     }
 
+    /// Calls `look_up` for the subject's name in one context after another, the default one first, and returns its
+    /// first result. It skips a subject whose head fails `may_match`.
+    ///
+    /// Returns `None` without a search if `subject` names a context, or if no other context has its name.
     async fn search<T, F>(
         &self,
         subject: &Subject,
         hidden: HiddenSubjects,
-        counts: impl Fn(&Head) -> bool,
-        look: impl Fn(Subject) -> F,
+        may_match: impl Fn(&Head) -> bool,
+        look_up: impl Fn(Subject) -> F,
     ) -> Result<Option<T>, RegistryError>
     where
         F: Future<Output = Result<Option<T>, RegistryError>>,
@@ -68,25 +72,26 @@ impl Registry {
             }
 
             let heads = self.heads(&subjects).await?;
-            let mut found = None;
-            let mut visited = 0;
+            let mut first_match = None;
+            let mut visited_count = 0;
             for (subject, head) in subjects.iter().zip(&heads) {
-                visited += 1;
-                if counts(head) {
-                    found = look(subject.clone()).await?;
+                visited_count += 1;
+                if may_match(head) {
+                    first_match = look_up(subject.clone()).await?;
                 }
-                if found.is_some() {
+                if first_match.is_some() {
                     break;
                 }
             }
 
             // The contexts were read at different moments, so the search restarts if a visited one has changed.
-            let subjects = &subjects[..visited];
-            let (named, now) = try_join(self.subjects_with_same_name(subject, hidden), self.heads(subjects)).await?;
-            let same_contexts = named.starts_with(subjects);
-            let same = same_contexts && now.iter().zip(&heads).all(|(now, before)| now.revision == before.revision);
-            restart_unless(self.store.confirms(ProtocolStep::ContextsAgain, same))?;
-            Ok(found)
+            let visited_subjects = &subjects[..visited_count];
+            let (subjects_now, heads_now) =
+                try_join(self.subjects_with_same_name(subject, hidden), self.heads(visited_subjects)).await?;
+            let has_same_contexts = subjects_now.starts_with(visited_subjects);
+            let has_same_heads = heads_now.iter().zip(&heads).all(|(now, before)| now.revision == before.revision);
+            restart_unless(self.store.confirms(ProtocolStep::ContextsAgain, has_same_contexts && has_same_heads))?;
+            Ok(first_match)
         })
         .await
     }

@@ -20,20 +20,23 @@ pub(super) struct Entries<'a> {
     policy_filter: PolicyFilter<'a>,
     /// The last candidate, once the policy filter is spent.
     pub(super) stop: Option<Subject>,
-    default: Option<Directory>,
+    default_directory: Option<Directory>,
     /// The next entry of the default context.
-    waiting: Option<DirectoryEntry>,
+    next_default_entry: Option<DirectoryEntry>,
     /// The other contexts in order.
-    others: VecDeque<Directory>,
-    /// How many of `others` have had their first read.
+    other_directories: VecDeque<Directory>,
+    /// How many of `other_directories` have had their first read.
     opened: usize,
-    /// How many of `others` get their first read next, in parallel.
+    /// How many of `other_directories` get their first read next, in parallel.
     next_batch_size: usize,
 }
 
 impl<'a> Entries<'a> {
-    /// The entries after a cursor, of which `expected` will probably be taken; with `associated` only of subjects that
-    /// have associations.
+    /// Starts a listing of the subjects that match `prefix` and follow the window's cursor. It reads the first entry of
+    /// the default context and the names of the other contexts; the rest is read as it is taken.
+    ///
+    /// `expected` estimates how many entries will be taken, and sizes the reads. With `associated`, only subjects that
+    /// have associations are listed.
     pub(super) async fn open(
         registry: &'a Registry,
         prefix: &SubjectPrefix,
@@ -47,7 +50,7 @@ impl<'a> Entries<'a> {
 
         let listing = Listing { prefix: prefix.name(), among: None, after: None, associated, expected };
         let after = window.after_subject().map(ToString::to_string);
-        let directory = |context: &ContextName| {
+        let directory_of = |context: &ContextName| {
             directory_after(
                 context,
                 prefix,
@@ -56,18 +59,24 @@ impl<'a> Entries<'a> {
             )
         };
 
-        let mut default = directory(&ContextName::default_context());
-        let first = async { if let Some(default) = &mut default { default.next(store).await } else { Ok(None) } };
-        let (waiting, contexts) = try_join(first, other_contexts(store, prefix)).await?;
+        let mut default_directory = directory_of(&ContextName::default_context());
+        let first_entry = async {
+            if let Some(default_directory) = &mut default_directory {
+                default_directory.next(store).await
+            } else {
+                Ok(None)
+            }
+        };
+        let (next_default_entry, contexts) = try_join(first_entry, other_contexts(store, prefix)).await?;
 
         let next_batch_size = (expected / GUESSED_SIZE).clamp(1, SIDE_BY_SIDE);
         Ok(Self {
             store,
             policy_filter,
             stop: None,
-            default,
-            waiting,
-            others: contexts.iter().filter_map(directory).collect(),
+            default_directory,
+            next_default_entry,
+            other_directories: contexts.iter().filter_map(directory_of).collect(),
             opened: 0,
             next_batch_size,
         })
@@ -88,32 +97,34 @@ impl<'a> Entries<'a> {
     }
 
     async fn next_candidate(&mut self) -> Result<Option<DirectoryEntry>, StoreError> {
-        if self.waiting.is_none()
-            && let Some(default) = &mut self.default
+        if self.next_default_entry.is_none()
+            && let Some(default_directory) = &mut self.default_directory
         {
-            self.waiting = default.next(self.store).await?;
+            self.next_default_entry = default_directory.next(self.store).await?;
         }
-        if self.waiting.as_ref().is_none_or(|entry| entry.subject.name() > QUALIFIED)
+        if self.next_default_entry.as_ref().is_none_or(|entry| entry.subject.name() > QUALIFIED)
             && let Some(other) = self.next_other().await?
         {
             return Ok(Some(other));
         }
-        Ok(self.waiting.take())
+        Ok(self.next_default_entry.take())
     }
 
     async fn next_other(&mut self) -> Result<Option<DirectoryEntry>, StoreError> {
-        while !self.others.is_empty() {
+        while !self.other_directories.is_empty() {
             if self.opened == 0 {
                 let store = self.store;
-                try_join_all(self.others.iter_mut().take(self.next_batch_size).map(|directory| directory.fill(store)))
-                    .await?;
+                try_join_all(
+                    self.other_directories.iter_mut().take(self.next_batch_size).map(|directory| directory.fill(store)),
+                )
+                .await?;
                 self.opened = self.next_batch_size;
                 self.next_batch_size = SIDE_BY_SIDE.min(2 * self.next_batch_size);
             }
-            if let Some(entry) = self.others[0].next(self.store).await? {
+            if let Some(entry) = self.other_directories[0].next(self.store).await? {
                 return Ok(Some(entry));
             }
-            self.others.pop_front();
+            self.other_directories.pop_front();
             self.opened -= 1;
         }
         Ok(None)

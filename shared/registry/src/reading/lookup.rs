@@ -19,33 +19,34 @@ impl Registry {
         options: &LookupOptions,
     ) -> Result<VersionedSchema, RegistryError> {
         self.settings.restrict(&mut request);
-        let asked = Normalize::asked(options.normalize);
-        let error = match Box::pin(self.lookup_in(subject, &request, options, asked)).await {
+        let requested_normalize = Normalize::asked(options.normalize);
+        let error = match Box::pin(self.lookup_in(subject, &request, options, requested_normalize)).await {
             Err(error @ (RegistryError::SubjectNotFound(_) | RegistryError::SchemaNotFound)) => error,
             Err(error) => return Err(Box::pin(self.aliased_or(subject, error)).await),
-            Ok(found) => {
+            Ok(version) => {
                 if !options.deleted {
                     self.store.responds_with(ResponseKind::Content);
                 }
-                return Ok(found);
+                return Ok(version);
             }
         };
 
         if matches!(error, RegistryError::SchemaNotFound)
-            && let Some(found) = Box::pin(self.import_for_reader(subject, &request, &options.format)).await?
+            && let Some(version) = Box::pin(self.import_for_reader(subject, &request, &options.format)).await?
         {
-            return Ok(found);
+            return Ok(version);
         }
 
-        let other = &self.without_aliases();
+        // The subject does not have the schema, so try its name in the other contexts.
+        let without_aliases = &self.without_aliases();
         let request = &request;
-        let look = |in_other_context| async move {
-            let normalize = self.normalize_as(subject, asked).await?;
-            found(Box::pin(other.lookup_in(&in_other_context, request, options, normalize)).await)
+        let look_up = |in_other_context| async move {
+            let normalize = self.normalize_as(subject, requested_normalize).await?;
+            found(Box::pin(without_aliases.lookup_in(&in_other_context, request, options, normalize)).await)
         };
-        let counts = |head: &Head| has_versions(head, options.deleted);
-        match Box::pin(self.search_contexts(subject, counts, look)).await? {
-            Some(found) => Ok(found),
+        let may_match = |head: &Head| has_versions(head, options.deleted);
+        match Box::pin(self.search_contexts(subject, may_match, look_up)).await? {
+            Some(version) => Ok(version),
             None => Err(Box::pin(self.add_lookup_advice(error, subject, request)).await),
         }
     }
@@ -96,6 +97,9 @@ impl Registry {
         response
     }
 
+    /// Returns the subject's version that has this schema, or a 404. It tries three forms: the schema as it was sent,
+    /// then with the metadata and rules that a registration would inherit, and last as earlier releases stored it,
+    /// without Protobuf's `features` options.
     async fn find_content(
         &self,
         subject: &Subject,
@@ -107,45 +111,49 @@ impl Registry {
         self.check_alias(subject, &read.state.head)?;
         self.validate_schema(incoming, &read.candidate, &read.state).await?;
 
-        let wanted = VersionFilter::any(if options.deleted { VersionScope::All } else { VersionScope::Live });
-        let mut found = self.find(&read, wanted).await?;
-        if found.is_none()
-            && let Some(populated) = self.populated_read(&read).await?
+        let filter = VersionFilter::any(if options.deleted { VersionScope::All } else { VersionScope::Live });
+        let mut matching_version = self.find(&read, filter).await?;
+        if matching_version.is_none()
+            && let Some(inherited_read) = self.populated_read(&read).await?
         {
-            found = self.find(&populated, wanted).await?;
-            if found.is_some() {
-                read = populated;
+            matching_version = self.find(&inherited_read, filter).await?;
+            if matching_version.is_some() {
+                read = inherited_read;
             }
         }
-        if found.is_none()
+        if matching_version.is_none()
             && let Some((older_read, older_version)) =
-                Box::pin(self.find_without_features(&read.state, incoming, normalize, wanted)).await?
+                Box::pin(self.find_without_features(&read.state, incoming, normalize, filter)).await?
         {
             read = older_read;
-            found = Some(older_version);
+            matching_version = Some(older_version);
         }
 
-        if let Some(found) = found {
-            if found.state.is_disabled() && !options.deleted {
-                return Err(DisabledUse::Version(subject.clone(), found.version).into());
+        if let Some(matching_version) = matching_version {
+            if matching_version.state.is_disabled() && !options.deleted {
+                return Err(DisabledUse::Version(subject.clone(), matching_version.version).into());
             }
-            return self.answer_with(&read, &found, &options.format).await;
+            return self.lookup_response(&read, &matching_version, &options.format).await;
         }
 
         self.confirm_absent(&read, options.deleted).await?;
         Err(self.no_schema(subject, &read.state.head, options.deleted).await.into())
     }
 
-    /// Builds the response from the request if its content is exactly the stored one, and otherwise from the stored
-    /// row.
-    async fn answer_with(
+    /// Builds the response of a lookup. If the version has exactly the content of the request, that content is used,
+    /// which saves a read. Otherwise the response comes from the stored row.
+    async fn lookup_response(
         &self,
         read: &ContentRead,
-        found: &FoundVersion,
+        matching_version: &FoundVersion,
         format: &str,
     ) -> Result<VersionedSchema, Abort> {
         let subject = read.state.subject.clone();
-        if found.exact && !(read.state.mode().takes_ids() && Box::pin(self.has_newer_id(read, found.id)).await?) {
+        // After an import has given the content another id, Confluent responds with the stored row.
+        let is_superseded = matching_version.exact
+            && read.state.mode().takes_ids()
+            && Box::pin(self.has_newer_id(read, matching_version.id)).await?;
+        if matching_version.exact && !is_superseded {
             let candidate = &read.candidate;
             let mut content = candidate.content.clone();
             if !format.is_empty() {
@@ -154,21 +162,21 @@ impl Registry {
 
             return Ok(VersionedSchema {
                 subject,
-                version: found.version,
-                id: found.id,
+                version: matching_version.version,
+                id: matching_version.id,
                 guid: candidate.keys().guid,
                 content,
                 ts: None,
                 deleted: None,
-                state: found.state,
+                state: matching_version.state,
                 tagged: Vec::new(),
                 created_by: None,
             });
         }
 
-        let row = self.found_row(&subject, found).await?;
+        let row = self.found_row(&subject, matching_version).await?;
         let deleted = !row.is_live(&read.state.head);
-        Ok(VersionedSchema { state: found.state, ..self.versioned(&subject, row, deleted, format).await? })
+        Ok(VersionedSchema { state: matching_version.state, ..self.versioned(&subject, row, deleted, format).await? })
     }
 
     /// Whether the content was last written under another id than `id`, by an import or a soft delete

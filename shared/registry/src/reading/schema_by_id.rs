@@ -79,15 +79,17 @@ impl Registry {
     pub async fn schema_by_id(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaById, RegistryError> {
         let SchemaMatch { scope, schema, usage, head } = self.find_by_number(id, query).await?;
 
-        let max_id = async {
+        let read_max_id = async {
             if query.fetch_max_id && self.may_count_ids(scope.context()) {
                 Ok(Box::pin(self.store.last_id(scope.context())).await?)
             } else {
                 Ok(None)
             }
         };
-        let (row, max_id) = try_join(pin!(self.read_version_status(usage.as_ref(), head)), max_id).await?;
-        if row.live_with == Some((id, schema.hash)) && !query.fetch_max_id {
+        let (status, max_id) = try_join(pin!(self.read_version_status(usage.as_ref(), head)), read_max_id).await?;
+
+        // The response may be cached if no registration can change it.
+        if status.live_with == Some((id, schema.hash)) && !query.fetch_max_id {
             self.store.responds_with(ResponseKind::Id);
         }
 
@@ -104,9 +106,9 @@ impl Registry {
             guid: schema.guid,
             content,
             max_id,
-            ts: row.written,
-            deleted: row.deleted,
-            state: row.state,
+            ts: status.written,
+            deleted: status.deleted,
+            state: status.state,
             tagged,
         })
     }
@@ -120,11 +122,15 @@ impl Registry {
 
     /// Finds the schema of an id and a version that uses it. An id that the caller may not read is reported as not
     /// found.
+    ///
+    /// A *usage* is the item that links the id to one version. The query's subject sets the `scope` in which a usage is
+    /// looked for. That subject's `head` is returned to save a read, and is dropped whenever the usage may be another
+    /// subject's.
     pub(super) async fn find_by_number(&self, id: SchemaId, query: &IdQuery) -> Result<SchemaMatch, RegistryError> {
         let mut scope = IdScope::of(query);
         self.demand_ids(scope.context())?;
-        let read = async { Ok(self.schema_and_usage(&scope, id).await?) };
-        let ((mut schema, mut usage), mut head) = try_join(pin!(read), self.head_unless_aliased(&scope)).await?;
+        let first_read = async { Ok(self.schema_and_usage(&scope, id).await?) };
+        let ((mut schema, mut usage), mut head) = try_join(pin!(first_read), self.head_unless_aliased(&scope)).await?;
 
         if let IdScope::Exactly(subject) = &scope
             && !self.sees(subject)
@@ -153,19 +159,21 @@ impl Registry {
 
         // A schema without a usage may be in the middle of another writer's change, so it is read again.
         if schema.is_some() && usage.is_none() {
-            let mut read = Some((schema, usage));
+            let mut first_result = Some((schema, usage));
             let mut reads_left = scope.max_reads();
-            let found = self.retry("find a version with an id", || {
+            let rereads = self.retry("find a version with an id", || {
                 reads_left -= 1;
-                self.settled_usage(&scope, id, read.take(), reads_left == 0)
+                self.settled_usage(&scope, id, first_result.take(), reads_left == 0)
             });
-            (schema, usage) = found.await?;
+            (schema, usage) = rereads.await?;
         }
 
+        // A subject that names its context must use the id itself.
         if matches!(scope, IdScope::Exactly(_)) && usage.is_none() {
             schema = None;
         }
 
+        // The response may name only a subject that the caller can read.
         if self.permissions.is_some() {
             let first_subject = usage.as_ref().map(|usage| usage.subject.clone());
             usage = self.readable_usage(id, usage).await?;

@@ -60,7 +60,7 @@ pub struct FoundVersion {
 struct SearchPage<'a> {
     registry: &'a Registry,
     query: &'a SearchQuery,
-    found: PageCollector<FoundVersion>,
+    results: PageCollector<FoundVersion>,
     effort: usize,
     /// Whether every version has its hint. If not, each version is read.
     has_all_hints: bool,
@@ -74,14 +74,14 @@ impl Registry {
         self.admit_browsing().await;
         let (contexts, has_all_hints) = try_join(self.searched_contexts(query), self.store.has_all_hints()).await?;
         let mut page =
-            SearchPage { registry: self, query, found: PageCollector::new(&query.window), effort: 0, has_all_hints };
+            SearchPage { registry: self, query, results: PageCollector::new(&query.window), effort: 0, has_all_hints };
         for context in contexts {
             Box::pin(page.search_context(&context)).await?;
             if page.is_complete() {
                 break;
             }
         }
-        Ok(page.found.finish(|found| (found.subject.clone(), found.version.get())))
+        Ok(page.results.finish(|result| (result.subject.clone(), result.version.get())))
     }
 
     /// Returns the contexts from that of the cursor on, the default one first.
@@ -103,49 +103,53 @@ impl Registry {
 
 impl SearchPage<'_> {
     fn is_complete(&self) -> bool {
-        self.found.wanted() == 0 || self.found.stop.is_some()
+        self.results.wanted() == 0 || self.results.stop.is_some()
     }
 
-    fn is_spent(&self) -> bool {
+    fn is_effort_spent(&self) -> bool {
         // A page that has little time from its start still has to advance.
         self.effort >= PAGE_EFFORT || (self.effort >= PAGE_EFFORT / 10 && self.registry.store.time_left() < RESERVE)
     }
 
+    /// Adds the matching versions of one context to the page. The search hints, which summarize each content, rule out
+    /// most subjects, and the remaining candidates are read in batches. If the page's effort is spent first, this sets
+    /// `stop` to the place where the next page continues.
     async fn search_context(&mut self, context: &ContextName) -> Result<(), RegistryError> {
         let registry = self.registry;
         let query = self.query;
-        let readable = registry.candidates(context);
-        let among: Vec<_> = readable.iter().filter_map(|names| names.within(query.prefix.name())).collect();
-        if among.is_empty() {
+        let readable_names = registry.candidates(context);
+        let searched_names: Vec<_> =
+            readable_names.iter().filter_map(|names| names.within(query.prefix.name())).collect();
+        if searched_names.is_empty() {
             return Ok(());
         }
 
-        if self.is_spent() {
-            self.found.stop = Some((Subject::new(context.clone(), ""), 0));
+        if self.is_effort_spent() {
+            self.results.stop = Some((Subject::new(context.clone(), ""), 0));
             return Ok(());
         }
         self.effort += CONTEXT_EFFORT;
 
-        let cursor = query.window.after_subject().filter(|subject| subject.context() == context);
-        let hints_of = if self.has_all_hints { SearchHints::new } else { SearchHints::ruling_nothing_out };
-        let mut hints = hints_of(context, &among, cursor.map(Subject::name));
+        let cursor_subject = query.window.after_subject().filter(|subject| subject.context() == context);
+        let open_hints = if self.has_all_hints { SearchHints::new } else { SearchHints::ruling_nothing_out };
+        let mut hints = open_hints(context, &searched_names, cursor_subject.map(Subject::name));
         let mut candidates = Vec::new();
         while let Some(hinted) = hints.next(&registry.store, |name, hint| query.terms.may_match(name, hint)).await? {
             let subject = hinted.subject.clone();
             // The hints of the cursor's subject are read a second time. They cost no effort, or the search might never
             // get past that subject.
-            if cursor != Some(&subject) {
+            if cursor_subject != Some(&subject) {
                 self.effort += hinted.hints;
             }
             if hinted.is_candidate() && registry.sees(&subject) {
                 candidates.push(hinted);
             }
 
-            let is_batch_full = candidates.len() >= self.found.wanted().min(SIDE_BY_SIDE);
-            if is_batch_full || self.is_spent() {
+            let is_batch_full = candidates.len() >= self.results.wanted().min(SIDE_BY_SIDE);
+            if is_batch_full || self.is_effort_spent() {
                 self.match_subjects(&std::mem::take(&mut candidates)).await?;
-                if !self.is_complete() && self.is_spent() {
-                    self.found.stop = Some((subject, Version::MAX.get()));
+                if !self.is_complete() && self.is_effort_spent() {
+                    self.results.stop = Some((subject, Version::MAX.get()));
                 }
                 if self.is_complete() {
                     return Ok(());
@@ -201,13 +205,13 @@ impl SearchPage<'_> {
                 let place = (one.subject.clone(), one.row.version.get());
                 self.match_row(one);
                 // One content can take the work of a page.
-                if self.is_spent() {
-                    self.found.stop = Some(place);
+                if self.is_effort_spent() {
+                    self.results.stop = Some(place);
                     return Ok(());
                 }
             }
-            if self.is_spent() {
-                self.found.stop = last;
+            if self.is_effort_spent() {
+                self.results.stop = last;
             }
         }
         Ok(())
@@ -231,10 +235,11 @@ impl SearchPage<'_> {
         Ok(())
     }
 
+    /// Adds a version to the page if its content matches the search terms, and charges the work to the page's effort.
     fn match_row(&mut self, ListedRow { subject, row, deleted, .. }: ListedRow) {
         // Without a content, another writer has deleted the version permanently.
         let Some(content) = row.content else { return };
-        if self.found.wanted() == 0 {
+        if self.results.wanted() == 0 {
             return;
         }
 
@@ -249,7 +254,7 @@ impl SearchPage<'_> {
             Ok(None) => {}
             Ok(Some(matches)) => {
                 self.effort += 10 * matches.bytes() / BYTES_PER_EFFORT;
-                self.found.push(FoundVersion { subject, version, id, schema_type, deleted, matches });
+                self.results.push(FoundVersion { subject, version, id, schema_type, deleted, matches });
             }
             Err(why) => {
                 // One schema must not fail the searches of everybody. It has taken the work of a page.

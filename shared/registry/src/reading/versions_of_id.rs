@@ -11,10 +11,10 @@ use registrar_model::{ContextName, NamePattern, SchemaId, Subject, Version};
 use registrar_store::table::limits::MAX_READS;
 use registrar_store::{Key, ProtocolStep, Usage, UsageReader};
 
-/// The heads and rows of this many users are one read.
-const BATCH_USERS: usize = MAX_READS / 2;
-/// This many users are read in one round trip.
-const MOST_USERS: usize = SIDE_BY_SIDE * BATCH_USERS;
+/// The heads and rows of this many usages are one read.
+const USAGES_PER_READ: usize = MAX_READS / 2;
+/// This many usages are read in one round trip.
+const USAGES_PER_ROUND_TRIP: usize = SIDE_BY_SIDE * USAGES_PER_READ;
 
 impl Registry {
     /// The subjects with a version that has this id, sorted.
@@ -28,7 +28,7 @@ impl Registry {
     }
 
     /// For each subject the version with this id that was written last, sorted by subject. Soft-deleted and disabled
-    /// ones are listed only if asked for. Users after the window are not read.
+    /// ones are listed only if asked for. Versions after the window are not read.
     pub async fn versions_of_id(
         &self,
         id: SchemaId,
@@ -58,7 +58,8 @@ impl Registry {
         Ok(usage.as_ref().map_or(subject, |usage| &usage.subject).context().clone())
     }
 
-    /// One attempt, overtaken if a version moved while it was being read.
+    /// Makes one attempt to list a page of the versions that have an id. It reads the id's *usages*, the items that
+    /// link it to versions, in batches. Returns `Abort::Conflict` if the id has moved to another version meanwhile.
     async fn versions_in(
         &self,
         context: &ContextName,
@@ -68,46 +69,47 @@ impl Registry {
     ) -> Result<Paged<(Subject, Version)>, Abort> {
         let mut page = PageCollector::new(window);
         let mut policy_filter = PolicyFilter::new(self, window).await;
-        let among = self.candidates(context);
-        let mut users =
-            UsageReader::new(context, id, &among, window.after_subject(), policy_filter.expected(page.wanted()));
+        let readable_names = self.candidates(context);
+        let mut usages = UsageReader::new(
+            context,
+            id,
+            &readable_names,
+            window.after_subject(),
+            policy_filter.expected(page.wanted()),
+        );
 
-        let mut next = users.take(&self.store, page.wanted().min(MOST_USERS)).await?;
-        if next.is_empty() {
+        let mut batch = usages.take(&self.store, page.wanted().min(USAGES_PER_ROUND_TRIP)).await?;
+        if batch.is_empty() {
             self.store
                 .fetch([Key::Schema(context.clone(), id)])
                 .await?
                 .schema_hash(context, id)?
                 .ok_or(RegistryError::SchemaNotFound)?;
-            // An id that exists and has no user is just moving from one user to another.
-            restart_unless(window.after.is_some() || among != [NamePattern::ALL])?;
+            // Every id has a usage. If a list of all of them is empty, a writer is just moving the id to another
+            // version.
+            let is_partial_list = window.after.is_some() || readable_names != [NamePattern::ALL];
+            restart_unless(is_partial_list)?;
         }
 
-        while !next.is_empty() {
-            if next.len() > BATCH_USERS {
+        while !batch.is_empty() {
+            if batch.len() > USAGES_PER_READ {
                 self.admit_browsing().await;
             }
 
-            // Among many deleted users, a page that lacks one entry must not read them one by one.
-            let least = BATCH_USERS.min(2 * next.len());
-            next.retain(|usage| {
-                let is_seen = page.stop.is_none() && policy_filter.passes(&usage.subject);
-                if policy_filter.is_spent() {
-                    page.stop.get_or_insert_with(|| (usage.subject.clone(), 0));
-                }
-                is_seen
-            });
-            self.collect_users(id, next, query, &mut page).await?;
+            // Batches grow even if the page lacks only one entry, or many deleted versions would be read one by one.
+            let min_batch_size = USAGES_PER_READ.min(2 * batch.len());
+            retain_visible(&mut batch, &mut policy_filter, &mut page);
+            self.collect_versions(id, batch, query, &mut page).await?;
 
             let needs_more = page.wanted() > 0 && page.stop.is_none();
-            let count = if needs_more { page.wanted().clamp(least, MOST_USERS) } else { 0 };
-            next = users.take(&self.store, count).await?;
+            let batch_size = if needs_more { page.wanted().clamp(min_batch_size, USAGES_PER_ROUND_TRIP) } else { 0 };
+            batch = usages.take(&self.store, batch_size).await?;
         }
 
         Ok(page.finish(|(subject, _)| (subject.clone(), 0)))
     }
 
-    async fn collect_users(
+    async fn collect_versions(
         &self,
         id: SchemaId,
         usages: Vec<Usage>,
@@ -132,4 +134,20 @@ impl Registry {
         }
         Ok(())
     }
+}
+
+/// Removes the usages whose subjects the caller may not see. If the filter has judged as many as one page allows, the
+/// page ends there, and the later usages are removed too.
+fn retain_visible(
+    usages: &mut Vec<Usage>,
+    policy_filter: &mut PolicyFilter<'_>,
+    page: &mut PageCollector<(Subject, Version)>,
+) {
+    usages.retain(|usage| {
+        let is_visible = page.stop.is_none() && policy_filter.passes(&usage.subject);
+        if policy_filter.is_spent() {
+            page.stop.get_or_insert_with(|| (usage.subject.clone(), 0));
+        }
+        is_visible
+    });
 }

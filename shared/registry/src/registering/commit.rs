@@ -25,7 +25,10 @@ const OTHER_ACTIONS: usize = 23;
 const OTHER_ACTIONS_OF_IMPORT: usize = 55;
 
 impl Registry {
-    /// Writes the version and returns its id.
+    /// Writes a version that has passed all checks, and returns its id.
+    ///
+    /// What does not belong in the transaction is written first: the search hint, the id counter, and an *intent* with
+    /// the pins of references and the chunks of a large schema. One transaction then creates the version.
     pub(super) async fn commit_registration(
         &self,
         registration: &Registration<'_>,
@@ -37,24 +40,25 @@ impl Registry {
         }
         let body = Body::encode(&candidate.content, candidate.keys().hash, self.store.keys())?;
 
-        // To save a round trip, the search hint is written in parallel with a call that is needed anyway: the draw of
-        // an id, or the read of the share if no id is drawn.
-        let hints_early = reads.ids.is_known() && registration.import.is_none();
-        if reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share) {
+        // A known content needs its share, the item that counts the uses of its id. A new one needs an id. To save a
+        // round trip, the search hint is written in parallel with whichever call is made.
+        let writes_hint_early = reads.ids.is_known() && registration.import.is_none();
+        let needs_share = reads.ids.is_known() || reads.overwritten.as_ref().is_some_and(|row| row.in_share);
+        if needs_share {
             let subject = &state.subject;
             let hash = candidate.keys().hash;
-            let share = self.store.fetch([Key::share(subject, hash)]);
-            let (fetched, ()) = try_join(share, self.write_hint_if(hints_early, registration)).await?;
+            let share_read = self.store.fetch([Key::share(subject, hash)]);
+            let (fetched, ()) = try_join(share_read, self.write_hint_if(writes_hint_early, registration)).await?;
             reads.ids.share = fetched.share(subject, hash)?;
         }
 
         let overwritten = self.read_overwritten(registration, &mut reads).await?;
         let replaced = self.find_replaced_versions(registration, &mut reads).await?;
 
-        let hint = self.write_hint_if(!hints_early, registration).err_into();
-        let (id, ()) = try_join(self.take_id(registration, &reads), hint).await?;
-        let chunks = if reads.ids.has(id) { 0 } else { body.chunk_count() };
-        let intent = self.write_intent(registration, id, chunks, &body).await?;
+        let hint_write = self.write_hint_if(!writes_hint_early, registration).err_into();
+        let (id, ()) = try_join(self.take_id(registration, &reads), hint_write).await?;
+        let new_chunks = if reads.ids.has(id) { 0 } else { body.chunk_count() };
+        let intent = self.write_intent(registration, id, new_chunks, &body).await?;
 
         let mut plan = new_version(&NewVersion {
             seen: state.seen(),
@@ -74,8 +78,9 @@ impl Registry {
             pins_per_commit: self.store.pins_per_commit(),
         })?;
 
-        let replaced_versions = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
-        let details = replaced_versions.into_iter().chain(registration.forced_past.iter().cloned());
+        // The audit event names the replaced versions, and the checks that `force` has overridden.
+        let replacement_note = replacements(replaced.iter().chain(overwritten.as_ref().map(|old| &old.row)));
+        let details = replacement_note.into_iter().chain(registration.forced_past.iter().cloned());
         let detail = details.reduce(|first, second| format!("{first}; {second}"));
         let mut effects = vec![Effect { before: reads.before, detail, ..registration.effect(id) }];
         if let Some(approval) = reservations.approval() {

@@ -20,7 +20,9 @@ pub(super) struct PreparedSchema {
 }
 
 impl Registry {
-    /// Resolves the references, and builds the text to register by applying the request's changes of tags.
+    /// Resolves the references, and builds the text to register. A blank request takes the text of the latest version.
+    /// The request's edits of tags are applied, and with `propagateSchemaTags` the tags of the previous version are
+    /// added.
     pub(super) async fn prepare_schema(
         &self,
         subject: &Subject,
@@ -57,9 +59,9 @@ impl Registry {
             incoming = incoming.tagged(&request.tags.edits())?;
         }
         if request.tags.propagate && !state.mode().takes_ids() {
-            let disabled = self.disabled_predecessor(subject, &state.head).await?;
-            if let Some(before) = disabled.and_then(|row| row.content).or(latest) {
-                incoming = self.with_tags_of(subject, incoming, &before).await?;
+            let disabled_row = self.disabled_predecessor(subject, &state.head).await?;
+            if let Some(previous_content) = disabled_row.and_then(|row| row.content).or(latest) {
+                incoming = self.with_tags_of(subject, incoming, &previous_content).await?;
             }
         }
 

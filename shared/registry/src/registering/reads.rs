@@ -79,13 +79,14 @@ impl Registry {
         self.decode_reads(registration, &fetched, None)
     }
 
-    /// Decodes the fetched items and checks them against the head. `all` has every version of the subject, if they had
-    /// to be read.
+    /// Decodes the items that were fetched for a registration. Returns `Abort::Conflict` if they show that another
+    /// writer has changed the subject since its head was read. `all_versions` has every version of the subject, if they
+    /// had to be read.
     fn decode_reads(
         &self,
         registration: &Registration<'_>,
         fetched: &FetchedItems,
-        all: Option<Vec<VersionRow>>,
+        all_versions: Option<Vec<VersionRow>>,
     ) -> Result<RegistrationReads, Abort> {
         let Registration { state, candidate, version, .. } = registration;
         let subject = &state.subject;
@@ -101,11 +102,12 @@ impl Registry {
         });
         restart_unless(self.store.confirms(ProtocolStep::LookupAgain, !is_overtaken))?;
 
-        let earlier_versions = self.earlier_versions_among(registration, fetched, all.as_deref())?;
+        let earlier_versions = self.earlier_versions_among(registration, fetched, all_versions.as_deref())?;
         let latest = match registration.latest() {
             Some(latest) => Some(fetched.version(subject, latest)?.ok_or(Abort::Conflict)?),
             None => None,
         };
+        // A head never names a disabled version as the latest, unless it is outdated.
         restart_unless(latest.as_ref().is_none_or(|row| !row.state.is_disabled()))?;
 
         let ids = ContentIds::read(fetched, subject, hash, registration.import)?;
@@ -116,7 +118,7 @@ impl Registry {
         let overwritten = if registration.import.is_some() { fetched.version(subject, *version)? } else { None };
 
         // The new version replaces older, soft-deleted versions that have its id and its content.
-        let candidates = match (all, &lookup) {
+        let candidates = match (all_versions, &lookup) {
             (Some(rows), _) => rows,
             (None, Some(lookup)) => fetched.version(subject, lookup.version)?.into_iter().collect(),
             (None, None) => Vec::new(),

@@ -132,7 +132,12 @@ impl Registry {
         Ok(())
     }
 
-    /// Runs an attempt from step 2.
+    /// Continues an attempt to register a schema, after step 1 has resolved its references. It returns the existing
+    /// version if the subject has the schema. Otherwise it takes the subject's lock, checks the mode, and registers a
+    /// new version.
+    ///
+    /// A response without a commit is protected by no transaction. So the `confirm_…` calls read again before it, and
+    /// restart the attempt if another writer has interfered.
     pub(super) async fn register_prepared(
         &self,
         subject: &Subject,
@@ -141,7 +146,7 @@ impl Registry {
         options: &RegisterOptions,
         reservations: &Reservations,
     ) -> Result<Registered, Abort> {
-        let resolved = &prepared.incoming.resolved;
+        let references = &prepared.incoming.resolved;
 
         // Step 2: look the schema up. One batch reads the head, the settings and the lookup row.
         let read = self.read_content(subject, &prepared.incoming, prepared.normalize).await?;
@@ -152,13 +157,13 @@ impl Registry {
         // must agree.
         let same_head = prepared.head_revision.is_none_or(|revision| revision == head.revision);
         restart_unless(self.store.confirms(ProtocolStep::CopyHead, same_head))?;
-        restart_unless(self.store.confirms(ProtocolStep::OwnTarget, resolved.agrees_with(subject, head)))?;
+        restart_unless(self.store.confirms(ProtocolStep::OwnTarget, references.agrees_with(subject, head)))?;
 
         let may_exist = prepared.head_revision.is_none() && is_looked_up(&read.state, request);
         if may_exist {
             self.validate_schema(&prepared.incoming, &read.candidate, &read.state).await?;
-            if let Some(existing) = self.existing_version(&read, request, resolved, options).await? {
-                self.confirm_latest(resolved).await?;
+            if let Some(existing) = self.existing_version(&read, request, references, options).await? {
+                self.confirm_latest(references).await?;
                 self.store.responds_with(ResponseKind::Content);
                 return Ok(existing);
             }
@@ -167,7 +172,7 @@ impl Registry {
         // Releases 0.1.0 and 0.2.0 stored Protobuf descriptors without their `features` options, so that form is looked
         // up too.
         if let Some(existing) = Box::pin(self.existing_without_features(&read, prepared, request, options)).await? {
-            self.confirm_latest(resolved).await?;
+            self.confirm_latest(references).await?;
             return Ok(existing);
         }
 
@@ -182,7 +187,7 @@ impl Registry {
             if may_exist {
                 self.confirm_unknown(&read).await?;
             }
-            self.confirm_latest(resolved).await?;
+            self.confirm_latest(references).await?;
             self.confirm_unchanged(&read.state).await?;
             return Err(denied.into());
         }
@@ -195,15 +200,16 @@ impl Registry {
         }
 
         // Step 2 found no version with this hash, so later steps need not look it up again.
-        let looked_for = (may_exist && request.id.is_none()).then_some(read.candidate.keys().hash);
+        let absent_hash = (may_exist && request.id.is_none()).then_some(read.candidate.keys().hash);
 
         // Step 4: parse strictly and number the version. `register_new` goes on to read the earlier versions.
         let registration =
-            Box::pin(self.start_registration(prepared, read, request, options, looked_for, reservations)).await?;
+            Box::pin(self.start_registration(prepared, read, request, options, absent_hash, reservations)).await?;
         Box::pin(self.register_new(registration)).await
     }
 
-    /// Registers a content that was not found.
+    /// Finishes an attempt to register a schema that the first lookup has not found. It adds inherited metadata and
+    /// rules, runs the checks, and commits the version unless this is a dry run.
     async fn register_new(&self, mut registration: Registration<'_>) -> Result<Registered, Abort> {
         let mut reads = self.inherit_and_read_versions(&mut registration).await?;
 
@@ -219,16 +225,18 @@ impl Registry {
         self.check_strict_name(&registration.state.subject)?;
         self.check_type_enabled(registration.incoming.schema_type)?;
         if has_unread_version {
+            // The lookup row of the changed content names a version that the new one may replace.
             reads = self.read_for_registration(&registration).await?;
         }
 
         // Step 5: content rules and compatibility can refuse. A loss of data only warns.
         let warnings = Box::pin(self.check_content_rules(&mut registration)).await?;
         self.refuse_disabled_target(registration.incoming, &registration.state).await?;
-        let compared = self.check_compatible(&mut registration, std::mem::take(&mut reads.earlier_versions)).await?;
+        let compared_version =
+            self.check_compatible(&mut registration, std::mem::take(&mut reads.earlier_versions)).await?;
         registration.check_version()?;
         self.check_approval(&registration.state.subject)?;
-        let losses = compared.and_then(|earlier| self.find_losses(&registration, &earlier));
+        let losses = compared_version.and_then(|earlier| self.find_losses(&registration, &earlier));
 
         // Step 6: commit, unless the response would be too large to report it.
         let response = |id| {

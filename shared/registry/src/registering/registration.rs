@@ -129,7 +129,9 @@ impl Registry {
         config
     }
 
-    /// Makes the registration of a content that was not found, from the first read.
+    /// Starts the registration of a new version: checks the references, parses the schema into the form that is stored,
+    /// and chooses the version number. `read` is the result of the lookup, which parsed leniently. `looked_for` is the
+    /// hash of the content that the subject is known not to have.
     pub(super) async fn start_registration<'a>(
         &self,
         prepared: &'a PreparedSchema,
@@ -140,27 +142,33 @@ impl Registry {
         reservations: &'a Reservations,
     ) -> Result<Registration<'a>, RegistryError> {
         let incoming = &prepared.incoming;
-        let ContentRead { state, candidate: looked_up, mut lookup } = read;
+        let ContentRead { state, candidate: lenient_candidate, mut lookup } = read;
         let config = self.config_for_registration(&state);
-        let imports = state.mode().takes_ids();
-        let as_new = request.id.is_none() && !imports && config.validate_new_schemas;
+        let is_import = state.mode().takes_ids();
+        let validates_strictly = request.id.is_none() && !is_import && config.validate_new_schemas;
 
-        let targets = incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
+        let targets = incoming.resolved.targets(validates_strictly).map_err(|details| incoming.unparsable(details))?;
         check_room(&targets)?;
-        if imports {
-            incoming.check_remote(&looked_up)?;
+        if is_import {
+            incoming.check_remote(&lenient_candidate)?;
         }
 
-        let candidate = reparse(incoming, &looked_up, imports, as_new, prepared.normalize.is_on(config.normalize))?;
+        let candidate = reparse(
+            incoming,
+            &lenient_candidate,
+            is_import,
+            validates_strictly,
+            prepared.normalize.is_on(config.normalize),
+        )?;
         if let Some(subject) = incoming.resolved.strongly_associated() {
             return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
         }
-        if candidate.keys().equality != looked_up.keys().equality {
+        if candidate.keys().equality != lenient_candidate.keys().equality {
             // An import is never normalized, so the first read may have looked for another text.
             lookup = self.store.lookup(&state.subject, candidate.keys().equality).await?;
         }
 
-        let (version, wrong_version) = version_for(&state, request, imports);
+        let (version, wrong_version) = version_for(&state, request, is_import);
         Ok(Registration {
             request,
             options,
@@ -174,9 +182,9 @@ impl Registry {
             targets,
             version,
             wrong_version,
-            compares: !imports && !options.force,
+            compares: !is_import && !options.force,
             forced_past: Vec::new(),
-            import: if imports { request.id } else { None },
+            import: if is_import { request.id } else { None },
         })
     }
 }

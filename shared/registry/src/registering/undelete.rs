@@ -58,7 +58,9 @@ impl Registry {
         Ok(StatedVersion::of(subject, &row))
     }
 
-    /// Returns the targets of the version, as they must stay until the commit.
+    /// Checks a soft-deleted version as if it were registered again: the mode, its references, the content rules and,
+    /// without `force`, its compatibility with the live versions. Returns the versions that it refers to, which must
+    /// stay as they are until the commit.
     async fn check_undelete(
         &self,
         state: &SubjectState,
@@ -80,16 +82,16 @@ impl Registry {
         };
         let incoming = self.incoming(&state.subject, &request).await?;
 
-        let imports = state.mode().takes_ids();
-        let as_new = !imports && state.effective(&self.settings).validate_new_schemas;
-        let targets = incoming.resolved.targets(as_new).map_err(|details| incoming.unparsable(details))?;
+        let is_import = state.mode().takes_ids();
+        let needs_live_targets = !is_import && state.effective(&self.settings).validate_new_schemas;
+        let targets = incoming.resolved.targets(needs_live_targets).map_err(|details| incoming.unparsable(details))?;
         if let Some(subject) = incoming.resolved.strongly_associated() {
             return Err(DeniedOperation::StronglyAssociated(subject.clone()).into());
         }
 
         Box::pin(self.check_undeleted(state, &incoming)).await?;
         incoming.check_target_states(state)?;
-        if !imports && !force {
+        if !is_import && !force {
             self.check_among_live(state, &incoming, row.version).await?;
         }
         Ok(targets)
@@ -117,6 +119,8 @@ impl Registry {
         Err(RegistryError::Incompatible(subject.clone(), conflict.messages).into())
     }
 
+    /// Commits the transaction that makes a soft-deleted version live again. `targets` are the versions that it refers
+    /// to, and `force` is only recorded in the audit event.
     async fn commit_undelete(
         &self,
         state: &SubjectState,
@@ -128,12 +132,12 @@ impl Registry {
         let subject = &state.subject;
         let lookup = self.store.lookup(subject, row.equality).await?;
 
-        // The pins of a soft-deleted row do not stop a soft delete of their targets, so new pins are written, as in a
-        // registration.
+        // A pin records a reference beside its target. Those of a soft-deleted version do not stop a soft delete of the
+        // target, so new ones are written under a new intent, as in a registration.
         let intent = match Intent::of_row(subject, row) {
-            Some(held) => {
-                let wanted = Intent { id: IntentId::new(self.store.runtime()), ..held };
-                Some(Box::pin(self.claim_intent(reservations, wanted, row.version, targets, None)).await?)
+            Some(old_intent) => {
+                let new_intent = Intent { id: IntentId::new(self.store.runtime()), ..old_intent };
+                Some(Box::pin(self.claim_intent(reservations, new_intent, row.version, targets, None)).await?)
             }
             None => None,
         };

@@ -58,43 +58,46 @@ impl SubjectState {
 }
 
 impl Registry {
-    /// Parses a schema and reads head, settings and lookup row, in one round trip unless the process expected another
-    /// setting for normalization.
+    /// Parses a schema, normalizes it if the request or the configuration says so, and reads the subject's head, its
+    /// settings, and the lookup row that maps this content to a version. That takes one round trip, or two if the
+    /// process has guessed wrongly which form applies.
     pub(crate) async fn read_content(
         &self,
         subject: &Subject,
         incoming: &IncomingSchema,
         normalize: Normalize,
     ) -> Result<ContentRead, RegistryError> {
-        let plain = incoming.parse(Strictness::Existing)?;
-        let asked = (normalize == Normalize::Always).then(|| incoming.normalize(&plain));
+        let plain_form = incoming.parse(Strictness::Existing)?;
+        let requested_form = (normalize == Normalize::Always).then(|| incoming.normalize(&plain_form));
 
         // The key of the lookup row depends on the setting `normalize`, which the same batch reads. If the process
         // expects that setting to be on, it fetches the row of the normalized form too.
         let expects_normalizing = normalize == Normalize::AsConfigured && self.expects_normalizing();
-        let expected = if expects_normalizing { incoming.normalize(&plain).ok() } else { None };
+        let guessed_form = if expects_normalizing { incoming.normalize(&plain_form).ok() } else { None };
 
-        let first = match &asked {
+        let primary_form = match &requested_form {
             Some(Ok(normalized)) => normalized,
-            _ => &plain,
+            _ => &plain_form,
         };
-        let hashes = [Some(first.keys().equality), expected.as_ref().map(|candidate| candidate.keys().equality)];
-        let keys = hashes.into_iter().flatten().map(|hash| Key::Lookup(subject.clone(), hash));
+        let fetched_hashes =
+            [Some(primary_form.keys().equality), guessed_form.as_ref().map(|candidate| candidate.keys().equality)];
+        let keys = fetched_hashes.into_iter().flatten().map(|hash| Key::Lookup(subject.clone(), hash));
         let fetched = self.store.fetch_with_configs(keys.chain(SubjectState::keys(subject))).await?;
         let state = SubjectState::read(subject, &fetched, &self.settings)?;
 
-        let configured = state.effective(&self.settings).normalize;
-        self.saw_normalizing(configured);
-        let candidate = match asked {
+        // Now that the settings are known, choose the form that applies.
+        let config_normalizes = state.effective(&self.settings).normalize;
+        self.saw_normalizing(config_normalizes);
+        let candidate = match requested_form {
             // An import is stored as it was given.
-            _ if state.mode().takes_ids() => plain,
+            _ if state.mode().takes_ids() => plain_form,
             Some(normalized) => normalized?,
-            None if normalize.is_on(configured) => incoming.normalize(&plain)?,
-            None => plain,
+            None if normalize.is_on(config_normalizes) => incoming.normalize(&plain_form)?,
+            None => plain_form,
         };
 
         let hash = candidate.keys().equality;
-        let lookup = if hashes.contains(&Some(hash)) {
+        let lookup = if fetched_hashes.contains(&Some(hash)) {
             fetched.lookup(subject, hash)?
         } else {
             self.store.lookup(subject, hash).await?

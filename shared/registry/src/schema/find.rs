@@ -38,7 +38,7 @@ impl VersionFilter {
     }
 
     fn admits_id(self, id: SchemaId) -> bool {
-        self.id.is_none_or(|wanted| wanted == id)
+        self.id.is_none_or(|required_id| required_id == id)
     }
 
     fn admits(self, row: &VersionRow, head: &Head) -> bool {
@@ -59,63 +59,86 @@ impl VersionFilter {
 }
 
 impl FoundVersion {
+    fn exact_match(lookup: &Lookup) -> Self {
+        Self { exact: true, ..Self::equivalent_match(lookup) }
+    }
+
+    fn equivalent_match(lookup: &Lookup) -> Self {
+        Self { version: lookup.version, id: lookup.id, state: lookup.state, exact: false, row: None }
+    }
+
     pub(crate) fn row(row: VersionRow, exact: bool) -> Self {
         Self { version: row.version, id: row.id, state: row.state, exact, row: Some(row) }
     }
 }
 
 impl Registry {
-    /// Finds a version that has the content and that `wanted` admits. It tries the version in the lookup row, other
-    /// versions under that row's key, and the content's alternative hashes. Last, it looks for a version whose inlined
-    /// form is the content or, if the content has references, searches by id.
-    pub(crate) async fn find(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
-        let keys = read.candidate.keys();
-        if let Some(lookup) = read.lookup.as_ref().filter(|lookup| wanted.admits_any(lookup, &read.state.head)) {
-            let found =
-                |exact| FoundVersion { version: lookup.version, id: lookup.id, state: lookup.state, exact, row: None };
-            let is_wanted = wanted.admits_id(lookup.id);
-            if is_wanted && lookup.hash == keys.hash {
-                return Ok(Some(found(true)));
+    /// Finds a version of the subject that has the content of `read` and passes `filter`. Returns `None` if there is
+    /// none.
+    ///
+    /// Usually the *lookup row* decides, which maps the hash of a content to a version. The later steps find versions
+    /// that are stored under another hash.
+    pub(crate) async fn find(&self, read: &ContentRead, filter: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
+        let head = &read.state.head;
+        if let Some(lookup) = &read.lookup
+            && filter.admits_any(lookup, head)
+        {
+            let keys = read.candidate.keys();
+            if filter.admits_id(lookup.id) && lookup.hash == keys.hash {
+                return Ok(Some(FoundVersion::exact_match(lookup)));
             }
+
+            // The row names one version, but several versions may share it.
             if lookup.several {
-                if let Some(found) = self.find_among_several(read, wanted).await? {
-                    return Ok(Some(found));
+                if let Some(version) = self.find_among_several(read, filter).await? {
+                    return Ok(Some(version));
                 }
-            } else if is_wanted && keys.discriminator.finds(&lookup.discriminator, lookup.version) {
-                return Ok(Some(found(false)));
+            } else if names_equivalent_version(lookup, read, filter) {
+                return Ok(Some(FoundVersion::equivalent_match(lookup)));
             }
         }
 
-        if read.lookup.is_none() && read.state.head.total > 0 && !read.state.mode().takes_ids() {
-            for equality in read.candidate.alternative_hashes() {
-                let lookup = self.store.lookup(&read.state.subject, equality).await?;
-                let fits = |lookup: &Lookup| {
-                    wanted.admits_any(lookup, &read.state.head)
-                        && wanted.admits_id(lookup.id)
-                        && keys.discriminator.finds(&lookup.discriminator, lookup.version)
-                };
-                if let Some(Lookup { version, id, state, .. }) = lookup.filter(fits) {
-                    return Ok(Some(FoundVersion { version, id, state, exact: false, row: None }));
-                }
-            }
+        let tries_other_hashes = read.lookup.is_none() && head.total > 0 && !read.state.mode().takes_ids();
+        if tries_other_hashes && let Some(version) = self.find_by_alternative_hashes(read, filter).await? {
+            return Ok(Some(version));
         }
 
-        if read.candidate.content.references.is_empty() {
-            return if read.state.head.has_references { self.find_inlined(read, wanted).await } else { Ok(None) };
+        // With references, the hash depends on their targets, which an import may have overwritten since.
+        if !read.candidate.content.references.is_empty() {
+            return self.find_by_id(read, filter).await;
         }
-        self.find_by_id(read, wanted).await
+        // A schema without references may spell out the types that a stored version gets from its references.
+        if head.has_references {
+            return self.find_inlined(read, filter).await;
+        }
+        Ok(None)
+    }
+
+    /// Reads the lookup rows of the other hashes under which the content may be stored, and returns the first match.
+    async fn find_by_alternative_hashes(
+        &self,
+        read: &ContentRead,
+        filter: VersionFilter,
+    ) -> Result<Option<FoundVersion>, Abort> {
+        for equality in read.candidate.alternative_hashes() {
+            let Some(lookup) = self.store.lookup(&read.state.subject, equality).await? else { continue };
+            if filter.admits_any(&lookup, &read.state.head) && names_equivalent_version(&lookup, read, filter) {
+                return Ok(Some(FoundVersion::equivalent_match(&lookup)));
+            }
+        }
+        Ok(None)
     }
 
     /// The version with exactly the content asked for, by way of its id. The lookup row of a schema with references is
     /// of the types they bring, which an import may have written over since.
-    async fn find_by_id(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
+    async fn find_by_id(&self, read: &ContentRead, filter: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let subject = &read.state.subject;
         let hash = read.candidate.keys().hash;
         let Some(known) = self.store.fingerprint(subject.context(), hash).await? else { return Ok(None) };
         let Some(usage) = self.store.usage_in(subject, known.id).await? else { return Ok(None) };
         let row = self.store.version(subject, usage.version).await?;
         let head = &read.state.head;
-        let row = row.filter(|row| row.hash == hash && wanted.admits(row, head) && self.is_known(row, head));
+        let row = row.filter(|row| row.hash == hash && filter.admits(row, head) && self.is_known(row, head));
         Ok(row.map(|row| FoundVersion::row(row, true)))
     }
 
@@ -124,11 +147,11 @@ impl Registry {
     async fn find_among_several(
         &self,
         read: &ContentRead,
-        wanted: VersionFilter,
+        filter: VersionFilter,
     ) -> Result<Option<FoundVersion>, Abort> {
         let keys = read.candidate.keys();
-        let mut rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;
-        rows.retain(|row| row.equality == keys.equality && wanted.admits(row, &read.state.head));
+        let mut rows = self.rows_at(&read.state, filter.among == VersionScope::All).await?;
+        rows.retain(|row| row.equality == keys.equality && filter.admits(row, &read.state.head));
         let exact = rows.iter().rposition(|row| row.hash == keys.hash);
         let equal = || rows.iter().rposition(|row| keys.discriminator.finds(&row.discriminator, row.version));
         let newest = exact.or_else(equal);
@@ -137,13 +160,13 @@ impl Registry {
 
     /// A schema without references also finds a version with references whose inlined form it is, if no version has
     /// exactly that text. This is rare, so it may read every version.
-    async fn find_inlined(&self, read: &ContentRead, wanted: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
+    async fn find_inlined(&self, read: &ContentRead, filter: VersionFilter) -> Result<Option<FoundVersion>, Abort> {
         let keys = read.candidate.keys();
-        let rows = self.rows_at(&read.state, wanted.among == VersionScope::All).await?;
+        let rows = self.rows_at(&read.state, filter.among == VersionScope::All).await?;
         let same = |row: &VersionRow| {
             row.inlined == Some(keys.equality)
                 && keys.discriminator.finds(&row.discriminator, row.version)
-                && wanted.admits(row, &read.state.head)
+                && filter.admits(row, &read.state.head)
         };
         Ok(rows.into_iter().rev().find(same).map(|row| FoundVersion::row(row, false)))
     }
@@ -157,4 +180,10 @@ impl Registry {
         let row = row.filter(|row| row.id == found.id).ok_or(Abort::Conflict)?;
         self.with_content(subject.context(), row).await
     }
+}
+
+/// Whether the version in a lookup row has an id that the filter admits, and metadata that count as equal to the
+/// content's.
+fn names_equivalent_version(lookup: &Lookup, read: &ContentRead, filter: VersionFilter) -> bool {
+    filter.admits_id(lookup.id) && read.candidate.keys().discriminator.finds(&lookup.discriminator, lookup.version)
 }

@@ -25,7 +25,8 @@ pub(crate) struct IncomingSchema {
 }
 
 impl Registry {
-    /// Resolves the references of a request.
+    /// Prepares a request's schema for parsing: checks the limits on its size, and reads the texts that it refers to.
+    /// For a large schema, it then waits until the scheduler admits the work.
     pub(crate) async fn incoming(
         &self,
         subject: &Subject,
@@ -56,6 +57,7 @@ impl Registry {
         }
 
         let source = Source::new(content, std::mem::take(&mut resolved.texts), Arc::clone(&self.schemas));
+        // A restored version keeps its text as it was stored.
         let keeps_text = self.original.is_some() && id.is_some();
         let incoming =
             IncomingSchema { subject: subject.clone(), version, id, schema_type, source, keeps_text, resolved };

@@ -142,6 +142,10 @@ struct VersionsRead {
 }
 
 impl VersionsRead {
+    fn contains(&self, pointer: &(Subject, Version)) -> bool {
+        self.rows.contains_key(pointer) || self.pending.contains_key(pointer)
+    }
+
     /// The subject, text and references of a version.
     fn content(&self, pointer: &(Subject, Version)) -> Option<(&Subject, &String, &[Reference])> {
         if let Some(((subject, _), (schema, _))) = self.pending.get_key_value(pointer) {
@@ -149,6 +153,30 @@ impl VersionsRead {
         }
         let ((subject, _), known) = self.rows.get_key_value(pointer)?;
         known.row.content.as_ref().map(|content| (subject, &content.text, &content.references[..]))
+    }
+
+    /// Returns the state of a referenced version, or `None` if it was not read. A version that a dry run has announced
+    /// counts as live, and as newer than any delete.
+    fn target_state(&self, pointer: (Subject, Version)) -> Option<FoundTarget> {
+        let pending = self.pending.get(&pointer);
+        let stored = self.rows.get(&pointer);
+        let (subject, version) = pointer;
+        let target = Target { subject, version };
+        if let Some(&(_, strong)) = pending {
+            return Some(FoundTarget {
+                target,
+                created_at_revision: u64::MAX,
+                live: true,
+                disabled: false,
+                strong,
+                deleted_through: 0,
+            });
+        }
+
+        let &KnownRow { ref row, live, strong, deleted_through } = stored?;
+        let created_at_revision = row.created_at_revision;
+        let disabled = row.state.is_disabled();
+        Some(FoundTarget { target, created_at_revision, live, disabled, strong, deleted_through })
     }
 
     /// Whether the latest versions that references stand for were all read, and are live and not disabled.
@@ -225,7 +253,7 @@ impl Registry {
         references: Vec<Reference>,
         known: VersionsRead,
     ) -> Result<ResolvedReferences, ReferenceError> {
-        let texts = self.in_order(referrer, &references, &known)?;
+        let texts = self.texts_in_dependency_order(referrer, &references, &known)?;
         let targets = direct_targets(referrer, &references, &known)?;
         Ok(ResolvedReferences { references, texts, targets, latest: known.latest })
     }
@@ -250,7 +278,7 @@ impl Registry {
         Ok(true)
     }
 
-    /// The same for a response that ends an operation.
+    /// Restarts the operation if a writer has changed a subject whose latest version is referred to.
     pub(crate) async fn confirm_latest(&self, resolved: &ResolvedReferences) -> Result<(), Abort> {
         restart_unless(self.still_latest(resolved).await?)
     }
@@ -265,7 +293,7 @@ impl Registry {
     ) -> Result<(Vec<NamedText>, bool), RegistryError> {
         let mut known = VersionsRead { is_stored: true, cache: std::mem::take(cache), ..VersionsRead::default() };
         let read = self.read_closure(pointers(referrer, references), &mut known).await;
-        let texts = read.and_then(|()| self.in_order(referrer, references, &known));
+        let texts = read.and_then(|()| self.texts_in_dependency_order(referrer, references, &known));
         let is_readable = known.rows.keys().all(|(subject, _)| self.sees(subject));
         *cache = known.cache.with(known.rows, self.settings.max_referenced_bytes);
         Ok((texts.map_err(|error| error.or_missing(refusal))?, is_readable))
@@ -316,20 +344,22 @@ impl Registry {
         Ok(())
     }
 
-    /// Reads the versions in `frontier`, and all that they refer to, into `known`, one level of references at a time.
-    /// The frontier is sorted, so that an error always names the same one of several missing versions.
+    /// Reads the versions in `frontier`, and all that they refer to, into `versions_read`, one level of references at a
+    /// time. The frontier is sorted, so that an error always names the same one of several missing versions.
     async fn read_closure(
         &self,
         mut frontier: BTreeSet<(Subject, Version)>,
-        known: &mut VersionsRead,
+        versions_read: &mut VersionsRead,
     ) -> Result<(), ReferenceError> {
         let mut bytes_left = self.settings.max_referenced_bytes;
         while !frontier.is_empty() {
-            if known.rows.len() + known.pending.len() + frontier.len() > self.settings.max_reference_closure {
+            let reached_versions = versions_read.rows.len() + versions_read.pending.len() + frontier.len();
+            if reached_versions > self.settings.max_reference_closure {
                 return Err(Limit::ReferenceClosure(self.settings.max_reference_closure).into());
             }
 
-            let mut rows = known.cache.take(&mut frontier);
+            // Cached versions leave the frontier, and the others are read in one round trip.
+            let mut rows = versions_read.cache.take(&mut frontier);
             let keys = frontier
                 .iter()
                 .flat_map(|(subject, version)| [Key::Head(subject.clone()), Key::Version(subject.clone(), *version)]);
@@ -337,72 +367,56 @@ impl Registry {
 
             for (subject, version) in std::mem::take(&mut frontier) {
                 let head: Head = fetched.head(&subject)?;
+
+                // A dry run can announce versions that are not stored yet.
                 let pending =
                     self.pending.as_ref().and_then(|pending| pending.schemas.get(&(subject.clone(), version)));
                 if let Some(schema) = pending
-                    && !known.is_stored
+                    && !versions_read.is_stored
                     && self.may_refer_to(&subject)
                 {
                     bytes_left = bytes_left
                         .checked_sub(schema.text.len())
                         .ok_or(Limit::ReferencedBytes(self.settings.max_referenced_bytes))?;
                     frontier.extend(pointers(subject.context(), &schema.references));
-                    known.pending.insert((subject, version), (schema.clone(), head.strong > 0));
+                    versions_read.pending.insert((subject, version), (schema.clone(), head.strong > 0));
                     continue;
                 }
 
-                let mut row = fetched.version(&subject, version)?;
-                if head.purge_revision.is_some() {
-                    // The subject is deleted permanently, even if the sweep has not removed this row yet.
-                    row = None;
-                }
-
-                // A version that is hidden from the caller gets the same error as one that never existed.
-                let may_see = known.is_stored || self.may_refer_to(&subject);
-                if may_see && row.is_none() && Some(version) <= head.lost_through {
-                    let missing = missing(&subject, &version.to_string());
-                    return Err(ReferenceError::Missing(format!(
-                        "{missing}: it was lost in a restore or a repair, unless it was deleted"
-                    )));
-                }
-                let row = match row {
-                    Some(row) if may_see => row,
-                    _ => return Err(ReferenceError::Missing(missing(&subject, &version.to_string()))),
-                };
-
-                let live = row.is_live(&head);
-                rows.push((
-                    subject,
-                    KnownRow { row, live, strong: head.strong > 0, deleted_through: head.deleted_through },
-                ));
+                let row = fetched.version(&subject, version)?;
+                let may_see = versions_read.is_stored || self.may_refer_to(&subject);
+                let known_row = check_target(&subject, version, &head, row, may_see)?;
+                rows.push((subject, known_row));
             }
 
-            let rows_to_fill = rows.iter_mut().map(|(subject, known)| (subject.context().clone(), &mut known.row));
+            let rows_to_fill =
+                rows.iter_mut().map(|(subject, known_row)| (subject.context().clone(), &mut known_row.row));
             if !self.fill_texts_within(rows_to_fill, &mut bytes_left).await? {
                 return Err(Limit::ReferencedBytes(self.settings.max_referenced_bytes).into());
             }
 
-            for (subject, found) in rows {
-                if let Some(content) = &found.row.content {
+            // The references of this level are the next frontier.
+            for (subject, known_row) in rows {
+                if let Some(content) = &known_row.row.content {
                     frontier.extend(pointers(subject.context(), &content.references));
                 }
-                known.rows.insert((subject, found.row.version), found);
+                versions_read.rows.insert((subject, known_row.row.version), known_row);
             }
-            frontier.retain(|pointer| !known.rows.contains_key(pointer) && !known.pending.contains_key(pointer));
+            frontier.retain(|pointer| !versions_read.contains(pointer));
         }
         Ok(())
     }
 
-    /// Lists the referenced texts depth first, in the order of the references, and each name only once. It does not
-    /// recurse, because chains of references may be long.
-    fn in_order(
+    /// Lists the texts that `references` reach, each after the texts that it depends on, and each name only once. The
+    /// walk is depth first. It uses its own stack, because chains of references may be too long for recursion.
+    fn texts_in_dependency_order(
         &self,
         referrer: &ContextName,
         references: &[Reference],
-        known: &VersionsRead,
+        versions_read: &VersionsRead,
     ) -> Result<Vec<NamedText>, ReferenceError> {
         let mut texts = Vec::new();
-        let mut seen: HashMap<String, i32> = HashMap::new();
+        let mut versions_by_name: HashMap<String, i32> = HashMap::new();
         let mut stack: Vec<Visit<'_>> =
             references.iter().rev().map(|reference| Visit::Enter(referrer, reference)).collect();
         while let Some(step) = stack.pop() {
@@ -414,30 +428,56 @@ impl Registry {
                 Visit::Enter(context, reference) => (context, reference),
             };
 
-            if let Some(&other) = seen.get(&reference.name) {
-                if self.settings.strict_reference_versions && other != reference.version {
+            if let Some(&first_version) = versions_by_name.get(&reference.name) {
+                if self.settings.strict_reference_versions && first_version != reference.version {
                     let name = &reference.name;
                     let version = reference.version;
-                    let conflict =
-                        format!("Conflicting reference versions for \"{name}\": version {other} and version {version}");
+                    let conflict = format!(
+                        "Conflicting reference versions for \"{name}\": version {first_version} and version {version}"
+                    );
                     return Err(ReferenceError::Missing(conflict));
                 }
                 continue;
             }
-            seen.insert(reference.name.clone(), reference.version);
+            versions_by_name.insert(reference.name.clone(), reference.version);
 
-            let is_known = |pointer: &_| known.rows.contains_key(pointer) || known.pending.contains_key(pointer);
-            let Some(pointer) = pointer(context, reference).filter(is_known) else {
+            let Some(pointer) = pointer(context, reference).filter(|pointer| versions_read.contains(pointer)) else {
                 let subject = reference.target(context);
                 return Err(ReferenceError::Missing(missing(&subject, &reference.version.to_string())));
             };
-            let Some((subject, text, references)) = known.content(&pointer) else { continue };
+            let Some((subject, text, references)) = versions_read.content(&pointer) else { continue };
 
+            // The text is pushed first, so that it is emitted after its own references.
             stack.push(Visit::Emit(NamedText { name: reference.name.clone(), text: text.clone() }));
             stack.extend(references.iter().rev().map(|nested| Visit::Enter(subject.context(), nested)));
         }
         Ok(texts)
     }
+}
+
+/// Returns the row of a referenced version with its state, or the error for a missing reference. A version that is
+/// hidden from the caller gets the same error as one that never existed.
+fn check_target(
+    subject: &Subject,
+    version: Version,
+    head: &Head,
+    row: Option<VersionRow>,
+    may_see: bool,
+) -> Result<KnownRow, ReferenceError> {
+    // A permanently deleted subject has no versions, even if the sweep has not removed this row yet.
+    if let Some(row) = row
+        && may_see
+        && head.purge_revision.is_none()
+    {
+        let live = row.is_live(head);
+        return Ok(KnownRow { row, live, strong: head.strong > 0, deleted_through: head.deleted_through });
+    }
+
+    let mut message = missing(subject, &version.to_string());
+    if may_see && Some(version) <= head.lost_through {
+        message.push_str(": it was lost in a restore or a repair, unless it was deleted");
+    }
+    Err(ReferenceError::Missing(message))
 }
 
 /// A step of the walk through references.
@@ -466,10 +506,11 @@ pub(crate) fn pointers(referrer: &ContextName, references: &[Reference]) -> BTre
     references.iter().filter_map(|reference| pointer(referrer, reference)).collect()
 }
 
+/// Returns the state of each version that `references` name directly, sorted and without repeats.
 fn direct_targets(
     referrer: &ContextName,
     references: &[Reference],
-    known: &VersionsRead,
+    versions_read: &VersionsRead,
 ) -> Result<Vec<FoundTarget>, ReferenceError> {
     let mut targets = BTreeSet::new();
     for reference in references {
@@ -479,32 +520,5 @@ fn direct_targets(
         targets.insert(pointer);
     }
 
-    let found = |(subject, version)| {
-        if let Some(&(_, strong)) = known.pending.get(&(Subject::clone(&subject), version)) {
-            let target = Target { subject, version };
-            return Some(FoundTarget {
-                target,
-                created_at_revision: u64::MAX,
-                live: true,
-                disabled: false,
-                strong,
-                deleted_through: 0,
-            });
-        }
-
-        let &KnownRow { ref row, live, strong, deleted_through } =
-            known.rows.get(&(Subject::clone(&subject), version))?;
-        let created_at_revision = row.created_at_revision;
-        let disabled = row.state.is_disabled();
-        Some(FoundTarget {
-            target: Target { subject, version },
-            created_at_revision,
-            live,
-            disabled,
-            strong,
-            deleted_through,
-        })
-    };
-
-    Ok(targets.into_iter().filter_map(found).collect())
+    Ok(targets.into_iter().filter_map(|pointer| versions_read.target_state(pointer)).collect())
 }

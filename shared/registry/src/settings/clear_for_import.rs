@@ -15,18 +15,20 @@ use registrar_model::{ChangeKind, Mode, Subject};
 use registrar_store::{Effect, ListedState, clear_subject};
 
 impl Registry {
+    /// Empties a context, or the whole registry, before it switches to IMPORT mode. It refuses if a subject has a live
+    /// version or a referrer. Otherwise it deletes all soft-deleted versions permanently.
     pub(crate) async fn clear_for_import(&self, target: &SettingTarget) -> Result<(), RegistryError> {
         let contexts = match target {
             SettingTarget::Context(subject) => vec![subject.context().clone()],
             _ => self.all_contexts().await?,
         };
 
-        let mut deleted = Vec::new();
+        let mut soft_deleted_subjects = Vec::new();
         for context in contexts {
             for entry in self.store.directory(&context, "").await? {
                 match entry.state {
                     Some(ListedState::Live) => return Err(DeniedOperation::ExistingSubjects.into()),
-                    Some(ListedState::OnlyDeleted) => deleted.push(entry.subject),
+                    Some(ListedState::OnlyDeleted) => soft_deleted_subjects.push(entry.subject),
                     None => {}
                 }
             }
@@ -34,16 +36,16 @@ impl Registry {
 
         // A refusal names the subject, so it has to be readable, too.
         for action in [Action::DeletePermanently, Action::ReadSubject] {
-            deleted.iter().try_for_each(|subject| self.demand_found(action, subject))?;
+            soft_deleted_subjects.iter().try_for_each(|subject| self.demand_found(action, subject))?;
         }
-        for subjects in deleted.chunks(SIDE_BY_SIDE) {
+        for subjects in soft_deleted_subjects.chunks(SIDE_BY_SIDE) {
             // All checks are awaited, so that the caller gets the first refusal in order, and not the fastest.
             for checked in join_all(subjects.iter().map(|subject| self.check_unreferenced_subject(subject))).await {
                 checked?;
             }
         }
 
-        for subject in &deleted {
+        for subject in &soft_deleted_subjects {
             self.clear_in_scope(subject).await?;
         }
         Ok(())

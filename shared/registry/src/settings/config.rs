@@ -143,42 +143,59 @@ impl Registry {
         }
     }
 
-    /// Makes one attempt to change the target's own configuration. Nothing is written if it has none before and none
-    /// after.
+    /// Makes one attempt to replace the target's own configuration with the result of `change`. `None` stands for no
+    /// configuration. Nothing is written if the target has none before and none after.
     async fn change_config(
         &self,
         target: &SettingTarget,
         change: impl Fn(Option<Config>) -> Option<Config>,
     ) -> Result<ConfigChange, Abort> {
-        // The registry and the contexts store their configurations in settings items.
-        let SettingTarget::Subject(subject) = target else {
-            let settings = self.scope_settings(target).await?;
-            let old = settings.own().config.as_deref().cloned();
-            self.check_config_precondition(old.as_ref())?;
-            let new = change(old.clone());
-            check_size(new.as_ref())?;
+        match target {
+            SettingTarget::Subject(subject) => self.change_subject_config(subject, change).await,
+            _ => self.change_scope_config(target, change).await,
+        }
+    }
 
-            let needs_write = new.is_some() || old.is_some();
-            // The top level always has a configuration that can be removed: the server's defaults.
-            if (needs_write || *target == SettingTarget::Top) && settings.mode().is_read_only() {
-                self.confirm_scope_unchanged(&settings).await?;
-                return Err(DeniedOperation::ReadOnly(target.subject()).into());
-            }
-            self.check_config_response_size(old.as_ref(), new.as_ref())?;
+    /// Applies `change` to the configuration of the registry or of a context, which is stored in settings items. A
+    /// first configuration hides the inherited one, so the result lists the members that are `lost` by that.
+    async fn change_scope_config(
+        &self,
+        target: &SettingTarget,
+        change: impl Fn(Option<Config>) -> Option<Config>,
+    ) -> Result<ConfigChange, Abort> {
+        let settings = self.scope_settings(target).await?;
+        let old = settings.own().config.as_deref().cloned();
+        self.check_config_precondition(old.as_ref())?;
+        let new = change(old.clone());
+        check_size(new.as_ref())?;
 
-            let lost = match (&old, &new, &settings.global().config) {
-                (None, Some(first), Some(global)) => self.lost_members(global, first.clone()),
-                _ => Vec::new(),
-            };
-            if needs_write {
-                let stored = new.clone();
-                let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
-                self.change_scope(settings, effects, |part| part.config = stored.map(Box::new)).await?;
-            }
-            return Ok(ConfigChange { old, new, lost });
+        let needs_write = new.is_some() || old.is_some();
+        // The top level always has a configuration that can be removed: the server's defaults.
+        if (needs_write || *target == SettingTarget::Top) && settings.mode().is_read_only() {
+            self.confirm_scope_unchanged(&settings).await?;
+            return Err(DeniedOperation::ReadOnly(target.subject()).into());
+        }
+        self.check_config_response_size(old.as_ref(), new.as_ref())?;
+
+        let lost = match (&old, &new, &settings.global().config) {
+            (None, Some(first), Some(global)) => self.lost_members(global, first.clone()),
+            _ => Vec::new(),
         };
+        if needs_write {
+            let stored = new.clone();
+            let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
+            self.change_scope(settings, effects, |part| part.config = stored.map(Box::new)).await?;
+        }
+        Ok(ConfigChange { old, new, lost })
+    }
 
-        // A subject stores its configuration in its head.
+    /// Applies `change` to a subject's configuration, which is stored in its head. A first configuration hides the
+    /// inherited one, so the result lists the members that are `lost` by that.
+    async fn change_subject_config(
+        &self,
+        subject: &Subject,
+        change: impl Fn(Option<Config>) -> Option<Config>,
+    ) -> Result<ConfigChange, Abort> {
         let state = self.subject_state(subject).await?;
         let old = state.head.config.as_deref().cloned();
         self.check_config_precondition(old.as_ref())?;
@@ -194,7 +211,7 @@ impl Registry {
         }
         self.check_config_response_size(old.as_ref(), new.as_ref())?;
 
-        let effects = effects::of_config(target.subject(), old.as_ref(), new.as_ref());
+        let effects = effects::of_config(Some(subject.clone()), old.as_ref(), new.as_ref());
         self.write_settings(&state, new.as_ref(), state.head.mode, effects).await?;
 
         let lost = match (&old, &new) {

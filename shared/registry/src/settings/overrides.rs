@@ -24,18 +24,20 @@ pub struct ContextOverrides {
 }
 
 impl Registry {
+    /// Finds the subjects and contexts, among one page of the inventory, whose own settings override those of
+    /// `context`. The global context is compared with all of them, and any other context only with its subjects.
     pub(crate) async fn find_overrides(
         &self,
         context: &ContextName,
         items: &[InventoryItem],
         is_first_page: bool,
     ) -> Result<ContextOverrides, RegistryError> {
-        let outer = Subject::new(context.clone(), "");
+        let context_scope = Subject::new(context.clone(), "");
         for action in [Action::ReadConfig, Action::ReadMode] {
-            self.require_permission(action, Resource::of_scope(&outer))?;
+            self.require_permission(action, Resource::of_scope(&context_scope))?;
         }
 
-        let mut found = ContextOverrides::default();
+        let mut overrides = ContextOverrides::default();
         let mut scopes = BTreeSet::new();
         // No item of the inventory stands for the settings of the default context.
         if is_first_page && context.is_global() {
@@ -47,20 +49,20 @@ impl Registry {
                 continue;
             }
             if !self.sees_scope(subject) || (*has_settings && !self.sees_settings(subject)) {
-                found.has_hidden = true;
+                overrides.has_hidden = true;
             } else if *has_settings {
                 scopes.insert(subject.clone());
             }
         }
 
-        let outer = self.subject_state(&outer).await?;
+        let context_state = self.subject_state(&context_scope).await?;
         for group in Vec::from_iter(scopes).chunks(SIDE_BY_SIDE * BATCH_SCOPES) {
             let reads: Vec<_> = group.chunks(BATCH_SCOPES).map(|batch| self.scope_states(batch)).collect();
             for state in try_join_all(reads).await?.iter().flatten() {
-                self.add_overrides(&mut found, state, &outer);
+                self.add_overrides(&mut overrides, state, &context_state);
             }
         }
-        Ok(found)
+        Ok(overrides)
     }
 
     fn sees_settings(&self, scope: &Subject) -> bool {

@@ -49,43 +49,44 @@ impl Registry {
         self.retry("change the state of a version", || self.try_set_state(subject, version, wanted)).await
     }
 
+    /// Makes one attempt to enable, deprecate or disable a live version, and returns the version with its new state.
     async fn try_set_state(
         &self,
         subject: &Subject,
         spec: VersionSpec,
-        wanted: VersionState,
+        requested_state: VersionState,
     ) -> Result<StatedVersion, Abort> {
-        let read = self.subject_state(subject).await?;
-        let head = &read.head;
+        let subject_state = self.subject_state(subject).await?;
+        let head = &subject_state.head;
         self.check_alias(subject, head)?;
         if head.live == 0 {
             return Err(self.no_version(subject, spec, head, false).await.into());
         }
 
-        let row = self.row_to_change(&read, spec).await?;
+        let row = self.row_to_change(&subject_state, spec).await?;
         if !row.is_live(head) {
             // If this was the last live version, and it was deleted after the head was read, the right 404 is "subject
             // not found".
-            self.confirm_unchanged(&read).await?;
+            self.confirm_unchanged(&subject_state).await?;
             return Err(RegistryError::VersionNotFound(spec).into());
         }
 
         let before = StatedVersion::of(subject, &row);
-        if row.state.undated() == wanted {
+        if row.state.undated() == requested_state {
             return Ok(before);
         }
 
-        if read.mode().is_read_only() {
-            self.confirm_unchanged(&read).await?;
+        if subject_state.mode().is_read_only() {
+            self.confirm_unchanged(&subject_state).await?;
             return Err(DeniedOperation::ReadOnly(Some(subject.clone())).into());
         }
         if row.state.is_disabled() {
             self.check_approval_of_return(subject)?;
         }
 
-        let state = row.state.changed_to(wanted, self.written());
-        self.commit_state(&read, &row, state).await?;
-        Metric::StateChanges.count(&[Label::Name(wanted.name())]);
+        let state = row.state.changed_to(requested_state, self.written());
+        self.commit_state(&subject_state, &row, state).await?;
+        Metric::StateChanges.count(&[Label::Name(requested_state.name())]);
         Ok(StatedVersion { state, ..before })
     }
 
