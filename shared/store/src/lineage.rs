@@ -77,6 +77,7 @@ impl Store {
 }
 
 impl Lineage {
+    /// Counts one scanned item, and records the ids, revisions or version numbers that it holds.
     fn add(&mut self, address: PrimaryKey, item: &Item) -> Result<(), StoreError> {
         self.items += 1;
         let attributes = Attributes::of(item);
@@ -87,7 +88,9 @@ impl Lineage {
                 self.settings.insert(address.pk, attributes.count(REVISION)?);
             }
             Some(Key::Head(subject)) => {
-                self.live_subjects += usize::from(item.get(LIVE).is_some() && attributes.count(LIVE)? > 0);
+                if item.get(LIVE).is_some() && attributes.count(LIVE)? > 0 {
+                    self.live_subjects += 1;
+                }
                 let history = self.subjects.entry(subject).or_default();
                 history.revision = attributes.count(REVISION)?;
                 history.highest =

@@ -75,17 +75,14 @@ impl Store {
         let deadline = Deadline::new(TIME_WITHOUT_REQUEST);
         deadline.resume(runtime.now());
 
-        let (keys, bodies, configs, exact_hash, disabled_guards) = Default::default();
-        let ids = IdRange::ALL;
-        let pins_per_commit = MAX_PINS_PER_COMMIT;
         Self {
             shared: Arc::new(StoreState {
                 table,
                 runtime,
-                keys,
-                ids,
-                bodies,
-                configs,
+                keys: Keyring::default(),
+                ids: IdRange::ALL,
+                bodies: Arc::default(),
+                configs: Arc::default(),
                 cache_validator: None,
                 outage_watch: None,
                 feed: Arc::default(),
@@ -94,9 +91,9 @@ impl Store {
                 saw_previous_layout: Arc::default(),
                 has_lost_layout: Arc::default(),
                 saw_fetch_record: Arc::default(),
-                exact_hash,
-                pins_per_commit,
-                disabled_guards,
+                exact_hash: None,
+                pins_per_commit: MAX_PINS_PER_COMMIT,
+                disabled_guards: BTreeSet::new(),
             }),
             deadline,
             pending_authorization: None,

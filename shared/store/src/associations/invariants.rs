@@ -6,36 +6,39 @@ use registrar_model::{Lifecycle, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Invariants<'_> {
-    /// A resource that its namespace does not list is reported as left over.
-    pub(crate) async fn check_associations(&self, all: &[SubjectItems], report: &mut Report) -> Result<(), StoreError> {
+    /// Counts each subject's associations, and compares them with the counts in its head. Also checks that an
+    /// associated subject has a live version, and that one with a STRONG association has no other association and no
+    /// referrer.
+    ///
+    /// Resources are found through their namespaces, so one that its namespace does not list is reported as left over.
+    pub(crate) async fn check_associations(
+        &self,
+        subjects: &[SubjectItems],
+        report: &mut Report,
+    ) -> Result<(), StoreError> {
         let mut counts: BTreeMap<Subject, (u64, u64)> = BTreeMap::new();
         for namespace in self.store.namespaces().await? {
             for item in self.store.resources_in(&namespace).await? {
                 self.check_resource(&item, report).await?;
                 for association in item.associations {
-                    let (all, strong) = counts.entry(association.subject).or_default();
-                    *all += 1;
+                    let (total, strong) = counts.entry(association.subject).or_default();
+                    *total += 1;
                     *strong += u64::from(association.lifecycle == Lifecycle::Strong);
                 }
             }
         }
 
-        for SubjectItems { subject, head, .. } in all {
-            let found = counts.remove(subject).unwrap_or_default();
-            let (total, strong) = found;
-            let stored = (head.associations, head.strong);
-            report.require(stored == found, || {
-                format!("{subject}: head {stored:?}, found {found:?} (associations, strong)")
+        for SubjectItems { subject, head, .. } in subjects {
+            let counted = counts.remove(subject).unwrap_or_default();
+            let (total, strong) = counted;
+            let in_head = (head.associations, head.strong);
+            report.require(in_head == counted, || {
+                format!("{subject}: head {in_head:?}, found {counted:?} (associations, strong)")
             });
             report.require(total == 0 || head.live > 0, || format!("{subject}: associated without a live version"));
             report.require(strong == 0 || total == 1, || format!("{subject}: a STRONG association and another"));
 
-            let mut targets = all
-                .iter()
-                .filter(|other| other.subject != *subject && !other.is_swept)
-                .flat_map(|other| &other.rows)
-                .flat_map(|row| &row.targets);
-            report.require(strong == 0 || targets.all(|target| target.subject != *subject), || {
+            report.require(strong == 0 || !is_referenced_by_others(subject, subjects), || {
                 format!("{subject}: belongs to a topic, referred to")
             });
         }
@@ -66,4 +69,11 @@ impl Invariants<'_> {
         }
         Ok(())
     }
+}
+
+/// Whether a version of another subject refers to `subject`. Rows that only wait for their sweep do not count.
+fn is_referenced_by_others(subject: &Subject, subjects: &[SubjectItems]) -> bool {
+    let other_subjects = subjects.iter().filter(|items| items.subject != *subject && !items.is_swept);
+    let rows = other_subjects.flat_map(|items| &items.rows);
+    rows.flat_map(|row| &row.targets).any(|target| target.subject == *subject)
 }

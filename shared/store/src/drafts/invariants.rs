@@ -8,16 +8,17 @@ use crate::versions::row::BODY;
 use crate::{DraftList, Key, StoreError};
 
 impl Invariants<'_> {
-    /// Checks the drafts among all items, rather than by subject, since a subject may have drafts and no head.
-    pub(crate) fn check_drafts(&self, found: &Items, report: &mut Report) -> Result<(), StoreError> {
+    /// Checks that the numbers in each list of drafts rise, and that each listed draft has a content with the listed
+    /// hash. It goes through all items rather than by subject, since a subject may have drafts and no head.
+    pub(crate) fn check_drafts(&self, table_items: &Items, report: &mut Report) -> Result<(), StoreError> {
         // Only a strict check requires the index, because an earlier release may have written drafts without it.
         if self.is_strict {
-            for subject in IndexGaps::of(found).subjects() {
+            for subject in IndexGaps::of(table_items).subjects() {
                 report.violations.push(format!("{subject}: the index of drafts disagrees with the list"));
             }
         }
 
-        for ((pk, sk), item) in found {
+        for ((pk, sk), item) in table_items {
             let Some(Key::Drafts(subject)) = Key::parse(pk, sk) else { continue };
             let list = DraftList::decode(Some(item))?;
             report.need(&Key::Drafts(subject.clone()));
@@ -29,13 +30,13 @@ impl Invariants<'_> {
             for entry in &list.entries {
                 let key = Key::Draft(subject.clone(), entry.number);
                 report.need(&key);
-                let Some(item) = found.get(&address(&key)) else { continue };
+                let Some(item) = table_items.get(&address(&key)) else { continue };
                 let content = Attributes::of(item).binary(BODY).and_then(|body| self.store.content(body, entry.hash));
                 match content.and_then(|content| self.store.check_hash(&content, entry.hash)) {
                     Err(StoreError::Broken(why)) => {
                         report.violations.push(format!("{subject}, draft {}: {why}", entry.number));
                     }
-                    // The audit of the tests has no keys.
+                    // Strict checks run in tests, without the keys that decrypt sensitive values.
                     Err(StoreError::Locked(_)) if self.is_strict => {}
                     checked => checked?,
                 }

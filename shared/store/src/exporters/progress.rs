@@ -101,15 +101,14 @@ impl ExporterProgress {
         writer.finish()
     }
 
+    /// Decodes a stored progress. The fields of the body must be read in the order in which `encode` writes them.
     fn decode(item: &Item) -> Result<Self, StoreError> {
         let attributes = Attributes::of(item);
         let mut reader = Reader::new(attributes.binary(BODY)?)?;
-        let scan = |reader: &mut Reader<'_>| {
-            Ok(if reader.flag()? {
-                ExporterScan::Copied(reader.text()?)
-            } else {
-                ExporterScan::Subjects(reader.text()?)
-            })
+        let read_scan = |reader: &mut Reader<'_>| {
+            let is_among_copied = reader.flag()?;
+            let position = reader.text()?;
+            Ok(if is_among_copied { ExporterScan::Copied(position) } else { ExporterScan::Subjects(position) })
         };
 
         Ok(Self {
@@ -122,7 +121,7 @@ impl ExporterProgress {
             cursor: reader.text()?,
             offset: reader.number()?,
             stepped_at: reader.number()?,
-            scan: reader.optional(scan)?,
+            scan: reader.optional(read_scan)?,
             waiting: reader.list(Reader::text)?,
             strikes: reader.number()?,
             failures: reader.number()?,

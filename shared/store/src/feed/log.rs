@@ -3,6 +3,7 @@
 
 use super::entry::{EVENT, FeedCursor, FeedEntry};
 use super::key::{LOG_PK, position_sk};
+use super::outbox::OutboxEntry;
 use super::switch::FeedHead;
 use crate::audit::EXPIRES;
 use crate::table::attributes::{Attributes, number, text};
@@ -67,11 +68,14 @@ impl LogItem {
 }
 
 impl Store {
-    /// Moves changes from the outbox to the log, which keeps them for `days`. It ends after `rounds` transactions, or
-    /// with `true` when each change that had committed before the call has a number. Any number of processes may call
-    /// it at once.
+    /// Gives the changes in the outbox consecutive numbers, and moves them to the log, which keeps them for `days`. Any
+    /// number of processes may call it at once.
+    ///
+    /// Returns `true` once every change that had committed before the call has a number, or if the feed is off. Returns
+    /// `false` if `rounds` transactions were not enough.
     pub async fn number_changes(&self, days: u64, rounds: usize) -> Result<bool, StoreError> {
-        let _alone = self.retry_budget().within("wait for the feed", self.shared.feed.numbering.lock()).await?;
+        let _numbering_lock =
+            self.retry_budget().within("wait for the feed", self.shared.feed.numbering.lock()).await?;
         for _ in 0..rounds {
             // The head is read first. So if it is unchanged at the commit, no other process has moved any of these
             // changes.
@@ -88,23 +92,12 @@ impl Store {
             let mut plan = Plan::new(PlanName::Clear);
             let mut last = head.last;
             for change in pending {
-                let cursor = FeedCursor { position: last.position + 1, stamp: self.runtime().entropy.next() };
-                // The outbox may still show a change that the previous transaction has moved.
-                let guards =
-                    vec![Guard::new(GuardName::FeedSeen, Condition::Is(EVENT, text(change.event.id.to_string())))];
-                let mut item = FeedEntry { cursor, event: change.event }.attributes();
-                item.extend([(PREVIOUS_STAMP, number(last.stamp)), (EXPIRES, number(expires))]);
-                plan.push(Key::Logged(cursor.position), Change::Put(item), Vec::new());
-                plan.actions.push(Action {
-                    key: Key::Outbox(change.lane, change.turn),
-                    change: Change::Delete,
-                    guards,
-                });
-                last = cursor;
+                last = self.plan_move_to_log(&mut plan, change, last, expires);
             }
 
             let numbered_at = self.runtime().now_millis();
-            FeedHead { last, numbered_at, numbered_after: head.last.position, ..head }.replace(head, &mut plan);
+            let new_head = FeedHead { last, numbered_at, numbered_after: head.last.position, ..head };
+            new_head.replace(head, &mut plan);
             if last != head.last && self.commit(plan).await? == TransactionOutcome::Committed {
                 self.notifier().notify();
                 if !has_more {
@@ -113,6 +106,20 @@ impl Store {
             }
         }
         Ok(false)
+    }
+
+    /// Adds the writes that move one change from the outbox to the place after `previous` in the log, and returns its
+    /// cursor there. `expires` is in seconds since the epoch.
+    fn plan_move_to_log(&self, plan: &mut Plan, change: OutboxEntry, previous: FeedCursor, expires: u64) -> FeedCursor {
+        let cursor = FeedCursor { position: previous.position + 1, stamp: self.runtime().entropy.next() };
+        // The outbox may still show a change that the previous transaction has moved.
+        let guards = vec![Guard::new(GuardName::FeedSeen, Condition::Is(EVENT, text(change.event.id.to_string())))];
+
+        let mut item = FeedEntry { cursor, event: change.event }.attributes();
+        item.extend([(PREVIOUS_STAMP, number(previous.stamp)), (EXPIRES, number(expires))]);
+        plan.push(Key::Logged(cursor.position), Change::Put(item), Vec::new());
+        plan.actions.push(Action { key: Key::Outbox(change.lane, change.turn), change: Change::Delete, guards });
+        cursor
     }
 
     /// Reads up to `limit` changes after a cursor; without one, from the oldest that has not expired.

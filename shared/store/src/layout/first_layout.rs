@@ -24,7 +24,7 @@ use crate::{Store, StoreError};
 use registrar_model::{ContextName, SchemaId, Subject, Version};
 
 /// The counts of references of layout 1, in rows and in heads.
-const COUNTS: [&str; 2] = ["rf", "ir"];
+const REFERENCE_COUNTS: [&str; 2] = ["rf", "ir"];
 const CHUNK_PREFIX: &str = "C#";
 
 /// An item, and the writes that it needs.
@@ -41,8 +41,8 @@ impl Store {
     pub(super) async fn upgrade_writes(&self, address: &PrimaryKey, item: &Item) -> Result<Vec<Write>, StoreError> {
         let mut old = LegacyItem { address, item, others: Vec::new(), edits: Vec::new(), is_obsolete: false };
         match Partition::parse(&address.pk) {
-            Some(Partition::Subject(subject)) => self.of_subject(&mut old, &subject).await?,
-            Some(Partition::Schema(context, id)) => self.of_id(&mut old, &context, id).await?,
+            Some(Partition::Subject(subject)) => self.upgrade_subject_item(&mut old, &subject).await?,
+            Some(Partition::Schema(context, id)) => self.upgrade_id_item(&mut old, &context, id).await?,
             Some(Partition::Fingerprint(context, _)) => old.name_chunks(&context, old.attributes().number(ID)?),
             Some(Partition::Settings(scope, _)) if address.sk != CONFIG_SK => {
                 old.move_configs(&Key::ScopeConfig(scope))?;
@@ -52,16 +52,19 @@ impl Store {
         Ok(old.writes())
     }
 
-    async fn of_subject(&self, old: &mut LegacyItem<'_>, subject: &Subject) -> Result<(), StoreError> {
-        let sk = &old.address.sk;
-        old.edits.extend(COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));
+    /// Collects in `old` the writes that upgrade an item of a subject's partition from layout 1 to layout 2. A version
+    /// gets pins for its references. A head gets its entries in the lists, and a large configuration moves to an item
+    /// of its own.
+    async fn upgrade_subject_item(&self, old: &mut LegacyItem<'_>, subject: &Subject) -> Result<(), StoreError> {
+        let sort_key = &old.address.sk;
+        old.edits.extend(REFERENCE_COUNTS.into_iter().filter(|name| old.item.get(name).is_some()).map(Edit::Remove));
 
         // The first layout's hint of a referrer is deleted. The upgrade of the referrer's row writes a pin instead.
-        old.is_obsolete = sk.starts_with(PIN_PREFIX) && !sk.contains(NAME_END);
-        if sk.starts_with(VERSION_PREFIX) {
+        old.is_obsolete = sort_key.starts_with(PIN_PREFIX) && !sort_key.contains(NAME_END);
+        if sort_key.starts_with(VERSION_PREFIX) {
             return old.pin_targets(subject);
         }
-        if sk != HEAD {
+        if sort_key != HEAD {
             return Ok(());
         }
 
@@ -72,18 +75,23 @@ impl Store {
             old.write(&Key::Namesake(subject.clone()), Change::Put(Vec::new()));
         }
 
-        // The directory has the alias, so no key for sealed values is needed.
+        // The alias stays in the head when the configuration moves. It is copied from the directory, because decoding
+        // the configuration could need the key for sealed values.
         if old.move_configs(&Key::SubjectConfig(subject.clone()))?
             && let Some(entry) = self.get(&Key::Directory(subject.clone())).await?
+            && let Some(alias) = Attributes::of(&entry).optional_text(ALIAS)?
         {
-            old.edits.extend(
-                Attributes::of(&entry).optional_text(ALIAS)?.map(|alias| Edit::Set(ALIAS, text(alias.to_owned()))),
-            );
+            old.edits.push(Edit::Set(ALIAS, text(alias.to_owned())));
         }
         Ok(())
     }
 
-    async fn of_id(&self, old: &mut LegacyItem<'_>, context: &ContextName, id: SchemaId) -> Result<(), StoreError> {
+    async fn upgrade_id_item(
+        &self,
+        old: &mut LegacyItem<'_>,
+        context: &ContextName,
+        id: SchemaId,
+    ) -> Result<(), StoreError> {
         let sk = &old.address.sk;
         old.name_chunks(context, id.get());
         if let Some(usage) = sk.strip_prefix(USAGE_PREFIX).filter(|usage| !usage.contains(NAME_END)) {

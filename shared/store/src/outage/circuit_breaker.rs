@@ -147,8 +147,10 @@ impl CircuitBreaker {
         (self.age_of(at) < CAUSE_MEMORY).then_some(cause)
     }
 
-    /// Notes the end of a call, and returns whether the table has answered. A conflict or denied access counts as a
-    /// response.
+    /// Records the result of a call, and returns whether the table has responded.
+    ///
+    /// Throttling, a lost call and expired credentials add to the failures in a row. Any other result is a response,
+    /// even a conflict or denied access: it resets the failures and ends an outage.
     pub(super) fn record_result(&self, fault: Option<&AttemptError>) -> bool {
         let mut state = lock(&self.state);
         if let Some(
@@ -158,7 +160,9 @@ impl CircuitBreaker {
         ) = fault
         {
             state.failures = state.failures.saturating_add(1);
-            state.throttled = state.throttled.saturating_add(matches!(fault, Some(AttemptError::Busy(_))).into());
+            if matches!(fault, Some(AttemptError::Busy(_))) {
+                state.throttled = state.throttled.saturating_add(1);
+            }
             state.lacks_credentials = matches!(fault, Some(AttemptError::Permanent(_)));
             state.last_failure = Some((self.runtime.now_millis(), why.clone()));
             return false;
@@ -168,18 +172,16 @@ impl CircuitBreaker {
         let shows_overload = state.throttled > 0 && state.outage.is_none();
         let overloaded = if shows_overload { Some(self.runtime.now_millis()) } else { state.overloaded };
         let last_failure = state.last_failure.take();
-        let before = std::mem::replace(
-            &mut *state,
-            BreakerState { responses, last_failure, overloaded, ..BreakerState::default() },
-        );
+        let closed_state = BreakerState { responses, last_failure, overloaded, ..BreakerState::default() };
+        let previous_state = std::mem::replace(&mut *state, closed_state);
         drop(state);
 
-        if let Some(outage) = before.outage {
+        if let Some(outage) = previous_state.outage {
             tracing::warn!(
                 table = self.name,
                 seconds = self.age_of(outage.since).as_secs(),
                 "the outage of {} has ended",
-                before.failing_part()
+                previous_state.failing_part()
             );
         }
         true

@@ -165,6 +165,9 @@ impl Store {
         }
     }
 
+    /// Records an item that was read from the partition `pk`, for the responses that are cached for an outage. If the
+    /// item shows a change, `counters` invalidate the responses that depend on it. The request's read set, if it has
+    /// one, notes what its own response depends on.
     fn record_read(&self, counters: &ChangeCounters, pk: &str, item: &Item) -> Result<(), StoreError> {
         let Some(key) = Key::parse(pk, item.sort_key()) else { return Ok(()) };
         let revision = || Attributes::of(item).count(REVISION);

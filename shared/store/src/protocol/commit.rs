@@ -27,7 +27,7 @@ struct CommitAttempts {
     first_global_write: Option<usize>,
     conflicts: u32,
     /// Whether a send may have taken effect.
-    is_undecided: bool,
+    may_have_committed: bool,
 }
 
 impl CommitAttempts {
@@ -36,8 +36,8 @@ impl CommitAttempts {
     /// AWS does not say that a cancelled token is evaluated again, so a transaction that certainly had no effect gets a
     /// new one. Once any send may have taken effect, only its token prevents a second effect, so that token stays.
     fn prepare_retry(&mut self, failure: &AttemptError) {
-        self.is_undecided |= matches!(failure, AttemptError::Lost(_));
-        if !self.is_undecided {
+        self.may_have_committed |= matches!(failure, AttemptError::Lost(_));
+        if !self.may_have_committed {
             // The successor of 128 random bits is as unique as they are.
             let transaction = Arc::make_mut(&mut self.transaction);
             transaction.token = transaction.token.wrapping_add(1);
@@ -46,22 +46,16 @@ impl CommitAttempts {
 }
 
 impl Store {
-    /// Commits a plan, or learns that another writer was first. After throttling it is sent again. If a response is
-    /// lost, it is sent again with the same token, so the plan takes effect at most once. Pins that it gives back are
-    /// removed afterwards.
+    /// Commits a plan together with its audit events and feed entries. The outcome is `Conflict` if another writer was
+    /// first. After throttling the plan is sent again. If a response is lost, it is sent again with the same token, so
+    /// it takes effect at most once. The pins that the plan has released are removed afterwards.
     ///
     /// # Errors
     /// [`StoreError::OutcomeUnknown`] if the time is over and the plan may have taken effect.
     pub fn commit(&self, mut plan: Plan) -> BoxFuture<'_, Result<TransactionOutcome, StoreError>> {
         Box::pin(async move {
-            let released = std::mem::take(&mut plan.released);
-            for action in &mut plan.actions {
-                // The id of this intent has the time at which its version was registered. The current time is stored as
-                // well, so that the intent does not look abandoned.
-                if let (Key::Intent(..), Change::Put(item)) = (&action.key, &mut action.change) {
-                    item.push((WRITTEN, number(self.runtime().now_millis())));
-                }
-            }
+            let released_intents = std::mem::take(&mut plan.released);
+            self.timestamp_intents(&mut plan);
 
             let enters_feed = self.bind_to_feed_flag(&mut plan);
             let events = self.add_events(&mut plan, enters_feed);
@@ -72,40 +66,57 @@ impl Store {
             plan.count(self.runtime().now_millis());
             let counts = plan.counts;
             let outcome = self.send_plan(plan).await?;
-            if outcome == TransactionOutcome::Committed {
-                self.count_commit(counts);
-                if enters_feed {
-                    self.note_feed_entry();
-                }
-                events.iter().for_each(AuditEvent::log);
-                for intent in &released {
-                    // The change is complete without this, so the client gets its response.
-                    if let Err(error) = Box::pin(self.remove_intent(intent)).await {
-                        tracing::warn!(%error, "pins are left for a later registration to clear");
-                    }
+            if outcome != TransactionOutcome::Committed {
+                return Ok(outcome);
+            }
+
+            self.count_commit(counts);
+            if enters_feed {
+                self.note_feed_entry();
+            }
+            events.iter().for_each(AuditEvent::log);
+
+            for intent in &released_intents {
+                // The change has committed, so a failed cleanup must not fail the request.
+                if let Err(error) = Box::pin(self.remove_intent(intent)).await {
+                    tracing::warn!(%error, "pins are left for a later registration to clear");
                 }
             }
             Ok(outcome)
         })
     }
 
-    /// Sends a plan under the condition that the table has the layout that the plan was made for.
+    /// Stores the current time in each intent that the plan writes, so that the intent does not look abandoned. The
+    /// time in its id is older: it tells when its version was registered.
+    fn timestamp_intents(&self, plan: &mut Plan) {
+        for action in &mut plan.actions {
+            if let (Key::Intent(..), Change::Put(item)) = (&action.key, &mut action.change) {
+                item.push((WRITTEN, number(self.runtime().now_millis())));
+            }
+        }
+    }
+
+    /// Turns a plan into one transaction and sends it, on the condition that the table still has the layout that the
+    /// plan was made for. That condition is put on a guard item, which is one of the copies of the registry-wide
+    /// settings. The transaction also replaces the epochs of the cached responses that it outdates.
     pub(crate) async fn send_plan(&self, plan: Plan) -> Result<TransactionOutcome, StoreError> {
         if self.has_lost_layout() {
-            // This fails until a restore has replaced the item.
+            // This fails until a restore has replaced the layout item.
             Box::pin(self.check_layout(true)).await?;
         }
 
         let Plan { name, mut actions, layout: layout_read, epoch_update, held_until, expects_feed, .. } = plan;
         let layout = layout_read.unwrap_or_else(|| self.last_layout());
-        let guard_item = self.find_or_add_guard_item(&mut actions);
-        actions[guard_item].guards.extend(expects_feed.map(crate::feed::switch::guard));
+        let guard_item_index = self.find_or_add_guard_item(&mut actions);
+        actions[guard_item_index].guards.extend(expects_feed.map(crate::feed::switch::guard));
 
+        // `decisive`, `scope` and `first_global_write` decide what follows a collision with another transaction.
         let decisive = actions.iter().map(is_decisive).collect();
         let scope = actions.iter().find_map(changed_scope);
         let epoch_writes = if layout == Layout::Current { self.raises(epoch_update, &actions) } else { Vec::new() };
         let first_global_write = (epoch_update == EpochUpdate::All).then_some(actions.len());
 
+        // A put replaces the whole guard item, so it has to repeat the layout number.
         for action in &mut actions {
             if let (Key::Settings(Scope::Shared, _), Change::Put(item)) = (&action.key, &mut action.change) {
                 item.push(layout.attribute());
@@ -113,20 +124,21 @@ impl Store {
         }
         let mut writes: Vec<Write> =
             actions.into_iter().map(|action| self.write(name, action)).chain(epoch_writes).collect();
-        writes[guard_item].conditions.push(layout.test());
+        writes[guard_item_index].conditions.push(layout.test());
 
+        // Wait if a writer of settings has asked the others to let it through.
         self.yield_until(held_until).await;
-        let recorded = self.record_commit(&writes).map(Box::new);
+        let cache_invalidation = self.record_commit(&writes).map(Box::new);
         let outcome =
             self.send(CommitAttempts { decisive, scope, first_global_write, ..self.new_attempts(writes)? }).await?;
         if outcome == TransactionOutcome::Committed
-            && let Some(recorded) = recorded
+            && let Some(cache_invalidation) = cache_invalidation
         {
-            recorded.committed()?;
+            cache_invalidation.committed()?;
         }
 
         if outcome == TransactionOutcome::Conflict && layout_read.is_none() {
-            // The next attempt would not notice another layout by its own reads.
+            // The operation has not read the layout, so its next attempt would not notice that the layout has changed.
             Box::pin(self.check_layout(true)).await?;
         }
         Ok(outcome)
@@ -163,7 +175,7 @@ impl Store {
             scope: None,
             first_global_write: None,
             conflicts: 0,
-            is_undecided: false,
+            may_have_committed: false,
         })
     }
 
@@ -178,6 +190,9 @@ impl Store {
         Ok(outcome)
     }
 
+    /// Sends the transaction once, and decides what follows if it collides with a concurrent transaction.
+    /// `Ok(Conflict)` restarts the whole operation from its reads, whereas `Err(Conflict)` has the same writes sent
+    /// again.
     async fn send_once(&self, attempts: &mut CommitAttempts) -> Result<TransactionOutcome, AttemptError> {
         if !self.enabled(ProtocolStep::SameToken) {
             Arc::make_mut(&mut attempts.transaction).token = self.runtime().token();
@@ -188,20 +203,26 @@ impl Store {
         }
 
         let Err(AttemptError::Conflict(conflicting_writes)) = &outcome else { return outcome };
-        // A cancelled transaction costs as much as one that commits, and a read much less.
-        if !attempts.is_undecided && conflicting_writes.iter().any(|&at| attempts.decisive.get(at) == Some(&true)) {
+        // An outdated plan is not sent again: a cancelled transaction costs as much as one that commits, and a read
+        // much less.
+        let is_probably_outdated = conflicting_writes.iter().any(|&index| attempts.decisive.get(index) == Some(&true));
+        if is_probably_outdated && !attempts.may_have_committed {
             return Ok(TransactionOutcome::Conflict);
         }
 
         attempts.conflicts += 1;
-        if let Some(scope) = attempts.scope.as_ref()
-            && attempts.conflicts > 1
-        {
+        if attempts.conflicts == 1 {
+            return outcome;
+        }
+
+        // The collisions repeat, so ask the other writers to wait: those of the scope whose settings change, and all of
+        // them if the collision is on an item that any writer may use.
+        if let Some(scope) = attempts.scope.as_ref() {
             Box::pin(self.hold(scope)).await;
         }
-        let meets_any_writer =
-            attempts.first_global_write.is_some_and(|first| conflicting_writes.iter().any(|&at| at >= first));
-        if meets_any_writer && attempts.conflicts > 1 && attempts.scope != Some(Scope::Shared) {
+        let collides_on_global_item =
+            attempts.first_global_write.is_some_and(|first| conflicting_writes.iter().any(|&index| index >= first));
+        if collides_on_global_item && attempts.scope != Some(Scope::Shared) {
             Box::pin(self.hold(&Scope::Shared)).await;
         }
         outcome

@@ -137,6 +137,8 @@ impl Partition {
         })
     }
 
+    /// Parses a partition key that belongs to no context, from its parts between slashes. Returns `None` for an unknown
+    /// key.
     fn parse_global(parts: &[&str]) -> Option<Self> {
         Some(match *parts {
             ["G", guid] => Self::Guid(Guid::parse(guid)?),
@@ -176,9 +178,9 @@ impl Partition {
         })
     }
 
-    /// The key of the item that has this sort key.
+    /// Returns the key of this partition's item with the sort key `sk`, or `None` if this release knows no such item.
     pub(crate) fn key(self, sk: &str) -> Option<Key> {
-        let main = |key| (sk == MAIN).then_some(key);
+        let if_main_item = |key| (sk == MAIN).then_some(key);
         Some(match self {
             Self::Subject(subject) => parse_in_subject(subject, sk)?,
             Self::Schema(context, id) if sk == MAIN => Key::Schema(context, id),
@@ -188,7 +190,7 @@ impl Partition {
             }
             Self::Fingerprint(context, hash) if sk == MAIN => Key::Fingerprint(context, hash),
             Self::Fingerprint(context, hash) => Key::OtherId(context, hash, parse_id(sk.strip_prefix("I#")?)?),
-            Self::Share(context, hash, copy) => main(Key::Share(context, hash, copy))?,
+            Self::Share(context, hash, copy) => if_main_item(Key::Share(context, hash, copy))?,
             Self::Directory(context) => Key::Directory(Subject::new(context, sk.strip_prefix('=')?)),
             Self::Associated(context) => Key::Associated(Subject::new(context, sk.strip_prefix('=')?)),
             Self::SearchHints(context) => parse_search_hint(context, sk)?,
@@ -198,13 +200,13 @@ impl Partition {
                 let (context, id) = sk.split_once('#')?;
                 Key::Guid(guid, parse_context(context)?, parse_id(id)?)
             }
-            Self::Chunk(hash, intent, number) => main(Key::Chunk(hash, intent, number))?,
+            Self::Chunk(hash, intent, number) => if_main_item(Key::Chunk(hash, intent, number))?,
             Self::Settings(scope, 0) if sk == CONFIG_SK => Key::ScopeConfig(scope),
-            Self::Settings(scope, copy) => main(Key::Settings(scope, copy))?,
+            Self::Settings(scope, copy) => if_main_item(Key::Settings(scope, copy))?,
             Self::Intents(shard) => Key::Intent(shard, IntentId::parse(sk)?),
             Self::Namesakes(name) => Key::Namesake(Subject::new(ContextName::parse(sk)?, name)),
             Self::Contexts => Key::Context(ContextName::parse(sk)?),
-            Self::Resource(id) => main(Key::Resource(id))?,
+            Self::Resource(id) => if_main_item(Key::Resource(id))?,
             Self::ResourcesByName(name) => {
                 let (namespace, id) = sk.split_once('#')?;
                 Key::ResourceByName(Resource { name, namespace: unescape(namespace), id: unescape(id) })
@@ -220,11 +222,11 @@ impl Partition {
                 Key::Dek(DekName { kek, subject: DekSubject::parse(subject)?, algorithm: algorithm.parse().ok()? })
             }
             Self::ApiKeys => Key::ListedKey(KeyId::parse(sk)?),
-            Self::KeyCopy(id, copy) => main(Key::KeyCopy(id, copy))?,
+            Self::KeyCopy(id, copy) => if_main_item(Key::KeyCopy(id, copy))?,
             Self::KeyUses => Key::KeyUse(KeyId::parse(sk)?),
-            Self::Policy => main(Key::Policy)?,
-            Self::Epoch(copy) => main(Key::Epoch(copy))?,
-            Self::ResponseEpoch(copy) => main(Key::ResponseEpoch(copy))?,
+            Self::Policy => if_main_item(Key::Policy)?,
+            Self::Epoch(copy) => if_main_item(Key::Epoch(copy))?,
+            Self::ResponseEpoch(copy) => if_main_item(Key::ResponseEpoch(copy))?,
             Self::Exporters => match sk.strip_prefix(EXPORTER_PREFIX) {
                 Some(name) => Key::Exporter(name.to_owned()),
                 None => Key::ExporterProgress(u64::from_str_radix(sk.strip_prefix(PROGRESS_PREFIX)?, 16).ok()?),
@@ -235,12 +237,12 @@ impl Partition {
             }
             Self::Notes(partition) => partition.key(sk)?,
             Self::Events => Key::EventByTime(EventId::parse(sk.strip_prefix(EVENT_PREFIX)?)?),
-            Self::EventsCopied(sink) => main(Key::EventsCopied(sink))?,
+            Self::EventsCopied(sink) => if_main_item(Key::EventsCopied(sink))?,
             Self::Feed(partition) => partition.key(sk)?,
             Self::Counts(shard) if sk == MAIN => Key::OldCounts(shard),
             Self::Counts(0) if sk == BASE_SK => Key::CountsBase,
             Self::Counts(_) => Key::TableCounts(sk.strip_prefix("C#")?.parse().ok()?),
-            Self::Layout => main(Key::Layout)?,
+            Self::Layout => if_main_item(Key::Layout)?,
         })
     }
 }

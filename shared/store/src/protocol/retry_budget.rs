@@ -168,7 +168,11 @@ impl Store {
         self.retry_call_with((), |()| call().map(|outcome| (outcome, ()))).await
     }
 
-    /// As [`Store::retry_call`], for a call that may be answered in part: what is left is asked for again.
+    /// Sends a call to the table until it succeeds, fails permanently, or the request's retry budget is spent. Each
+    /// attempt passes a `state` to the next one, such as the keys of a batch that are still unread.
+    ///
+    /// An attempt is *lost* if it ends in a server error or in silence. It may have taken effect, so the error tells
+    /// whether there was one.
     pub(crate) async fn retry_call_with<S, T, F>(
         &self,
         mut state: S,
@@ -183,9 +187,10 @@ impl Store {
             .check("no time is left", time_left)
             .map_err(|spent| NoResponse::Failed(self.add_recent_failure(spent.into())))?;
 
-        let mut lost = self.deadline.lost_attempts();
+        let mut lost_attempts = self.deadline.lost_attempts();
         let mut last_failure: Option<String> = None;
         loop {
+            // Make one attempt within the deadline, through the circuit breaker if the process has one.
             let cause = last_failure.as_deref().unwrap_or(NO_RESPONSE);
             let attempt = pin!(call(state));
             let (outcome, next_state) = match &self.shared.outage_watch {
@@ -193,14 +198,16 @@ impl Store {
                     budget.cut_off(cause, attempt).await.map_err(|RetriesExhausted(why)| NoResponse::Unknown(why))?
                 }
                 Some(watch) => {
-                    let mut watched =
-                        Box::pin(watch.attempt(self.runtime(), budget.attempts > 0, lost.counted(), attempt));
-                    match budget.cut_off(cause, watched.as_mut()).await {
-                        Ok(Ok(ended)) => ended,
-                        Ok(Err(given_up)) => {
-                            return Err(NoResponse::Unavailable(watch.error(lost.any() || given_up.was_sent, cause)));
+                    let is_retry = budget.attempts > 0;
+                    let mut watched_attempt =
+                        Box::pin(watch.attempt(self.runtime(), is_retry, lost_attempts.counted(), attempt));
+                    match budget.cut_off(cause, watched_attempt.as_mut()).await {
+                        Ok(Ok(outcome_and_state)) => outcome_and_state,
+                        Ok(Err(abandoned_call)) => {
+                            let is_outcome_unknown = lost_attempts.any() || abandoned_call.was_sent;
+                            return Err(NoResponse::Unavailable(watch.error(is_outcome_unknown, cause)));
                         }
-                        Err(RetriesExhausted(_)) if lost.any() => {
+                        Err(RetriesExhausted(_)) if lost_attempts.any() => {
                             return Err(NoResponse::Unavailable(watch.error(true, cause)));
                         }
                         Err(RetriesExhausted(why)) => return Err(NoResponse::Unknown(why)),
@@ -208,7 +215,8 @@ impl Store {
                 }
             };
 
-            let why = match outcome {
+            // Return, unless another attempt may succeed.
+            let failure = match outcome {
                 Ok(response) => return Ok(response),
                 Err(AttemptError::Busy(why)) => why,
                 Err(AttemptError::Permanent(StoreError::Refused(RefusalCause::ExpiredCredentials, why)))
@@ -219,15 +227,16 @@ impl Store {
                 Err(AttemptError::Permanent(error)) => return Err(NoResponse::Failed(error)),
                 Err(AttemptError::Conflict(_)) => "transaction cancelled: TransactionConflict".to_owned(),
                 Err(AttemptError::Lost(why)) => {
-                    lost.add();
+                    lost_attempts.add();
                     why
                 }
             };
 
-            let spent =
-                |RetriesExhausted(why)| if lost.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) };
-            Box::pin(budget.next_call(&why)).await.map_err(spent)?;
-            last_failure = Some(why);
+            // Back off before the next attempt, if the budget allows one.
+            if let Err(RetriesExhausted(why)) = Box::pin(budget.next_call(&failure)).await {
+                return Err(if lost_attempts.any() { NoResponse::Unknown(why) } else { NoResponse::Exhausted(why) });
+            }
+            last_failure = Some(failure);
             state = next_state;
         }
     }

@@ -11,6 +11,8 @@ use registrar_model::{Association, Lifecycle, Subject};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl TableRepair {
+    /// Rebuilds the copies of all associations, and the counts in the subjects' heads, from the items of the resources.
+    /// An association whose subject has no live version is removed.
     pub(super) fn derive_associations(&mut self) -> Result<(), StoreError> {
         let mut live_subjects = BTreeSet::new();
         for (subject, row) in self.rows()? {
@@ -19,8 +21,9 @@ impl TableRepair {
             }
         }
 
-        let heads = self.subjects().into_iter();
-        let mut lifecycles: BTreeMap<Subject, Vec<Lifecycle>> = heads.map(|subject| (subject, Vec::new())).collect();
+        let subjects = self.subjects().into_iter();
+        let mut lifecycles_by_subject: BTreeMap<Subject, Vec<Lifecycle>> =
+            subjects.map(|subject| (subject, Vec::new())).collect();
         for (_, item) in self.select(|key| if let Key::Resource(id) = key { Some(id) } else { None }) {
             let mut item = ResourceItem::decode(&item)?;
             for removed in item.associations.extract_if(.., |association| !live_subjects.contains(&association.subject))
@@ -31,15 +34,16 @@ impl TableRepair {
                 ));
             }
             for association in &item.associations {
-                lifecycles.entry(association.subject.clone()).or_default().push(association.lifecycle);
+                lifecycles_by_subject.entry(association.subject.clone()).or_default().push(association.lifecycle);
             }
             self.put_resource(&item);
         }
 
-        for (subject, lifecycles) in lifecycles {
-            let head = Key::Head(subject.clone());
-            self.set_count(&head, ASSOCIATIONS, lifecycles.len() as u64);
-            self.set_count(&head, STRONG, lifecycles.iter().filter(|&&one| one == Lifecycle::Strong).count() as u64);
+        for (subject, lifecycles) in lifecycles_by_subject {
+            let head_key = Key::Head(subject.clone());
+            self.set_count(&head_key, ASSOCIATIONS, lifecycles.len() as u64);
+            let strong_count = lifecycles.iter().filter(|&&lifecycle| lifecycle == Lifecycle::Strong).count();
+            self.set_count(&head_key, STRONG, strong_count as u64);
             if !lifecycles.is_empty() {
                 self.apply(&Key::Associated(subject), directory::put_live())?;
             }

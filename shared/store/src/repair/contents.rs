@@ -5,8 +5,8 @@ use crate::schemas::item::SchemaHead;
 use crate::table::Item;
 use crate::table::attributes::{Attributes, binary};
 use crate::versions::row::{BODY, GUID, HASH};
-use crate::{Chunks, IntentId, Key, StoreError};
-use registrar_model::{ContextName, Guid, SchemaContent, SchemaId, SchemaType, Sha256Hash};
+use crate::{Chunks, IntentId, Key, StoreError, VersionRow};
+use registrar_model::{ContextName, Guid, SchemaContent, SchemaId, SchemaType, Sha256Hash, Subject};
 use std::collections::BTreeMap;
 
 /// An id in its context.
@@ -23,12 +23,16 @@ pub(super) struct Content {
 }
 
 impl TableRepair {
-    /// The schema item decides what an id means. Without one, the version that was written last does.
+    /// Returns the schema of each id whose whole text is still somewhere in the table. The id's schema item decides
+    /// which schema that is. If that item is missing or incomplete, the version with this id that was written last
+    /// decides.
     pub(super) fn surviving_contents(&self) -> Result<Contents, StoreError> {
         let mut contents = Contents::new();
         for (key, item) in self.known_items() {
-            if let Key::Schema(context, id) = key {
-                contents.extend(self.whole(item.clone())?.map(|content| ((context, id), content)));
+            if let Key::Schema(context, id) = key
+                && let Some(content) = self.content_if_complete(item.clone())?
+            {
+                contents.insert((context, id), content);
             }
         }
 
@@ -39,22 +43,36 @@ impl TableRepair {
             if contents.contains_key(&id) {
                 continue;
             }
-
-            // The body may survive in the row, under another id with the same hash, or in spare chunks.
-            let same_hash = contents.values().filter(|other| other.hash == row.hash).map(|other| other.item.clone());
-            let holders: Vec<Item> =
-                self.get(&Key::Version(subject, row.version)).into_iter().chain(same_hash).collect();
-            let bodies = holders.iter().filter_map(|item| Some(vec![(BODY, item.get(BODY)?)]));
-            let spare = self.spare_chunks(row.hash, &contents).into_iter().map(|chunks| chunks.attributes().to_vec());
-            for mut attributes in bodies.chain(spare) {
-                attributes.extend([(HASH, binary(row.hash.0)), (GUID, binary(row.guid.0))]);
-                if let Some(content) = self.whole(Item::new("#", attributes))? {
-                    contents.insert(id, content);
-                    break;
-                }
+            if let Some(content) = self.recover_content(subject, &row, &contents)? {
+                contents.insert(id, content);
             }
         }
         Ok(contents)
+    }
+
+    /// Rebuilds the schema item of a version. Its body may survive in the version's row, under another id with the same
+    /// hash, or in chunks that no id uses. Returns `None` if none of them has the whole text.
+    fn recover_content(
+        &self,
+        subject: Subject,
+        row: &VersionRow,
+        contents: &Contents,
+    ) -> Result<Option<Content>, StoreError> {
+        let mut source_items = Vec::from_iter(self.get(&Key::Version(subject, row.version)));
+        for content in contents.values().filter(|content| content.hash == row.hash) {
+            source_items.push(content.item.clone());
+        }
+        let inline_bodies = source_items.iter().filter_map(|item| Some(vec![(BODY, item.get(BODY)?)]));
+        let chunked_bodies =
+            self.spare_chunks(row.hash, contents).into_iter().map(|chunks| chunks.attributes().to_vec());
+
+        for mut attributes in inline_bodies.chain(chunked_bodies) {
+            attributes.extend([(HASH, binary(row.hash.0)), (GUID, binary(row.guid.0))]);
+            if let Some(content) = self.content_if_complete(Item::new("#", attributes))? {
+                return Ok(Some(content));
+            }
+        }
+        Ok(None)
     }
 
     /// Chunks are written before their transaction, so they outlive its loss.
@@ -72,7 +90,7 @@ impl TableRepair {
         all.filter(|chunks| contents.values().all(|content| content.chunks != Some(*chunks))).collect()
     }
 
-    fn whole(&self, item: Item) -> Result<Option<Content>, StoreError> {
+    fn content_if_complete(&self, item: Item) -> Result<Option<Content>, StoreError> {
         let SchemaHead { hash, guid, chunks, .. } = SchemaHead::decode(&item)?;
         let Some(SchemaContent { schema_type, .. }) = self.content_of(&item)? else { return Ok(None) };
         Ok(Some(Content { item, hash, guid, chunks, schema_type }))

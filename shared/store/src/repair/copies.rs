@@ -3,14 +3,33 @@
 
 use super::table_repair::{TableRepair, count_in};
 use crate::access::policy::SECRET;
+use crate::settings::item::HELD_UNTIL;
 use crate::subjects::head::{APART, LIVE, REVISION, TOTAL};
 use crate::table::Item;
 use crate::table::attributes::number;
-use crate::{AuditEvent, COPIES, DekItem, DraftList, KEY_COPIES, Key, KeyItem, Layout, Scope, StoreError, layout};
+use crate::{
+    AuditEvent, COPIES, DekItem, DraftList, EventId, KEY_COPIES, Key, KeyId, KeyItem, Layout, Scope, StoreError, layout,
+};
 use registrar_model::{ChangeKind, KekName};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Whether the newest audit event that names an API key is its revocation.
+fn was_revoked(id: KeyId, events: &[(AuditEvent, Item)]) -> bool {
+    let id_text = id.to_string();
+    let mut last_event_id: Option<EventId> = None;
+    for (event, _) in events {
+        if event.effect.detail.as_ref().is_some_and(|detail| detail.contains(&id_text)) {
+            last_event_id = last_event_id.max(Some(event.id));
+        }
+    }
+    events
+        .iter()
+        .any(|(event, _)| Some(event.id) == last_event_id && event.effect.kind() == Some(ChangeKind::KeyRevoked))
+}
+
 impl TableRepair {
+    /// Repairs everything that is stored in several items and does not depend on versions: settings, the epochs of the
+    /// response cache, API keys, the policy, audit events, drafts and KEKs.
     pub(super) fn repair_copies(&mut self) -> Result<(), StoreError> {
         let mut scopes = BTreeSet::from([Scope::Shared]);
         let mut subjects = BTreeSet::new();
@@ -37,91 +56,93 @@ impl TableRepair {
             }
         }
 
-        self.repair_keys()?;
+        self.repair_api_keys()?;
         self.repair_policy();
         self.repair_events()?;
         self.repair_drafts()?;
         self.repair_keks()
     }
 
-    /// Makes all copies of a scope's settings equal to the newest one, preferring those whose large configuration has
-    /// survived.
+    /// Makes all copies of a scope's settings equal to the best one.
+    ///
+    /// A large configuration is an item of its own, which a copy names by the stamp in `APART`. A copy whose
+    /// configuration has survived is better than one whose configuration is lost. After that, the higher revision wins.
     fn repair_settings(&mut self, scope: &Scope) {
         let keys: Vec<_> = (0..COPIES).map(|copy| Key::Settings(scope.clone(), copy)).collect();
         let config_key = Key::ScopeConfig(scope.clone());
         let config = self.get(&config_key);
-        let name = if let Scope::Context(context) = scope { context.qualified() } else { "the registry".to_owned() };
-        let is_whole = |item: &Item| {
-            item.get(APART).is_none() || item.get(APART) == config.as_ref().and_then(|config| config.get(APART))
-        };
+        let scope_name =
+            if let Scope::Context(context) = scope { context.qualified() } else { "the registry".to_owned() };
 
-        let without_hold = |table_repair: &Self, key| {
-            table_repair.get(key).map(|item| item.with("hu", None)).filter(|item| !item.packed().is_empty())
-        };
-        let copies: Vec<_> = keys.iter().map(|key| without_hold(self, key)).collect();
+        let copies: Vec<_> = keys.iter().map(|key| self.settings_without_hold(key)).collect();
         if copies.iter().any(|copy| *copy != copies[0]) {
-            self.note(format!("a change of the settings of {name} arrived in part; check them"));
+            self.note(format!("a change of the settings of {scope_name} arrived in part; check them"));
         }
 
-        let rank = |item: &Item| (is_whole(item), count_in(item, REVISION));
+        let config_stamp = config.as_ref().and_then(|config| config.get(APART));
+        let has_its_config = |item: &Item| item.get(APART).is_none() || item.get(APART) == config_stamp;
+        let rank = |item: &Item| (has_its_config(item), count_in(item, REVISION));
         let best_copy = keys.iter().zip(&copies).max_by_key(|(_, copy)| copy.as_ref().map(rank));
-        let Some((best, _)) = best_copy else { return };
-        self.match_config(best, &config_key, &name);
+        let Some((best_key, _)) = best_copy else { return };
+        self.match_config(best_key, &config_key, &scope_name);
         if *scope == Scope::Shared {
-            self.set_count(best, layout::NUMBER, self.count(&Key::Layout, layout::NUMBER));
+            self.set_count(best_key, layout::NUMBER, self.count(&Key::Layout, layout::NUMBER));
         }
 
-        let Some(best) = without_hold(self, best) else { return };
+        let Some(best_item) = self.settings_without_hold(best_key) else { return };
         for key in &keys {
-            if without_hold(self, key).as_ref() != Some(&best) {
-                self.put(key, best.attributes());
+            if self.settings_without_hold(key).as_ref() != Some(&best_item) {
+                self.put(key, best_item.attributes());
             }
         }
     }
 
-    /// A holder takes the large configuration that is there. One that no holder asks for is removed.
+    /// Returns a copy of the settings without its hold, which asks writers to wait and may differ between sound copies.
+    /// Returns `None` if the item is missing or has nothing else.
+    fn settings_without_hold(&self, key: &Key) -> Option<Item> {
+        let item = self.get(key)?.with(HELD_UNTIL, None);
+        if item.packed().is_empty() { None } else { Some(item) }
+    }
+
+    /// Makes `holder`, a head or a settings item, agree with the item `config`, which stores its large configuration.
+    /// If the holder names a stamp, it gets that of the stored configuration. If it names none, the configuration is
+    /// removed.
     fn match_config(&mut self, holder: &Key, config: &Key, name: &str) {
-        let [held, stored] = [holder, config].map(|key| self.get(key));
-        let [wanted, stamp] = [&held, &stored].map(|item| item.as_ref().and_then(|item| item.get(APART)));
-        if wanted == stamp {
+        let [holder_item, config_item] = [holder, config].map(|key| self.get(key));
+        let [holder_stamp, config_stamp] =
+            [&holder_item, &config_item].map(|item| item.as_ref().and_then(|item| item.get(APART)));
+        if holder_stamp == config_stamp {
             return;
         }
-        if wanted.is_some() {
-            self.set(holder, APART, stamp);
+        if holder_stamp.is_some() {
+            self.set(holder, APART, config_stamp);
         } else {
             self.remove(config);
         }
         self.note(format!("the configuration of {name} is lost or outdated; set it again before the writers start"));
     }
 
-    /// A missing copy may be the only sign of a revocation, so it revokes the key.
-    fn repair_keys(&mut self) -> Result<(), StoreError> {
-        let mut copies: BTreeMap<_, Vec<(KeyItem, Item)>> = BTreeMap::new();
+    /// Makes all copies of each API key equal to the newest one, or removes them all if the key may have been revoked.
+    /// A missing copy counts as a revocation, because it may be the only sign of one.
+    fn repair_api_keys(&mut self) -> Result<(), StoreError> {
+        let mut copies_by_id: BTreeMap<_, Vec<(KeyItem, Item)>> = BTreeMap::new();
         for (_, item) in self.known_items().filter(|(key, _)| matches!(key, Key::ListedKey(_) | Key::KeyCopy(..))) {
-            let key = KeyItem::decode(item)?;
-            copies.entry(key.id).or_default().push((key, item.clone()));
+            let api_key = KeyItem::decode(item)?;
+            copies_by_id.entry(api_key.id).or_default().push((api_key, item.clone()));
         }
 
         let events = self.events()?;
-        let revocations: Vec<_> =
-            events.iter().filter(|(event, _)| event.effect.kind() == Some(ChangeKind::KeyRevoked)).collect();
-        for (id, copies) in copies {
-            let keys: Vec<_> = (0..KEY_COPIES).map(|copy| Key::KeyCopy(id, copy)).chain([Key::ListedKey(id)]).collect();
-            let Some((newest, item)) = copies.iter().max_by_key(|(key, _)| key.revision) else { continue };
+        for (id, copies) in copies_by_id {
+            let copy_keys: Vec<_> =
+                (0..KEY_COPIES).map(|copy| Key::KeyCopy(id, copy)).chain([Key::ListedKey(id)]).collect();
+            let Some((newest, item)) = copies.iter().max_by_key(|(api_key, _)| api_key.revision) else { continue };
 
-            let names_key = |event: &AuditEvent| {
-                event.effect.detail.as_ref().is_some_and(|detail| detail.contains(&id.to_string()))
-            };
-            let last_event =
-                events.iter().map(|(event, _)| event).filter(|event| names_key(event)).map(|event| event.id).max();
-            let was_revoked = revocations.iter().any(|(event, _)| Some(event.id) == last_event);
-
-            if copies.len() == keys.len() && !was_revoked {
-                for key in &keys {
+            if copies.len() == copy_keys.len() && !was_revoked(id, &events) {
+                for key in &copy_keys {
                     self.put(key, item.attributes());
                 }
             } else {
-                for key in &keys {
+                for key in &copy_keys {
                     self.remove(key);
                 }
                 self.note(format!(

@@ -15,6 +15,13 @@ use std::collections::{BTreeMap, BTreeSet};
 /// An id that is further ahead of a counter was not drawn from it: it was imported, or is of another region's range.
 const MOST_LAG: u64 = 100_000;
 
+/// The versions that one share counts. All of them have the same id.
+struct ShareCount {
+    key: Key,
+    id: SchemaId,
+    versions: u64,
+}
+
 impl TableRepair {
     /// Each id that an item of a schema or a version names.
     pub(super) fn traces_of_ids(&self) -> BTreeSet<Id> {
@@ -72,39 +79,44 @@ impl TableRepair {
         Ok(uncounted.max_by_key(|(_, row)| row.written).map(|(_, row)| row.id))
     }
 
-    /// Returns the uses of each id, and the bits of the open shares.
+    /// Recounts the shares of one content from `rows`, the versions that have it. A share counts the versions with one
+    /// id in a sixteenth of the subjects, and is itself one use of that id. Only a share of the content's `current_id`
+    /// id can stay open for further versions.
+    ///
+    /// Returns the number of uses of each id, and a mask with a bit for each open share.
     fn derive_shares(
         &mut self,
         hash: Sha256Hash,
-        current: Option<SchemaId>,
+        current_id: Option<SchemaId>,
         rows: &[(Subject, VersionRow)],
     ) -> Result<(BTreeMap<SchemaId, u64>, u64), StoreError> {
         let mut uses: BTreeMap<SchemaId, u64> = BTreeMap::new();
-        let mut shares: BTreeMap<u8, (Key, SchemaId, u64)> = BTreeMap::new();
+        let mut shares: BTreeMap<u8, ShareCount> = BTreeMap::new();
         for (subject, row) in rows {
             if row.in_share {
-                let (_, id, count) =
-                    shares.entry(Scope::copy_for(subject)).or_insert((Key::share(subject, hash), row.id, 0));
-                if *id == row.id {
-                    *count += 1;
+                let empty_share = ShareCount { key: Key::share(subject, hash), id: row.id, versions: 0 };
+                let share = shares.entry(Scope::copy_for(subject)).or_insert(empty_share);
+                if share.id == row.id {
+                    share.versions += 1;
                     continue;
                 }
+                // The share counts another id, so this version is counted by itself.
                 self.set_flag(&Key::Version(subject.clone(), row.version), IN_SHARE, false);
             }
             *uses.entry(row.id).or_default() += 1;
         }
 
-        let mut open = 0;
-        for (copy, (key, id, count)) in shares {
-            let stored = self.get(&key).as_ref().map(Share::decode).transpose()?;
-            let is_closed = current != Some(id) || stored.is_some_and(|share| share.closed);
+        let mut open_shares = 0;
+        for (copy, ShareCount { key, id, versions }) in shares {
+            let stored_share = self.get(&key).as_ref().map(Share::decode).transpose()?;
+            let is_closed = current_id != Some(id) || stored_share.is_some_and(|share| share.closed);
             self.set(&key, ID, Some(number(id.get())));
-            self.set_count(&key, USES, count);
+            self.set_count(&key, USES, versions);
             self.set_flag(&key, CLOSED, is_closed);
-            open |= u64::from(!is_closed) << copy;
+            open_shares |= u64::from(!is_closed) << copy;
             *uses.entry(id).or_default() += 1;
         }
-        Ok((uses, open))
+        Ok((uses, open_shares))
     }
 
     fn count_uses(&mut self, key: &Key, id: SchemaId, uses: u64, content: &Content) {
@@ -118,35 +130,60 @@ impl TableRepair {
         }
     }
 
-    /// Moves a counter past each id that was seen, so that a lost id is never assigned again, and reports the lost
-    /// ones.
-    pub(super) fn account_for_ids(&mut self, traces: &BTreeSet<Id>, deleted: &BTreeSet<Id>) -> Result<(), StoreError> {
-        let readable = self.traces_of_ids();
+    /// Reports the ids whose schemas are lost, and makes sure that they are never assigned again.
+    ///
+    /// `traced_ids` are the ids that any item named before the repair. Such an id is lost if the repaired table no
+    /// longer names it, unless it is among `deleted_ids`, which were deleted on purpose.
+    pub(super) fn account_for_ids(
+        &mut self,
+        traced_ids: &BTreeSet<Id>,
+        deleted_ids: &BTreeSet<Id>,
+    ) -> Result<(), StoreError> {
+        let surviving_ids = self.traces_of_ids();
         self.report.lost =
-            traces.iter().filter(|id| !readable.contains(id) && !deleted.contains(id)).cloned().collect();
+            traced_ids.iter().filter(|id| !surviving_ids.contains(id) && !deleted_ids.contains(id)).cloned().collect();
 
-        let counters = self.counters()?;
-        for trace @ (context, id) in traces {
-            let id = SchemaId::FIRST.max(*id);
-            let of_context = || counters.iter().filter(|(other, _)| other == context).map(|(_, counter)| *counter);
-            if !self.report.lost.contains(trace) && of_context().any(|counter| counter.has_passed(id)) {
-                continue;
-            }
+        self.raise_counters_past(traced_ids)?;
+        self.report_unaccounted_ids(traced_ids)
+    }
 
-            let nearest = of_context().rfind(|counter| (SchemaId::FIRST..=id).contains(&counter.first));
-            let Counter { first, last } = nearest.unwrap_or(Counter { first: SchemaId::FIRST, last: 0 });
-            let first = if u64::from(id.get()) <= last + MOST_LAG { first } else { SchemaId::ZERO };
-            self.raise(&Key::Counter(context.clone(), first), LAST, id.get().into());
+    /// Raises the id counters, so that each of the ids counts as assigned.
+    fn raise_counters_past(&mut self, traced_ids: &BTreeSet<Id>) -> Result<(), StoreError> {
+        let mut counters_by_context: BTreeMap<ContextName, Vec<Counter>> = BTreeMap::new();
+        for (context, counter) in self.counters()? {
+            counters_by_context.entry(context).or_default().push(counter);
         }
 
-        // A counter beyond the highest known id may have assigned ids of which no trace is left.
+        for traced_id @ (context, id) in traced_ids {
+            // No counter assigns 0, and an import of that id counts as 1.
+            let id = SchemaId::FIRST.max(*id);
+            let counters = counters_by_context.get(context).map(Vec::as_slice).unwrap_or_default();
+            let is_counted = counters.iter().any(|counter| counter.has_passed(id));
+            if !is_counted || self.report.lost.contains(traced_id) {
+                let counter_key = Key::Counter(context.clone(), range_start_for(id, counters));
+                self.raise(&counter_key, LAST, id.get().into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Reports, for each counter, the ids that it has passed after the highest one of which a trace is left. Nothing
+    /// tells whether they are lost, were deleted, or were never used.
+    fn report_unaccounted_ids(&mut self, traced_ids: &BTreeSet<Id>) -> Result<(), StoreError> {
         for (context, counter) in self.counters()? {
-            let known = traces.iter().rfind(|(other, id)| *other == context && counter.has_passed(*id));
-            let from = known.map_or(counter.first.get().into(), |(_, id)| u64::from(id.get()) + 1);
-            // The counter of imports stands for one id, and not for those below it.
-            let from = if counter.first == SchemaId::ZERO { from.max(counter.last) } else { from };
-            if from <= counter.last {
-                self.report.unaccounted.push((context, from..=counter.last));
+            let highest_traced =
+                traced_ids.iter().rfind(|(id_context, id)| *id_context == context && counter.has_passed(*id));
+            let mut first_unaccounted = match highest_traced {
+                Some((_, id)) => u64::from(id.get()) + 1,
+                None => u64::from(counter.first.get()),
+            };
+            // The counter of imports shows only that its last id was used, and says nothing of those below it.
+            if counter.first == SchemaId::ZERO {
+                first_unaccounted = first_unaccounted.max(counter.last);
+            }
+
+            if first_unaccounted <= counter.last {
+                self.report.unaccounted.push((context, first_unaccounted..=counter.last));
             }
         }
         Ok(())
@@ -161,4 +198,12 @@ impl TableRepair {
         }
         Ok(counters)
     }
+}
+
+/// Chooses the counter that accounts for an id, and returns the first id of its range. That is the nearest range that
+/// starts at or below the id. An id far ahead of that counter goes to the counter of imports, which starts at 0.
+fn range_start_for(id: SchemaId, counters: &[Counter]) -> SchemaId {
+    let nearest_counter = counters.iter().rfind(|counter| (SchemaId::FIRST..=id).contains(&counter.first));
+    let Counter { first, last } = nearest_counter.copied().unwrap_or(Counter { first: SchemaId::FIRST, last: 0 });
+    if u64::from(id.get()) <= last + MOST_LAG { first } else { SchemaId::ZERO }
 }

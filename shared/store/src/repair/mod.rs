@@ -59,15 +59,17 @@ impl Store {
     /// [`StoreError::Refused`] if another process writes meanwhile. Nothing is written then.
     pub async fn repair(&self, describer: &dyn RowDescriber, is_dry_run: bool) -> Result<RepairReport, StoreError> {
         self.for_step().check_layout(false).await?;
-        let before = self.scan_all().await?;
-        let mut table_repair = TableRepair::new(self.for_step().with_body_cache(0), before.clone());
-        if !before.is_empty() {
+
+        // Repair a copy of the table in memory. Only the difference is written.
+        let first_scan = self.scan_all().await?;
+        let mut table_repair = TableRepair::new(self.for_step().with_body_cache(0), first_scan.clone());
+        if !first_scan.is_empty() {
             table_repair.get(&Key::Layout).ok_or_else(StoreError::lost_layout)?;
             table_repair.repair_all(describer).await?;
         }
 
         let TableRepair { items, mut report, .. } = table_repair;
-        let writes = difference(&before, &items);
+        let writes = difference(&first_scan, &items);
         report.changed = writes.len();
         report.remaining = self.verify_items(items).await?.violations;
         if is_dry_run || writes.is_empty() {
@@ -75,12 +77,12 @@ impl Store {
         }
 
         // A scan during another process's write can see half of a valid transaction, which looks like damage.
-        let again = self.scan_all().await?;
+        let second_scan = self.scan_all().await?;
         let has_changed_target = writes.iter().any(|write| {
             let address = (write.address.pk.clone(), write.address.sk.clone());
-            before.get(&address) != again.get(&address)
+            first_scan.get(&address) != second_scan.get(&address)
         });
-        if has_changed_target || !essential(&before).eq(essential(&again)) {
+        if has_changed_target || !items_of_writers(&first_scan).eq(items_of_writers(&second_scan)) {
             return Err(StoreError::refused("it is being written to; stop all writers, and repair again".to_owned()));
         }
 
@@ -111,7 +113,7 @@ impl TableRepair {
 }
 
 /// The items that only a writer changes. Readers note usage, and events expire.
-fn essential(items: &Items) -> impl Iterator<Item = (&(String, String), &Item)> {
+fn items_of_writers(items: &Items) -> impl Iterator<Item = (&(String, String), &Item)> {
     items.iter().filter(|(at, item)| {
         !matches!(Partition::parse(&at.0), Some(Partition::Notes(_) | Partition::KeyUses | Partition::EventsCopied(_)))
             && item.get(crate::audit::EXPIRES).is_none()

@@ -23,20 +23,23 @@ pub(super) struct VersionClue {
 }
 
 impl TableRepair {
-    /// Returns the ids that a permanent delete of their subject has given up.
+    /// Decides which versions exist after the repair. It removes the rows that were deleted permanently or whose text
+    /// is lost, and rebuilds each missing row that a lookup row or a usage still names.
+    ///
+    /// Returns the ids of the versions whose subject was being deleted permanently.
     pub(super) async fn settle_rows(
         &mut self,
         contents: &Contents,
         describer: &dyn RowDescriber,
     ) -> Result<BTreeSet<Id>, StoreError> {
-        let mut deleted = self.drop_rows(contents)?;
+        let mut deleted_ids = self.drop_rows(contents)?;
         for clue in self.version_clues()? {
             let id = (clue.subject.context().clone(), clue.id);
             if self.get(&Key::Version(clue.subject.clone(), clue.version)).is_some() {
                 continue;
             }
             if self.head(&clue.subject)?.purge_revision.is_some() {
-                deleted.insert(id);
+                deleted_ids.insert(id);
             } else if let Some(content) = contents.get(&id)
                 && clue.lookup.as_ref().is_none_or(|lookup| lookup.hash == content.hash)
             {
@@ -44,22 +47,37 @@ impl TableRepair {
             }
         }
 
-        // An id that no version uses gets one in the lost-and-found subject, so that it stays readable.
-        let used: BTreeSet<Id> =
-            self.rows()?.iter().map(|(subject, row)| (subject.context().clone(), row.id)).collect();
-        for ((context, id), content) in contents.iter().filter(|(id, _)| !used.contains(id) && !deleted.contains(id)) {
-            let subject = Subject::new(context.clone(), LOST_AND_FOUND);
-            let mut numbers = std::iter::successors(Some(Version::FIRST), |version| version.next());
-            let free = numbers.find(|&version| self.get(&Key::Version(subject.clone(), version)).is_none());
-            let version = free.ok_or_else(|| StoreError::Broken(format!("{subject} has no free version")))?;
-            self.rebuild_row(&VersionClue { subject, version, id: *id, lookup: None }, content, describer).await?;
-        }
+        self.adopt_unused_ids(contents, &deleted_ids, describer).await?;
 
+        // All permanent deletes are finished now.
         for subject in self.subjects() {
             self.set(&Key::Head(subject.clone()), PURGE_REVISION, None);
             self.set(&Key::Head(subject), PURGED, None);
         }
-        Ok(deleted)
+        Ok(deleted_ids)
+    }
+
+    /// Gives each id that no version uses a version in the lost-and-found subject, so that the id stays readable.
+    async fn adopt_unused_ids(
+        &mut self,
+        contents: &Contents,
+        deleted_ids: &BTreeSet<Id>,
+        describer: &dyn RowDescriber,
+    ) -> Result<(), StoreError> {
+        let used_ids: BTreeSet<Id> =
+            self.rows()?.iter().map(|(subject, row)| (subject.context().clone(), row.id)).collect();
+        for (id_in_context @ (context, id), content) in contents {
+            if used_ids.contains(id_in_context) || deleted_ids.contains(id_in_context) {
+                continue;
+            }
+
+            let subject = Subject::new(context.clone(), LOST_AND_FOUND);
+            let mut numbers = std::iter::successors(Some(Version::FIRST), |version| version.next());
+            let free_version = numbers.find(|&version| self.get(&Key::Version(subject.clone(), version)).is_none());
+            let version = free_version.ok_or_else(|| StoreError::Broken(format!("{subject} has no free version")))?;
+            self.rebuild_row(&VersionClue { subject, version, id: *id, lookup: None }, content, describer).await?;
+        }
+        Ok(())
     }
 
     /// Finishes the sweeps, and removes the versions without a text.
@@ -95,8 +113,9 @@ impl TableRepair {
         Ok(clues)
     }
 
-    /// Unless an item shows that the version was live, it is soft-deleted: consumers can read its id, and producers do
-    /// not get it.
+    /// Writes the missing row of the version that `clue` names, from its surviving content. Unless the lookup row or
+    /// the head shows that the version was live, it comes back soft-deleted: consumers can read its id, and producers
+    /// do not get it.
     async fn rebuild_row(
         &mut self,
         clue: &VersionClue,
@@ -105,7 +124,7 @@ impl TableRepair {
     ) -> Result<(), StoreError> {
         let VersionClue { subject, version, id, lookup } = clue;
         let Some(schema) = self.content_of(&content.item)? else { return Ok(()) };
-        let (keys, targets) = describer.describe(subject.context(), &schema).await?;
+        let (hashes, targets) = describer.describe(subject.context(), &schema).await?;
 
         let head = self.head(subject)?;
         let is_live = match lookup {
@@ -122,16 +141,18 @@ impl TableRepair {
             (ID, number(id.get())),
             (HASH, binary(content.hash.0)),
             (GUID, binary(content.guid.0)),
-            (EQUALITY, binary(keys.equality.0)),
+            (EQUALITY, binary(hashes.equality.0)),
             (CREATED_AT_REVISION, number(head.revision + 1)),
             (WRITTEN, number(written)),
         ];
-        item.extend(keys.inlined.map(|hash| (INLINED, binary(hash.0))));
-        item.extend(encode_discriminator(&keys.discriminator).map(|value| (DISCRIMINATOR, text(value))));
+        item.extend(hashes.inlined.map(|hash| (INLINED, binary(hash.0))));
+        item.extend(encode_discriminator(&hashes.discriminator).map(|value| (DISCRIMINATOR, text(value))));
         if !targets.is_empty() {
             item.push((TARGETS, binary(encode_targets(&targets))));
         }
-        item.extend(lookup.iter().filter_map(|lookup| crate::versions::state::attributes(lookup.state)).flatten());
+        if let Some(lookup) = lookup {
+            item.extend(crate::versions::state::attributes(lookup.state).into_iter().flatten());
+        }
 
         let key = Key::Version(subject.clone(), *version);
         self.put(&key, item);

@@ -17,38 +17,48 @@ use registrar_model::{Subject, Version};
 use std::collections::BTreeMap;
 
 impl TableRepair {
+    /// Rebuilds the pins, which record beside a version that another version refers to it, from the rows of the
+    /// referrers.
     pub(super) fn derive_references(&mut self) -> Result<(), StoreError> {
         // No writer runs, so no intent can still commit.
         self.items.retain(|(pk, _), _| !matches!(Partition::parse(pk), Some(Partition::Intents(_))));
 
         for (subject, mut row) in self.rows()?.into_iter().filter(|(_, row)| !row.targets.is_empty()) {
             let key = Key::Version(subject.clone(), row.version);
-            let row_of = |target: &Target| Key::Version(target.subject.clone(), target.version);
-            let lost_targets: Vec<_> =
-                row.targets.extract_if(.., |target| self.get(&row_of(target)).is_none()).collect();
-            for target in lost_targets {
-                self.note(format!(
-                    "{subject} version {} refers to {} version {}, which is lost; it cannot be read until that version is imported",
-                    row.version, target.subject, target.version
-                ));
-                self.set(&key, TARGETS, (!row.targets.is_empty()).then(|| binary(encode_targets(&row.targets))));
-            }
+            self.drop_lost_targets(&subject, &mut row);
 
+            // The keys of the pins contain an intent id, so a row has one exactly if it has targets.
             let intent = row.intent.unwrap_or_else(|| IntentId::new(self.store.runtime()));
             row.intent = (!row.targets.is_empty()).then_some(intent);
             self.set(&key, INTENT, row.intent.map(IntentId::value));
 
+            // A revision above 0 tells writers that the target may have pins.
             for target in &row.targets {
-                self.raise(&row_of(target), REFS_REVISION, 1);
+                self.raise(&Key::Version(target.subject.clone(), target.version), REFS_REVISION, 1);
                 self.raise(&Key::Head(target.subject.clone()), INCOMING_REFERENCES_REVISION, 1);
             }
             for pin in Intent::of_row(&subject, &row).iter().flat_map(Intent::pins) {
-                if self.need(&pin).packed().is_empty() {
+                let is_missing = self.need(&pin).packed().is_empty();
+                if is_missing {
                     self.apply(&pin, Pin::put(&subject, row.version))?;
                 }
             }
         }
         Ok(())
+    }
+
+    /// Removes the targets that no longer exist from `row` and from its item, and reports each.
+    fn drop_lost_targets(&mut self, subject: &Subject, row: &mut VersionRow) {
+        let key = Key::Version(subject.clone(), row.version);
+        let is_lost = |target: &mut Target| self.get(&Key::Version(target.subject.clone(), target.version)).is_none();
+        let lost_targets: Vec<_> = row.targets.extract_if(.., is_lost).collect();
+        for target in lost_targets {
+            self.note(format!(
+                "{subject} version {} refers to {} version {}, which is lost; it cannot be read until that version is imported",
+                row.version, target.subject, target.version
+            ));
+            self.set(&key, TARGETS, (!row.targets.is_empty()).then(|| binary(encode_targets(&row.targets))));
+        }
     }
 
     pub(super) fn derive_subjects(&mut self) -> Result<(), StoreError> {

@@ -71,8 +71,13 @@ impl Store {
             && access.is_none_or(|access| holds(&access.read, dependencies.shards))
     }
 
-    /// Whether a response is still true, by one read that begins after this call, or by none. Changes of keys and
-    /// policy raise every epoch, so the same read confirms the pending authorization of the request.
+    /// Returns whether a cached response is still true. That takes at most one round trip, which begins after this
+    /// call.
+    ///
+    /// A write that outdates a response either replaces the *epoch* of its subject's shard or changes the subject's
+    /// head, so this reads those items again. The epochs *cover* an earlier read if they already had their present
+    /// values when it began. A change of an API key or of the policy replaces every epoch, so they also confirm the
+    /// request's authorization.
     pub async fn confirm(&self, dependencies: &CacheDependencies, may_be_stale: bool) -> Result<bool, StoreError> {
         let Some(cache_validator) = &self.shared.cache_validator else { return Ok(false) };
         let moment = self.moment();
@@ -82,35 +87,34 @@ impl Store {
             return Ok(true);
         }
 
-        let round = dependencies.read.round();
+        // Save the read if this process knows already that it could not confirm the response.
+        let response_round = dependencies.read.round();
         let access_round = access.map_or(u64::MAX, |access| access.read.round());
-        let [is_covered, is_access_covered] = {
+        let (is_response_covered, is_access_covered) = {
             let epochs = lock(&cache_validator.epochs);
-            [round, access_round].map(|round| epochs.cover(dependencies.shards, round))
+            (epochs.cover(dependencies.shards, response_round), epochs.cover(dependencies.shards, access_round))
         };
-        if !dependencies.is_provable
-            || !is_covered
-            || !is_within(RESPONSE_LIFETIME, dependencies.read_started_millis, moment.millis)
-        {
+        let is_expired = !is_within(RESPONSE_LIFETIME, dependencies.read_started_millis, moment.millis);
+        if !dependencies.is_provable || !is_response_covered || is_expired {
             return Ok(false);
         }
 
         // If the caller's API key was read before the epoch had settled, it is read again in parallel with the epoch.
-        let key = async { if is_access_covered { Ok(true) } else { Box::pin(self.authorization_holds()).await } };
-        let (seen, _) = try_join(self.shared_read(cache_validator, dependencies), key).await?;
-        let is_unchanged = |(subject, revision): &(Subject, u64)| seen.heads.get(subject) == Some(revision);
-        let holds = seen.epochs.cover(dependencies.shards, round) && dependencies.heads.iter().all(is_unchanged);
-
-        if holds {
-            dependencies.read.renew(moment);
+        let authorization_read =
+            async { if is_access_covered { Ok(true) } else { Box::pin(self.authorization_holds()).await } };
+        let (snapshot, _) = try_join(self.shared_read(cache_validator, dependencies), authorization_read).await?;
+        let is_unchanged = |(subject, revision): &(Subject, u64)| snapshot.heads.get(subject) == Some(revision);
+        if !snapshot.epochs.cover(dependencies.shards, response_round) || !dependencies.heads.iter().all(is_unchanged) {
+            return Ok(false);
         }
+
+        dependencies.read.renew(moment);
         if let Some(access) = access
-            && holds
-            && seen.epochs.cover(dependencies.shards, access_round)
+            && snapshot.epochs.cover(dependencies.shards, access_round)
         {
             access.read.renew(moment);
             self.accept_authorization();
         }
-        Ok(holds)
+        Ok(true)
     }
 }

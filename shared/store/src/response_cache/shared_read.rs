@@ -75,6 +75,8 @@ impl Store {
         read
     }
 
+    /// Reads the cache epochs and the head revisions that all queued requests need to confirm their cached responses.
+    /// It first waits for the `previous` read, at most for `PATIENCE`, and further requests join the queue meanwhile.
     async fn read_after(
         self,
         previous: Option<Shared<Read>>,
@@ -84,7 +86,7 @@ impl Store {
             select(previous, pin!(async { self.runtime().sleep.sleep(PATIENCE).await })).await;
         }
 
-        // No request joins from here on.
+        // Take the queue. A request that arrives from here on joins the next read.
         let Queue { shards, heads, .. } = {
             let mut queue = lock(&cache_validator.queue);
             let last = queue.next.take();
@@ -96,20 +98,21 @@ impl Store {
         let began = self.runtime().now_millis();
         let batches: Vec<_> =
             addresses.chunks(limits::MAX_READS).map(|batch| self.read_addresses(batch, self.consistency())).collect();
-        let mut found = try_join_all(batches).await?.into_iter().flatten();
+        let mut read_results = try_join_all(batches).await?.into_iter().flatten();
         let ended = self.runtime().now_millis();
 
+        // The results are in the order of the keys: first the epochs, then the heads.
         let mut epochs = lock(&cache_validator.epochs);
-        for (shard, epoch) in shards.iter().zip(&mut found) {
+        for (shard, epoch) in shards.iter().zip(&mut read_results) {
             epochs.note(shard, epoch.into_item().as_ref(), began, ended)?;
         }
-        let mut seen = ValidationSnapshot { epochs: epochs.clone(), heads: BTreeMap::new() };
+        let mut snapshot = ValidationSnapshot { epochs: epochs.clone(), heads: BTreeMap::new() };
         drop(epochs);
 
-        for (subject, head) in heads.into_iter().zip(found) {
+        for (subject, head) in heads.into_iter().zip(read_results) {
             let revision = head.into_item().map_or(Ok(0), |head| Attributes::of(&head).count(REVISION))?;
-            seen.heads.insert(subject, revision);
+            snapshot.heads.insert(subject, revision);
         }
-        Ok(Arc::new(seen))
+        Ok(Arc::new(snapshot))
     }
 }

@@ -1,7 +1,7 @@
 //! What a request has read, which decides whether its response can be cached and what confirms it.
 //!
 //! Only reads of subjects, settings and schemas are allowed. Any other read, such as a search of other contexts or of a
-//! counter, caches the response from being cached, and so does a write.
+//! counter, keeps the response from being cached, and so does a write.
 
 use super::dependencies::CacheDependencies;
 use super::observed_epochs::{Moment, ReadAt, Shards};
@@ -74,6 +74,14 @@ impl TracedPartition {
 }
 
 impl Reads {
+    /// Whether a few epochs and heads would show every write that can change a response with these reads.
+    fn can_be_confirmed_by_read(&self, kind: ResponseKind) -> bool {
+        kind != ResponseKind::List
+            && !self.has_others
+            && (kind == ResponseKind::Id || !self.has_users)
+            && self.subjects.len() <= MOST_SUBJECTS
+    }
+
     fn note_item(
         &mut self,
         partition: TracedPartition,
@@ -188,7 +196,11 @@ impl Store {
         Ok(found)
     }
 
-    /// What the response of a traced request depends on; `None` if it cannot be cached.
+    /// Returns what must stay unchanged for this request's response to be served from the cache, or `None` if it cannot
+    /// be cached.
+    ///
+    /// The response depends on the cache epoch of each subject that the request has read. If a registration can change
+    /// the response, it also depends on the revisions of those subjects' heads.
     pub fn dependencies(&self) -> Option<CacheDependencies> {
         let trace = self.trace.as_deref()?;
         let reads = std::mem::take(&mut *lock(&trace.reads));
@@ -205,11 +217,7 @@ impl Store {
             heads: Vec::new(),
             is_provable: false,
         };
-        let is_bounded = kind != ResponseKind::List
-            && !reads.has_others
-            && (kind == ResponseKind::Id || !reads.has_users)
-            && reads.subjects.len() <= MOST_SUBJECTS;
-        if !is_bounded {
+        if !reads.can_be_confirmed_by_read(kind) {
             // Only the table's write generation can confirm a list.
             let is_cacheable = kind == ResponseKind::List && began.write_generation.is_some();
             return is_cacheable.then_some(dependencies);
@@ -234,6 +242,8 @@ impl Store {
             }
         }
 
+        // A later read proves the response only if its epochs and heads had settled before the request began. Without
+        // that, it is still of use if the table counts its writes, or if stale responses are allowed.
         let epochs = lock(&cache_validator.epochs);
         dependencies.is_provable = are_heads_settled && epochs.cover(dependencies.shards, began.round);
         let needs_no_proof = began.write_generation.is_some()

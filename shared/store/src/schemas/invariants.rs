@@ -14,57 +14,73 @@ impl Invariants<'_> {
         rows: &[(&Subject, &VersionRow)],
         report: &mut Report,
     ) -> Result<(), StoreError> {
-        let mut uses: BTreeMap<Sha256Hash, BTreeMap<SchemaId, u64>> = BTreeMap::new();
-        let mut contents: BTreeMap<SchemaId, BTreeSet<Sha256Hash>> = BTreeMap::new();
-        let mut shares = Shares::new();
-        for &(subject, row) in rows {
-            // All rows of a share together count as one use.
-            let mut adds_use = true;
-            if row.in_share {
-                let (_, ids) = shares.entry((row.hash, Scope::copy_for(subject))).or_insert((subject, Vec::new()));
-                adds_use = ids.is_empty();
-                ids.push(row.id);
-            }
-            *uses.entry(row.hash).or_default().entry(row.id).or_default() += u64::from(adds_use);
-            contents.entry(row.id).or_default().insert(row.hash);
+        let IdTally { uses_by_hash, hashes_by_id, shares } = IdTally::of(rows);
+        for (_, row) in rows {
             report.need(&Key::Schema(context.clone(), row.id));
             report.need(&Key::Guid(row.guid, context.clone(), row.id));
         }
-
-        for (id, hashes) in &contents {
+        for (id, hashes) in &hashes_by_id {
             report.require(hashes.len() == 1, || format!("id {id} has {} contents", hashes.len()));
         }
 
-        let fingerprints = uses.keys().map(|&hash| Key::Fingerprint(context.clone(), hash));
-        let others = uses.iter().flat_map(|(&hash, ids)| ids.keys().map(move |&id| (hash, id)));
-        let others = others.map(|(hash, id)| Key::OtherId(context.clone(), hash, id));
-        let schemas = contents.keys().map(|&id| Key::Schema(context.clone(), id));
-        let share_keys = shares.keys().map(|&(hash, copy)| Key::Share(context.clone(), hash, copy));
-        let fetched = self.store.fetch(fingerprints.chain(others).chain(schemas).chain(share_keys)).await?;
+        let mut keys: Vec<Key> = uses_by_hash.keys().map(|&hash| Key::Fingerprint(context.clone(), hash)).collect();
+        for (&hash, ids) in &uses_by_hash {
+            keys.extend(ids.keys().map(|&id| Key::OtherId(context.clone(), hash, id)));
+        }
+        keys.extend(hashes_by_id.keys().map(|&id| Key::Schema(context.clone(), id)));
+        keys.extend(shares.keys().map(|&(hash, copy)| Key::Share(context.clone(), hash, copy)));
+        let fetched = self.store.fetch(keys).await?;
 
-        for (&hash, ids) in &uses {
+        for (&hash, ids) in &uses_by_hash {
             if self.is_strict {
                 report.require(ids.len() == 1, || format!("content {hash}{SECOND_ID}{:?}", ids.keys()));
             }
             check_uses(context, hash, ids, &fetched, report)?;
             check_shares(context, hash, &shares, &fetched, report)?;
         }
-        for (&id, hashes) in &contents {
+        for (&id, hashes) in &hashes_by_id {
             if let Some(stored_hash) = fetched.schema_hash(context, id)? {
                 report.require(hashes.contains(&stored_hash), || format!("id {id} has another text"));
             }
         }
 
         let counters = self.store.counters(context).await?;
-        for &id in contents.keys() {
+        for &id in hashes_by_id.keys() {
             // No counter gives out 0, and an import of it counts as 1 (`Store::raise_counter`).
-            let passed = counters.iter().any(|counter| counter.has_passed(id.max(SchemaId::FIRST)));
-            report.require(passed, || format!("no counter has passed id {id}: {counters:?}"));
+            let is_counted = counters.iter().any(|counter| counter.has_passed(id.max(SchemaId::FIRST)));
+            report.require(is_counted, || format!("no counter has passed id {id}: {counters:?}"));
         }
         for counter in counters {
             report.need(&Key::Counter(context.clone(), counter.first));
         }
         Ok(())
+    }
+}
+
+/// What the versions of one context say about its ids.
+struct IdTally<'a> {
+    /// For each content, the number of uses of each of its ids.
+    uses_by_hash: BTreeMap<Sha256Hash, BTreeMap<SchemaId, u64>>,
+    hashes_by_id: BTreeMap<SchemaId, BTreeSet<Sha256Hash>>,
+    shares: Shares<'a>,
+}
+
+impl<'a> IdTally<'a> {
+    fn of(rows: &[(&'a Subject, &VersionRow)]) -> Self {
+        let mut tally = Self { uses_by_hash: BTreeMap::new(), hashes_by_id: BTreeMap::new(), shares: Shares::new() };
+        for &(subject, row) in rows {
+            // All rows of a share together count as one use.
+            let mut adds_use = true;
+            if row.in_share {
+                let (_, ids) =
+                    tally.shares.entry((row.hash, Scope::copy_for(subject))).or_insert((subject, Vec::new()));
+                adds_use = ids.is_empty();
+                ids.push(row.id);
+            }
+            *tally.uses_by_hash.entry(row.hash).or_default().entry(row.id).or_default() += u64::from(adds_use);
+            tally.hashes_by_id.entry(row.id).or_default().insert(row.hash);
+        }
+        tally
     }
 }
 

@@ -183,23 +183,27 @@ impl Content {
 
     fn write(self, plan: &mut Plan, context: &ContextName, hash: Sha256Hash, copy: u8) {
         let after = self.current.filter(|id| self.ids.get(id).is_some_and(|uses| uses.after > 0));
-        self.write_current(plan, Key::Fingerprint(context.clone(), hash), after, copy);
+        self.write_fingerprint(plan, Key::Fingerprint(context.clone(), hash), after, copy);
         self.write_shares(plan, context, hash, copy);
 
         let before = self.before.as_ref().map(|fingerprint| fingerprint.id);
         for (&id, uses) in &self.ids {
-            let was_beside = before != Some(id) && uses.before > 0;
-            let is_beside = after != Some(id) && uses.after > 0;
-            write_beside(plan, Key::OtherId(context.clone(), hash, id), id, uses, was_beside, is_beside);
+            let was_other_id = before != Some(id) && uses.before > 0;
+            let is_other_id = after != Some(id) && uses.after > 0;
+            write_other_id(plan, Key::OtherId(context.clone(), hash, id), id, uses, was_other_id, is_other_id);
             if uses.before > 0 && uses.after == 0 {
                 forget_schema(plan, context, hash, id, uses);
             }
         }
     }
 
-    fn write_current(&self, plan: &mut Plan, key: Key, after: Option<SchemaId>, copy: u8) {
-        let after = after.and_then(|id| self.ids.get(&id).map(|uses| (id, uses)));
+    /// Adds the write of the fingerprint item, which holds the content's current id and counts the uses of that id.
+    /// `id_after` is the current id after the transaction, or `None` if no version uses it any more. `copy` is the
+    /// number of the subject's share.
+    fn write_fingerprint(&self, plan: &mut Plan, key: Key, id_after: Option<SchemaId>, copy: u8) {
+        let after = id_after.and_then(|id| self.ids.get(&id).map(|uses| (id, uses)));
         let Some(before) = &self.before else {
+            // The content has no fingerprint yet.
             if let Some((id, uses)) = after {
                 plan.push(key, uses.put(id), vec![Guard::new(GuardName::FingerprintAbsent, Condition::Absent)]);
             }
@@ -208,14 +212,21 @@ impl Content {
 
         let mut guards = vec![Guard::new(GuardName::FingerprintSeen, Condition::Is(ID, number(before.id.get())))];
         let Some((_, uses)) = after.filter(|(id, _)| *id == before.id) else {
-            guards.extend(IdUses::of(before).exactly());
+            // The item is deleted or gets another id, so its counts must still be exactly as they were read.
+            guards.extend(IdUses::of(before).unchanged_guards());
             guards.push(Guard::new(
                 GuardName::FingerprintUses,
                 Condition::Counts(OPEN_SHARES, before.open_shares.into()),
             ));
-            return plan.push(key, after.map_or(Change::Delete, |(id, uses)| uses.put(id)), guards);
+            let change = match after {
+                Some((id, uses)) => uses.put(id),
+                None => Change::Delete,
+            };
+            plan.push(key, change, guards);
+            return;
         };
 
+        // The id stays, so only differences are added. `OPEN_SHARES` has one bit for each share.
         let added_uses = uses.after.wrapping_sub(uses.before).cast_signed();
         let mut edits = Vec::new();
         for (name, added) in [(USES, added_uses), (OPEN_SHARES, self.share.opened() << copy)] {
@@ -225,6 +236,7 @@ impl Content {
         }
 
         if uses.after < uses.before {
+            // A use must remain even after concurrent deletes, because this plan does not remove the schema.
             guards.push(Guard::new(GuardName::FingerprintUses, Condition::Above(USES, uses.before - uses.after)));
         }
         if !edits.is_empty() {
@@ -257,20 +269,23 @@ impl IdUses {
     }
 
     /// The item is as it was read. An id that was deleted and imported again has other chunks.
-    fn exactly(&self) -> Vec<Guard> {
+    fn unchanged_guards(&self) -> Vec<Guard> {
         let chunks = self.chunks.map(|chunks| Condition::Is(INTENT, chunks.intent.value()));
         let conditions = chunks.into_iter().chain([Condition::Counts(USES, self.before)]);
         conditions.map(|test| Guard::new(GuardName::FingerprintUses, test)).collect()
     }
 }
 
-fn write_beside(plan: &mut Plan, key: Key, id: SchemaId, uses: &IdUses, was: bool, is: bool) {
-    match (was, is) {
+/// Adds the write of the item that counts the uses of an id which is not the content's current one.
+fn write_other_id(plan: &mut Plan, key: Key, id: SchemaId, uses: &IdUses, existed_before: bool, exists_after: bool) {
+    match (existed_before, exists_after) {
         (false, false) => {}
         (false, true) => plan.push(key, uses.put(id), Vec::new()),
-        (true, false) => plan.push(key, Change::Delete, uses.exactly()),
+        (true, false) => plan.push(key, Change::Delete, uses.unchanged_guards()),
         (true, true) if uses.before == uses.after => {}
-        (true, true) => plan.push(key, Change::Update(vec![Edit::Set(USES, number(uses.after))]), uses.exactly()),
+        (true, true) => {
+            plan.push(key, Change::Update(vec![Edit::Set(USES, number(uses.after))]), uses.unchanged_guards());
+        }
     }
 }
 

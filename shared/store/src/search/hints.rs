@@ -114,27 +114,28 @@ impl Store {
         Ok(changed)
     }
 
-    /// Gives a subject exactly the hints of its versions, and returns how many it has written or removed. Other writers
-    /// may run: each transaction raises the revision of the head, so a registration whose hint it removes writes that
-    /// again.
+    /// Makes a subject's search hints match its versions, and returns how many hints it has written or removed.
+    ///
+    /// Other writers may run meanwhile. Each transaction raises the revision of the head, so a concurrent registration
+    /// whose hint is removed here restarts, and writes the hint again.
     pub async fn reindex(&self, subject: &Subject, hint_of: HintMaker) -> Result<usize, StoreError> {
-        let mut changed = 0;
+        let mut changed_hints = 0;
         let mut budget = self.retry_budget();
         'attempt: loop {
             // The head is not decoded, since its configuration may be sealed.
             let head = self.get(&Key::Head(subject.clone())).await?;
             let revision = head.as_ref().map_or(Ok(0), |head| Attributes::of(head).count(REVISION))?;
-            // The rows of a permanent delete need no hints, and a writer must not pass its sweep.
+            // A permanently deleted subject needs no hints, and its head must not change before its sweep has ended.
             if head.is_some_and(|head| head.get(PURGE_REVISION).is_some()) {
-                return Ok(changed);
+                return Ok(changed_hints);
             }
 
             let repairs = self.repairs(subject, hint_of).await?;
             for (group, revision) in repairs.chunks(GROUP).zip(revision..) {
                 let mut plan = Plan::new(PlanName::Reindex);
-                let seen = Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, revision));
-                let raised = Change::Update(vec![Edit::Set(REVISION, number(revision + 1))]);
-                plan.push(Key::Head(subject.clone()), raised, vec![seen]);
+                let head_unchanged = Guard::new(GuardName::HeadRevision, Condition::Counts(REVISION, revision));
+                let raise_revision = Change::Update(vec![Edit::Set(REVISION, number(revision + 1))]);
+                plan.push(Key::Head(subject.clone()), raise_revision, vec![head_unchanged]);
                 for (equality, change) in group {
                     plan.push(Key::SearchHint(subject.clone(), *equality), change.clone(), Vec::new());
                 }
@@ -143,9 +144,9 @@ impl Store {
                     budget.conflict("repair search hints").await?;
                     continue 'attempt;
                 }
-                changed += group.len();
+                changed_hints += group.len();
             }
-            return Ok(changed);
+            return Ok(changed_hints);
         }
     }
 

@@ -78,7 +78,8 @@ impl SearchHints {
         Self { context: context.clone(), source: Source::Directory(first, Directory::new(context, listing)) }
     }
 
-    /// The next subject. `test` gets its name and the tokens of each of its hints.
+    /// Returns the next subject by name, with those of its search hints that pass `test`, or `None` after the last
+    /// subject. `test` gets the subject's name and the tokens of one hint.
     pub async fn next(
         &mut self,
         store: &Store,
@@ -86,26 +87,30 @@ impl SearchHints {
     ) -> Result<Option<HintedSubject>, StoreError> {
         let partitions = match &mut self.source {
             Source::Hints(partitions) => partitions,
-            Source::Directory(first, directory) => {
-                let subject = match first.take() {
-                    None => directory.next(store).await?.map(|entry| entry.subject),
-                    first => first,
-                };
+            // The table lacks hints, so every subject of the directory is a candidate.
+            Source::Directory(cursor_subject, directory) => {
+                let mut subject = cursor_subject.take();
+                if subject.is_none() {
+                    subject = directory.next(store).await?.map(|entry| entry.subject);
+                }
                 return Ok(subject.map(|subject| HintedSubject { subject, hints: 1, passed: None }));
             }
         };
 
         if partitions.iter().any(RangeReader::needs_read) {
-            try_join_all(partitions.iter_mut().map(|names| names.fill(store))).await?;
+            try_join_all(partitions.iter_mut().map(|partition| partition.fill(store))).await?;
         }
-        let ready = partitions.iter_mut().map(|names| &mut names.ready).filter(|ready| !ready.is_empty());
-        let Some(first) = ready.min_by(|a, b| java_order(a[0].sort_key(), b[0].sort_key())) else { return Ok(None) };
-        let (subject, _) = decode_key(&self.context, first[0].sort_key())?;
+
+        // Merge the sorted partitions. All hints of one subject lie together in one of them.
+        let queues = partitions.iter_mut().map(|partition| &mut partition.ready).filter(|queue| !queue.is_empty());
+        let lowest_queue = queues.min_by(|left, right| java_order(left[0].sort_key(), right[0].sort_key()));
+        let Some(queue) = lowest_queue else { return Ok(None) };
+        let (subject, _) = decode_key(&self.context, queue[0].sort_key())?;
 
         let prefix = search_hints_of(subject.name());
         let mut hints = 0;
         let mut passed = BTreeSet::new();
-        while let Some(item) = first.pop_front_if(|item| item.sort_key().starts_with(&prefix)) {
+        while let Some(item) = queue.pop_front_if(|item| item.sort_key().starts_with(&prefix)) {
             hints += 1;
             if test(subject.name(), tokens_of(&item)?) {
                 passed.insert(item.sort_key().to_owned());

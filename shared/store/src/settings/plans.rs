@@ -31,7 +31,10 @@ pub struct SubjectSettings<'a> {
     pub data_keys: &'a Keyring,
 }
 
-/// The transaction that changes a subject's own settings; the subject need not have versions.
+/// Builds the transaction that replaces a subject's own configuration and mode. The subject need not have versions.
+///
+/// They are stored *inline* in the subject's head, except that a large configuration is stored *apart*, in an item of
+/// its own.
 pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetSubject);
     let seen = change.seen;
@@ -40,6 +43,7 @@ pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreE
     let ConfigPlacement { mut inline, apart } =
         ConfigPlacement::of(Vec::from_iter(config.map(|bytes| (CONFIG, bytes))), seen.next_revision());
 
+    // The alias must be readable from the head alone.
     let alias = change.config.and_then(Config::alias);
     if let Some(alias) = alias
         && apart.is_some()
@@ -50,13 +54,14 @@ pub fn set_subject_settings(change: &SubjectSettings<'_>) -> Result<Plan, StoreE
         inline.push((MODE, mode_value(mode)));
     }
 
-    let edit = |name| match inline.iter().find(|(set, _)| *set == name) {
+    let set_or_remove = |name| match inline.iter().find(|(inline_name, _)| *inline_name == name) {
         Some((_, value)) => Edit::Set(name, value.clone()),
         None => Edit::Remove(name),
     };
-    seen.write_head(&mut plan, [CONFIG, APART, ALIAS, MODE].map(edit).into(), Vec::new());
+    seen.write_head(&mut plan, [CONFIG, APART, ALIAS, MODE].map(set_or_remove).into(), Vec::new());
     write_apart(&mut plan, Key::SubjectConfig(seen.subject.clone()), apart, seen.head.config_apart);
 
+    // The directory of subjects repeats the alias, and whether there is a mode.
     if change.mode.is_some() != seen.head.mode.is_some() || alias != seen.head.alias() {
         list_settings(&mut plan, seen, change.mode.is_some(), alias);
     }
@@ -95,7 +100,8 @@ pub struct SettingsChange<'a> {
     pub data_keys: &'a Keyring,
 }
 
-/// The transaction that changes a scope's settings: all copies at once, so that no registration sees some changed.
+/// Builds the transaction that replaces the settings of the registry or of a context. It writes all copies of the
+/// settings item at once, so that every registration sees the same settings, whichever copy it reads.
 pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     let mut plan = Plan::new(PlanName::SetScope);
     let mut item = vec![(REVISION, number(change.revision + 1))];
@@ -106,18 +112,26 @@ pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
         }
     }
 
+    // One item has two parts: the settings of the scope itself, and those of the global context.
     let mut configs = Vec::new();
     let parts = [
         (Part::Own, &change.after.own, CONFIG, MODE),
         (Part::Global, &change.after.global, GLOBAL_CONFIG, GLOBAL_MODE),
     ];
-    for (which, part, config, mode) in parts {
-        let cipher = MetadataCipher { keys: change.data_keys, place: SealPlace::Scope(change.scope, which) };
-        let value = part.config.as_ref().map(|value| encode_config(value, &cipher)).transpose()?;
-        configs.extend(value.map(|bytes| (config, bytes)));
-        item.extend(part.mode.map(|value| (mode, mode_value(value))));
+    for (part, settings, config_attribute, mode_attribute) in parts {
+        if let Some(config) = &settings.config {
+            let cipher = MetadataCipher { keys: change.data_keys, place: SealPlace::Scope(change.scope, part) };
+            configs.push((config_attribute, encode_config(config, &cipher)?));
+        }
+        if let Some(mode) = settings.mode {
+            item.push((mode_attribute, mode_value(mode)));
+        }
     }
-    configs.extend(change.after.content_rules.0.as_deref().map(|bytes| (CONTENT_RULES, bytes.to_vec())));
+    if let Some(rules) = change.after.content_rules.0.as_deref() {
+        configs.push((CONTENT_RULES, rules.to_vec()));
+    }
+
+    // Small configurations are stored inline in each copy, and large ones apart, in one item.
     let ConfigPlacement { inline, apart } = ConfigPlacement::of(configs, change.revision + 1);
     item.extend(inline);
 
@@ -128,8 +142,8 @@ pub fn set_scope(change: &SettingsChange<'_>) -> Result<Plan, StoreError> {
     }
     write_apart(&mut plan, Key::ScopeConfig(change.scope.clone()), apart, change.after.config_apart);
 
-    for seen in change.consulted {
-        seen.check(&mut plan);
+    for consulted_settings in change.consulted {
+        consulted_settings.check(&mut plan);
     }
     Ok(plan)
 }

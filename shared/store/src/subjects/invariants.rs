@@ -36,14 +36,15 @@ impl Invariants<'_> {
 }
 
 impl SubjectItems {
-    /// The head agrees with the rows.
+    /// Checks that the counts and version numbers in a subject's head agree with its version rows, and tells the report
+    /// which other items must exist for this subject.
     pub(crate) fn check_head(&self, report: &mut Report) {
         let Self { subject, head, rows, .. } = self;
-        let live: Vec<&VersionRow> = rows.iter().filter(|row| row.is_live(head)).collect();
+        let live_rows: Vec<&VersionRow> = rows.iter().filter(|row| row.is_live(head)).collect();
         let in_head = (head.total, head.live, head.highest, head.latest, head.purge_revision);
         let highest = rows.iter().map(|row| row.version).max();
-        let latest = live.iter().filter(|row| row.may_be_latest(head)).map(|row| row.version).max();
-        let in_rows = (rows.len() as u64, live.len() as u64, highest, latest, None);
+        let latest = live_rows.iter().filter(|row| row.may_be_latest(head)).map(|row| row.version).max();
+        let in_rows = (rows.len() as u64, live_rows.len() as u64, highest, latest, None);
         report.require(in_head == in_rows, || {
             format!("{subject}: head {in_head:?}, rows {in_rows:?} (total, live, highest, latest)")
         });

@@ -68,34 +68,41 @@ impl Store {
         self.verify_items(self.scan_all().await?).await
     }
 
+    /// Checks scanned items, and recounts their subjects, versions and schemas. A damaged item becomes a violation, and
+    /// the other checks go on.
     pub(crate) async fn verify_items(&self, items: Items) -> Result<Verification, StoreError> {
         let table = Arc::new(ScannedTable(items));
-        // Without the cache of bodies, which would hide a damaged one behind a sound one of the same hash.
-        let mut copy = self.for_step().with_body_cache(0);
-        Arc::make_mut(&mut copy.shared).table = table.clone();
+        // This store reads the scanned items instead of the table. It caches no bodies, because a cache would hide a
+        // damaged body behind a sound one with the same hash.
+        let mut scanned_store = self.for_step().with_body_cache(0);
+        Arc::make_mut(&mut scanned_store.shared).table = table.clone();
 
         let subjects: BTreeSet<_> = table.0.keys().filter_map(subject_of).collect();
-        let mut found = Verification { items: table.0.len(), ..Verification::default() };
+        let mut verification = Verification { items: table.0.len(), ..Verification::default() };
         let mut ids = BTreeSet::new();
         for subject in &subjects {
-            let counts = found.readable(subject, copy.check_rows(subject, &mut ids).await)?;
-            found.counted += counts.unwrap_or_default();
+            let counts = verification.record_if_damaged(subject, scanned_store.check_rows(subject, &mut ids).await)?;
+            verification.counted += counts.unwrap_or_default();
         }
         for (context, id) in ids {
-            let gauge = copy.check_schema(&context, id).await;
-            if let Some(gauge) = found.readable(format_args!("id {id} of context {}", context.as_str()), gauge)? {
-                found.counted[gauge] += 1;
+            let gauge = scanned_store.check_schema(&context, id).await;
+            if let Some(gauge) =
+                verification.record_if_damaged(format_args!("id {id} of context {}", context.as_str()), gauge)?
+            {
+                verification.counted[gauge] += 1;
             }
         }
 
-        let report = Invariants { store: &copy, is_strict: false }.report(&Vec::from_iter(subjects), &table.0).await;
+        let report =
+            Invariants { store: &scanned_store, is_strict: false }.report(&Vec::from_iter(subjects), &table.0).await;
         let Report { violations, unfinished, .. } =
-            found.readable("the invariants are not checked", report)?.unwrap_or_default();
-        found.violations.extend(violations);
+            verification.record_if_damaged("the invariants are not checked", report)?.unwrap_or_default();
+        verification.violations.extend(violations);
 
-        let stored = found.readable("the counts", copy.table_counts().await)?.unwrap_or_default();
-        found.draft_index_gaps = IndexGaps::of(&table.0).subjects().count();
-        Ok(Verification { unfinished, stored, hints: HintGaps::of(&table.0), ..found })
+        let stored =
+            verification.record_if_damaged("the counts", scanned_store.table_counts().await)?.unwrap_or_default();
+        verification.draft_index_gaps = IndexGaps::of(&table.0).subjects().count();
+        Ok(Verification { unfinished, stored, hints: HintGaps::of(&table.0), ..verification })
     }
 
     /// Leaves out expired events: DynamoDB removes the two items of an event at different times.
@@ -147,7 +154,7 @@ impl Store {
 
 impl Verification {
     /// Turns a damaged item into a violation, so that the other checks go on.
-    fn readable<T>(
+    fn record_if_damaged<T>(
         &mut self,
         what: impl std::fmt::Display,
         read: Result<T, StoreError>,

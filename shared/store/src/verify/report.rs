@@ -61,41 +61,44 @@ pub(crate) fn address(key: &Key) -> Address {
 }
 
 impl Invariants<'_> {
-    pub(crate) async fn report(&self, subjects: &[Subject], found: &Items) -> Result<Report, StoreError> {
-        let mut all = Vec::new();
+    /// Runs all checks of the invariants. `subjects` are all subjects that were ever written to, and `table_items` is a
+    /// scan of the whole table. Each check also notes the items that it expects, so that missing and left-over items
+    /// are reported at the end.
+    pub(crate) async fn report(&self, subjects: &[Subject], table_items: &Items) -> Result<Report, StoreError> {
+        let mut subject_items = Vec::new();
         for subject in subjects {
             let head = self.store.fetch([Key::Head(subject.clone())]).await?.head(subject)?;
             let rows = self.store.versions(subject).await?;
             let is_swept = !self.is_strict && head.purge_revision.is_some();
-            all.push(SubjectItems { subject: subject.clone(), head, rows, is_swept });
+            subject_items.push(SubjectItems { subject: subject.clone(), head, rows, is_swept });
         }
 
         let mut report = Report::default();
         if !self.is_strict {
-            self.tolerate_unfinished(&all, &mut report).await?;
+            self.tolerate_unfinished(&subject_items, &mut report).await?;
         }
-        for items in all.iter().filter(|items| !items.is_swept) {
+        for items in subject_items.iter().filter(|items| !items.is_swept) {
             items.check_head(&mut report);
             self.check_lookups(items, &mut report).await?;
         }
-        check_references(&all, &mut report);
-        self.check_associations(&all, &mut report).await?;
+        check_references(&subject_items, &mut report);
+        self.check_associations(&subject_items, &mut report).await?;
 
         let contexts: BTreeSet<&ContextName> = subjects.iter().map(Subject::context).collect();
         for context in contexts {
-            let in_context = all.iter().filter(|items| items.subject.context() == context);
+            let in_context = subject_items.iter().filter(|items| items.subject.context() == context);
             let rows: Vec<_> =
                 in_context.flat_map(|items| items.rows.iter().map(|row| (&items.subject, row))).collect();
             self.check_ids(context, &rows, &mut report).await?;
-            self.check_directory(context, &all, &mut report).await?;
+            self.check_directory(context, &subject_items, &mut report).await?;
         }
 
-        self.check_key_registry(found, &mut report).await?;
-        self.check_access(found, &mut report).await?;
-        self.check_drafts(found, &mut report)?;
-        Self::check_presence(&all, found, &mut report);
+        self.check_key_registry(table_items, &mut report).await?;
+        self.check_access(table_items, &mut report).await?;
+        self.check_drafts(table_items, &mut report)?;
+        Self::check_presence(&subject_items, table_items, &mut report);
         if self.is_strict {
-            check_counts(found, &mut report)?;
+            check_counts(table_items, &mut report)?;
         }
         Ok(report)
     }
@@ -125,53 +128,48 @@ impl Invariants<'_> {
         Ok(())
     }
 
-    /// Every necessary item exists, and no other: a delete or an unfinished registration leaves no item behind.
-    fn check_presence(all: &[SubjectItems], found: &Items, report: &mut Report) {
-        if !found.is_empty() {
+    /// Reports each item that the earlier checks expect and the table lacks, and each item that nothing accounts for.
+    /// On the way, it checks the settings and the content rules.
+    fn check_presence(subjects: &[SubjectItems], table_items: &Items, report: &mut Report) {
+        if !table_items.is_empty() {
             report.need(&Key::Layout);
         }
-        if found.get(&address(&Key::Layout)).is_some_and(|item| layout::decode(item) == Ok(Layout::Current)) {
+        if table_items.get(&address(&Key::Layout)).is_some_and(|item| layout::decode(item) == Ok(Layout::Current)) {
             (0..COPIES).for_each(|shard| report.need(&Key::ResponseEpoch(shard)));
         }
         for key in &report.expected {
-            if !found.contains_key(key) {
+            if !table_items.contains_key(key) {
                 report.violations.push(format!("missing: {key:?}"));
             }
         }
 
-        let contexts = all.iter().map(|items| items.subject.context());
-        let mut allowed: BTreeSet<Address> = contexts
-            .clone()
-            .map(|context| Key::Context(context.clone()))
-            .chain(
-                all.iter().flat_map(|items| [Key::Head(items.subject.clone()), Key::Namesake(items.subject.clone())]),
-            )
-            .chain(counts::keys())
-            .map(|key| address(&key))
-            .collect();
-        allowed.append(&mut report.tolerated);
-
-        for SubjectItems { subject, .. } in all {
-            allowed.insert(check_config(
-                &Key::Head(subject.clone()),
-                &Key::SubjectConfig(subject.clone()),
-                found,
-                report,
-            ));
-        }
-        for scope in contexts.map(Scope::of).chain([Scope::Shared]).collect::<BTreeSet<_>>() {
-            allowed.insert(check_config(
-                &Key::Settings(scope.clone(), 0),
-                &Key::ScopeConfig(scope.clone()),
-                found,
-                report,
-            ));
-            allowed.extend(check_copies(&scope, found, report));
+        // These items may exist, but need not.
+        let mut optional_items = std::mem::take(&mut report.tolerated);
+        for key in counts::keys() {
+            optional_items.insert(address(&key));
         }
 
-        check_content_rules(found, report);
-        for key in found.keys().filter(|key| !report.expected.contains(key) && !allowed.contains(*key)) {
-            if !stands_alone(key) {
+        let mut scopes = BTreeSet::from([Scope::Shared]);
+        for SubjectItems { subject, .. } in subjects {
+            let head_key = Key::Head(subject.clone());
+            optional_items.insert(address(&head_key));
+            optional_items.insert(address(&Key::Namesake(subject.clone())));
+            optional_items.insert(address(&Key::Context(subject.context().clone())));
+            let config_address = check_config(&head_key, &Key::SubjectConfig(subject.clone()), table_items, report);
+            optional_items.insert(config_address);
+            scopes.insert(Scope::of(subject.context()));
+        }
+        for scope in scopes {
+            let settings_key = Key::Settings(scope.clone(), 0);
+            let config_address = check_config(&settings_key, &Key::ScopeConfig(scope.clone()), table_items, report);
+            optional_items.insert(config_address);
+            optional_items.extend(check_copies(&scope, table_items, report));
+        }
+
+        check_content_rules(table_items, report);
+        for key in table_items.keys() {
+            let is_accounted_for = report.expected.contains(key) || optional_items.contains(key) || stands_alone(key);
+            if !is_accounted_for {
                 report.violations.push(format!("left over: {key:?}"));
             }
         }

@@ -78,30 +78,32 @@ pub struct PurgeVersion<'a> {
     pub pins_per_commit: usize,
 }
 
-/// The transaction of a permanent delete.
+/// Builds the transaction that deletes one soft-deleted version permanently. With its last version, the subject also
+/// leaves the lists.
 pub fn purge_version(delete: &PurgeVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::PurgeVersion);
     let seen = delete.seen;
     let row = &delete.row.row;
 
     let total = seen.head.total.saturating_sub(1);
-    let mut edits = vec![Edit::Set(TOTAL, number(total)), set_version(HIGHEST, delete.highest)];
+    let mut head_edits = vec![Edit::Set(TOTAL, number(total)), set_version(HIGHEST, delete.highest)];
     if total == 0 {
-        edits.push(Edit::Remove(HAS_REFERENCES));
+        head_edits.push(Edit::Remove(HAS_REFERENCES));
         if delete.keep_settings {
             seen.unlist_versions(&mut plan);
         } else {
-            edits.extend(seen.drop_settings(&mut plan));
+            head_edits.extend(seen.drop_settings(&mut plan));
             seen.unlist(&mut plan);
         }
     }
-    seen.write_head(&mut plan, edits, Vec::new());
+    seen.write_head(&mut plan, head_edits, Vec::new());
 
-    let unreferenced = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
-    plan.push(Key::Version(seen.subject.clone(), row.version), Change::Delete, vec![unreferenced]);
+    let no_new_referrer = Guard::new(GuardName::VersionRefs, Condition::Counts(REFS_REVISION, row.refs_revision));
+    plan.push(Key::Version(seen.subject.clone(), row.version), Change::Delete, vec![no_new_referrer]);
     plan.push(Key::Usage(seen.subject.clone(), row.id, row.version), Change::Delete, Vec::new());
     delete.lookup.write(&mut plan, seen.subject, row.equality);
 
+    // The version gives up its use of the schema id, and its pins on the versions that it refers to.
     let mut uses = UseLedger::new(seen.subject);
     uses.release(delete.row)?;
     uses.write(&mut plan);

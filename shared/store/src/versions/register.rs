@@ -93,6 +93,7 @@ pub struct Overwritten {
 pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
     let mut plan = Plan::new(PlanName::Register);
     if new.overwritten.is_some() {
+        // An import replaces a version, so the cached responses about the subject become outdated.
         plan.epoch_update = EpochUpdate::Subjects;
     }
 
@@ -101,6 +102,7 @@ pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
     write_row(&mut plan, new, in_share);
     write_lookup(&mut plan, new);
 
+    // Remove the soft-deleted versions that the new one replaces, and the usage of an overwritten id.
     for removed in new.replaced {
         plan.push(Key::Version(new.seen.subject.clone(), removed.row.version), Change::Delete, no_new_pin(removed));
         plan.push(
@@ -115,6 +117,8 @@ pub fn new_version(new: &NewVersion<'_>) -> Result<Plan, PlanError> {
         plan.push(Key::Usage(new.seen.subject.clone(), old.row.row.id, new.version), Change::Delete, Vec::new());
     }
 
+    // The version takes over the pins and chunks that were written ahead under the intent, unless another writer has
+    // closed it.
     if let Some(intent) = new.intent {
         plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Condition::Unset(CLOSED))]);
     }

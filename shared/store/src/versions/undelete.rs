@@ -30,8 +30,8 @@ pub struct Undelete<'a> {
     pub pins_per_commit: usize,
 }
 
-/// Builds the transaction. The row gets a new `created_at_revision`, so it is live also after a delete of its whole
-/// subject.
+/// Builds the transaction that makes a soft-deleted version live again. The row gets a new `created_at_revision`,
+/// because the soft delete of a whole subject hides all rows up to a revision.
 pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
     let mut plan = Plan::new(PlanName::Undelete);
     let Undelete { seen, lookup, intent, written, .. } = *undelete;
@@ -41,7 +41,7 @@ pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
     row.deleted = false;
     row.created_at_revision = seen.next_revision();
 
-    let latest = head.latest.max(row.may_be_latest(head).then_some(row.version));
+    let latest = if row.may_be_latest(head) { head.latest.max(Some(row.version)) } else { head.latest };
     seen.write_head(&mut plan, vec![Edit::Set(LIVE, number(head.live + 1)), set_version(LATEST, latest)], Vec::new());
     seen.list_as(&mut plan, head.live + 1, latest);
 
@@ -56,11 +56,13 @@ pub fn undelete_version(undelete: &Undelete<'_>) -> Plan {
     plan.push(usage, Change::Put(vec![(WRITTEN, number(written))]), Vec::new());
 
     // The lookup row must point to the newest live version of a content.
-    if !lookup.is_some_and(|lookup| lookup.is_live(head) && lookup.version > row.version) {
+    let points_to_newer_version = lookup.is_some_and(|lookup| lookup.is_live(head) && lookup.version > row.version);
+    if !points_to_newer_version {
         let item = lookup_item(&row, lookup.is_some_and(|lookup| lookup.several));
         plan.push(Key::Lookup(subject.clone(), row.equality), Change::Put(item), Vec::new());
     }
 
+    // A version with references takes over the new pins of the intent, and releases its old ones.
     if let Some(intent) = intent {
         plan.push(intent.key(), Change::Delete, vec![Guard::new(GuardName::IntentOpen, Condition::Unset(CLOSED))]);
         release(&mut plan, subject, [undelete.row], undelete.pins_per_commit);
