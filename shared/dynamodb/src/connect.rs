@@ -34,7 +34,7 @@ pub struct Connection {
 }
 
 impl DynamoDb {
-    /// A client of the table. Nothing is sent yet.
+    /// Configures the AWS SDK's client for the table. No request is sent yet.
     pub fn connect(connection: Connection, runtime: &Runtime) -> Self {
         let http_client = connection.http_client.unwrap_or_else(|| connection.pool.http_client());
         let timeouts = TimeoutConfig::builder()

@@ -41,8 +41,9 @@ impl Expressions {
         format!("attribute_exists({pk}) OR attribute_not_exists({pk})")
     }
 
-    fn term(&mut self, test: &Condition) -> String {
-        match test {
+    /// Returns one condition in DynamoDB's expression syntax, and registers the placeholders for its names and values.
+    fn term(&mut self, condition: &Condition) -> String {
+        match condition {
             Condition::Absent => format!("attribute_not_exists({})", self.name("pk")),
             Condition::Is(name, value) => {
                 let name = self.name(name);
@@ -67,8 +68,8 @@ impl Expressions {
             Condition::Unset(name) => {
                 let pk = self.name("pk");
                 let name = self.name(name);
-                let no = self.value(&Value::Flag(false));
-                format!("attribute_exists({pk}) AND (attribute_not_exists({name}) OR {name} = {no})")
+                let false_value = self.value(&Value::Flag(false));
+                format!("attribute_exists({pk}) AND (attribute_not_exists({name}) OR {name} = {false_value})")
             }
         }
     }

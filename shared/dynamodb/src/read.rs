@@ -74,6 +74,7 @@ impl DynamoDb {
         Ok(ScanPage { items: response.items().iter().map(from_sdk).collect::<Result<_, _>>()?, next })
     }
 
+    /// Reads one page of the items of a partition whose sort keys begin with the range's prefix.
     pub(crate) async fn query(&self, range: &Range, consistency: Consistency) -> Result<Page, AttemptError> {
         let request = self
             .client

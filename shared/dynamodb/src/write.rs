@@ -79,6 +79,7 @@ impl DynamoDb {
         }
     }
 
+    /// Converts a write into one action of a `TransactWriteItems` request.
     fn action(&self, write: &Write) -> Result<TransactWriteItem, BuildError> {
         let mut expressions = Expressions::default();
         // A check must have a condition, also if a test has left out its only guard.

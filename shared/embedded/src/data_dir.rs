@@ -188,18 +188,19 @@ impl DataDir {
         sync_folder(&self.dir).map_err(|e| OpenError::path_io(&self.dir, "sync the folder", e))
     }
 
-    /// The format of the folder. A new folder gets the current one.
+    /// Reads the format file of the data folder. A folder without that file and without data is set up as a new one, in
+    /// the current format.
     pub(crate) fn format(&self) -> Result<Format, OpenError> {
         self.check_finished()?;
 
         let file = self.dir.join(FORMAT);
         let format = match fs::read_to_string(&file) {
             Ok(text) => check_format_text(&file, &self.dir, &text)?,
-            Err(e) if e.kind() == io::ErrorKind::InvalidData => return Err(OpenError::unknown_format(&file)),
-            Err(e) if e.kind() != io::ErrorKind::NotFound => {
-                return Err(OpenError::io(&file, "read the format file", e));
+            Err(error) if error.kind() == io::ErrorKind::InvalidData => return Err(OpenError::unknown_format(&file)),
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                return Err(OpenError::io(&file, "read the format file", error));
             }
-            // The file of another program, or a backup that did not end.
+            // The format file is missing. A database without it belongs to another program, or to an unfinished backup.
             Err(_) if has_database(&self.dir)? => return Err(OpenError::no_format(&self.dir)),
             Err(_) if self.log().exists() => return Err(self.no_database()),
             Err(_) => {

@@ -12,6 +12,8 @@ use std::path::Path;
 
 const HEADER_BYTES: usize = 32;
 const FRAME_HEADER_BYTES: usize = 24;
+/// In a frame, the salts follow the page number and the commit flag.
+const FRAME_SALTS_OFFSET: usize = 8;
 /// A disk writes at least this much as a whole.
 const SECTOR_BYTES: usize = 512;
 /// Its lowest bit says whether checksums read the words as big-endian.
@@ -96,54 +98,44 @@ fn read_header<const BYTES: usize>(path: &Path) -> io::Result<Option<[u8; BYTES]
     }
 }
 
-/// Returns the offset of the first damage in the log, if later writes show that it is not merely an unfinished write at
-/// the end. `visit` gets each frame before the first invalid one.
+/// Scans a write-ahead log of `SQLite`, and returns the offset of its first damage. `visit` gets each frame before the
+/// first invalid one.
+///
+/// An invalid frame may be just a write that a crash has cut off, and then the result is `None`. It counts as damage
+/// only if its transaction has ended and a later one has committed, because each transaction is synced before the next
+/// begins.
 fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<Option<usize>> {
-    let mut header = [0; HEADER_BYTES];
-    if !fill(&mut log, &mut header)? {
+    let mut header = LogHeader([0; HEADER_BYTES]);
+    if !fill(&mut log, &mut header.0)? {
         return Ok(None);
     }
-
-    let is_big_endian = word(&header, 0) & 1 == 1;
-    let computed = checksum((0, 0), &header[..24], is_big_endian);
-    let stored = (word(&header, 24), word(&header, 28));
-    let page_bytes = word(&header, 8) as usize;
-    if word(&header, 0) & !1 != MAGIC || computed != stored || page_bytes > 1 << 16 {
-        // The header is synced before the first frame is written.
-        return Ok(fill(&mut log, &mut [0; FRAME_HEADER_BYTES])?.then_some(0));
+    if !header.is_valid() {
+        // The header is synced before the first frame is written, so it is damaged if a frame follows.
+        let has_frame = fill(&mut log, &mut [0; FRAME_HEADER_BYTES])?;
+        return Ok(has_frame.then_some(0));
     }
 
-    let mut frame = vec![0; FRAME_HEADER_BYTES + page_bytes];
-    // A frame's checksum continues from the previous frame's. Either the bytes of that frame or its stored checksum may
-    // be damaged, so both sums are tried.
-    let mut previous_sums = [stored, computed];
+    let mut frame = vec![0; FRAME_HEADER_BYTES + header.page_bytes()];
+    let mut previous = FrameChecksums { stored: header.stored_checksum(), computed: header.stored_checksum() };
     let mut damage_offset = None;
     let mut damaged_transaction_ended = false;
     let mut offset = HEADER_BYTES;
     while fill(&mut log, &mut frame)? {
-        let sum =
-            |start| checksum(checksum(start, &frame[..8], is_big_endian), &frame[FRAME_HEADER_BYTES..], is_big_endian);
-        let stored = (word(&frame, 16), word(&frame, 20));
-        // Frames with other salts are left from before the last checkpoint.
-        let is_current = frame[8..16] == header[16..24];
-        let computed = if is_current { sum(previous_sums[0]) } else { stored };
-        let is_valid = is_current && (computed == stored || sum(previous_sums[1]) == stored);
-
-        let is_commit = word(&frame, 4) != 0;
+        let FrameCheck { checksums, has_current_salts, is_valid, is_commit } = header.check_frame(&frame, previous);
         if is_valid && is_commit && damaged_transaction_ended {
             return Ok(damage_offset);
         }
 
         if !is_valid {
-            // After a power cut, the flag may be that of an older frame in this place. It is this frame's own if it
-            // shares a sector with current salts, or if only the salts are damaged.
-            let is_own_flag = if is_current {
-                !(offset + 8).is_multiple_of(SECTOR_BYTES)
+            // After a power cut, the commit flag may be that of an older frame in this place. It is this frame's own if
+            // it shares a sector with current salts, or if only the salts are damaged.
+            let is_flag_reliable = if has_current_salts {
+                !(offset + FRAME_SALTS_OFFSET).is_multiple_of(SECTOR_BYTES)
             } else {
-                damage_offset.is_none() && sum(previous_sums[0]) == stored
+                damage_offset.is_none() && header.frame_checksum(&frame, previous.stored) == checksums.stored
             };
             // Frames after a second invalid one may be left from an earlier power cut, so the evidence starts anew.
-            damaged_transaction_ended = is_commit && is_own_flag;
+            damaged_transaction_ended = is_commit && is_flag_reliable;
             damage_offset = damage_offset.or(Some(offset));
         } else if damage_offset.is_none() {
             visit(&frame);
@@ -151,10 +143,68 @@ fn first_damage(mut log: impl Read, mut visit: impl FnMut(&[u8])) -> io::Result<
             damaged_transaction_ended |= is_commit;
         }
 
-        previous_sums = [stored, computed];
+        previous = checksums;
         offset += frame.len();
     }
     Ok(None)
+}
+
+/// The first bytes of a log.
+struct LogHeader([u8; HEADER_BYTES]);
+
+/// The checksum that a frame holds, and the one that its bytes give.
+#[derive(Clone, Copy)]
+struct FrameChecksums {
+    stored: Checksum,
+    computed: Checksum,
+}
+
+/// The result of checking one frame.
+struct FrameCheck {
+    checksums: FrameChecksums,
+    /// A frame with other salts than the header's is left from before the last checkpoint.
+    has_current_salts: bool,
+    is_valid: bool,
+    /// Whether the frame is marked as the last of its transaction.
+    is_commit: bool,
+}
+
+impl LogHeader {
+    fn is_big_endian(&self) -> bool {
+        word(&self.0, 0) & 1 == 1
+    }
+
+    fn page_bytes(&self) -> usize {
+        word(&self.0, 8) as usize
+    }
+
+    fn stored_checksum(&self) -> Checksum {
+        (word(&self.0, 24), word(&self.0, 28))
+    }
+
+    fn is_valid(&self) -> bool {
+        let has_magic = word(&self.0, 0) & !1 == MAGIC;
+        let computed = checksum((0, 0), &self.0[..24], self.is_big_endian());
+        has_magic && computed == self.stored_checksum() && self.page_bytes() <= 1 << 16
+    }
+
+    /// Computes a frame's checksum, which continues from the checksum of the previous frame.
+    fn frame_checksum(&self, frame: &[u8], previous: Checksum) -> Checksum {
+        let before_page = checksum(previous, &frame[..FRAME_SALTS_OFFSET], self.is_big_endian());
+        checksum(before_page, &frame[FRAME_HEADER_BYTES..], self.is_big_endian())
+    }
+
+    /// Checks a frame of this log. Either the bytes of the previous frame or its stored checksum may be damaged, so the
+    /// frame may continue from either of its checksums.
+    fn check_frame(&self, frame: &[u8], previous: FrameChecksums) -> FrameCheck {
+        let has_current_salts = frame[FRAME_SALTS_OFFSET..16] == self.0[16..24];
+        let stored = (word(frame, 16), word(frame, 20));
+        let computed = if has_current_salts { self.frame_checksum(frame, previous.stored) } else { stored };
+        let is_valid =
+            has_current_salts && (computed == stored || self.frame_checksum(frame, previous.computed) == stored);
+        let is_commit = word(frame, 4) != 0;
+        FrameCheck { checksums: FrameChecksums { stored, computed }, has_current_salts, is_valid, is_commit }
+    }
 }
 
 /// Returns `false` at the end of the file.

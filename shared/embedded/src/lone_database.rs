@@ -22,11 +22,12 @@ fn is_own_folder(folder: &Path) -> bool {
     is_data_folder(folder) || Marker::Backup.is_in(folder) || Marker::Restoring.is_in(folder)
 }
 
-/// Opens it after a check of all pages, since nothing else shows whether the copy has ended.
+/// Opens a database file that was copied out of its data folder, for reading. All its pages are checked first, since
+/// nothing else shows whether the copy is complete.
 pub(crate) fn open(file: &Path) -> Result<Connection, OpenError> {
     let file = &file.canonicalize().map_err(|error| OpenError::path_io(file, "find the file", error))?;
     let refuse = |why| Err(OpenError::unusable(file, why));
-    let failed = |error| OpenError::sqlite(Some(file), &error);
+    let sqlite_error = |error| OpenError::sqlite(Some(file), &error);
 
     if file.ends_with(DATABASE) && file.parent().is_some_and(is_own_folder) {
         return refuse("is a part of a data folder; name that folder");
@@ -34,21 +35,22 @@ pub(crate) fn open(file: &Path) -> Result<Connection, OpenError> {
     if Stamp::of_file(file).map_err(|error| OpenError::path_io(file, "read the file", error))?.is_none() {
         return refuse("is neither a folder nor a SQLite database");
     }
-    let has = |ending| std::fs::metadata(format!("{}{ending}", file.display())).is_ok_and(|found| found.len() > 0);
-    if has("-wal") || has("-journal") {
+    let has_side_file =
+        |suffix| std::fs::metadata(format!("{}{suffix}", file.display())).is_ok_and(|metadata| metadata.len() > 0);
+    if has_side_file("-wal") || has_side_file("-journal") {
         return refuse(HAS_LOG);
     }
 
     let uri = uri_of(file, true)?;
     // `SQLite` reads the missing end of a page as zeros, which its check may not notice.
-    let bytes = file.metadata().map_err(|error| OpenError::path_io(file, "read the file", error))?.len();
-    if is_corrupt(&uri).map_err(failed)? || !bytes.is_multiple_of(page_bytes(&uri).map_err(failed)?) {
+    let file_bytes = file.metadata().map_err(|error| OpenError::path_io(file, "read the file", error))?.len();
+    if is_corrupt(&uri).map_err(sqlite_error)? || !file_bytes.is_multiple_of(page_bytes(&uri).map_err(sqlite_error)?) {
         return refuse("is damaged or cut short; copy it again, or restore another backup");
     }
-    if !contains_items(&uri).map_err(failed)? {
+    if !contains_items(&uri).map_err(sqlite_error)? {
         return refuse("holds no data of registrar");
     }
-    readers::open(&uri).map_err(failed)
+    readers::open(&uri).map_err(sqlite_error)
 }
 
 fn page_bytes(uri: &str) -> rusqlite::Result<u64> {

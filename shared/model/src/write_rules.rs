@@ -11,37 +11,40 @@ pub struct WriteRules {
     pub others: Vec<String>,
 }
 
+/// Whether a rule has no tags, or a tag that a field may have. This errs on the safe side: a tag counts if the metadata
+/// or any of the `texts` contains it, or if a text could spell it with escapes.
+fn may_apply_to_a_field(rule: &Rule, content: &SchemaContent, texts: &[&str]) -> bool {
+    let Some(tags) = rule.tags.as_ref().filter(|tags| !tags.is_empty()) else { return true };
+    tags.iter().any(|tag| {
+        let may_be_escaped = !tag.0.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-. ".contains(&byte));
+        let mut metadata_tag_sets = content.metadata.iter().flat_map(|metadata| metadata.tags.values());
+        let is_in_metadata = metadata_tag_sets.any(|tag_set| tag_set.contains(tag));
+        is_in_metadata || may_be_escaped || texts.iter().any(|text| text.contains(&tag.0))
+    })
+}
+
 impl WriteRules {
-    /// `referenced` are the texts that the content refers to. A tag counts as used if any text names it, which errs on
-    /// the safe side.
+    /// Collects the enabled rules that a serializer runs when it writes a message with this schema. A rule that
+    /// encrypts fields is left out if it can apply to none. `referenced` are the texts of the schemas that the content
+    /// refers to.
     pub fn of<'a>(content: &'a SchemaContent, referenced: impl IntoIterator<Item = &'a str>) -> Self {
         let mut rules = Self::default();
-        let Some(set) = content.rule_set.as_ref().filter(|set| set.enable_at != Some(EnableAt::None)) else {
+        let Some(rule_set) = content.rule_set.as_ref().filter(|rule_set| rule_set.enable_at != Some(EnableAt::None))
+        else {
             return rules;
         };
 
         let texts: Vec<&str> = referenced.into_iter().chain([content.text.as_str()]).collect();
-        let in_metadata: Vec<_> =
-            content.metadata.iter().flat_map(|metadata| metadata.tags.values().flatten()).collect();
-        let may_be_escaped =
-            |tag: &str| !tag.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-. ".contains(&byte));
-        let reaches_a_field = |rule: &Rule| {
-            let mut tags = rule.tags.iter().flatten().peekable();
-            tags.peek().is_none()
-                || tags.any(|tag| {
-                    in_metadata.contains(&tag)
-                        || may_be_escaped(&tag.0)
-                        || texts.iter().any(|text| text.contains(&tag.0))
-                })
-        };
+        for rule in rule_set.domain_rules.iter().chain(&rule_set.encoding_rules) {
+            if rule.disabled || !matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead) {
+                continue;
+            }
 
-        let all = set.domain_rules.iter().chain(&set.encoding_rules);
-        for rule in all.filter(|rule| !rule.disabled && matches!(rule.mode, RuleMode::Write | RuleMode::WriteRead)) {
-            let kind = rule.rule_type.as_deref().unwrap_or_default().to_uppercase();
-            let name = format!("{} ({kind})", rule.name.as_deref().unwrap_or_default());
-            if !kind.starts_with("ENCRYPT") {
+            let rule_type = rule.rule_type.as_deref().unwrap_or_default().to_uppercase();
+            let name = format!("{} ({rule_type})", rule.name.as_deref().unwrap_or_default());
+            if !rule_type.starts_with("ENCRYPT") {
                 rules.others.push(name);
-            } else if kind != "ENCRYPT" || reaches_a_field(rule) {
+            } else if rule_type != "ENCRYPT" || may_apply_to_a_field(rule, content, &texts) {
                 rules.encrypting.push(name);
             }
         }
