@@ -45,7 +45,8 @@ impl BuildFolders {
         Ok(found)
     }
 
-    /// In all versions, exclusions are relative to the file.
+    /// Adds the roots and exclusions of the `buf.yaml` in `folder`, whose content is `config`. Version 2 of that format
+    /// lists `modules`, and earlier ones have a `build` section. In all versions, paths are relative to the file.
     fn add_buf(&mut self, folder: &Path, config: &Value, files: &[PathBuf]) {
         let Some(modules) = config["modules"].as_array() else {
             let roots: Vec<_> = paths(folder, &config["build"]["roots"]).collect();
@@ -58,18 +59,21 @@ impl BuildFolders {
         let mut included = Vec::new();
         for module in modules {
             let root = without_dots(&folder.join(module["path"].as_str().unwrap_or(".")));
-            let listed: Vec<_> = paths(folder, &module["includes"]).collect();
-            included.extend(if listed.is_empty() { vec![root.clone()] } else { listed });
+            let module_includes: Vec<_> = paths(folder, &module["includes"]).collect();
+            included.extend(if module_includes.is_empty() { vec![root.clone()] } else { module_includes });
             self.excluded.extend(paths(folder, &module["excludes"]));
             roots.push(root);
         }
 
         // `registrar.toml` cannot express Buf's `includes`, so exclude the largest folders that lie outside them.
-        let is_below = |file: &Path, folders: &[PathBuf]| folders.iter().any(|one| file.starts_with(one));
+        let is_below =
+            |file: &Path, folders: &[PathBuf]| folders.iter().any(|listed_folder| file.starts_with(listed_folder));
         for file in files.iter().filter(|file| file.extension().is_some_and(|ending| ending == "proto")) {
             if is_below(file, &roots) && !is_below(file, &included) {
-                let beside = file.ancestors().take_while(|path| !included.iter().any(|one| one.starts_with(path)));
-                self.excluded.extend(beside.last().map(Path::to_owned));
+                let paths_outside_includes = file
+                    .ancestors()
+                    .take_while(|path| !included.iter().any(|listed_folder| listed_folder.starts_with(path)));
+                self.excluded.extend(paths_outside_includes.last().map(Path::to_owned));
             }
         }
 

@@ -250,27 +250,33 @@ impl Repository {
         let schemas = ["av*", "proto", "json", "y*ml"].map(|extension| format!(":(icase)*.{extension}"));
         let paths: Vec<_> = paths.iter().map(|path| format!(":(literal){}", path.display())).chain(schemas).collect();
         let revision = self.resolve(revision)?;
-        let mut log: Vec<_> =
+        let mut arguments: Vec<_> =
             "log --first-parent -m --root --no-renames --no-show-signature --raw --no-abbrev --format=%H -z"
                 .split(' ')
                 .collect();
-        log.extend(["--end-of-options", &revision, "--"].into_iter().chain(paths.iter().map(String::as_str)));
-        let log = output(&self.top, &log)?;
+        arguments.extend(["--end-of-options", &revision, "--"].into_iter().chain(paths.iter().map(String::as_str)));
+        let log = output(&self.top, &arguments)?;
+        Ok(self.parse_raw_log(&log))
+    }
 
-        let mut words = log.split(|&byte| byte == 0);
+    /// Parses the output of `git log --raw --format=%H -z`, whose records end with a zero byte. Each commit id is
+    /// followed by two records for each changed file: `:OLD_MODE NEW_MODE OLD_ID NEW_ID STATUS`, and the file's name.
+    fn parse_raw_log(&self, log: &[u8]) -> Vec<Commit> {
+        let mut records = log.split(|&byte| byte == 0);
         let mut commits = Vec::<Commit>::new();
-        while let Some(word) = words.next() {
-            let word = String::from_utf8_lossy(word);
-            match word.split_whitespace().collect::<Vec<_>>()[..] {
+        while let Some(record) = records.next() {
+            let record = String::from_utf8_lossy(record);
+            match record.split_whitespace().collect::<Vec<_>>()[..] {
                 [id] => commits.push(Commit {
                     id: id.chars().take(SHORT_ID).collect(),
                     files: Vec::new(),
                     written: Blobs::new(),
                 }),
                 [_, mode, _, id, status] => {
-                    let Some((commit, name)) = commits.last_mut().zip(words.next()) else { continue };
+                    let Some((commit, name)) = commits.last_mut().zip(records.next()) else { continue };
                     let file = self.top.join(path_of(name));
-                    if mode.starts_with("100") {
+                    let is_plain_file = mode.starts_with("100");
+                    if is_plain_file {
                         commit.written.insert(
                             file.clone(),
                             Blob { id: id.to_owned(), is_link: false, home: self.top.as_path().into() },
@@ -281,7 +287,7 @@ impl Repository {
                 _ => {}
             }
         }
-        Ok(commits)
+        commits
     }
 }
 

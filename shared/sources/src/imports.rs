@@ -183,36 +183,38 @@ impl<'a> Reader<'a> {
         Ok(LinkedSchema::new(own, imports))
     }
 
-    /// Returns what a schema uses directly or not, dependencies first.
-    pub(crate) fn all_imports(&mut self, own: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
+    /// Returns the direct and indirect imports of `root_schema`, each after the imports that it needs itself.
+    pub(crate) fn all_imports(&mut self, root_schema: &Rc<SchemaText>) -> Result<Vec<Import>, Error> {
         // Avro refuses a second definition; JSON Schema needs a document under each name that refers to it.
-        let avro_names =
-            |one: &SchemaText| if one.schema_type == SchemaType::Avro { one.links.defined.clone() } else { Vec::new() };
-        let mut known = avro_names(own).into_iter().collect::<HashSet<_>>();
-        let mut all = Vec::new();
+        let avro_names = |text: &SchemaText| {
+            if text.schema_type == SchemaType::Avro { text.links.defined.clone() } else { Vec::new() }
+        };
+        let mut known_names = avro_names(root_schema).into_iter().collect::<HashSet<_>>();
+        let mut ordered_imports = Vec::new();
 
-        let top = Import { name: String::new(), schema: Rc::clone(own) };
-        let mut open = vec![(top, self.direct_imports(own)?, 0)];
-        while let Some((user, direct, next)) = open.last_mut() {
-            let Some(Import { name, schema }) = direct.get(*next) else {
-                all.extend(open.pop().map(|(done, ..)| done));
+        // The search is depth-first. A stack entry has a schema, its direct imports, and the index of the next one.
+        let top = Import { name: String::new(), schema: Rc::clone(root_schema) };
+        let mut stack = vec![(top, self.direct_imports(root_schema)?, 0)];
+        while let Some((importer, direct, next_index)) = stack.last_mut() {
+            let Some(Import { name, schema }) = direct.get(*next_index) else {
+                ordered_imports.extend(stack.pop().map(|(finished_import, ..)| finished_import));
                 continue;
             };
 
-            *next += 1;
-            let name = user.name_of(name);
-            if !known.contains(&name) {
+            *next_index += 1;
+            let name = importer.name_of(name);
+            if !known_names.contains(&name) {
                 let schema = Rc::clone(schema);
-                known.insert(name.clone());
-                known.extend(avro_names(&schema));
-                let inner = self.direct_imports(&schema)?;
-                open.push((Import { name, schema }, inner, 0));
+                known_names.insert(name.clone());
+                known_names.extend(avro_names(&schema));
+                let nested_imports = self.direct_imports(&schema)?;
+                stack.push((Import { name, schema }, nested_imports, 0));
             }
         }
 
         // The last one is the schema itself.
-        all.pop();
-        Ok(all)
+        ordered_imports.pop();
+        Ok(ordered_imports)
     }
 
     /// Returns what a schema uses itself, by the names in its text. An Avro file counts once, by its first type.
@@ -251,7 +253,7 @@ impl<'a> Reader<'a> {
         if path.is_none() && user.schema_type != SchemaType::Protobuf && !name.contains("://json-schema.org/") {
             // `pull` puts a document without an `$id` at the host and path of its URL.
             path = if name.contains("://") { first_with(&folders, &path_of_url(name)) } else { None };
-            if let Some(definer) = self.definer(user, name)? {
+            if let Some(definer) = self.find_defining_schema(user, name)? {
                 return Ok(Some(definer));
             }
         }
@@ -261,45 +263,60 @@ impl<'a> Reader<'a> {
         Ok(schemas.into_iter().next())
     }
 
-    /// Prefers the first root, then a definition at the top of its file, then the folder of the user, then a plain
-    /// file.
-    fn definer(&mut self, user: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
-        let resolved = user.resolved(name);
+    /// Returns the schema that defines `name`, an Avro type or `$id` that `importer` uses, or `None` if no file does.
+    ///
+    /// Among several, it prefers the first root, then a definition at the top of its file, then the importer's folder,
+    /// then a file that needs no conversion. A tie between different schemas is an error.
+    fn find_defining_schema(&mut self, importer: &SchemaText, name: &str) -> Result<Option<Rc<SchemaText>>, Error> {
+        let resolved = importer.resolved(name);
         let definitions = self.definitions_of(&resolved)?;
-        let rank = |one: &Definition| {
-            (one.root, one.is_nested, one.schema.path().parent() != user.path().parent(), one.schema.is_converted())
+        let rank = |definition: &Definition| {
+            (
+                definition.root,
+                definition.is_nested,
+                definition.schema.path().parent() != importer.path().parent(),
+                definition.schema.is_converted(),
+            )
         };
 
-        let mut found: Vec<_> = definitions.iter().filter(|one| one.schema.schema_type == user.schema_type).collect();
-        if found.len() > 1 {
-            let files: Vec<_> = found.iter().map(|one| one.schema.path()).collect();
-            found.retain(|one| {
-                self.tree.link_target(one.schema.path()).is_none_or(|target| !files.contains(&target.as_path()))
+        let mut candidates: Vec<_> =
+            definitions.iter().filter(|definition| definition.schema.schema_type == importer.schema_type).collect();
+        self.remove_links_and_old_versions(&mut candidates);
+
+        // An old commit cannot be repaired, so a tie is no error there, and the file that still exists wins.
+        candidates.sort_by_key(|definition| (rank(definition), !definition.schema.path().exists()));
+        if let [first, second, ..] = candidates[..]
+            && rank(first) == rank(second)
+        {
+            let tied_definitions = candidates.iter().copied().filter(|definition| rank(definition) == rank(first));
+            if !are_copies(tied_definitions, first) && !self.tree.is_from_git(importer.path()) {
+                let importer = &importer.label;
+                let first = &first.schema.label;
+                let second = &second.schema.label;
+                return Err(format!(
+                    "{importer} uses {name}, which both {first} and {second} define; keep one of them"
+                )
+                .into());
+            }
+        }
+        Ok(candidates.first().map(|definition| Rc::clone(&definition.schema)))
+    }
+
+    /// Removes each definition whose file is a symbolic link to another candidate, or an older version of one.
+    fn remove_links_and_old_versions(&self, candidates: &mut Vec<&Definition>) {
+        if candidates.len() > 1 {
+            let files: Vec<_> = candidates.iter().map(|candidate| candidate.schema.path()).collect();
+            candidates.retain(|candidate| {
+                self.tree.link_target(candidate.schema.path()).is_none_or(|target| !files.contains(&target.as_path()))
             });
         }
 
-        // A name that all versions of a series define means the newest.
-        let versions: Vec<_> = found.iter().filter_map(|one| self.version_of(one.schema.path())).collect();
-        found.retain(|one| {
-            self.version_of(one.schema.path())
-                .is_none_or(|own| !versions.iter().any(|other| other.series == own.series && other.number > own.number))
+        let versions: Vec<_> =
+            candidates.iter().filter_map(|candidate| self.version_of(candidate.schema.path())).collect();
+        candidates.retain(|candidate| {
+            let Some(version) = self.version_of(candidate.schema.path()) else { return true };
+            !versions.iter().any(|rival| rival.series == version.series && rival.number > version.number)
         });
-
-        // An old commit cannot be repaired, so there the copy that still exists counts.
-        found.sort_by_key(|one| (rank(one), !one.schema.path().exists()));
-        match found[..] {
-            [first, second, ..]
-                if rank(first) == rank(second)
-                    && !are_copies(found.iter().copied().filter(|one| rank(one) == rank(first)), first)
-                    && !self.tree.is_from_git(user.path()) =>
-            {
-                let user = &user.label;
-                let first = &first.schema.label;
-                let second = &second.schema.label;
-                Err(format!("{user} uses {name}, which both {first} and {second} define; keep one of them").into())
-            }
-            _ => Ok(found.first().map(|one| Rc::clone(&one.schema))),
-        }
     }
 
     /// The readers must be of one tree and one project.

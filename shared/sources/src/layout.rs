@@ -64,8 +64,9 @@ impl SubjectFolder {
 }
 
 impl Layout {
-    /// Finds the folders of subjects among `files`. With `needs_manifest`, files such as `v1.proto` alone do not make
-    /// one.
+    /// Finds the folders that each stand for one subject. Their only schema files are versions, such as `v1.proto`, and
+    /// the manifest `subject.json`, which must have no unknown key. With `needs_manifest`, versions alone are not
+    /// enough.
     pub(crate) fn find(reader: &Reader<'_>, files: &[PathBuf], needs_manifest: bool) -> Result<Self, Error> {
         let mut folders = BTreeMap::<&Path, Vec<&PathBuf>>::new();
         for file in files.iter().filter(|file| Syntax::of(file).is_some()) {
@@ -73,27 +74,30 @@ impl Layout {
         }
 
         let mut layout = Self::default();
-        for (folder, all) in folders {
-            let files: BTreeMap<_, _> =
-                all.iter().filter_map(|file| Some((number_of(file)?, (*file).clone()))).collect();
-            let path = folder.join(MANIFEST);
-            let has_manifest = all.contains(&&path);
-            if files.len() + usize::from(has_manifest) < all.len() || (needs_manifest && !has_manifest) {
+        for (folder, folder_files) in folders {
+            let version_files: BTreeMap<_, _> =
+                folder_files.iter().filter_map(|file| Some((number_of(file)?, (*file).clone()))).collect();
+            let manifest_path = folder.join(MANIFEST);
+            let has_manifest = folder_files.contains(&&manifest_path);
+            let has_unrelated_files = version_files.len() + usize::from(has_manifest) < folder_files.len();
+            if has_unrelated_files || (needs_manifest && !has_manifest) {
                 continue;
             }
 
             let mut manifest = Value::Null;
             if has_manifest {
-                let text = reader.tree.read(&path).map_err(|error| unreadable(&path, &error))?.into_text();
-                manifest = serde_json::from_str(&text).map_err(|error| format!("{}: {error}", reader.label(&path)))?;
+                let text =
+                    reader.tree.read(&manifest_path).map_err(|error| unreadable(&manifest_path, &error))?.into_text();
+                manifest = serde_json::from_str(&text)
+                    .map_err(|error| format!("{}: {error}", reader.label(&manifest_path)))?;
             }
 
-            let is_member =
+            let is_manifest_key =
                 |key: &String| ["subject", "settings", "versions", "highestId", "entries"].contains(&key.as_str());
-            if manifest.as_object().is_none_or(|members| members.keys().all(is_member)) {
+            if manifest.as_object().is_none_or(|members| members.keys().all(is_manifest_key)) {
                 let name = folder.file_name().unwrap_or_default().to_string_lossy();
                 let subject = Subject::parse(manifest["subject"].as_str().unwrap_or(&name));
-                layout.0.insert(folder.to_owned(), SubjectFolder { subject, manifest, files });
+                layout.0.insert(folder.to_owned(), SubjectFolder { subject, manifest, files: version_files });
             }
         }
         Ok(layout)

@@ -460,33 +460,34 @@ impl Project {
         Some(SettingPlace::Project(self.label()?, setting.map(|found| self.line_of(found))))
     }
 
+    /// Returns the settings of a file or Avro type. Those of its first matching rule override the project's defaults.
     pub(crate) fn settings<'a>(&self, target: impl Into<RuleTarget<'a>>, root: &Path) -> Settings {
         let target = target.into();
         let file = target.file;
         let name = self.folder.as_ref().map(|folder| relative(file, folder));
 
         let rule = self.rule(target, root);
-        let all = &self.section;
-        let level = rule.and_then(|rule| rule.level.as_ref()).or(all.level.as_ref());
-        let policy = rule.and_then(|rule| rule.policy.as_ref()).or(all.policy.as_ref());
+        let defaults = &self.section;
+        let level = rule.and_then(|rule| rule.level.as_ref()).or(defaults.level.as_ref());
+        let policy = rule.and_then(|rule| rule.policy.as_ref()).or(defaults.policy.as_ref());
 
         Settings {
             level: level.map(|level| level.get_ref().0),
             policy: policy.map(|policy| policy.get_ref().0),
             level_place: self.place_of(level),
             policy_place: self.place_of(policy),
-            lint: all.lint.and(rule.map(|rule| &rule.lint)),
+            lint: defaults.lint.and(rule.map(|rule| &rule.lint)),
             exposed_fields: BTreeSet::new(),
             accepted: Arc::clone(
                 self.accept_list
-                    .get_or_init(|| AcceptList::new(self.folder.as_deref(), &all.accept, &self.text).into()),
+                    .get_or_init(|| AcceptList::new(self.folder.as_deref(), &defaults.accept, &self.text).into()),
             ),
             name,
-            normalize: rule.and_then(|rule| rule.normalize).or(all.normalize),
-            inline: rule.and_then(|rule| rule.inline).or(all.inline),
+            normalize: rule.and_then(|rule| rule.normalize).or(defaults.normalize),
+            inline: rule.and_then(|rule| rule.inline).or(defaults.inline),
             version: self.version_of(file, root),
-            metadata: merged(all.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
-            rules: merged(all.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
+            metadata: merged(defaults.metadata.clone(), rule.and_then(|rule| rule.metadata.clone())),
+            rules: merged(defaults.rules.clone(), rule.and_then(|rule| rule.rules.clone())),
         }
     }
 }

@@ -4,13 +4,14 @@ mod levels;
 mod names;
 mod refresh;
 pub(crate) mod rules;
+mod writing;
 
 use crate::bundle::bundle_documents;
 use crate::input::Syntax;
 use crate::push::{VERSION_PROPERTY, compare_spelling};
 use crate::registered;
 use crate::text::{LinkedSchema, SchemaText};
-use crate::tree::{real_path, relative, with_slashes};
+use crate::tree::with_slashes;
 use registrar_api::{SchemaReference, SchemaString};
 use registrar_client::{Error, RegistryClient, Reporter, Whole, calls};
 use registrar_formats::json_text::indented;
@@ -22,8 +23,6 @@ use rules::Destination;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashMap, HashSet};
-use std::fs;
-use std::io::Write;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
@@ -97,23 +96,29 @@ struct RequiredFile {
 }
 
 impl RequestedSchema {
-    /// Gives each file its path. So far an import has the name of its reference.
-    fn placed(language: SchemaType, mut own: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
-        own.file = with_extension(&names::make_safe_path(Subject::parse(&own.subject).name()), language);
-        check_inside(Path::new(&own.file), &own.source)?;
+    /// Gives the requested schema and each of its imports a path in the folder. On entry, an import's `file` is the
+    /// name of its reference. JSON Schemas, including the requested one, are placed where their `$ref`s lead.
+    fn placed(language: SchemaType, mut requested_file: PulledFile, imports: Vec<PulledFile>) -> Result<Self, Error> {
+        requested_file.file =
+            with_extension(&names::make_safe_path(Subject::parse(&requested_file.subject).name()), language);
+        check_inside(Path::new(&requested_file.file), &requested_file.source)?;
 
-        let mut needed = Vec::new();
+        let mut required_files = Vec::new();
         if language == SchemaType::Json {
-            let texts: Vec<_> =
-                imports.iter().map(|one| NamedText { name: one.file.clone(), text: one.text.clone() }).collect();
-            for one in document_paths(&own.file, &own.text, &texts).map_err(|why| format!("{}: {why}", own.source))? {
-                match one.reference {
-                    Some(at) => needed.push(RequiredFile {
-                        pulled: PulledFile { file: one.path, ..imports[at].clone() },
-                        url: one.url,
-                        is_found_by_id: one.is_found_by_id,
+            let texts: Vec<_> = imports
+                .iter()
+                .map(|document| NamedText { name: document.file.clone(), text: document.text.clone() })
+                .collect();
+            for document in document_paths(&requested_file.file, &requested_file.text, &texts)
+                .map_err(|why| format!("{}: {why}", requested_file.source))?
+            {
+                match document.reference {
+                    Some(import_index) => required_files.push(RequiredFile {
+                        pulled: PulledFile { file: document.path, ..imports[import_index].clone() },
+                        url: document.url,
+                        is_found_by_id: document.is_found_by_id,
                     }),
-                    None => own.file = one.path,
+                    None => requested_file.file = document.path,
                 }
             }
         } else {
@@ -121,11 +126,11 @@ impl RequestedSchema {
                 if language == SchemaType::Avro {
                     pulled.file = with_extension(&pulled.file, language);
                 }
-                needed.push(RequiredFile { pulled, url: None, is_found_by_id: false });
+                required_files.push(RequiredFile { pulled, url: None, is_found_by_id: false });
             }
         }
 
-        Ok(Self { language, own, imports: needed })
+        Ok(Self { language, own: requested_file, imports: required_files })
     }
 
     /// Returns its text with the documents inside that a validator would fetch, unless the user has asked for those
@@ -183,55 +188,62 @@ impl<'a> Pull<'a> {
     /// Reads a version, or `latest`, with all that it refers to.
     pub async fn add(&mut self, subject: &str, version: &str) -> Result<(), Error> {
         self.has_numbered_version |= version != "latest";
-        let mut waiting = vec![(None, Subject::parse(subject), version.to_owned())];
-        let mut found = Vec::new();
-        let mut seen = HashSet::new();
+        // The requested schema comes first, and is the only entry without the name of a reference.
+        let mut pending_versions = vec![(None, Subject::parse(subject), version.to_owned())];
+        let mut pulled_files = Vec::new();
+        let mut seen_names = HashSet::new();
         let mut language = SchemaType::Avro;
 
-        while let Some((name, subject, version)) = waiting.pop() {
+        while let Some((reference_name, subject, version)) = pending_versions.pop() {
             // As in the registry, the first use of a name decides.
-            if !seen.insert(name.clone()) {
+            if !seen_names.insert(reference_name.clone()) {
                 continue;
             }
-            if found.len() == MAX_FILES {
+            if pulled_files.len() == MAX_FILES {
                 return Err(format!("the schema refers to more than {MAX_FILES} others").into());
             }
 
-            let call =
-                calls::version(&subject, &version).flag("deleted", !found.is_empty()).read_as::<SchemaString<'_>>();
-            let Whole { typed: answer, json } = self
+            // A reference may point to a soft-deleted version.
+            let is_import = !pulled_files.is_empty();
+            let call = calls::version(&subject, &version).flag("deleted", is_import).read_as::<SchemaString<'_>>();
+            let Whole { typed: response, json } = self
                 .client
                 .schema(call)
                 .await
                 .map_err(Error::from)
                 .map_err(|why| why.kind.because(format!("{subject}@{version}: {why}")))?;
-            let source = format!("{subject}@{}", answer.version.map_or(version, |number| number.to_string()));
+            let source = format!("{subject}@{}", response.version.map_or(version, |number| number.to_string()));
             if has_authored_metadata(&json["metadata"]) || !json["ruleSet"].is_null() {
                 self.reporter.warn(&format!("the metadata and rules of {source} are not pulled; `registrar export --folder DIR --only SUBJECT` keeps them"));
             }
 
-            let own = Rc::new(registered::text_of(&answer, source.clone())?);
-            let references = answer.references;
-            if found.is_empty() {
-                language = own.schema_type;
+            let schema = Rc::new(registered::text_of(&response, source.clone())?);
+            let references = response.references;
+            if !is_import {
+                language = schema.schema_type;
             }
-            for one in references.iter().rev().cloned().map(Reference::from) {
-                waiting.push((Some(one.name.clone()), one.target(subject.context()), one.version.to_string()));
+            for reference in references.iter().rev().cloned().map(Reference::from) {
+                pending_versions.push((
+                    Some(reference.name.clone()),
+                    reference.target(subject.context()),
+                    reference.version.to_string(),
+                ));
             }
 
-            let text = self.file_text(own, &subject, references).await?;
-            found.push(PulledFile {
-                file: name.unwrap_or_default(),
+            let text = self.file_text(schema, &subject, references).await?;
+            pulled_files.push(PulledFile {
+                file: reference_name.unwrap_or_default(),
                 source,
                 text,
                 subject: subject.to_string(),
                 subjects: vec![subject.to_string()],
-                version: answer.version.unwrap_or_default(),
+                version: response.version.unwrap_or_default(),
                 ..PulledFile::default()
             });
         }
 
-        self.asked.push(RequestedSchema::placed(language, found.remove(0), found)?);
+        let requested_file = pulled_files.remove(0);
+        self.asked.push(RequestedSchema::placed(language, requested_file, pulled_files)?);
         Ok(())
     }
 
@@ -258,37 +270,42 @@ impl<'a> Pull<'a> {
         Ok(format!("{}\n", text.trim_end()))
     }
 
-    /// Over the years, schemas come to refer to old versions of each other. A tree has one text for each subject.
-    async fn align_imports(&self, asked: &mut [RequestedSchema]) -> Result<(), Error> {
-        let mut chosen: HashMap<_, _> = asked.iter().map(|one| (one.own.subject.clone(), one.own.clone())).collect();
-        let mut outdated = HashSet::new();
-        for user in asked.iter_mut() {
-            if user.language == SchemaType::Avro {
+    /// Makes all files of a requested subject have the same text, because a tree that is pushed again has one text for
+    /// each subject.
+    ///
+    /// A schema may refer to an older version of a requested subject. If the two versions differ only in spelling, the
+    /// older text is used everywhere. Otherwise the requested text is, with a warning.
+    async fn align_imports(&self, requested: &mut [RequestedSchema]) -> Result<(), Error> {
+        let mut file_by_subject: HashMap<_, _> =
+            requested.iter().map(|schema| (schema.own.subject.clone(), schema.own.clone())).collect();
+        let mut outdated_versions = HashSet::new();
+        for importer in requested.iter_mut() {
+            if importer.language == SchemaType::Avro {
                 // An Avro file has its own copy of each type.
-                user.imports.retain(|import| !chosen.contains_key(&import.pulled.subject));
+                importer.imports.retain(|import| !file_by_subject.contains_key(&import.pulled.subject));
             }
-            for RequiredFile { pulled, .. } in &user.imports {
-                let Some(latest) = chosen.get_mut(&pulled.subject) else { continue };
-                if pulled.version >= latest.version || pulled.text == latest.text {
+            for RequiredFile { pulled, .. } in &importer.imports {
+                let Some(chosen_file) = file_by_subject.get_mut(&pulled.subject) else { continue };
+                if pulled.version >= chosen_file.version || pulled.text == chosen_file.text {
                     continue;
                 }
 
-                if !outdated.contains(&pulled.source) && self.is_spelling_of(latest, pulled).await? {
-                    latest.take_text_of(pulled);
+                if !outdated_versions.contains(&pulled.source) && self.is_spelling_of(chosen_file, pulled).await? {
+                    chosen_file.take_text_of(pulled);
                     continue;
                 }
-                outdated.insert(pulled.source.clone());
+                outdated_versions.insert(pulled.source.clone());
                 self.reporter.warn(&format!(
                     "{} refers to {}, and the folder gets {}; `push` will give {} a new version",
-                    user.own.source, pulled.source, latest.source, user.own.subject
+                    importer.own.source, pulled.source, chosen_file.source, importer.own.subject
                 ));
             }
         }
 
-        for RequestedSchema { own, imports, .. } in asked {
+        for RequestedSchema { own, imports, .. } in requested {
             for pulled in imports.iter_mut().map(|import| &mut import.pulled).chain([own]) {
-                if let Some(text) = chosen.get(&pulled.subject) {
-                    pulled.take_text_of(text);
+                if let Some(subject_file) = file_by_subject.get(&pulled.subject) {
+                    pulled.take_text_of(subject_file);
                 }
             }
         }
@@ -300,38 +317,47 @@ impl<'a> Pull<'a> {
         Ok(compare_spelling(&read(later).await?, &read(earlier).await?)? != Likeness::Different)
     }
 
-    async fn merge(&mut self, asked: &[RequestedSchema]) -> Result<(), Error> {
-        let texts: HashSet<_> = asked.iter().map(|one| &one.own.text).collect();
-        for RequiredFile { pulled, is_found_by_id, .. } in asked.iter().flat_map(|one| &one.imports) {
-            if !(*is_found_by_id && texts.contains(&pulled.text)) {
-                self.keep(pulled.clone()).await?;
+    /// Collects the requested schemas and their imports in `self.files`, so that a shared file is written only once.
+    async fn merge(&mut self, requested: &[RequestedSchema]) -> Result<(), Error> {
+        let requested_texts: HashSet<_> = requested.iter().map(|schema| &schema.own.text).collect();
+        for RequiredFile { pulled, is_found_by_id, .. } in requested.iter().flat_map(|schema| &schema.imports) {
+            // A document that is found by its `$id` can have any path, so the requested file serves as the import.
+            let is_supplied = *is_found_by_id && requested_texts.contains(&pulled.text);
+            if !is_supplied {
+                self.add_file(pulled.clone()).await?;
             }
         }
 
-        for RequestedSchema { language, own, .. } in asked {
+        for RequestedSchema { language, own: requested_file, .. } in requested {
             // A file that is also imported is written once, since protoc refuses a second definition.
             let has_definitions = *language == SchemaType::Protobuf
-                && ["message ", "enum ", "service ", "extend "].iter().any(|word| own.text.contains(word));
+                && ["message ", "enum ", "service ", "extend "].iter().any(|word| requested_file.text.contains(word));
             let is_tree = self.is_tree;
-            let is_same_file = |other: &&mut PulledFile| {
-                (has_definitions || (is_tree && other.subject == own.subject)) && other.text == own.text
+            let is_same_file = |known_file: &&mut PulledFile| {
+                (has_definitions || (is_tree && known_file.subject == requested_file.subject))
+                    && known_file.text == requested_file.text
             };
-            match self.files.values_mut().filter(is_same_file).min_by_key(|other| other.subject != own.subject) {
-                Some(other) => other.add_subjects(&own.subjects),
-                None => self.keep(own.clone()).await?,
+            // Among equal files, the one of the same subject is preferred.
+            let equal_files = self.files.values_mut().filter(is_same_file);
+            match equal_files.min_by_key(|known_file| known_file.subject != requested_file.subject) {
+                Some(known_file) => known_file.add_subjects(&requested_file.subjects),
+                None => self.add_file(requested_file.clone()).await?,
             }
         }
 
-        let subjects = asked.iter().map(|one| &one.own.subject).collect();
-        for one in asked {
-            if let Some((text, file)) = one.bundle(&subjects)?.zip(self.files.get_mut(Path::new(&one.own.file))) {
+        // A JSON Schema gets the documents inside it that a validator would otherwise fetch by URL.
+        let requested_subjects = requested.iter().map(|schema| &schema.own.subject).collect();
+        for schema in requested {
+            if let Some((text, file)) =
+                schema.bundle(&requested_subjects)?.zip(self.files.get_mut(Path::new(&schema.own.file)))
+            {
                 file.text = text;
             }
         }
         Ok(())
     }
 
-    async fn keep(&mut self, mut pulled: PulledFile) -> Result<(), Error> {
+    async fn add_file(&mut self, mut pulled: PulledFile) -> Result<(), Error> {
         let path = PathBuf::from(&pulled.file);
         check_inside(&path, &pulled.source)?;
         pulled.file = with_slashes(&path);
@@ -392,34 +418,49 @@ impl<'a> Pull<'a> {
         }
     }
 
-    /// Decides the path and the text of each file.
+    /// Fills `self.files` with the path and text of each file to write.
+    ///
+    /// A tree (`is_tree`) is a pull that is meant to be pushed again, so each subject gets exactly one file, and the
+    /// files of an existing project are reused. With `replaces`, pulling the latest version of a subject that the
+    /// project has makes the pull a tree too.
     async fn place_files(&mut self, destination: &mut Destination, replaces: bool) -> Result<(), Error> {
-        let mut asked = std::mem::take(&mut self.asked);
-        let mut owners = Vec::new();
-        if self.is_tree || (replaces && !self.has_numbered_version) {
+        let mut requested = std::mem::take(&mut self.asked);
+
+        let mut project_nodes = Vec::new();
+        let may_update_project = self.is_tree || (replaces && !self.has_numbered_version);
+        if may_update_project {
             match destination.read_owners() {
-                Ok(units) => owners = units,
+                Ok(units) => project_nodes = units,
                 Err(why) => {
                     self.reporter.warn(&format!("the subjects are not matched with the project's files: {why}"));
                 }
             }
-            self.is_tree = self.is_tree
-                || asked.iter().any(|schema| owners.iter().any(|unit| unit.subjects.contains(&schema.own.subject)));
+            let has_project_file =
+                |schema: &RequestedSchema| project_nodes.iter().any(|unit| unit.subjects.contains(&schema.own.subject));
+            if requested.iter().any(has_project_file) {
+                self.is_tree = true;
+            }
         }
 
         if self.is_tree {
-            self.align_imports(&mut asked).await?;
-            names::separate_names(&mut asked);
+            self.align_imports(&mut requested).await?;
+            names::separate_names(&mut requested);
         }
-        self.merge(&asked).await?;
+        self.merge(&requested).await?;
         self.add_built_in();
         if self.is_tree && destination.search.project.exists() {
-            Box::pin(self.place_in_project(&asked, &owners, destination)).await?;
+            Box::pin(self.place_in_project(&requested, &project_nodes, destination)).await?;
         }
 
-        let imports = asked.iter().flat_map(|schema| &schema.imports).map(|import| &import.pulled);
+        self.record_sources(&requested);
+        Ok(())
+    }
+
+    /// Records, for the report, the `subject@version` of each further subject that a file stands for.
+    fn record_sources(&mut self, requested: &[RequestedSchema]) {
+        let imports = requested.iter().flat_map(|schema| &schema.imports).map(|import| &import.pulled);
         let sources: HashMap<_, _> = imports
-            .chain(asked.iter().map(|schema| &schema.own))
+            .chain(requested.iter().map(|schema| &schema.own))
             .map(|pulled| (&pulled.subject, &pulled.source))
             .collect();
         for file in self.files.values_mut() {
@@ -429,83 +470,5 @@ impl<'a> Pull<'a> {
                 file.source = file.further_sources.remove(0);
             }
         }
-        Ok(())
-    }
-
-    /// Names a changed file whose subject the user has not selected, since it may have had edits that were not pushed.
-    fn write_file(&self, target: &Path, pulled: &PulledFile, selection: &HashSet<String>) -> std::io::Result<()> {
-        let is_selected = pulled.subjects.iter().any(|subject| selection.contains(subject));
-        let changes_import = !is_selected && target.exists() && fs::read(target)? != pulled.text.as_bytes();
-
-        fs::write(target, &pulled.text)?;
-        if changes_import {
-            let name = target.strip_prefix(".").unwrap_or(target).display();
-            self.reporter.warn(&format!("overwrote {name} ({}), which a pulled schema imports", pulled.source));
-        }
-        Ok(())
-    }
-
-    /// Writes the files, and returns them. A file with another content is replaced only with `replaces`.
-    pub async fn write(
-        mut self,
-        folder: &Path,
-        environment: Option<&str>,
-        replaces: bool,
-    ) -> Result<Vec<PulledFile>, Error> {
-        let mut destination = Destination::find(folder, environment)?;
-        let selection: HashSet<_> = self.asked.iter().map(|schema| schema.own.subject.clone()).collect();
-        self.place_files(&mut destination, replaces).await?;
-        let files: Vec<_> = self.files.values().collect();
-        // Without rules, two files with one record would have one subject, and could not even be checked.
-        let rules = destination.plan_rules(&files, self.is_tree || self.repeats_a_record())?;
-
-        // Every target is checked first, so that a refusal leaves the folder as it was.
-        let error_at = |path: &Path, why: &dyn std::fmt::Display| Error::from(format!("{}: {why}", path.display()));
-        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
-            let target = folder.join(path);
-            for ancestor in path.ancestors().filter(|ancestor| ancestor.file_name().is_some()) {
-                if folder.join(ancestor).is_symlink() {
-                    return Err(error_at(
-                        &folder.join(ancestor),
-                        &"it is a link, which may lead out of the folder; nothing is written",
-                    ));
-                }
-                if ancestor != path && (self.files.contains_key(ancestor) || folder.join(ancestor).is_file()) {
-                    return Err(error_at(
-                        &folder.join(ancestor),
-                        &"it would be a file and a folder; nothing is written",
-                    ));
-                }
-            }
-
-            let may_overwrite = replaces && target.is_file() && (pulled.is_of_project || Syntax::of(path).is_some());
-            if target.exists()
-                && !may_overwrite
-                && fs::read(&target).map_err(|error| error_at(&target, &error))? != pulled.text.as_bytes()
-            {
-                return Err(error_at(&target, &"it exists with different content; --replace overwrites schema files"));
-            }
-        }
-
-        for (path, pulled) in self.files.iter().filter(|(_, pulled)| !pulled.is_kept) {
-            let target = folder.join(path);
-            fs::create_dir_all(target.parent().unwrap_or(folder)).map_err(|error| error_at(&target, &error))?;
-            self.write_file(&target, pulled, &selection).map_err(|error| error_at(&target, &error))?;
-        }
-
-        names::warn_of_case_collisions(&files, self.reporter);
-        destination.warn_of_lost_subjects(&files, self.reporter);
-
-        if let Some((path, text)) = rules {
-            let partial = path.with_added_extension("part");
-            let written = fs::File::create_new(&partial).and_then(|mut file| file.write_all(text.as_bytes()));
-            written.and_then(|()| fs::rename(&partial, &path)).map_err(|error| error_at(&partial, &error))?;
-            self.add_own_text(relative(&path, &real_path(folder)?), "rules", &text);
-        }
-
-        if self.is_tree {
-            self.warn_of_other_levels(&destination).await;
-        }
-        Ok(self.files.into_values().filter(|file| !file.source.is_empty()).collect())
     }
 }

@@ -77,6 +77,13 @@ pub(crate) struct Listing<'a> {
     pub(crate) rest: SchemaSet,
 }
 
+impl Listing<'_> {
+    fn add_unread(&mut self, root: &Path, file: &Path, why: String) {
+        let unread = UnreadableFile { label: self.reader.label(file), why, digest: self.reader.tree.digest(file) };
+        self.rest.unread.insert(file.strip_prefix(root).unwrap_or(file).to_owned(), unread);
+    }
+}
+
 impl SchemaSet {
     /// Returns a set of one schema.
     pub fn of(schema: LinkedSchema) -> Self {
@@ -319,40 +326,44 @@ impl FileSearch {
         Ok(Reader::new(tree, &self.project, origin, shown, roots))
     }
 
+    /// Reads the schemas at `path`, without linking their imports. The path is a folder, a file, or `FILE#TYPE` for one
+    /// type of a file. `origin` begins each label, such as `git:main:`, and is empty for the disk.
     pub(crate) fn list<'a>(&'a self, tree: &'a FileTree<'a>, origin: &str, path: &Path) -> Result<Listing<'a>, Error> {
-        let (path, member) = split_member(path);
-        let real = tree.real_path(path)?;
-        let is_folder = if matches!(tree, FileTree::Disk) { path.is_dir() } else { !tree.has(&real) };
+        let (path, type_name) = split_member(path);
+        let resolved_path = tree.real_path(path)?;
+        let is_folder = if matches!(tree, FileTree::Disk) { path.is_dir() } else { !tree.has(&resolved_path) };
         if is_folder {
-            return self.list_folder(self.reader(tree, origin, path, &real)?, &real);
+            return self.list_folder(self.reader(tree, origin, path, &resolved_path)?, &resolved_path);
         }
 
-        let folder = real.parent().unwrap_or(&real);
+        let folder = resolved_path.parent().unwrap_or(&resolved_path);
         let reader = self.reader(tree, origin, path.parent().unwrap_or(path), folder)?;
         let label = format!("{origin}{}", path.display());
-        let text = Self::text_of(tree, path, &real).map_err(|error| format!("cannot read {label}: {error}"))?;
+        let text =
+            Self::text_of(tree, path, &resolved_path).map_err(|error| format!("cannot read {label}: {error}"))?;
 
         // A link may lead to a file of another name, and the name that the user gave decides the syntax.
-        let file = if Syntax::of(&real) == Syntax::of(path) {
-            real.clone()
+        let file = if Syntax::of(&resolved_path) == Syntax::of(path) {
+            resolved_path.clone()
         } else {
             folder.join(path.file_name().unwrap_or_default())
         };
         let mut schemas = reader
             .schemas_of(SourceFile { path: file, label: label.clone(), text }, ReadReason::Named(self.language))?;
 
-        if let Some(name) = member {
+        if let Some(name) = type_name {
             schemas = schemas.first().and_then(|whole| whole.listed_types()).unwrap_or(schemas);
-            let is_named = |full: &String| is_name_of(name, full);
-            schemas.retain(|one| one.fault.is_some() || one.links.defined.first().is_some_and(is_named));
+            let is_named = |full_name: &String| is_name_of(name, full_name);
+            schemas.retain(|schema| schema.fault.is_some() || schema.links.defined.first().is_some_and(is_named));
             if schemas.is_empty() && origin.is_empty() {
                 return Err(format!("{label} has no type {name}").into());
             }
         }
 
         let mut layout = Layout::default();
-        if number_of(&real).is_some() {
-            // Only a manifest can name the folders beside this one.
+        if number_of(&resolved_path).is_some() {
+            // A file such as `v2.avsc` may be a version of its folder's subject. If the folder has a manifest, that can
+            // refer to the folders beside it.
             let layout_root = match folder.parent() {
                 Some(parent) if tree.has(&folder.join(MANIFEST)) => parent,
                 _ => folder,
@@ -372,10 +383,13 @@ impl FileSearch {
         }
     }
 
-    fn list_folder<'a>(&self, mut reader: Reader<'a>, root: &Path) -> Result<Listing<'a>, Error> {
+    /// Reads the schemas below `root`, except for excluded files, and for links and copies that repeat another file.
+    /// The listing's `rest` records the files that hold no schema or were not read.
+    fn list_folder<'a>(&self, reader: Reader<'a>, root: &Path) -> Result<Listing<'a>, Error> {
         let tree = reader.tree;
         let mut files = tree.files_below(root)?;
         files.retain(|file| !file.ends_with(MANIFEST) || !self.project.excludes(file, root));
+        // A subject's manifest can refer to the folders beside its own.
         let files_of_parent = match root.parent() {
             Some(parent) if tree.has(&root.join(MANIFEST)) => Some(tree.files_below(parent)?),
             _ => None,
@@ -383,68 +397,64 @@ impl FileSearch {
         let layout = Layout::find(&reader, files_of_parent.as_ref().unwrap_or(&files), self.project.exists())?;
         files.retain(|file| tree.wants(file) && !self.project.excludes(file, root) && !layout.passes_over(file));
 
-        let mut schemas = Vec::new();
-        let mut rest = SchemaSet { is_folder: true, ..SchemaSet::default() };
+        let rest = SchemaSet { is_folder: true, ..SchemaSet::default() };
+        let mut listing = Listing { reader, layout, schemas: Vec::new(), rest };
         for file in files {
-            let syntax = reader.syntax_of(&file);
-            let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
-            let label = reader.label(&file);
-
-            let is_version = syntax.is_some() && reader.version_of(&file).is_some();
-            if is_version
-                && tree.link_target(&file).is_some_and(|target| reader.version_of(&target) == reader.version_of(&file))
-            {
-                continue;
-            }
-
-            let is_declared =
-                syntax.is_some() && (self.project.lists_subjects_of(&file, root) || reader.is_broken_version(&file));
-            let reason = if is_declared || layout.version(&file).is_some() {
-                ReadReason::Named(None)
-            } else {
-                ReadReason::Found
-            };
-            let why = match syntax.map(|_| reader.read(&file, reason)) {
-                Some(Ok(found)) if found.is_empty() => {
-                    rest.others.insert(key, label);
-                    continue;
-                }
-                Some(Ok(found)) => {
-                    schemas.extend(
-                        found.into_iter().filter(|one| self.language.is_none_or(|only| only == one.schema_type)),
-                    );
-                    continue;
-                }
-                Some(Err(error)) if tree::is_no_text(&error) => error.to_string(),
-                Some(Err(error)) => return Err(unreadable(&file, &error)),
-                None if is_of_other_syntax(tree, &file) => {
-                    format!("it is not an {EXTENSIONS} file, and no rule of registrar.toml gives it a `type`")
-                }
-                None if file.is_symlink() && file.is_dir() => {
-                    "it is a link to a folder; give that folder as a path".to_owned()
-                }
-                None => continue,
-            };
-            rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
+            self.list_file(&mut listing, root, &file)?;
         }
 
-        self.drop_links(tree, root, &mut schemas);
-        for own in std::mem::take(&mut schemas) {
-            if reader.resolve_copy(Rc::clone(&own))?.path() == own.path() {
-                schemas.push(own);
+        self.drop_links(tree, root, &mut listing.schemas);
+        for schema in std::mem::take(&mut listing.schemas) {
+            let is_original = listing.reader.resolve_copy(Rc::clone(&schema))?.path() == schema.path();
+            if is_original {
+                listing.schemas.push(schema);
             }
         }
 
         for file in tree.hidden_below(root).into_iter().filter(|file| tree.wants(file)) {
-            if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut reader, &file) {
-                let label = reader.label(&file);
-                let why = "it is hidden and was not given as a path".to_owned();
-                let key = file.strip_prefix(root).unwrap_or(&file).to_owned();
-                rest.unread.insert(key, UnreadableFile { label, why, digest: tree.digest(&file) });
+            if !self.project.excludes(&file, root) && self.is_hidden_schema(&mut listing.reader, &file) {
+                listing.add_unread(root, &file, "it is hidden and was not given as a path".to_owned());
             }
         }
+        Ok(listing)
+    }
 
-        Ok(Listing { reader, layout, schemas, rest })
+    /// Adds the schemas of one file below `root` to the listing, or records why a likely schema file gives none.
+    fn list_file(&self, listing: &mut Listing<'_>, root: &Path, file: &Path) -> Result<(), Error> {
+        let reader = &mut listing.reader;
+        let tree = reader.tree;
+        if reader.syntax_of(file).is_none() {
+            if is_of_other_syntax(tree, file) {
+                let why = format!("it is not an {EXTENSIONS} file, and no rule of registrar.toml gives it a `type`");
+                listing.add_unread(root, file, why);
+            } else if file.is_symlink() && file.is_dir() {
+                listing.add_unread(root, file, "it is a link to a folder; give that folder as a path".to_owned());
+            }
+            return Ok(());
+        }
+
+        let is_link_to_same_version = reader.version_of(file).is_some()
+            && tree.link_target(file).is_some_and(|target| reader.version_of(&target) == reader.version_of(file));
+        if is_link_to_same_version {
+            return Ok(());
+        }
+
+        let must_be_schema = self.project.lists_subjects_of(file, root)
+            || reader.is_broken_version(file)
+            || listing.layout.version(file).is_some();
+        let reason = if must_be_schema { ReadReason::Named(None) } else { ReadReason::Found };
+        match reader.read(file, reason) {
+            Ok(schemas) if schemas.is_empty() => {
+                listing.rest.others.insert(file.strip_prefix(root).unwrap_or(file).to_owned(), reader.label(file));
+            }
+            Ok(mut schemas) => {
+                schemas.retain(|schema| self.language.is_none_or(|language| language == schema.schema_type));
+                listing.schemas.extend(schemas);
+            }
+            Err(error) if tree::is_no_text(&error) => listing.add_unread(root, file, error.to_string()),
+            Err(error) => return Err(unreadable(file, &error)),
+        }
+        Ok(())
     }
 
     /// A link and its target are one schema, unless their paths give them different subjects.
@@ -473,11 +483,15 @@ impl FileSearch {
             && (!is_data_format || reader.tree.may_hold_schema(file))
     }
 
+    /// Turns a listing into a set, in which each schema has its imports, subjects and settings.
+    ///
+    /// If the listing is one version file, such as `v3.avsc`, the versions before it are added as history only. A
+    /// single file gets an empty path as its key, so that it can be paired with a file of any name.
     fn linked(&self, listing: Listing<'_>) -> Result<SchemaSet, Error> {
         let Listing { mut reader, layout, schemas, rest: mut set } = listing;
         let root = reader.roots[0].clone();
 
-        let named_file = if set.is_folder { None } else { schemas.first().map(|one| one.path().to_owned()) };
+        let named_file = if set.is_folder { None } else { schemas.first().map(|schema| schema.path().to_owned()) };
         let mut earlier_versions = Vec::new();
         for file in named_file.iter().flat_map(|file| layout.versions_before(file)) {
             earlier_versions
@@ -485,17 +499,17 @@ impl FileSearch {
         }
 
         let is_single = !set.is_folder && schemas.len() == 1;
-        for own in schemas.into_iter().chain(earlier_versions) {
-            let (file, member) = own.identity();
+        for text in schemas.into_iter().chain(earlier_versions) {
+            let (file, member) = text.identity();
             let is_history_only = named_file.as_ref().is_some_and(|named_file| *named_file != file);
             let relative_path = file.strip_prefix(&root).unwrap_or(&file);
-            let key = if set.is_folder || is_history_only { relative_path.to_owned() } else { PathBuf::new() };
+            let key_path = if set.is_folder || is_history_only { relative_path.to_owned() } else { PathBuf::new() };
 
-            let schema = layout.link(&mut reader, own)?;
+            let schema = layout.link(&mut reader, text)?;
             let version = layout.version(&file);
-            let start =
-                self.project.roots().iter().find_map(|start| file.strip_prefix(start).ok()).unwrap_or(relative_path);
-            let names = Names { path: &with_slashes(start), record: &|| record_of(&schema) };
+            let path_in_project =
+                self.project.roots().iter().find_map(|folder| file.strip_prefix(folder).ok()).unwrap_or(relative_path);
+            let names = Names { path: &with_slashes(path_in_project), record: &|| record_of(&schema) };
             // A file without a name that its template needs is reported by `push`, and has no subject to be paired by.
             let mut subjects = self.project.subjects(&*schema.own, &root, &names).unwrap_or_default();
             let earlier_files = reader.link_earlier_files(&schema.own)?;
@@ -505,7 +519,7 @@ impl FileSearch {
             }
 
             let mut settings = self.project.settings(&*schema.own, &root);
-            if let Some(level) = version.as_ref().and_then(|one| one.level) {
+            if let Some(level) = version.as_ref().and_then(|version| version.level) {
                 settings.level = Some(level);
                 settings.level_place = Some(SettingPlace::Manifest);
             }
@@ -513,7 +527,7 @@ impl FileSearch {
             let member = if is_single { None } else { member };
             let has_later_file = !reader.link_later_files(&schema, 1)?.is_empty();
             let entry = Entry { schema, subjects, settings, version, earlier_files, has_later_file, is_history_only };
-            set.entries.insert((key, member), entry);
+            set.entries.insert((key_path, member), entry);
         }
 
         set.imported = reader.imported.take();

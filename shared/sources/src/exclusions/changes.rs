@@ -19,7 +19,10 @@ const NOT_CHECKED: &str =
     "This schema has changed, but `roots` or `exclude` in registrar.toml keeps it out of the check.";
 
 impl FileSearch {
-    /// Also returns an annotation for each. `checked` has the schemas of the command by their absolute paths.
+    /// Warns of the schemas that were added or edited since `revision`, but that the key `roots` or `exclude` of
+    /// `registrar.toml` keeps out of the check. Returns a CI annotation for each such file.
+    ///
+    /// `checked` has the schemas that the command does check, by their absolute paths.
     pub(crate) fn warn_of_unchecked_changes(
         &self,
         repository: &Repository,
@@ -28,28 +31,33 @@ impl FileSearch {
         reporter: &dyn Reporter,
     ) -> Result<Vec<Annotation>, Error> {
         let project = &self.project;
-        let Some(top) = project.folder().filter(|top| top.starts_with(&repository.top)) else { return Ok(Vec::new()) };
+        let Some(project_folder) = project.folder().filter(|folder| folder.starts_with(&repository.top)) else {
+            return Ok(Vec::new());
+        };
 
-        let files = FileTree::Disk.files_below(top)?;
-        let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![top.to_owned()]);
+        let files = FileTree::Disk.files_below(project_folder)?;
+        let mut reader = Reader::new(&FileTree::Disk, project, "", Path::new(""), vec![project_folder.to_owned()]);
         let other_projects: Vec<_> = files
             .iter()
             .filter(|file| file.ends_with(PROJECT_FILE))
             .filter_map(|file| file.parent())
-            .filter(|folder| *folder != top)
+            .filter(|folder| *folder != project_folder)
             .collect();
-        let series_folders = self.find_series_folders(&files, top);
+        let series_folders = self.find_series_folders(&files, project_folder);
         let checked_files: HashSet<_> = checked.entries.keys().map(|(file, _)| file).chain(&checked.imported).collect();
 
-        let mut left_out = Vec::new();
+        let mut omitted_files = Vec::new();
         for file in files.iter().filter(|file| !checked_files.contains(file) && reader.syntax_of(file).is_some()) {
             let is_alias =
                 is_version_alias(file) && file.parent().is_some_and(|folder| series_folders.contains(folder));
-            if !is_alias && !other_projects.iter().any(|folder| file.starts_with(folder)) {
-                left_out.extend(self.find_omitting_key(file, top).map(|key| (key, file)));
+            if is_alias || other_projects.iter().any(|folder| file.starts_with(folder)) {
+                continue;
+            }
+            if let Some(key) = self.find_omitting_key(file, project_folder) {
+                omitted_files.push((key, file));
             }
         }
-        if left_out.is_empty() {
+        if omitted_files.is_empty() {
             return Ok(Vec::new());
         }
 
@@ -59,14 +67,16 @@ impl FileSearch {
 
         let mut annotations = Vec::new();
         let mut names_by_key = BTreeMap::<_, Vec<_>>::new();
-        for (key, file) in left_out {
+        for (key, file) in omitted_files {
             let is_changed = edited.contains(file) || !base_files.contains_key(file);
+            if !is_changed || is_of_helm_chart(file, project_folder) {
+                continue;
+            }
+
             // A file that cannot be read may be a schema.
-            if is_changed
-                && !is_of_helm_chart(file, top)
-                && !reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty())
-            {
-                names_by_key.entry(key).or_default().push(relative(file, top));
+            let has_no_schema = reader.read(file, ReadReason::Found).is_ok_and(|schemas| schemas.is_empty());
+            if !has_no_schema {
+                names_by_key.entry(key).or_default().push(relative(file, project_folder));
                 annotations.push(Annotation {
                     file: relative(file, &current_folder),
                     line: None,

@@ -57,33 +57,38 @@ pub(super) struct BuildSubjects {
 }
 
 impl BuildSubjects {
-    /// `project` has the exclusions and rules that are known so far.
+    /// Collects the subjects and compatibility levels that the Maven and Gradle builds among `files` give to schema
+    /// files, and warns of each that cannot become a rule. `project` has the exclusions and rules that are known so
+    /// far.
     pub(super) fn read(files: &[PathBuf], project: &Project, top: &Path, reporter: &dyn Reporter) -> Self {
         let sources: HashSet<_> = files.iter().filter(|file| !project.excludes(file, top)).collect();
-        let is_build =
+        let is_build_file =
             |file: &&PathBuf| sources.contains(file) && BUILD_FILES.iter().any(|end| lower_name(file).ends_with(end));
 
-        let mut found = Self::default();
+        let mut build_subjects = Self::default();
         let mut builds = Vec::new();
-        for file in files.iter().filter(is_build) {
+        for file in files.iter().filter(is_build_file) {
             let label = relative(file, top);
-            match found.read_file(file) {
+            match build_subjects.read_file(file) {
                 Ok(settings) => builds.push((file, label, settings)),
                 Err(why) => reporter.warn(&format!("the subjects of {label} are not taken: {why}")),
             }
         }
 
-        // The file that is registered gets a subject before one that another module tests against it.
+        // A build either registers a file under a subject, or only tests it against that subject. The first file to
+        // claim a subject keeps it, so the registered files of all builds come first.
         for is_registered in [true, false] {
-            for (build, label, settings) in &builds {
-                let is_spare = !is_registered && settings.subjects.iter().any(|listed| listed.is_registered);
+            for (build_file, label, settings) in &builds {
+                let registers_subjects = settings.subjects.iter().any(|listed| listed.is_registered);
+                let is_only_tested = registers_subjects && !is_registered;
                 for listed in settings.subjects.iter().filter(|listed| listed.is_registered == is_registered) {
                     let ListedSubject { subject, path, .. } = listed;
-                    let added = locate(path, build, &sources).and_then(|file| match project.rule(&file, top) {
-                        Some(_) => Err(NotTaken::Pulled),
-                        None => found.add(subject, file, is_spare),
-                    });
-                    if let Err(why) = added {
+                    let outcome = match locate(path, build_file, &sources) {
+                        Ok(file) if project.rule(&file, top).is_some() => Err(NotTaken::Pulled),
+                        Ok(file) => build_subjects.add(subject, file, is_only_tested),
+                        Err(why) => Err(why),
+                    };
+                    if let Err(why) = outcome {
                         reporter.warn(&format!(
                             "{label} gives {path} the subject {subject}, which is not taken, because {why}"
                         ));
@@ -91,11 +96,12 @@ impl BuildSubjects {
                 }
             }
         }
+
         for (_, label, settings) in &builds {
-            found.add_levels(label, &settings.levels, reporter);
-            report_rest(label, settings, reporter);
+            build_subjects.add_levels(label, &settings.levels, reporter);
+            report_unused_settings(label, settings, reporter);
         }
-        found
+        build_subjects
     }
 
     fn read_file(&mut self, file: &Path) -> Result<PluginSettings, String> {
@@ -107,12 +113,12 @@ impl BuildSubjects {
         Ok(if lower_name(file).contains(".gradle") { gradle::read(&text) } else { PluginSettings::default() })
     }
 
-    fn add(&mut self, subject: &str, file: PathBuf, is_spare: bool) -> Result<(), NotTaken> {
+    fn add(&mut self, subject: &str, file: PathBuf, is_only_tested: bool) -> Result<(), NotTaken> {
         match self.owners.get(subject) {
             _ if subject.is_empty() || subject.contains(['$', '{', '}']) => Err(NotTaken::ComputedName),
             Some(owner) if *owner == file => Ok(()),
             Some(_) => Err(NotTaken::SubjectTaken),
-            None if is_spare => Err(NotTaken::OnlyTested),
+            None if is_only_tested => Err(NotTaken::OnlyTested),
             None => {
                 self.owners.insert(subject.to_owned(), file.clone());
                 self.by_file.entry(file).or_default().insert(subject.to_owned());
@@ -160,7 +166,7 @@ impl BuildSubjects {
     }
 }
 
-fn report_rest(label: &str, settings: &PluginSettings, reporter: &dyn Reporter) {
+fn report_unused_settings(label: &str, settings: &PluginSettings, reporter: &dyn Reporter) {
     let list = |names: &BTreeSet<String>| Vec::from_iter(names.clone()).join("; ");
     if !settings.untaken.is_empty() {
         reporter.warn(&format!(

@@ -44,50 +44,61 @@ fn read_error(file: &Path) -> Option<String> {
     }
 }
 
-/// Returns the files that repeat the `$id` or the record of another. Two that differ both stay, unless a third has to
-/// choose.
+/// Returns the files to leave out because another file defines the same `$id` or Avro record, each with the reason. Two
+/// files that differ both stay, unless a third file imports that name and cannot choose between them.
 pub(super) fn repeated(Listing { mut reader, schemas, .. }: Listing<'_>) -> LeftOut {
-    let undecided = schemas.iter().filter(|one| reader.direct_imports(one).is_err());
-    let ambiguous: HashSet<_> =
-        undecided.flat_map(|user| user.links.needed.iter().map(|name| user.resolved(name))).collect();
+    let failed_importers = schemas.iter().filter(|schema| reader.direct_imports(schema).is_err());
+    let ambiguous_names: HashSet<_> = failed_importers
+        .flat_map(|importer| importer.links.needed.iter().map(|name| importer.resolved(name)))
+        .collect();
+
     let mut by_name = BTreeMap::<_, Vec<&SchemaText>>::new();
-    // A file with several types has others that would be lost.
-    for one in schemas.iter().filter(|one| one.member.is_none()) {
-        if let Some(name) = one.links.defined.first() {
-            by_name.entry(name).or_default().push(one);
+    // A file with several types is never left out, because its other types would be lost.
+    for schema in schemas.iter().filter(|schema| schema.member.is_none()) {
+        if let Some(name) = schema.links.defined.first() {
+            by_name.entry(name).or_default().push(schema);
         }
     }
+
     let top = reader.project.folder().unwrap_or(&reader.roots[0]);
-    let mut found = LeftOut::new();
-    for (name, mut all) in by_name {
-        all.sort_by_cached_key(|one| {
-            // Authors edit the file that the build compiles.
-            let is_source = one
-                .path()
-                .strip_prefix(top)
-                .is_ok_and(|path| path.ancestors().any(|folder| folder.ends_with("src/main")));
-            (is_alias(one.path()), !is_source, Reverse(numbers_in(&one.label)), one.is_converted(), one.label.len())
-        });
-        for (at, one) in all.iter().enumerate().skip(1) {
-            // A rule gives these their subjects.
-            if reader.version_of(one.path()).is_some() || reader.project.rule(one.path(), &reader.roots[0]).is_some() {
+    let mut left_out = LeftOut::new();
+    for (name, mut definitions) in by_name {
+        definitions.sort_by_cached_key(|schema| rank_as_original(schema, top));
+        for (position, schema) in definitions.iter().enumerate().skip(1) {
+            let file = schema.path();
+            // A rule gives such a file its subject, so it stays.
+            if reader.version_of(file).is_some() || reader.project.rule(file, &reader.roots[0]).is_some() {
                 continue;
             }
-            // The copy of another module is edited by itself, so it must be checked. A key and a value need a rule
-            // each.
-            let role = |schema: &SchemaText| {
-                let is_key = is_named_as_key(&schema.path().file_stem().unwrap_or_default().to_string_lossy());
-                (module_of(schema.path(), top).map(Path::to_owned), is_key)
-            };
-            let is_spare = |other: &SchemaText| is_alias(one.path()) || role(one) == role(other);
-            if let Some(original) = all[..at].iter().find(|other| one.is_copy_of(other) && is_spare(other)) {
-                found.insert(one.path().to_owned(), format!("it is a copy of {}", original.label));
-            } else if ambiguous.contains(name) || is_alias(one.path()) {
-                found.insert(one.path().to_owned(), format!("{} defines {name} too", all[0].label));
+
+            if let Some(original) =
+                definitions[..position].iter().find(|preferred| is_needless_copy(schema, preferred, top))
+            {
+                left_out.insert(file.to_owned(), format!("it is a copy of {}", original.label));
+            } else if ambiguous_names.contains(name) || is_alias(file) {
+                left_out.insert(file.to_owned(), format!("{} defines {name} too", definitions[0].label));
             }
         }
     }
-    found
+    left_out
+}
+
+/// Returns a sort key for schemas that define one name. The schema that is most likely the original sorts first.
+fn rank_as_original(schema: &SchemaText, top: &Path) -> impl Ord + use<> {
+    // Authors edit the file that the build compiles.
+    let is_source =
+        schema.path().strip_prefix(top).is_ok_and(|path| path.ancestors().any(|folder| folder.ends_with("src/main")));
+    (is_alias(schema.path()), !is_source, Reverse(numbers_in(&schema.label)), schema.is_converted(), schema.label.len())
+}
+
+/// Returns whether `copy` only repeats `original`. A copy in another module is edited by itself, so it must be checked.
+/// A key that equals a value is needed too, because each gets its own rule.
+fn is_needless_copy(copy: &SchemaText, original: &SchemaText, top: &Path) -> bool {
+    let role = |schema: &SchemaText| {
+        let is_key = is_named_as_key(&schema.path().file_stem().unwrap_or_default().to_string_lossy());
+        (module_of(schema.path(), top).map(Path::to_owned), is_key)
+    };
+    copy.is_copy_of(original) && (is_alias(copy.path()) || role(copy) == role(original))
 }
 
 /// Returns the nearest folder with a build file or a program's source.

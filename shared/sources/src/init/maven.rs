@@ -39,19 +39,21 @@ fn subject_of(element: &Element<'_>) -> String {
 }
 
 impl<'a> Pom<'a> {
+    /// Reads the XML into a flat list of elements that refer to their children by position, and collects Maven's
+    /// `<properties>`. Element 0 stands for the document.
     fn parse(xml: &'a str) -> Result<Self, Error> {
         let mut elements = vec![Element { name: "", text: "", children: Vec::new() }];
-        let mut open = Vec::new();
+        let mut open_elements = Vec::new();
         for token in Tokenizer::from(xml.trim_start()) {
-            let current = open.last().copied().unwrap_or(0);
+            let current = open_elements.last().copied().unwrap_or(0);
             match token? {
                 Token::ElementStart { local, .. } => {
                     let position = elements.len();
                     elements[current].children.push(position);
                     elements.push(Element { name: local.as_str(), text: "", children: Vec::new() });
-                    open.push(position);
+                    open_elements.push(position);
                 }
-                Token::ElementEnd { end: ElementEnd::Close(..) | ElementEnd::Empty, .. } => _ = open.pop(),
+                Token::ElementEnd { end: ElementEnd::Close(..) | ElementEnd::Empty, .. } => _ = open_elements.pop(),
                 Token::Text { text } | Token::Cdata { text, .. } if !text.trim().is_empty() => {
                     elements[current].text = text.as_str().trim();
                 }
@@ -62,7 +64,11 @@ impl<'a> Pom<'a> {
         let mut properties = HashMap::new();
         for &position in elements.iter().filter(|list| list.name == "properties").flat_map(|list| &list.children) {
             let Element { name, text, .. } = elements[position];
-            properties.entry(name).or_insert(Some(text)).take_if(|known| *known != text);
+            let value = properties.entry(name).or_insert(Some(text));
+            // Profiles can give a property several values, and then its value is unknown.
+            if *value != Some(text) {
+                *value = None;
+            }
         }
         Ok(Self { elements, properties })
     }

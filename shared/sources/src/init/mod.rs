@@ -80,44 +80,54 @@ pub fn first_project_file(
 
     draft.require_schemas()?;
 
-    // Roots and subjects depend on the files that stay.
+    finish_project_file(draft, &missing)
+}
+
+/// Turns the draft into the text of `registrar.toml`, and reports what the user should know about it.
+///
+/// Each round reads the schemas as `push` would with that text, and leaves out the files that a registry would refuse.
+/// Roots and subjects depend on the files that stay, so this repeats until no file is refused, or none would stay.
+fn finish_project_file(mut draft: ProposedConfig<'_>, missing_imports: &MissingImports) -> Result<ProjectFile, Error> {
+    let folder = draft.folder;
+    let reporter = draft.reporter;
     loop {
-        let found = read_tree(&draft.search()?, &[folder.to_owned()], &Silent)?;
-        let breaks = PastBreaks::find(&found);
-        let units = found.units;
-        let (inside, outside): (Vec<_>, Vec<_>) =
+        let draft_graph = read_tree(&draft.search()?, &[folder.to_owned()], &Silent)?;
+        let breaks = PastBreaks::find(&draft_graph);
+        let units = draft_graph.units;
+        let (project_nodes, external_nodes): (Vec<_>, Vec<_>) =
             units.iter().partition(|unit| unit.schema.own.path().starts_with(&draft.top));
 
-        let text = draft.text(&inside, &outside, &breaks);
+        let text = draft.text(&project_nodes, &external_nodes, &breaks);
         let search = draft.search_by(&text)?;
         let mut graph = read_tree(&search, &search.project.default_paths(), &Silent)?;
 
-        let mut refused = left_out::refused(&mut graph, &missing);
+        let mut refused = left_out::refused(&mut graph, missing_imports);
         refused.retain(|file, _| file.starts_with(&draft.top) && !draft.left_out.contains_key(file));
         let stays = |file: &Path| !refused.contains_key(file) && !search.project.excludes(file, &draft.top);
-        if refused.is_empty() || !inside.iter().any(|unit| stays(unit.schema.own.path())) {
-            draft.warn_of_rest(&refused);
-            missing.warn(reporter);
-            note_unimported(&inside, &graph.units, reporter);
-            draft.note_layout(&inside);
-            draft.note_proposals(&inside, &breaks);
-
-            let changes = draft.changed_subjects(&units, &subjects_of(&graph.units))?;
-            let (candidate_rules, next_steps) = NextSteps {
-                project: &search.project,
-                nodes: &graph.units,
-                build: &draft.build_subjects,
-                patterns: &draft.patterns,
-                vendored: &draft.vendored,
-                folder,
-                top: &draft.top,
-            }
-            .rules_and_lines();
-            let text = text + &comment_on_changes(&changes) + &candidate_rules;
-            return Ok(ProjectFile { text, next_steps, schema_count: inside.len(), replaces: draft.replaces });
+        if !refused.is_empty() && project_nodes.iter().any(|unit| stays(unit.schema.own.path())) {
+            draft.leave_out(refused);
+            continue;
         }
 
-        draft.leave_out(refused);
+        draft.warn_of_left_out_and_refused(&refused);
+        missing_imports.warn(reporter);
+        note_unimported(&project_nodes, &graph.units, reporter);
+        draft.note_layout(&project_nodes);
+        draft.note_proposals(&project_nodes, &breaks);
+
+        let changes = draft.changed_subjects(&units, &subjects_of(&graph.units))?;
+        let (candidate_rules, next_steps) = NextSteps {
+            project: &search.project,
+            nodes: &graph.units,
+            build: &draft.build_subjects,
+            patterns: &draft.patterns,
+            vendored: &draft.vendored,
+            folder,
+            top: &draft.top,
+        }
+        .rules_and_lines();
+        let text = text + &comment_on_changes(&changes) + &candidate_rules;
+        return Ok(ProjectFile { text, next_steps, schema_count: project_nodes.len(), replaces: draft.replaces });
     }
 }
 
@@ -249,14 +259,16 @@ impl<'a> ProposedConfig<'a> {
         Ok(())
     }
 
-    fn find_versions(&mut self, is_asked: bool) -> Result<(), Error> {
+    /// Finds the schema files that are named by version numbers, such as `click/1.0.0.yaml`, and prepares the rules
+    /// that make them versions of one subject. If those rules are active, aliases such as `latest.yaml` are excluded.
+    fn find_versions(&mut self, has_versions_flag: bool) -> Result<(), Error> {
         let search = self.search()?;
-        let listed = search.list(&FileTree::Disk, "", self.folder)?.schemas;
-        let mut schemas: BTreeSet<_> = listed.iter().map(|own| own.path().to_owned()).collect();
-        schemas.retain(|file| !search.project.lists_subjects_of(file, &self.top));
+        let listed_schemas = search.list(&FileTree::Disk, "", self.folder)?.schemas;
+        let mut schema_files: BTreeSet<_> = listed_schemas.iter().map(|schema| schema.path().to_owned()).collect();
+        schema_files.retain(|file| !search.project.lists_subjects_of(file, &self.top));
 
-        self.versions = VersionRules::find(&self.files, &schemas, is_asked);
-        if is_asked && self.versions.is_empty() {
+        self.versions = VersionRules::find(&self.files, &schema_files, has_versions_flag);
+        if has_versions_flag && self.versions.is_empty() {
             return Err(ErrorKind::Usage
                 .because("--versions finds no schema that is named by a version, such as click/1.0.0.yaml"));
         }
@@ -267,7 +279,7 @@ impl<'a> ProposedConfig<'a> {
         let is_beside_versions =
             |file: &Path| file.parent().is_some_and(|folder| self.versions.folders.contains(folder));
         let aliases: Vec<_> =
-            schemas.iter().filter(|file| is_version_alias(file) && is_beside_versions(file)).collect();
+            schema_files.iter().filter(|file| is_version_alias(file) && is_beside_versions(file)).collect();
         for file in &aliases {
             let pattern = self.patterns.of(file);
             self.excluded_patterns.insert(pattern, "the numbered files beside it are the versions");
@@ -283,32 +295,33 @@ impl<'a> ProposedConfig<'a> {
         Ok(())
     }
 
-    /// Includes the folders of the repository that supply imports, and returns what is still missing.
+    /// Adds the folders of the repository that supply imports to `include`, and notes which of them are vendored.
+    /// Returns the imports that are still missing.
     fn find_imports(&mut self) -> Result<MissingImports, Error> {
-        let list = |draft: &Self| {
+        let find_missing_imports = |draft: &Self| {
             Ok::<_, Error>(MissingImports::find(draft.search()?.list(&FileTree::Disk, "", draft.folder)?))
         };
-        let mut missing = list(self)?;
+        let mut missing = find_missing_imports(self)?;
         while let Some(folder) = missing.find_supplier(&self.files, &self.include) {
             self.reporter.note(&format!("imports are taken from {}", relative(&folder, &self.top)));
             self.include.insert(folder);
-            missing = list(self)?;
+            missing = find_missing_imports(self)?;
         }
 
         // A hidden or ignored folder has downloads, whatever its name is.
-        let is_of_others = |folder: &&PathBuf| {
+        let is_third_party = |folder: &&PathBuf| {
             folder.strip_prefix(&self.top).is_ok_and(is_vendored)
                 || !self.files.iter().any(|file| file.starts_with(folder))
         };
-        self.vendored = self.include.iter().filter(is_of_others).cloned().collect();
+        self.vendored = self.include.iter().filter(is_third_party).cloned().collect();
 
         for folder in self.vendored.clone() {
             // A vendored package often lacks the imports of the files that nobody here uses.
-            if missing.users.keys().any(|user| user.starts_with(&folder)) {
+            if missing.users.keys().any(|importer| importer.starts_with(&folder)) {
                 self.leave_out(
                     [(folder, "its files are pushed and checked only if a schema imports them".to_owned())].into(),
                 );
-                missing = list(self)?;
+                missing = find_missing_imports(self)?;
             }
         }
         Ok(missing)
@@ -357,7 +370,7 @@ impl<'a> ProposedConfig<'a> {
     }
 
     /// Counts the files that [`Self::leave_out`] has not named, and names those that stay although they are refused.
-    fn warn_of_rest(&self, refused: &LeftOut) {
+    fn warn_of_left_out_and_refused(&self, refused: &LeftOut) {
         if self.left_out.len() > MAX_LEFT_OUT_LINES {
             let count = self.left_out.len();
             self.reporter

@@ -34,6 +34,9 @@ pub(crate) fn is_companion_key(subject: &str, stems: &HashSet<&str>) -> bool {
 }
 
 impl NamedFiles {
+    /// Finds the files that are named after a subject, such as `orders-value.avsc`, and chooses at most one for each
+    /// subject. They are grouped by their ending, here `-value.avsc`. An ending is irregular if one rule for all files
+    /// with that ending would be wrong.
     pub(super) fn find(listing: &Listing<'_>, build: &BuildSubjects) -> Self {
         let mut by_subject = BTreeMap::<_, Vec<_>>::new();
         for schema in &listing.schemas {
@@ -48,26 +51,32 @@ impl NamedFiles {
         let stems: HashSet<_> =
             listing.schemas.iter().filter_map(|schema| schema.path().file_stem()?.to_str()).collect();
 
-        let mut found = Self::default();
+        let mut named_files = Self::default();
         for (subject, schemas) in by_subject {
-            // Only the user knows which of several different files the producer has.
-            let chosen =
-                if build.has_subject(subject) || is_companion_key(subject, &stems) || schemas.iter().any(has_rule) {
-                    None
-                } else if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
-                    schemas.first()
-                } else {
-                    outermost(&schemas).ok().map(|position| &schemas[position])
-                };
-            let is_stem = schemas[0].path().file_stem().is_some_and(|stem| stem == subject);
-            if chosen.is_none() || schemas.len() > 1 || !is_stem {
-                found.irregular.extend(schemas.iter().map(ending_of));
+            let needs_no_rule =
+                build.has_subject(subject) || is_companion_key(subject, &stems) || schemas.iter().any(has_rule);
+            // Only the user knows which of several unrelated files the producer has, so none of those is chosen.
+            let chosen_schema = if needs_no_rule {
+                None
+            } else if schemas.iter().all(|schema| schema.is_copy_of(&schemas[0])) {
+                schemas.first()
+            } else {
+                outermost(&schemas).ok().map(|position| &schemas[position])
+            };
+
+            let is_stem_the_subject = schemas[0].path().file_stem().is_some_and(|stem| stem == subject);
+            if chosen_schema.is_none() || schemas.len() > 1 || !is_stem_the_subject {
+                named_files.irregular.extend(schemas.iter().map(ending_of));
             }
-            if let Some(schema) = chosen {
-                found.by_ending.entry(ending_of(schema)).or_default().push((subject.to_owned(), Rc::clone(schema)));
+            if let Some(schema) = chosen_schema {
+                named_files
+                    .by_ending
+                    .entry(ending_of(schema))
+                    .or_default()
+                    .push((subject.to_owned(), Rc::clone(schema)));
             }
         }
-        found
+        named_files
     }
 
     pub(super) fn is_empty(&self) -> bool {

@@ -9,21 +9,25 @@ use registrar_model::SchemaType;
 use std::collections::{BTreeMap, HashMap};
 use std::path::PathBuf;
 
-/// Returns the original of each pulled file that has one, and that nothing imports by its path.
+/// Maps the path of each file that `pull` has written to the path of its original, if it has one. The original is an
+/// author's file that defines the same name with an equivalent schema.
 pub(super) fn find_originals(Listing { mut reader, schemas, .. }: Listing<'_>) -> BTreeMap<PathBuf, PathBuf> {
     // The rules of `pull` name whole files. Files that cannot be linked are reported later.
     let linked: Vec<_> =
-        schemas.into_iter().filter(|own| own.member.is_none()).filter_map(|own| reader.link(own).ok()).collect();
-    let imported = reader.imported.take();
+        schemas.into_iter().filter(|text| text.member.is_none()).filter_map(|text| reader.link(text).ok()).collect();
+    let imported_files = reader.imported.take();
+
     let mut by_name = HashMap::<_, Vec<_>>::new();
     for schema in &linked {
-        let own = &schema.own;
-        if (own.schema_type == SchemaType::Avro || (schema.imports.is_empty() && !imported.contains(own.path())))
-            && let Some(name) = own.links.defined.first().cloned().or_else(|| record_of(schema))
-        {
+        let text = &schema.own;
+        // Avro refers to types by name. In the other languages, imports tie a file to its path.
+        let is_replaceable = text.schema_type == SchemaType::Avro
+            || (schema.imports.is_empty() && !imported_files.contains(text.path()));
+        if is_replaceable && let Some(name) = text.links.defined.first().cloned().or_else(|| record_of(schema)) {
             by_name.entry(name).or_default().push(schema);
         }
     }
+
     let mut originals = BTreeMap::new();
     for namesakes in by_name.into_values() {
         let (pulled, authored): (Vec<&LinkedSchema>, Vec<&LinkedSchema>) = namesakes
@@ -33,7 +37,9 @@ pub(super) fn find_originals(Listing { mut reader, schemas, .. }: Listing<'_>) -
             let original = authored
                 .iter()
                 .find(|file| matches!(compare_spelling(copy, file), Ok(Likeness::Same | Likeness::Stripped)));
-            originals.extend(original.map(|original| (copy.own.path().to_owned(), original.own.path().to_owned())));
+            if let Some(original) = original {
+                originals.insert(copy.own.path().to_owned(), original.own.path().to_owned());
+            }
         }
     }
     originals

@@ -29,19 +29,21 @@ pub(super) struct NextSteps<'a> {
 }
 
 impl NextSteps<'_> {
-    /// Returns the comments with a rule for each schema that a producer may send, and the lines to print.
+    /// Returns the commented-out rules to append to `registrar.toml`, one for each schema that a producer may send, and
+    /// the numbered next steps to print.
     pub(super) fn rules_and_lines(&self) -> (String, Vec<String>) {
         let mut candidates = find_candidates(self.nodes, self.top, self.patterns);
         candidates.retain(|candidate| !self.build.has_file(candidate.node.schema.own.path()));
         let (contained, outermost): (Vec<_>, Vec<_>) = candidates.iter().partition(|candidate| candidate.is_contained);
-        let (ruled, free): (Vec<_>, Vec<_>) = outermost.into_iter().partition(|candidate| self.has_rule(candidate));
+        let (with_rule, without_rule): (Vec<_>, Vec<_>) =
+            outermost.into_iter().partition(|candidate| self.has_rule(candidate));
 
         let mut push = Command::new("push", &[]);
         if self.folder != Path::new(".") {
             push = push.flag("--project", &self.folder.join(PROJECT_FILE).to_string_lossy());
         }
         let steps = [
-            self.topics(!free.is_empty(), &ruled),
+            self.topics(!without_rule.is_empty(), &with_rule),
             self.producer_settings(),
             vec![format!("Run: {push}")],
             vec![format!("Always {}.", ProducerAdvice::BuildFromFile)],
@@ -54,7 +56,7 @@ impl NextSteps<'_> {
             lines.extend(step[1..].iter().map(|line| format!("   {line}")));
         }
 
-        let rules: String = free.into_iter().map(commented_rule).collect();
+        let rules: String = without_rule.into_iter().map(commented_rule).collect();
         (rules + &self.rules_of_contained(contained), lines)
     }
 
@@ -96,16 +98,23 @@ impl NextSteps<'_> {
         lines
     }
 
+    /// Returns the lines of advice on the serializer settings that producers need to find this project's schemas.
     fn producer_settings(&self) -> Vec<String> {
-        let of = |language| self.nodes.iter().filter(move |node| node.schema.own.schema_type == language);
+        let nodes_in_language =
+            |language| self.nodes.iter().filter(move |node| node.schema.own.schema_type == language);
         let mut situations = vec![("In the producers", ProducerAdvice::LookUp)];
-        if of(SchemaType::Avro).next().is_some() && self.build.has_java_strings {
-            // Without the property, a producer's schema would differ from a file that has it.
-            let is_in_files = of(SchemaType::Avro).any(|node| has_java_strings(&node.schema));
-            let advice = if is_in_files { ProducerAdvice::KeepJavaStrings } else { ProducerAdvice::RemoveJavaStrings };
+        if nodes_in_language(SchemaType::Avro).next().is_some() && self.build.has_java_strings {
+            // Without `avro.java.string`, a producer's schema would differ from a file that has it.
+            let files_have_java_strings =
+                nodes_in_language(SchemaType::Avro).any(|node| has_java_strings(&node.schema));
+            let advice = if files_have_java_strings {
+                ProducerAdvice::KeepJavaStrings
+            } else {
+                ProducerAdvice::RemoveJavaStrings
+            };
             situations.push(("For Java", advice));
         }
-        if of(SchemaType::Json).any(|node| !node.imports.is_empty()) {
+        if nodes_in_language(SchemaType::Json).any(|node| !node.imports.is_empty()) {
             situations.push(("For a $ref to another file", ProducerAdvice::SendReferences));
         }
 
@@ -114,7 +123,7 @@ impl NextSteps<'_> {
             lines.push(format!("{situation}, {}.", advice.step()));
             lines.extend(advice.danger().map(|danger| format!("{danger}.")));
         }
-        if of(SchemaType::Protobuf).next().is_some() {
+        if nodes_in_language(SchemaType::Protobuf).next().is_some() {
             lines.push(format!("For Protobuf, {}.", ProducerAdvice::Normalize));
             // The server's setting would hide the versions that others have registered without normalization.
             lines.push(

@@ -86,38 +86,41 @@ impl ProposedConfig<'_> {
             + &rules_for_shared_subjects(inside, &self.top, &self.patterns)
     }
 
-    /// Returns the lines with `roots` and `include`. With them, a file has the same subject however much of the project
-    /// is pushed.
-    fn head(&self, inside: &[&SchemaNode], outside: &[&SchemaNode]) -> String {
+    /// Returns the lines of `registrar.toml` with `roots` and `include`. With them, a file has the same subject however
+    /// much of the project is pushed. If `roots` could change the subject of a file, that line is only a comment.
+    ///
+    /// `external_nodes` are the imported schemas that lie outside the project's folder.
+    fn head(&self, project_nodes: &[&SchemaNode], external_nodes: &[&SchemaNode]) -> String {
         let top = &self.top;
-        let own: Vec<_> = inside.iter().copied().filter(|unit| !self.vendored.contains(&unit.root)).collect();
-        let (mut roots, above): (BTreeSet<_>, BTreeSet<_>) =
-            roots_of(&own, top).into_iter().partition(|root| root.starts_with(top));
+        let authored_nodes: Vec<_> =
+            project_nodes.iter().copied().filter(|unit| !self.vendored.contains(&unit.root)).collect();
+        let (mut roots, roots_above_project): (BTreeSet<_>, BTreeSet<_>) =
+            roots_of(&authored_nodes, top).into_iter().partition(|root| root.starts_with(top));
         roots.extend(self.replaces.iter().filter_map(|file| file.parent()).map(Path::to_owned));
 
         // Another module of the repository must be a root, or it would count as a copy and lose the project's settings.
         let has_modules = !self.build.roots.is_empty() || !roots.is_disjoint(&self.include);
-        let has_roots = has_modules || !self.has_nested_subject(inside);
+        let sets_roots = has_modules || !self.has_nested_subject(project_nodes);
         // Where import paths begin above the project, a root would shorten them.
-        if !above.is_empty() {
+        if !roots_above_project.is_empty() {
             roots.clear();
         }
 
-        let names = |roots: &BTreeSet<PathBuf>| roots.iter().map(|root| relative(root, top)).collect();
-        let roots_line = if has_roots {
-            line("roots", names(&roots), ".")
+        let relative_paths = |roots: &BTreeSet<PathBuf>| roots.iter().map(|root| relative(root, top)).collect();
+        let roots_line = if sets_roots {
+            line("roots", relative_paths(&roots), ".")
         } else {
-            format!("{WITHOUT_ROOTS}# {}", line("roots", names(&likely_roots(&own, top)), "."))
+            format!("{WITHOUT_ROOTS}# {}", line("roots", relative_paths(&likely_roots(&authored_nodes, top)), "."))
         };
 
-        let include = outside
+        let include = external_nodes
             .iter()
             .map(|unit| &unit.root)
-            .chain(&above)
+            .chain(&roots_above_project)
             .chain(self.include.difference(&roots))
             .cloned()
             .collect();
-        format!("{WITH_ROOTS}{roots_line}\n{}", line("include", names(&include), "third_party"))
+        format!("{WITH_ROOTS}{roots_line}\n{}", line("include", relative_paths(&include), "third_party"))
     }
 
     /// Such a file has another subject if a folder between was pushed, and a root would take that from it.

@@ -23,26 +23,29 @@ pub(super) struct Candidate<'a> {
     pub(super) is_contained: bool,
 }
 
-/// Returns the schemas without a topic that a producer may send, the most complex first.
+/// Returns the schemas that have no topic yet, and that a producer may send. A schema that another one contains counts
+/// only if it has fields or is named like a key. Values come before keys, and longer chains of imports come first.
 pub(super) fn find_candidates<'a>(nodes: &'a [SchemaNode], top: &Path, patterns: &ExactPatterns) -> Vec<Candidate<'a>> {
-    let imported: HashSet<_> = nodes.iter().flat_map(|node| &node.imports).map(|(_, position)| *position).collect();
-    let types: Vec<_> = nodes.iter().map(|node| sendable_types(&node.schema.own)).collect();
-    let nested: HashSet<_> = types.iter().flatten().flat_map(|schema| schema.links.defined.iter().skip(1)).collect();
+    let imported_positions: HashSet<_> =
+        nodes.iter().flat_map(|node| &node.imports).map(|(_, position)| *position).collect();
+    let types_by_node: Vec<_> = nodes.iter().map(|node| sendable_types(&node.schema.own)).collect();
+    let nested_type_names: HashSet<_> =
+        types_by_node.iter().flatten().flat_map(|schema| schema.links.defined.iter().skip(1)).collect();
 
     let mut candidates = Vec::new();
     for (position, node) in nodes.iter().enumerate() {
         if node.has_topic() || node.has_listed_subjects || !node.schema.own.path().starts_with(top) {
             continue;
         }
-        for schema in &types[position] {
+
+        for schema in &types_by_node[position] {
             let stem = schema.path().file_stem().map(|stem| stem.to_string_lossy().into_owned());
-            let is_key = [schema.member.clone().or_else(|| record_of(&node.schema)), stem]
-                .iter()
-                .flatten()
-                .any(|name| is_named_as_key(name));
-            let is_part =
-                imported.contains(&position) || schema.member.as_ref().is_some_and(|name| nested.contains(name));
-            let is_contained = is_part && !is_key;
+            let record_name = schema.member.clone().or_else(|| record_of(&node.schema));
+            let is_key =
+                record_name.as_deref().is_some_and(is_named_as_key) || stem.as_deref().is_some_and(is_named_as_key);
+            let is_used_by_another = imported_positions.contains(&position)
+                || schema.member.as_ref().is_some_and(|name| nested_type_names.contains(name));
+            let is_contained = is_used_by_another && !is_key;
             if !is_contained || has_fields(node, schema) {
                 candidates.push(Candidate {
                     node,
@@ -53,6 +56,7 @@ pub(super) fn find_candidates<'a>(nodes: &'a [SchemaNode], top: &Path, patterns:
             }
         }
     }
+
     candidates.sort_by_key(|candidate| (candidate.is_key, std::cmp::Reverse(candidate.node.depth)));
     candidates
 }

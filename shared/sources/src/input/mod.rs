@@ -198,12 +198,17 @@ pub(crate) fn convert(
     }
 }
 
+/// Returns the schemas in a text, judging by the shape of its JSON. It may be one schema, an Avro protocol, or an
+/// envelope, which is a saved request or response of a registry. A text that is not JSON counts as one schema.
+///
+/// With `may_be_no_schema`, the file was merely found in a folder. The result is then empty if it looks like
+/// configuration or sample data.
 fn of_json(
     path: &Path,
     syntax: Syntax,
     text: &str,
     reason: ReadReason,
-    may_be_other: bool,
+    may_be_no_schema: bool,
 ) -> Result<Vec<Converted>, InvalidText> {
     let single_schema = |schema_type| Ok(vec![Converted { member: None, schema_type, text: text.to_owned() }]);
     let given_language = if let ReadReason::Named(given_language) = reason { given_language } else { None };
@@ -214,7 +219,7 @@ fn of_json(
         // says nothing.
         let has_keyword =
             ["json-schema.org", "\"type\"", "\"properties\"", "\"$ref\""].iter().any(|key| text.contains(key));
-        return if may_be_other && (!has_keyword || is_example(path)) {
+        return if may_be_no_schema && (!has_keyword || is_example(path)) {
             Ok(Vec::new())
         } else {
             single_schema(language)
@@ -223,14 +228,14 @@ fn of_json(
 
     let may_be_avro = given_language.is_none() && language == SchemaType::Json;
     match shape::of(json.root()) {
-        Shape::Envelope | Shape::Envelopes | Shape::LikelyJsonSchema if may_be_other && is_example(path) => {
+        Shape::Envelope | Shape::Envelopes | Shape::LikelyJsonSchema if may_be_no_schema && is_example(path) => {
             Ok(Vec::new())
         }
         Shape::Envelope => unwrapped(json.root(), given_language),
         Shape::Envelopes => Err("it is a list of a registry's responses; save each schema as a file".into()),
         Shape::Avro if may_be_avro => single_schema(SchemaType::Avro),
         Shape::Protocol if may_be_avro || language == SchemaType::Avro => protocol::of_protocol(text),
-        Shape::Other if may_be_other => Ok(Vec::new()),
+        Shape::Other if may_be_no_schema => Ok(Vec::new()),
         Shape::Other if language == SchemaType::Json && json.root().get("schema").is_some() => {
             Err("it has a member \"schema\" and no keyword, so it would accept everything; save the schema alone"
                 .into())

@@ -32,35 +32,38 @@ pub(super) fn of_protocol(text: &str) -> Result<Vec<Converted>, InvalidText> {
     schemas(&declared_in_json(text)?, &[], None)
 }
 
-pub(super) fn of_idl(path: &Path, text: &str, import: Importer<'_>) -> Result<Vec<Converted>, InvalidText> {
+/// Converts an Avro IDL file into self-contained schemas: its main `schema` if it declares one, or else one for each of
+/// its types. It follows the imports, direct or not, and reads each file once.
+pub(super) fn of_idl(path: &Path, text: &str, read_import: Importer<'_>) -> Result<Vec<Converted>, InvalidText> {
     let file = idl::parse(text)?;
-    let own = declared_in_idl(&file)?;
+    let declared_types = declared_in_idl(&file)?;
     let main = file.main.as_deref().map(json::read).transpose()?;
     let main = main.map(|json| Declared { json, namespace: file.namespace.clone() });
 
-    let mut seen = HashSet::<PathBuf>::from([path.to_owned()]);
+    let mut seen_files = HashSet::<PathBuf>::from([path.to_owned()]);
     let mut imported = Vec::new();
-    let mut waiting = vec![(path.to_owned(), file.imports)];
-    while let Some((importing_file, imports)) = waiting.pop() {
-        for one in imports {
-            let line = (importing_file == path).then_some(one.line);
-            let within = |cause| InvalidText::Import { path: one.path.clone(), line, cause: Box::new(cause) };
-            let (found, text) = import(&importing_file, &one.path).map_err(within)?;
-            if !seen.insert(found.clone()) {
+    let mut pending_imports = vec![(path.to_owned(), file.imports)];
+    while let Some((importing_file, imports)) = pending_imports.pop() {
+        for statement in imports {
+            let line = (importing_file == path).then_some(statement.line);
+            let import_error =
+                |cause| InvalidText::Import { path: statement.path.clone(), line, cause: Box::new(cause) };
+            let (imported_path, text) = read_import(&importing_file, &statement.path).map_err(import_error)?;
+            if !seen_files.insert(imported_path.clone()) {
                 continue;
             }
 
-            if one.is_idl {
-                let file = idl::parse(&text).map_err(within)?;
-                imported.push(declared_in_idl(&file).map_err(within)?);
-                waiting.push((found, file.imports));
+            if statement.is_idl {
+                let file = idl::parse(&text).map_err(import_error)?;
+                imported.push(declared_in_idl(&file).map_err(import_error)?);
+                pending_imports.push((imported_path, file.imports));
             } else {
-                imported.push(declared_in_json(&text).map_err(within)?);
+                imported.push(declared_in_json(&text).map_err(import_error)?);
             }
         }
     }
 
-    schemas(&own, &imported, main.as_ref())
+    schemas(&declared_types, &imported, main.as_ref())
 }
 
 fn declared_in_idl(file: &IdlFile) -> Result<Declared, InvalidText> {

@@ -11,70 +11,75 @@ use std::collections::{HashMap, HashSet};
 /// The key that takes the members of other mappings, as it is kept until its mapping ends. No JSON has this text.
 pub(super) const MERGE: &str = "<<";
 
+/// The anchor id that the parser gives a value without an anchor.
+const NO_ANCHOR: usize = 0;
+
 /// A sequence or mapping that has not ended. A mapping has keys and values in turn.
 struct OpenCollection {
     anchor: usize,
     parts: Vec<String>,
 }
 
+/// Converts one YAML document to JSON text, with its aliases expanded. Each value becomes JSON as soon as it ends, and
+/// is then added to the innermost collection that is still open.
 pub(crate) fn to_json(text: &str) -> Result<String, InvalidText> {
-    let mut open = Vec::<OpenCollection>::new();
-    let mut anchors = HashMap::<usize, String>::new();
-    let mut whole = None;
+    let mut open_collections = Vec::<OpenCollection>::new();
+    let mut json_by_anchor = HashMap::<usize, String>::new();
+    let mut document = None;
     // Aliases and anchors copy, so a small file could fill the memory.
-    let mut copied = 0;
+    let mut copied_bytes = 0;
 
     for event in Parser::new_from_str(text) {
         let (event, span) = event.map_err(|error| InvalidText::at_line(error.marker().line(), error.info()))?;
-        let at = |why: &str| InvalidText::at_line(span.start.line(), why);
+        let error_here = |why: &str| InvalidText::at_line(span.start.line(), why);
         let (anchor, json) = match event {
-            Event::SequenceStart(..) | Event::MappingStart(..) if open.len() == MAX_NESTING => {
-                return Err(at("the document is nested too deeply"));
+            Event::SequenceStart(..) | Event::MappingStart(..) if open_collections.len() == MAX_NESTING => {
+                return Err(error_here("the document is nested too deeply"));
             }
             Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
-                open.push(OpenCollection { anchor, parts: Vec::new() });
+                open_collections.push(OpenCollection { anchor, parts: Vec::new() });
                 continue;
             }
             Event::SequenceEnd | Event::MappingEnd => {
-                let OpenCollection { anchor, parts } = open.pop().ok_or_else(|| at("nothing ends"))?;
-                (
-                    anchor,
-                    if event == Event::SequenceEnd {
-                        list(parts)
-                    } else {
-                        mapping(&parts).map_err(|why| at(&why.to_string()))?
-                    },
-                )
+                let OpenCollection { anchor, parts } =
+                    open_collections.pop().ok_or_else(|| error_here("nothing ends"))?;
+                let json = if event == Event::SequenceEnd {
+                    list(parts)
+                } else {
+                    mapping(&parts).map_err(|why| error_here(&why.to_string()))?
+                };
+                (anchor, json)
             }
             Event::Scalar(text, style, anchor, tag) => {
                 let is_text = style != ScalarStyle::Plain || tag.is_some_and(|tag| tag.suffix == "str");
-                (anchor, if is_text { quoted(&text) } else { plain(&text).map_err(at)? })
+                (anchor, if is_text { quoted(&text) } else { plain(&text).map_err(error_here)? })
             }
             Event::Alias(anchor) => {
-                let json = anchors.get(&anchor).ok_or_else(|| at("an alias is inside its own anchor"))?;
-                copied += json.len() as u64;
-                (0, json.clone())
+                let json =
+                    json_by_anchor.get(&anchor).ok_or_else(|| error_here("an alias is inside its own anchor"))?;
+                copied_bytes += json.len() as u64;
+                (NO_ANCHOR, json.clone())
             }
             Event::StreamEnd => break,
             _ => continue,
         };
 
-        if anchor != 0 {
-            copied += json.len() as u64;
-            anchors.insert(anchor, json.clone());
+        if anchor != NO_ANCHOR {
+            copied_bytes += json.len() as u64;
+            json_by_anchor.insert(anchor, json.clone());
         }
-        if copied > MAX_FILE_BYTES {
-            return Err(at("the aliases make the document too large"));
+        if copied_bytes > MAX_FILE_BYTES {
+            return Err(error_here("the aliases make the document too large"));
         }
 
-        match open.last_mut() {
+        match open_collections.last_mut() {
             Some(parent) => parent.parts.push(json),
-            None if whole.is_some() => return Err(at("a schema is one document, but a second one ends")),
-            None => whole = Some(json),
+            None if document.is_some() => return Err(error_here("a schema is one document, but a second one ends")),
+            None => document = Some(json),
         }
     }
 
-    whole.ok_or_else(|| "the file is empty".into())
+    document.ok_or_else(|| "the file is empty".into())
 }
 
 fn mapping(parts: &[String]) -> Result<String, InvalidText> {

@@ -18,33 +18,34 @@ struct Node {
 pub(crate) struct YamlLines(Vec<Node>);
 
 impl YamlLines {
-    /// Reads up to the first syntax error.
+    /// Builds the tree of a YAML document, with the line of each member and item. An alias shares the node of its
+    /// anchor. Reading stops at the first syntax error.
     pub(crate) fn of(text: &str) -> Self {
         let mut nodes = Vec::<Node>::new();
-        let mut open = Vec::<usize>::new();
-        let mut anchors = HashMap::new();
+        let mut open_collections = Vec::<usize>::new();
+        let mut nodes_by_anchor = HashMap::new();
 
         for (event, span) in Parser::new_from_str(text).map_while(Result::ok) {
-            let node = match &event {
+            let node_index = match &event {
                 Event::Scalar(_, _, anchor, _) | Event::SequenceStart(anchor, _) | Event::MappingStart(anchor, _) => {
-                    anchors.insert(*anchor, nodes.len());
+                    nodes_by_anchor.insert(*anchor, nodes.len());
                     nodes.push(Node { is_mapping: matches!(event, Event::MappingStart(..)), ..Node::default() });
                     nodes.len() - 1
                 }
-                Event::Alias(anchor) => anchors.get(anchor).copied().unwrap_or_default(),
+                Event::Alias(anchor) => nodes_by_anchor.get(anchor).copied().unwrap_or_default(),
                 Event::SequenceEnd | Event::MappingEnd => {
-                    open.pop();
+                    open_collections.pop();
                     continue;
                 }
                 Event::StreamEnd => break,
                 _ => continue,
             };
 
-            if let Some(&parent) = open.last() {
-                nodes[parent].add(&event, span.start.line(), node);
+            if let Some(&parent) = open_collections.last() {
+                nodes[parent].add(&event, span.start.line(), node_index);
             }
             if matches!(event, Event::SequenceStart(..) | Event::MappingStart(..)) {
-                open.push(node);
+                open_collections.push(node_index);
             }
         }
         Self(nodes)

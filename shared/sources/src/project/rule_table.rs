@@ -34,7 +34,7 @@ struct Row<'a> {
     type_name: Option<String>,
     /// The positions of the matching rules, of which the first applies.
     rules: Vec<usize>,
-    unread: Option<SkipReason>,
+    skip_reason: Option<SkipReason>,
 }
 
 /// What is said about a rule without an effect.
@@ -114,23 +114,27 @@ impl<'a> RuleTable<'a> {
         self.patterns.get_or_init(|| ExactPatterns::new(self.top, self.files))
     }
 
+    /// Adds a row for a file, with the rules that match it. If a rule selects Avro types of the file, each type gets a
+    /// row instead. `omitting_key` is the key of `registrar.toml` that leaves the file out, if any.
+    ///
+    /// The file is read only if a rule selects its types or names it literally.
     fn add_file(&mut self, file: &'a Path, root: &Path, omitting_key: Option<&'static str>) {
-        let positions = self.project.rules_for_path(file, root);
-        let patterns: Vec<_> = positions.iter().map(|&position| self.rule(position).files()).collect();
-        let names_types = patterns.iter().any(|pattern| pattern.type_name.is_some());
-        let is_singled_out = patterns.iter().any(|pattern| pattern.glob.spells_out(file));
+        let rule_positions = self.project.rules_for_path(file, root);
+        let patterns: Vec<_> = rule_positions.iter().map(|&position| self.rule(position).files()).collect();
+        let selects_types = patterns.iter().any(|pattern| pattern.type_name.is_some());
+        let is_named_literally = patterns.iter().any(|pattern| pattern.glob.spells_out(file));
 
         let reader = self.reader.get_mut();
-        let mut unread = omitting_key.map(SkipReason::OmittedBy);
+        let mut skip_reason = omitting_key.map(SkipReason::OmittedBy);
         let mut type_names = vec![None];
         if reader.syntax_of(file).is_none() && self.project.language_of(file, root).is_none() {
-            unread = Some(SkipReason::UnknownExtension);
-        } else if names_types || (is_singled_out && !self.project.lists_subjects_of(file, root)) {
+            skip_reason = Some(SkipReason::UnknownExtension);
+        } else if selects_types || (is_named_literally && !self.project.lists_subjects_of(file, root)) {
             // The command itself reports a file that is unreadable or invalid. Its types are unknown, so each rule
             // counts as right.
             match reader.read(file, ReadReason::Found) {
-                Ok(schemas) if schemas.is_empty() => unread = unread.or(Some(SkipReason::NoSchema)),
-                _ if !names_types => {}
+                Ok(schemas) if schemas.is_empty() => skip_reason = skip_reason.or(Some(SkipReason::NoSchema)),
+                _ if !selects_types => {}
                 Ok(schemas) if schemas.iter().all(|schema| schema.fault.is_none()) => {
                     let names = schemas.iter().map(|schema| RuleTarget::from(&**schema).type_name);
                     type_names = names.map(|name| name.map(str::to_owned)).collect();
@@ -140,13 +144,13 @@ impl<'a> RuleTable<'a> {
         }
 
         for type_name in type_names {
-            for &position in &positions {
+            for &position in &rule_positions {
                 self.rows_by_rule[position].push(self.rows.len());
             }
             let target = RuleTarget { file, type_name: type_name.as_deref() };
-            let rules = if positions.is_empty() { Vec::new() } else { self.project.matching_rules(target, root) };
+            let rules = if rule_positions.is_empty() { Vec::new() } else { self.project.matching_rules(target, root) };
             self.rows_by_name.entry(file.file_name().unwrap_or_default()).or_default().push(self.rows.len());
-            self.rows.push(Row { file, type_name, rules, unread });
+            self.rows.push(Row { file, type_name, rules, skip_reason });
         }
     }
 
@@ -156,7 +160,7 @@ impl<'a> RuleTable<'a> {
 
     /// Returns the schemas that a rule matches, whether or not an earlier one does too.
     fn matched_by(&self, position: usize) -> impl Iterator<Item = &Row<'a>> {
-        self.rows_of(position).filter(move |row| row.unread.is_none() && row.rules.contains(&position))
+        self.rows_of(position).filter(move |row| row.skip_reason.is_none() && row.rules.contains(&position))
     }
 
     fn decided_by(&self, position: usize) -> impl Iterator<Item = &Row<'a>> {
@@ -167,7 +171,7 @@ impl<'a> RuleTable<'a> {
     pub(crate) fn singled_out(&self) -> Vec<String> {
         let is_singled_out = |row: &&Row<'_>| {
             let Some(&position) = row.rules.first() else { return false };
-            row.unread == Some(SkipReason::OmittedBy("exclude"))
+            row.skip_reason == Some(SkipReason::OmittedBy("exclude"))
                 && self.rule(position).gives_subjects()
                 && !self.rule(position).versions
                 && self.project.configured_exclusion(row.file, self.top).is_some_and(|glob| glob.spells_out(row.file))
@@ -176,40 +180,52 @@ impl<'a> RuleTable<'a> {
         self.rows.iter().filter(is_singled_out).map(|row| relative(row.file, self.top)).collect()
     }
 
-    /// Warns of each rule that has no effect, and returns those warnings.
-    pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
-        let written = WrittenRule::all_of(self.project)?;
-        let mut messages = BTreeMap::new();
-        let mut hidden = BTreeMap::<_, Vec<_>>::new();
-        for (position, rule) in written.iter().enumerate() {
+    /// Returns a warning for each rule without an effect, by the rule's position. Such a rule matches no schema, has
+    /// `key` without a topic, or is shadowed: an earlier rule wins for every schema that it matches.
+    fn find_ineffective_rules(&self, written_rules: &[WrittenRule]) -> BTreeMap<usize, RuleWarning> {
+        let mut warnings = BTreeMap::new();
+        let mut shadowed_rules = BTreeMap::<_, Vec<_>>::new();
+        for (position, rule) in written_rules.iter().enumerate() {
             // An environment overrides general rules on purpose, so only the rules of one section compete.
-            let first_rival = |row: &Row<'_>| {
-                row.rules.iter().copied().find(|&other| written[other].is_of_environment == rule.is_of_environment)
+            let winning_rule = |row: &Row<'_>| {
+                row.rules
+                    .iter()
+                    .copied()
+                    .find(|&rival| written_rules[rival].is_of_environment == rule.is_of_environment)
             };
-            let rivals: BTreeSet<_> = self.matched_by(position).filter_map(first_rival).collect();
-            match rivals.first() {
-                None => _ = messages.insert(position, self.explain_unmatched(position, rule)),
-                Some(&winner) if !rivals.contains(&position) => {
+            let winners: BTreeSet<_> = self.matched_by(position).filter_map(winning_rule).collect();
+            match winners.first() {
+                None => _ = warnings.insert(position, self.explain_unmatched(position, rule)),
+                Some(&winner) if !winners.contains(&position) => {
                     let schemas: Vec<_> = self.matched_by(position).map(|row| (row.file, &row.type_name)).collect();
-                    hidden.entry((winner, schemas)).or_default().push(position);
+                    shadowed_rules.entry((winner, schemas)).or_default().push(position);
                 }
                 Some(_) if self.rule(position).has_key_without_topic() => {
                     let corrected = rule.with("topics", vec!["TOPIC"]);
-                    messages.insert(position, RuleWarning::replace("has `key`, but no topic", &corrected));
+                    warnings.insert(position, RuleWarning::replace("has `key`, but no topic", &corrected));
                 }
                 Some(_) => {}
             }
         }
-        for ((winner, _), losers) in hidden {
+
+        // Rules that lose the same schemas to the same winner share one remedy.
+        for ((winner, _), losers) in shadowed_rules {
             let cause = format!("has no effect, because the rule in line {} comes first", self.line(winner));
-            let remedy = self.unhide(winner, &losers, &written);
+            let remedy = self.unhide(winner, &losers, written_rules);
             let warning = RuleWarning { text: format!("{cause}; {}", remedy.text), ..remedy };
-            messages.extend(losers.into_iter().map(|position| (position, warning.clone())));
+            warnings.extend(losers.into_iter().map(|position| (position, warning.clone())));
         }
+        warnings
+    }
+
+    /// Warns of each rule that has no effect, and returns those warnings.
+    pub(crate) fn report(&self, reporter: &dyn Reporter) -> Result<Vec<Annotation>, Error> {
+        let written_rules = WrittenRule::all_of(self.project)?;
+        let warnings = self.find_ineffective_rules(&written_rules);
 
         let file = self.project.label().unwrap_or_else(|| PROJECT_FILE.to_owned());
         let mut annotations = Vec::new();
-        for (position, RuleWarning { text, snippet }) in messages {
+        for (position, RuleWarning { text, snippet }) in warnings {
             let line = self.line(position);
             let message = format!("the rule for {} {text}", self.rule(position).files().written);
             reporter.warn(&format!("{file}:{line}: {message}"));
@@ -220,47 +236,61 @@ impl<'a> RuleTable<'a> {
         Ok(annotations)
     }
 
-    fn explain_unmatched(&self, position: usize, written: &WrittenRule) -> RuleWarning {
+    /// Says why the rule at `position` matches no schema, and how to correct it.
+    fn explain_unmatched(&self, position: usize, written_rule: &WrittenRule) -> RuleWarning {
         let rule = self.rule(position);
         let files = rule.files();
-        let near: Vec<_> = self.rows_of(position).collect();
-        let named = |reason| {
-            let rows = near.iter().filter(|row| row.unread == Some(reason) && row.rules.contains(&position));
+        let rows_matching_path: Vec<_> = self.rows_of(position).collect();
+        let files_skipped_for = |reason| {
+            let rows = rows_matching_path
+                .iter()
+                .filter(|row| row.skip_reason == Some(reason) && row.rules.contains(&position));
             let names: Vec<_> = rows.map(|row| relative(row.file, self.top)).collect();
             (!names.is_empty()).then(|| name_some(&names))
         };
 
         for key in ["exclude", "roots"] {
-            if let Some(names) = named(SkipReason::OmittedBy(key)) {
+            if let Some(names) = files_skipped_for(SkipReason::OmittedBy(key)) {
                 return RuleWarning::plain(format!(
                     "has no effect, because `{key}` leaves out {names}; change `{key}`, or remove the rule"
                 ));
             }
         }
-        if let Some(names) = named(SkipReason::NoSchema) {
+        if let Some(names) = files_skipped_for(SkipReason::NoSchema) {
             return RuleWarning::plain(format!(
                 "has no effect, because {names} contains no schema; correct the file, or remove the rule"
             ));
         }
-        if let Some(names) = named(SkipReason::UnknownExtension) {
+        if let Some(names) = files_skipped_for(SkipReason::UnknownExtension) {
             return RuleWarning::plain(format!(
                 "matches no {EXTENSIONS} file; to read {names}, add `type = \"json\"`, \"avro\" or \"protobuf\""
             ));
         }
-        if let Some(given) = &files.type_name
-            && let Some(row) = near.iter().min_by_key(|row| corrections::type_distance(given, row.type_name.as_deref()))
+        if let Some(type_name) = &files.type_name
+            && let Some(row) = rows_matching_path
+                .iter()
+                .min_by_key(|row| corrections::type_distance(type_name, row.type_name.as_deref()))
         {
-            let corrected = written.with("files", self.patterns().of_type(row.file, row.type_name.as_deref()));
+            let corrected = written_rule.with("files", self.patterns().of_type(row.file, row.type_name.as_deref()));
             return RuleWarning::replace("matches no Avro type of that file", &corrected);
         }
-        if rule.versions && !near.is_empty() {
-            return RuleWarning::replace("matches no file with a version number", &written.with("versions", false));
+        if rule.versions && !rows_matching_path.is_empty() {
+            return RuleWarning::replace(
+                "matches no file with a version number",
+                &written_rule.with("versions", false),
+            );
         }
 
+        self.suggest_pattern(position, written_rule)
+    }
+
+    /// Returns the warning for a rule whose pattern matches no file, with the pattern that was probably meant.
+    fn suggest_pattern(&self, position: usize, written: &WrittenRule) -> RuleWarning {
+        let files = self.rule(position).files();
         // A file that has moved may have fallen to a later, more general rule.
         let is_free = |row: &&Row<'_>| {
             let is_taken_by = |&other: &usize| other < position || self.rule(other).files().glob.spells_out(row.file);
-            row.unread.is_none() && !row.rules.first().is_some_and(is_taken_by)
+            row.skip_reason.is_none() && !row.rules.first().is_some_and(is_taken_by)
         };
         let free: Vec<_> = self.candidates_for(&files.glob).into_iter().filter(is_free).map(|row| row.file).collect();
         match corrections::likely_pattern(files, &free, self.patterns()) {

@@ -11,7 +11,9 @@ use registrar_model::{Level, Policy, SchemaType};
 use std::collections::BTreeMap;
 
 impl Pull<'_> {
-    /// They are not written into the rules, because `push` would then undo an administrator's later change.
+    /// Warns of the pulled subjects whose compatibility level or policy in the registry differs from the one in
+    /// `registrar.toml`. The pull does not write these settings into the rules, because `push` would then undo an
+    /// administrator's later change.
     pub(super) async fn warn_of_other_levels(&self, destination: &Destination) {
         let mut subjects_by_setting = BTreeMap::<_, Vec<_>>::new();
         for (path, file) in self.files.iter().filter(|(_, file)| destination.is_pushed(&file.file)) {

@@ -24,7 +24,7 @@ use registrar_formats::json_text::indented;
 use registrar_formats::review::Likeness;
 use registrar_model::SchemaType;
 use registrar_text::Command;
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::path::{Path, PathBuf};
 
 /// A difference in a referenced schema belongs to the file of that schema.
@@ -54,42 +54,35 @@ fn find_new_imports<'a>(asked: &'a [RequestedSchema], owners: &[SchemaNode]) -> 
 }
 
 impl Pull<'_> {
-    /// Moves the pulled texts to the files that have their subjects, and the others into a root.
+    /// Fits the pulled files into an existing project. A subject that already has a file there stays with that file.
+    /// The remaining files are placed below one of the project's roots.
     pub(super) async fn place_in_project(
         &mut self,
-        asked: &[RequestedSchema],
-        owners: &[SchemaNode],
+        requested: &[RequestedSchema],
+        project_nodes: &[SchemaNode],
         destination: &mut Destination,
     ) -> Result<(), Error> {
         let files = std::mem::take(&mut self.files);
-        let by_subject: HashMap<_, _> =
-            files.values().flat_map(|file| file.subjects.iter().map(move |subject| (subject, file))).collect();
-        let mut placed = HashSet::new();
-        let mut detached = HashSet::new();
-        for unit in owners.iter().filter(|unit| unit.subjects.iter().any(|subject| by_subject.contains_key(subject))) {
-            let mut file = self.refresh_file(unit, &by_subject, &mut detached).await?;
-            file.file = relative(unit.schema.own.path(), &destination.folder);
-            placed.extend(file.subjects.clone());
-            // The types of an IDL file are one unit each.
-            self.files
-                .entry(PathBuf::from(&file.file))
-                .and_modify(|known| known.add_subjects(&file.subjects))
-                .or_insert(file);
-        }
-        destination.remove_subjects(&detached)?;
+        let placed_subjects = self.refresh_project_files(&files, project_nodes, destination).await?;
 
-        let new_imports = find_new_imports(asked, owners);
+        let new_imports = find_new_imports(requested, project_nodes);
         // Where authors have written all files, their build supplies the built-in imports.
-        let needs_built_in = owners.iter().any(|unit| unit.has_listed_subjects)
-            || asked
-                .iter()
-                .any(|schema| schema.language == SchemaType::Protobuf && !placed.contains(&schema.own.subject));
+        let has_pulled_files = project_nodes.iter().any(|unit| unit.has_listed_subjects);
+        let adds_protobuf_file = requested
+            .iter()
+            .any(|schema| schema.language == SchemaType::Protobuf && !placed_subjects.contains(&schema.own.subject));
+        let needs_built_in = has_pulled_files || adds_protobuf_file;
+
         for mut file in files.into_values() {
-            let is_import = new_imports.contains(&file.file) || (file.subjects.is_empty() && needs_built_in);
+            let is_built_in = file.subjects.is_empty();
+            let is_import = new_imports.contains(&file.file) || (is_built_in && needs_built_in);
             let language = Syntax::of(Path::new(&file.file)).map(Syntax::language);
-            file.file = relative(&destination.choose_root(language, owners).join(&file.file), &destination.folder);
+            file.file =
+                relative(&destination.choose_root(language, project_nodes).join(&file.file), &destination.folder);
+
+            // An import must keep its name. Any other file is needed only for the subjects that have no file yet.
             if !is_import {
-                file.subjects.retain(|subject| !placed.contains(subject));
+                file.subjects.retain(|subject| !placed_subjects.contains(subject));
                 if file.subjects.is_empty() {
                     continue;
                 }
@@ -98,47 +91,82 @@ impl Pull<'_> {
                         || destination.is_taken(name, &file.subjects)
                 });
             }
-            match self.files.get(Path::new(&file.file)) {
-                Some(known) if file.subjects.iter().all(|subject| known.subjects.contains(subject)) => {}
-                Some(_) => {
-                    return Err(format!(
-                        "{} is imported as {}, which has another subject; nothing is written",
-                        file.source, file.file
-                    )
-                    .into());
-                }
-                None => drop(self.files.insert(PathBuf::from(&file.file), file)),
-            }
+            self.add_unless_present(file)?;
         }
         Ok(())
     }
 
-    /// Returns what becomes of a file of the project, and adds the subjects that leave it to `detached`.
+    /// Adds a file if its path is free. Fails if the file at that path lacks one of its subjects.
+    fn add_unless_present(&mut self, file: PulledFile) -> Result<(), Error> {
+        let Some(known_file) = self.files.get(Path::new(&file.file)) else {
+            self.files.insert(PathBuf::from(&file.file), file);
+            return Ok(());
+        };
+        if file.subjects.iter().all(|subject| known_file.subjects.contains(subject)) {
+            return Ok(());
+        }
+        Err(format!("{} is imported as {}, which has another subject; nothing is written", file.source, file.file)
+            .into())
+    }
+
+    /// Adds each file of the project that has a pulled subject, and returns the subjects that those files keep.
+    async fn refresh_project_files(
+        &mut self,
+        files: &BTreeMap<PathBuf, PulledFile>,
+        project_nodes: &[SchemaNode],
+        destination: &mut Destination,
+    ) -> Result<HashSet<String>, Error> {
+        let by_subject: HashMap<_, _> =
+            files.values().flat_map(|file| file.subjects.iter().map(move |subject| (subject, file))).collect();
+        let mut placed_subjects = HashSet::new();
+        let mut detached_subjects = HashSet::new();
+        for unit in
+            project_nodes.iter().filter(|unit| unit.subjects.iter().any(|subject| by_subject.contains_key(subject)))
+        {
+            let mut file = self.refresh_file(unit, &by_subject, &mut detached_subjects).await?;
+            file.file = relative(unit.schema.own.path(), &destination.folder);
+            placed_subjects.extend(file.subjects.clone());
+            // The types of an IDL file are one unit each.
+            self.files
+                .entry(PathBuf::from(&file.file))
+                .and_modify(|known| known.add_subjects(&file.subjects))
+                .or_insert(file);
+        }
+        destination.remove_subjects(&detached_subjects)?;
+        Ok(placed_subjects)
+    }
+
+    /// Compares a file of the project with the pulled version of each of its subjects, and returns what to write.
+    /// `is_kept` in the result means that the file stays as it is on the disk.
+    ///
+    /// If the first subject differs, the file gets the registered text. A further listed subject that differs is added
+    /// to `detached_subjects`, and later gets its own file. Any other difference only causes a warning.
     async fn refresh_file(
         &self,
         unit: &SchemaNode,
-        by_subject: &HashMap<&String, &PulledFile>,
-        detached: &mut HashSet<String>,
+        pulled_by_subject: &HashMap<&String, &PulledFile>,
+        detached_subjects: &mut HashSet<String>,
     ) -> Result<PulledFile, Error> {
-        let own = &unit.schema.own;
+        let local_text = &unit.schema.own;
         let mut file = PulledFile { is_of_project: true, is_kept: true, ..PulledFile::default() };
         let mut schema = unit.schema.clone();
 
         for (position, subject) in unit.subjects.iter().enumerate() {
-            let Some(pulled) = by_subject.get(subject) else {
+            let Some(pulled) = pulled_by_subject.get(subject) else {
                 if !file.is_kept {
-                    self.reporter.warn(&format!("`push` will also give {subject} the new text of {}", own.label));
+                    self.reporter
+                        .warn(&format!("`push` will also give {subject} the new text of {}", local_text.label));
                 }
                 continue;
             };
 
             if let Some(version) = self.read_if_different(pulled, &schema).await? {
-                let is_editable = !own.is_converted()
+                let is_editable = !local_text.is_converted()
                     && unit.settings.version.is_none()
-                    && own.schema_type == version.own.schema_type;
+                    && local_text.schema_type == version.own.schema_type;
                 if position == 0 && is_editable {
                     // A pulled text has its imports inside, and a file that refers to them should go on doing so.
-                    let keeps_references = own.schema_type != SchemaType::Protobuf && !schema.imports.is_empty();
+                    let keeps_references = local_text.schema_type != SchemaType::Protobuf && !schema.imports.is_empty();
                     file.text = if keeps_references {
                         format!("{}\n", indented(&version.own.text).trim_end())
                     } else {
@@ -147,13 +175,13 @@ impl Pull<'_> {
                     file.is_kept = false;
                     schema = version;
                 } else if position > 0 && unit.has_listed_subjects {
-                    detached.insert(subject.clone());
+                    detached_subjects.insert(subject.clone());
                     continue;
                 } else {
-                    let command = Command::new("diff", &[&own.label, &format!("subject:{subject}")]);
+                    let command = Command::new("diff", &[&local_text.label, &format!("subject:{subject}")]);
                     self.reporter.warn(&format!(
                         "{subject} differs from {}, and `pull` cannot put it into that file; to see what to carry over, run: {command}",
-                        own.label
+                        local_text.label
                     ));
                 }
             }

@@ -230,31 +230,37 @@ impl Destination {
         !pulled.subjects.is_empty() && pulled.subjects.iter().all(is_given)
     }
 
-    /// Returns the path and the new text of `registrar.toml`, if it needs rules. An existing file gets them only if the
-    /// pull goes to its own folder, or refreshes an earlier pull. Other files are copies, such as those of another
-    /// team.
+    /// Plans the rules that make `push` register the pulled files under the subjects that they came from. Returns the
+    /// path and new text of `registrar.toml`, which `self` uses from now on, or `None` if that file is not to be
+    /// written.
+    ///
+    /// An existing `registrar.toml` gets rules only if the pull goes to its own folder, or refreshes an earlier pull.
+    /// Files that are pulled elsewhere are copies, such as those of another team.
     pub(super) fn plan_rules(
         &mut self,
         files: &[&PulledFile],
         may_create: bool,
     ) -> Result<Option<(PathBuf, String)>, Error> {
         let needing_rules: Vec<_> = files.iter().copied().filter(|file| !self.keeps_subjects(file)).collect();
-        let top = self.search.project.folder().unwrap_or(&self.folder);
-        let path = top.join(PROJECT_FILE);
-        let below = relative(&self.folder, top);
+        let project_folder = self.search.project.folder().unwrap_or(&self.folder);
+        let path = project_folder.join(PROJECT_FILE);
+        let pull_folder = relative(&self.folder, project_folder);
 
         let text = if self.search.project.exists() {
             let is_refresh = files.iter().any(|file| {
-                file.is_of_project || self.search.project.lists_subjects_of(&self.folder.join(&file.file), top)
+                file.is_of_project
+                    || self.search.project.lists_subjects_of(&self.folder.join(&file.file), project_folder)
             });
-            if needing_rules.is_empty() || path.is_symlink() || !(is_refresh || (may_create && top == self.folder)) {
+            let may_extend = is_refresh || (may_create && project_folder == self.folder);
+            if needing_rules.is_empty() || path.is_symlink() || !may_extend {
                 return Ok(None);
             }
-            self.extend_text(needing_rules, &below)
+            self.extend_text(needing_rules, &pull_folder)
         } else {
             // The default subject of a JSON Schema depends on the folder that is pushed.
             let has_json = files.iter().any(|file| Syntax::of(Path::new(&file.file)) == Some(Syntax::Json));
-            if !may_create || (needing_rules.is_empty() && !has_json) || path.symlink_metadata().is_ok() {
+            let needs_project_file = has_json || !needing_rules.is_empty();
+            if !may_create || !needs_project_file || path.symlink_metadata().is_ok() {
                 return Ok(None);
             }
             PulledRules::of_files(files).to_text()

@@ -7,14 +7,17 @@ use registrar_model::Subject;
 use std::collections::HashSet;
 
 impl Push<'_> {
-    /// Speaks if the plan creates a subject whose name the default context has.
+    /// Prints a note if the plan creates a subject in a named context, and the default context has a subject of the
+    /// same name. The topic's existing records may then carry ids that mean something else in the new context.
     pub async fn note_namesakes(&self, plan: &[Step]) {
         let context = &self.graph.context;
-        let created =
+        let created_subjects =
             plan.iter().filter(|step| step.action == Action::Create).map(|step| Subject::parse(&step.subject));
-        let names: HashSet<_> =
-            created.filter(|subject| subject.context() == context).map(|subject| subject.name().to_owned()).collect();
-        if context.is_default() || names.is_empty() {
+        let created_names: HashSet<_> = created_subjects
+            .filter(|subject| subject.context() == context)
+            .map(|subject| subject.name().to_owned())
+            .collect();
+        if context.is_default() || created_names.is_empty() {
             return;
         }
 
@@ -25,7 +28,7 @@ impl Push<'_> {
                 return reporter.note(&format!("the default context is not searched for these subjects: {why}"));
             }
         };
-        namesakes.retain(|name| names.contains(name));
+        namesakes.retain(|name| created_names.contains(name));
         if !namesakes.is_empty() {
             reporter.note(&format!(
                 "the default context has {} too, with its own ids, so clients of {} would misread its records; to move a topic that has \

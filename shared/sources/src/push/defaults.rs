@@ -5,36 +5,38 @@ use registrar_explain::tokens;
 use registrar_formats::review::{enums_with_moved_default, rounded_defaults};
 use registrar_model::SchemaType;
 
-/// Returns a warning for each.
+/// Returns a warning for each default value of a Protobuf file whose meaning changes when a registry stores the file.
 pub(super) fn changed_defaults(unit: &SchemaNode) -> Vec<String> {
-    let own = &unit.schema.own;
-    let mut all = Vec::new();
-    if own.schema_type != SchemaType::Protobuf
+    let source = &unit.schema.own;
+    let mut warnings = Vec::new();
+    if source.schema_type != SchemaType::Protobuf
         || unit.normalized_text().is_some_and(|text| text.starts_with("syntax = \"proto3\""))
     {
-        return all;
+        return warnings;
     }
 
-    if let Some(schema) = unit.normalized_text().and_then(|_| unit.schema.parsed().ok()) {
+    if unit.normalized_text().is_some()
+        && let Ok(schema) = unit.schema.parsed()
+    {
         for name in enums_with_moved_default(&schema) {
-            all.push(format!(
+            warnings.push(format!(
                 "normalizing sorts the enum {name}, which changes its default; give its fields a `default`"
             ));
         }
         for (name, value) in rounded_defaults(&schema) {
-            all.push(format!("normalizing rounds the default of {name} to {value}; `normalize = false` keeps it"));
+            warnings.push(format!("normalizing rounds the default of {name} to {value}; `normalize = false` keeps it"));
         }
     }
 
-    for [name, sign, value] in tokens(&own.text).array_windows() {
+    for [name, sign, value] in tokens(&source.text).array_windows() {
         if (name.text, sign.text) == ("default", "=") && escapes_high_byte(value.text) {
-            all.push(format!(
+            warnings.push(format!(
                 "the default in line {} changes, because a registry takes each escaped byte for a character",
                 value.line
             ));
         }
     }
-    all
+    warnings
 }
 
 fn escapes_high_byte(literal: &str) -> bool {

@@ -99,20 +99,24 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// The registry lacks the files before this one, so it judges everything except compatibility.
+    /// Checks a file that is one version of a series, such as `click/1.1.0.yaml`, and fills the step's report.
+    ///
+    /// The registry may still lack the earlier files, so compatibility is checked locally, and the registry's dry run
+    /// judges everything else. A break that an `accept` entry allows must be forced, which needs a registry with dry
+    /// runs.
     async fn check_version_file(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
-        let verdict = self.ask(step, requests).await?;
+        let dry_run = self.request_dry_run(step, requests).await?;
         if let Some(finding) = self.find_mode_refusal(step, requests).await? {
             return Ok(RegistryVerdict::of_finding(step, finding));
         }
 
         step.report = self.check_in_series(step, &self.review).await?;
-        let is_accepted = step.report.verdict == SchemaResult::Accepted;
-        if verdict.as_ref().is_some_and(|verdict| !verdict.is_valid) {
-            let of_registry = self.check_compatibility(step, verdict.as_ref()).await?;
-            step.report.add_refusal(of_registry, &self.graph.units[step.unit].schema);
-            if self.can_force(step, verdict.as_ref()).await? {
-                return Ok(RegistryVerdict::NeedsForce(if is_accepted {
+        let is_break_accepted = step.report.verdict == SchemaResult::Accepted;
+        if dry_run.as_ref().is_some_and(|dry_run| !dry_run.is_valid) {
+            let registry_report = self.check_compatibility(step, dry_run.as_ref()).await?;
+            step.report.add_refusal(registry_report, &self.graph.units[step.unit].schema);
+            if self.can_force(step, dry_run.as_ref()).await? {
+                return Ok(RegistryVerdict::NeedsForce(if is_break_accepted {
                     ForcedPast::Level
                 } else {
                     ForcedPast::ContentRule
@@ -120,17 +124,18 @@ impl Push<'_> {
             }
         }
 
-        if verdict.is_none() && (is_accepted || step.is_forced()) {
+        if dry_run.is_none() && (is_break_accepted || step.is_forced()) {
             let why = "this registry cannot force a break; give each major version its own subject with `subject = \"{path}-v{major}\"` in the rule";
             return Ok(RegistryVerdict::of_finding(step, Finding::new("CANNOT_FORCE", why)));
         }
         Ok(match RegistryVerdict::of_report(&step.report) {
-            RegistryVerdict::Passes if is_accepted => RegistryVerdict::NeedsForce(ForcedPast::Level),
+            RegistryVerdict::Passes if is_break_accepted => RegistryVerdict::NeedsForce(ForcedPast::Level),
             verdict => verdict,
         })
     }
 
-    /// Puts what the registry has against a step into its report.
+    /// Finds out whether the registry would accept a step, by a dry run if it offers one. Any objections are put into
+    /// the step's report.
     async fn check_step(&self, step: &mut Step, requests: &Requests) -> Result<RegistryVerdict, Error> {
         if !step.adds_version() {
             return self.check_refusal(step, None, requests).await;
@@ -146,20 +151,22 @@ impl Push<'_> {
             return Box::pin(self.check_version_file(step, requests)).await;
         }
 
-        let mut verdict = self.ask(step, requests).await?;
-        if let Some(Validation { is_new: Some(false), version: Some(version), id: Some(id), .. }) = verdict {
-            let found = FoundVersion::new(version, id);
-            let status = self.lookup(step).status_of_found(found, step.latest.unwrap_or(version)).await?;
+        let mut dry_run = self.request_dry_run(step, requests).await?;
+        // The registry has this schema already. If the step still needs a new version, its request is tried again.
+        if let Some(Validation { is_new: Some(false), version: Some(version), id: Some(id), .. }) = dry_run {
+            let existing_version = FoundVersion::new(version, id);
+            let status = self.lookup(step).status_of_found(existing_version, step.latest.unwrap_or(version)).await?;
             self.apply_status(step, status).await?;
-            verdict = if step.version.is_none() { self.ask(step, requests).await? } else { None };
+            dry_run = if step.version.is_none() { self.request_dry_run(step, requests).await? } else { None };
         }
 
-        if let Some(Validation { is_valid: true, used_pending: Some(_), version, warnings, .. }) = verdict {
+        // A pass is final only if the registry has considered the settings and imports that are still to be written.
+        if let Some(Validation { is_valid: true, used_pending: Some(_), version, warnings, .. }) = dry_run {
             step.expected_warnings = warnings;
             self.check_version_property(step, version);
             return Ok(RegistryVerdict::of_report(&step.report));
         }
-        self.check_refusal(step, verdict.as_ref(), requests).await
+        self.check_refusal(step, dry_run.as_ref(), requests).await
     }
 
     /// Reports on a step that the registry refuses, or has not tried.
@@ -192,7 +199,7 @@ impl Push<'_> {
     /// Tries the forced registration, which fails without the permission to force.
     async fn try_forced(&self, step: &mut Step, requests: &Requests) -> Result<(), Error> {
         let is_in_series = self.graph.units[step.unit].settings.version.is_some();
-        match self.ask(step, requests).await? {
+        match self.request_dry_run(step, requests).await? {
             Some(forced) if !forced.is_valid => step.refuse(self.check_compatibility(step, Some(&forced)).await?),
             Some(forced) if !is_in_series => {
                 self.check_version_property(step, forced.version);
@@ -218,7 +225,7 @@ impl Push<'_> {
     }
 
     /// Returns `None` unless the registry has tried what the push would do.
-    async fn ask(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
+    async fn request_dry_run(&self, step: &Step, requests: &Requests) -> Result<Option<Validation>, Error> {
         let unit = &self.graph.units[step.unit];
         let call = self.validation(step, DryRunKind::AsPlanned);
         let verdict = if step.is_forced() {
@@ -253,9 +260,12 @@ impl Push<'_> {
         }))
     }
 
-    async fn check_compatibility(&self, step: &Step, verdict: Option<&Validation>) -> Result<SchemaReport, Error> {
+    /// Returns the report on a step's schema. If the registry's `dry_run` has refused it, the report explains why.
+    /// Otherwise the schema is validated here, and compared with the subject's versions.
+    async fn check_compatibility(&self, step: &Step, dry_run: Option<&Validation>) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
-        // Where the subject has the settings already, the registry can give the verdict.
+        // Only the settings that this step changes are passed on; without any, the registry can give the verdict.
+        // A file of a version series is compared in `check_in_series` instead.
         let settings = Settings {
             level: if unit.settings.version.is_some() {
                 Some(Level::None)
@@ -271,13 +281,13 @@ impl Push<'_> {
             ..SubjectCheck::new(self.client, &step.subject, &self.review)
         };
 
-        if let Some(refusal) = verdict.filter(|verdict| !verdict.is_valid) {
+        if let Some(refusal) = dry_run.filter(|dry_run| !dry_run.is_valid) {
             return Ok(check.explain_dry_run(&unit.schema, refusal).await);
         }
 
         if let Err(why) = unit.schema.validated() {
             // The configuration can turn the strict rules off.
-            let is_readable = unit.schema.parsed().is_ok_and(|one| one.validate(false).is_ok());
+            let is_readable = unit.schema.parsed().is_ok_and(|schema| schema.validate(false).is_ok());
             if !is_readable || registered::config(self.client, &step.subject).await?["validateNewSchemas"] != false {
                 return Ok(SchemaReport::invalid_with_imports(&unit.schema, &why));
             }

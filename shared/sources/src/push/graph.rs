@@ -56,7 +56,8 @@ fn qualified(context: &ContextName, name: &str) -> String {
 }
 
 impl ImportGraph {
-    /// Takes schemas, each with the place of its reader, and adds all that they import.
+    /// Builds the graph of `schemas`, of all that they import, and of their earlier version files. It then orders the
+    /// schemas and gives them their subjects. Each schema comes with the index of the reader that has found it.
     pub(crate) fn new(
         readers: &mut [Reader<'_>],
         schemas: Vec<(usize, Rc<SchemaText>)>,
@@ -66,50 +67,55 @@ impl ImportGraph {
         Reader::share_definitions(readers);
 
         let mut graph = Self { units: Vec::new(), context };
-        let mut places = HashMap::new();
+        let mut index_by_identity = HashMap::new();
         let mut roots = ImportRoots::default();
-        let mut place_of = |units: &mut Vec<SchemaNode>, reader, own: Rc<SchemaText>| {
-            *places.entry(own.identity()).or_insert_with(|| {
-                units.push(SchemaNode::new(reader, own));
+        let mut find_or_add = |units: &mut Vec<SchemaNode>, reader, text: Rc<SchemaText>| {
+            *index_by_identity.entry(text.identity()).or_insert_with(|| {
+                units.push(SchemaNode::new(reader, text));
                 units.len() - 1
             })
         };
 
-        for (reader, own) in schemas {
-            place_of(&mut graph.units, reader, readers[reader].resolve_copy(own)?);
+        for (reader, text) in schemas {
+            find_or_add(&mut graph.units, reader, readers[reader].resolve_copy(text)?);
         }
 
-        // The list grows during the loop, because `place_of` appends each file that it has not seen.
-        let mut next = 0;
-        while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(next) {
-            let own = Rc::clone(&schema.own);
+        // The list grows during the loop, because `find_or_add` appends each file that it has not seen.
+        let mut index = 0;
+        while let Some(SchemaNode { schema, reader, .. }) = graph.units.get(index) {
+            let text = Rc::clone(&schema.own);
             let reader = *reader;
-            let settings = project.settings(&*own, &readers[reader].roots[0]);
-            let is_inline = own.schema_type == SchemaType::Avro && settings.inline == Some(true);
-            let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &own)? };
+            let settings = project.settings(&*text, &readers[reader].roots[0]);
+            let is_inline = text.schema_type == SchemaType::Avro && settings.inline == Some(true);
+            let imports = if is_inline { Vec::new() } else { references_of(&mut readers[reader], &text)? };
 
-            let previous = readers[reader].read_earlier_versions(&own)?.pop();
-            graph.units[next].previous = previous.map(|previous| place_of(&mut graph.units, reader, previous));
-            graph.units[next].settings = settings;
-            graph.units[next].is_inline = is_inline;
-            roots.learn(&own, &imports);
-            let imports =
-                imports.into_iter().map(|one| (one.name, place_of(&mut graph.units, reader, one.schema))).collect();
-            graph.units[next].imports = imports;
+            let previous = readers[reader].read_earlier_versions(&text)?.pop();
+            graph.units[index].previous = previous.map(|previous| find_or_add(&mut graph.units, reader, previous));
+            graph.units[index].settings = settings;
+            graph.units[index].is_inline = is_inline;
+            roots.learn(&text, &imports);
+            let imports = imports
+                .into_iter()
+                .map(|import| (import.name, find_or_add(&mut graph.units, reader, import.schema)))
+                .collect();
+            graph.units[index].imports = imports;
 
-            graph.units[next].schema = readers[reader].link(own)?;
-            graph.units[next].later_files = readers[reader].link_later_files(&graph.units[next].schema, usize::MAX)?;
-            next += 1;
+            graph.units[index].schema = readers[reader].link(text)?;
+            graph.units[index].later_files =
+                readers[reader].link_later_files(&graph.units[index].schema, usize::MAX)?;
+            index += 1;
         }
 
-        graph.order();
-        graph.name(readers, project, &roots);
+        graph.assign_depths();
+        graph.refuse_circular_references();
+        graph.assign_subjects(readers, project, &roots);
         graph.settle_references();
         graph.name_references_by_url(Vec::new());
         Ok(graph)
     }
 
-    fn order(&mut self) {
+    /// Gives each schema a depth above those of its prerequisites, so that a push can register them depth by depth.
+    fn assign_depths(&mut self) {
         for depth in 0.. {
             let is_ready = |unit: &SchemaNode| {
                 unit.depth.is_none() && unit.prerequisites().all(|to| self.units[to].depth.is_some())
@@ -122,58 +128,81 @@ impl ImportGraph {
                 self.units[place].depth = Some(depth);
             }
         }
+    }
 
-        // A file that still has no depth is part of a circle of references, or depends on one.
-        for place in 0..self.units.len() {
-            let mut chain = Vec::new();
-            let mut at = Some(place).filter(|&place| self.units[place].depth.is_none());
-            while let Some(here) = at {
-                at = self.units[here]
-                    .prerequisites()
-                    .find(|&to| self.units[to].depth.is_none() && !chain.contains(&here));
-                chain.push(here);
-            }
-
-            if !chain.is_empty() {
-                let labels: Vec<_> = chain.iter().map(|&one| self.units[one].schema.own.label.as_str()).collect();
-                let is_to_itself = matches!(chain[..], [.., one, other] if one == other);
-                let remedy = if is_to_itself && self.units[place].schema.own.schema_type == SchemaType::Json {
-                    "write \"#\" where a $ref names its own file"
-                } else {
-                    "put these types into one file"
-                };
-                let why = format!("a registry cannot store circular references: {}; {remedy}", labels.join(" -> "));
-
-                let unit = &mut self.units[place];
-                let next = unit.imports.iter().find(|(_, to)| Some(to) == chain.get(1));
-                let place = next.and_then(|(name, _)| place_of_import(&unit.schema.own, name));
-                unit.fault = Some(Finding { place, ..Finding::new("REFERENCE_CIRCLE", why) });
+    /// Gives a fault to each schema without a depth. It is part of a circle of references, or depends on one.
+    fn refuse_circular_references(&mut self) {
+        for index in 0..self.units.len() {
+            if self.units[index].depth.is_none() {
+                self.units[index].fault = Some(self.describe_circle(index));
             }
         }
     }
 
-    fn name(&mut self, readers: &[Reader<'_>], project: &Project, roots: &ImportRoots) {
-        // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
+    /// Follows the prerequisites without a depth from `start` until one repeats. Returns the indices of all schemas on
+    /// the way, including the repetition.
+    fn chain_into_circle(&self, start: usize) -> Vec<usize> {
+        let mut chain = vec![start];
+        let mut current = start;
+        while let Some(next) = self.units[current].prerequisites().find(|&index| self.units[index].depth.is_none()) {
+            let closes_circle = chain.contains(&next);
+            chain.push(next);
+            if closes_circle {
+                break;
+            }
+            current = next;
+        }
+        chain
+    }
+
+    /// Returns the finding for a schema that leads into a circle. It points at the import with which the chain begins.
+    fn describe_circle(&self, start: usize) -> Finding {
+        let unit = &self.units[start];
+        let chain = self.chain_into_circle(start);
+        let labels: Vec<_> = chain.iter().map(|&index| self.units[index].schema.own.label.as_str()).collect();
+        let is_self_reference = matches!(chain[..], [.., importer, imported] if importer == imported);
+        let remedy = if is_self_reference && unit.schema.own.schema_type == SchemaType::Json {
+            "write \"#\" where a $ref names its own file"
+        } else {
+            "put these types into one file"
+        };
+        let why = format!("a registry cannot store circular references: {}; {remedy}", labels.join(" -> "));
+
+        let first_import = unit.imports.iter().find(|(_, target)| Some(target) == chain.get(1));
+        let place = first_import.and_then(|(name, _)| place_of_import(&unit.schema.own, name));
+        Finding { place, ..Finding::new("REFERENCE_CIRCLE", why) }
+    }
+
+    /// Returns the paths by which each Protobuf file is imported, by the index of that file.
+    fn protobuf_import_paths(&self) -> BTreeMap<usize, Vec<String>> {
         let mut import_paths = BTreeMap::<usize, Vec<String>>::new();
         for unit in self.units.iter().filter(|unit| unit.schema.own.schema_type == SchemaType::Protobuf) {
             for (name, to) in &unit.imports {
                 import_paths.entry(*to).or_default().push(name.clone());
             }
         }
+        import_paths
+    }
 
-        for (place, unit) in self.units.iter_mut().enumerate() {
+    /// Gives each schema its subjects: those of its rule in `registrar.toml`, and the paths by which Protobuf files
+    /// import it. A schema that has neither is named after its Avro record, or else after its path.
+    fn assign_subjects(&mut self, readers: &[Reader<'_>], project: &Project, roots: &ImportRoots) {
+        // A serializer looks for an imported Protobuf file under its import path, whatever other subjects it has.
+        let mut import_paths = self.protobuf_import_paths();
+
+        for (index, unit) in self.units.iter_mut().enumerate() {
             let reader = &readers[unit.reader];
             let file = unit.schema.own.path();
             unit.root = roots.root_of(&unit.schema, project, reader);
             unit.has_listed_subjects = project.lists_subjects_of(&*unit.schema.own, &reader.roots[0]);
 
             let path = path_below(file, &unit.root);
-            let named = project.subjects(
+            let rule_subjects = project.subjects(
                 &*unit.schema.own,
                 &reader.roots[0],
                 &Names { path: &path, record: &|| record_of(&unit.schema) },
             );
-            let mut names = named.unwrap_or_else(|why| {
+            let mut names = rule_subjects.unwrap_or_else(|why| {
                 let message = format!("its rule in registrar.toml gives it no subject: {why}");
                 // An invalid schema has no name either. Its syntax error helps the user more than this finding.
                 if unit.schema.parsed().is_ok() && unit.fault.is_none() {
@@ -183,21 +212,22 @@ impl ImportGraph {
             });
 
             if !unit.has_listed_subjects {
-                names.extend(import_paths.remove(&place).unwrap_or_default());
+                names.extend(import_paths.remove(&index).unwrap_or_default());
             }
             if names.is_empty() && unit.schema.own.record_name().is_none() {
-                let whole = project.path_without_roots(file).filter(|whole| *whole != path);
-                unit.subject_in_project = whole.map(|whole| qualified(&self.context, &whole));
+                // A push of the whole project may name this file by a longer path.
+                let project_path = project.path_without_roots(file).filter(|project_path| *project_path != path);
+                unit.subject_in_project = project_path.map(|project_path| qualified(&self.context, &project_path));
             }
             if names.is_empty() {
                 names.push(unit.schema.own.record_name().map_or(path, str::to_owned));
             }
 
-            let mut seen = HashSet::new();
+            let mut seen_subjects = HashSet::new();
             unit.subjects = names
                 .iter()
                 .map(|name| qualified(&self.context, name))
-                .filter(|one| seen.insert(one.clone()))
+                .filter(|subject| seen_subjects.insert(subject.clone()))
                 .collect();
         }
     }

@@ -263,29 +263,34 @@ impl<'a> Push<'a> {
         body
     }
 
+    /// Compares a step's file and settings with its subject in the registry. It records in the step which level and
+    /// policy must be set, and whether the file needs a new version. Nothing is written.
     async fn compare(&self, step: &mut Step) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         let subject = step.subject.clone();
         let config = registered::config(self.client, &subject).await;
         step.alias_of = config.as_ref().ok().and_then(|config| registered::alias_in(config, &subject));
 
-        if unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject)) {
+        let continues_series =
+            unit.previous.is_some_and(|previous| self.graph.units[previous].subjects.contains(&subject));
+        if continues_series {
             // The first file of a series creates and configures the subject.
             step.action = Action::Update;
         } else if !unit.is_copy {
             step.level = self.level_to_set(unit, &subject, config.clone())?.map(Level::name);
-            if let Some(wanted) = unit.settings.policy.map(Policy::name) {
+            if let Some(project_policy) = unit.settings.policy.map(Policy::name) {
                 let config = registered::config(self.client, &subject).await?;
-                step.policy = (config["compatibilityPolicy"] != wanted).then_some(wanted);
+                step.policy = (config["compatibilityPolicy"] != project_policy).then_some(project_policy);
             }
         }
 
-        let found = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
-        step.expected_rules = encryption::expected_rules(unit, found.as_ref().map(|found| &found.json), config.ok());
-        let Some(Whole { typed: latest, json }) = found else { return Ok(()) };
+        let latest_response = registered::find_whole(self.client, &subject, calls::version(&subject, "latest")).await?;
+        step.expected_rules =
+            encryption::expected_rules(unit, latest_response.as_ref().map(|response| &response.json), config.ok());
+        let Some(Whole { typed: latest, json: latest_json }) = latest_response else { return Ok(()) };
         step.latest = Some(latest.version);
         step.had_references = !latest.references.is_empty();
-        step.had_rules = json["ruleSet"].is_object();
+        step.had_rules = latest_json["ruleSet"].is_object();
         step.action = Action::Update;
 
         let status = Box::pin(self.lookup(step).status(&latest)).await?;
@@ -294,9 +299,9 @@ impl<'a> Push<'a> {
         } else {
             Box::pin(self.apply_status(step, status)).await?;
         }
-        let is_found = matches!(status, FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. });
-        if is_found && step.action == Action::Unchanged {
-            self.check_unchanged(step, &json)?;
+        let is_up_to_date = matches!(status, FileStatus::Latest(_) | FileStatus::FollowedByEquivalent { .. });
+        if is_up_to_date && step.action == Action::Unchanged {
+            self.check_unchanged(step, &latest_json)?;
         }
 
         if step.version.is_some()
@@ -330,6 +335,7 @@ impl<'a> Push<'a> {
         Ok(None)
     }
 
+    /// Writes one step of the plan: first the subject's configuration, and then the new version if it is still needed.
     async fn carry_out(&self, step: &mut Step) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         if !step.config().is_empty() {
@@ -338,47 +344,57 @@ impl<'a> Push<'a> {
         if !step.adds_version() {
             return Ok(());
         }
+
         Box::pin(self.mark_rollback(step)).await?;
-        // An import may have stayed in a producer's spelling, and then a lookup may find this file as it is.
+        // The plan found this schema only in a producer's spelling. If its imports have kept their existing versions
+        // since then, a lookup may now find the file itself.
         if step.equivalent.is_some()
-            && let Some(found) = self.lookup(step).find().await?
-            && !found.is_unnormalized
+            && let Some(existing_version) = self.lookup(step).find().await?
+            && !existing_version.is_unnormalized
         {
-            self.keep_version(step, found);
+            self.keep_version(step, existing_version);
             return Ok(());
         }
 
+        // Two modules may have copies of one file, and the same request is sent only once.
         let registration = Registration { body: self.body(step), is_normalized: unit.is_normalized() };
-        if let Some((sent, found)) = self.registrations.borrow().get(&step.target())
-            && *sent == registration
+        if let Some((sent_registration, existing_version)) = self.registrations.borrow().get(&step.target())
+            && *sent_registration == registration
         {
             step.is_written = true;
-            self.record_version(step, *found);
+            self.record_version(step, *existing_version);
             return Ok(());
         }
         self.register(step, registration).await
     }
 
+    /// Sends a step's registration, records the resulting version, and checks what the registry has stored.
+    ///
+    /// `step.equivalent` is an existing version that differs from the file only in spelling. If the caller may not
+    /// write to the subject, the step uses that version instead of failing.
     async fn register(&self, step: &mut Step, registration: Registration) -> Result<(), Error> {
         let call = calls::register(&step.subject, registration.body.clone())
             .flag("force", step.is_forced())
             .with_each("ifLatest", self.compared_version(step).await?)
             .flag("normalize", registration.is_normalized);
         let response = match (self.client.typed().call(call.whole()).await, step.equivalent) {
-            (Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }), Some(found)) => {
-                self.keep_equivalent(step, found, &message);
+            (
+                Err(Error { kind: ErrorKind::Refused { status: StatusCode::FORBIDDEN, .. }, message }),
+                Some(equivalent),
+            ) => {
+                self.keep_equivalent(step, equivalent, &message);
                 return Ok(());
             }
             (response, _) => response.map_err(cause_first)?.json,
         };
 
         // If the caller may only read, registrar returns the existing version that differs only in spelling.
-        if let Some(found) = step.equivalent
-            && response["id"] == found.id
+        if let Some(equivalent) = step.equivalent
+            && response["id"] == equivalent.id
         {
             self.keep_equivalent(
                 step,
-                found,
+                equivalent,
                 "the registry returns that version, as it does to a key that may only read the subject",
             );
             return Ok(());
@@ -390,16 +406,16 @@ impl<'a> Push<'a> {
             self.options.reporter,
         );
 
-        let number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
+        let read_number = |name: &str| response[name].as_u64().and_then(|number| u32::try_from(number).ok());
         // Most registries answer a registration with the id alone.
-        let found = match number("version").zip(number("id")) {
+        let stored_version = match read_number("version").zip(read_number("id")) {
             Some((version, id)) => FoundVersion::new(version, id),
             None if step.restores.is_some() || step.explicit_version.is_some() => self.restored(step).await?,
-            None => self.find_registered(step, number("id")).await?,
+            None => self.find_registered(step, read_number("id")).await?,
         };
 
-        self.registrations.borrow_mut().insert(step.target(), (registration, found));
-        self.record_version(step, found);
-        Box::pin(self.read_back(step, found, &response)).await
+        self.registrations.borrow_mut().insert(step.target(), (registration, stored_version));
+        self.record_version(step, stored_version);
+        Box::pin(self.read_back(step, stored_version, &response)).await
     }
 }

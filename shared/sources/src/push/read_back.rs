@@ -92,13 +92,20 @@ impl Push<'_> {
         }
     }
 
-    /// Fails if the registry has dropped a rule that encrypts. `response` is that of the registration.
-    pub(super) async fn read_back(&self, step: &mut Step, found: FoundVersion, response: &Value) -> Result<(), Error> {
+    /// Checks that the registry has stored the rules and metadata of a registration, since some products accept them
+    /// and then drop them. What was dropped is recorded in the step, and a dropped encryption rule is an error.
+    /// `response` is the response to the registration.
+    pub(super) async fn read_back(
+        &self,
+        step: &mut Step,
+        new_version: FoundVersion,
+        response: &Value,
+    ) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         if unit.settings.rules.is_none() && unit.settings.metadata.is_none() && step.newly_encrypted.is_empty() {
             return Ok(());
         }
-        let stored = match self.stored_rules(&step.subject, found.version, response).await {
+        let stored = match self.stored_rules(&step.subject, new_version.version, response).await {
             Ok(stored) => stored,
             Err(why) => {
                 step.read_back_error = Some(why);
@@ -107,8 +114,9 @@ impl Push<'_> {
         };
 
         self.record_dropped(step, &stored)?;
-        // Without what it has dropped, the registry may have known the schema already.
-        if (step.has_dropped_encryption() || !step.dropped.is_empty()) && Some(found.version) <= step.latest {
+        // Without the dropped parts, the schema may equal an existing version, and then nothing was written.
+        let has_dropped_parts = step.has_dropped_encryption() || !step.dropped.is_empty();
+        if has_dropped_parts && Some(new_version.version) <= step.latest {
             step.is_written = false;
         }
         if let Some(rule) = &step.dropped_encryption {
@@ -117,9 +125,10 @@ impl Push<'_> {
 
         if !step.newly_encrypted.is_empty() {
             let encrypted = newly_encrypted(None, RuledSchema { schema: &unit.schema, rules: &stored })?;
-            let plain: Vec<_> = step.newly_encrypted.extract_if(.., |field| !encrypted.contains(field)).collect();
-            if !plain.is_empty() {
-                step.dropped.push(format!("the encryption of {}", name_some(&plain)));
+            let unencrypted_fields: Vec<_> =
+                step.newly_encrypted.extract_if(.., |field| !encrypted.contains(field)).collect();
+            if !unencrypted_fields.is_empty() {
+                step.dropped.push(format!("the encryption of {}", name_some(&unencrypted_fields)));
             }
         }
         step.is_read_back = true;

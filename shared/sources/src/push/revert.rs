@@ -21,52 +21,63 @@ impl Push<'_> {
         Ok(format!("version {} was registered{when} by {who}", latest["version"]))
     }
 
-    pub(super) async fn plan_revert(&self, step: &mut Step, found: FoundVersion) -> Result<(), Error> {
-        let version = found.version;
+    /// Plans the step of a file that equals `older_version` rather than the subject's latest version.
+    ///
+    /// If an `accept` entry allows the revert, the text is registered again as a new version. With `--allow-older`, or
+    /// for a copy of another team's file, the subject stays as it is. Otherwise the step is refused.
+    pub(super) async fn plan_revert(&self, step: &mut Step, older_version: FoundVersion) -> Result<(), Error> {
+        let version = older_version.version;
         let latest = step.latest.unwrap_or(version);
         let unit = &self.graph.units[step.unit];
 
-        let before = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
-        if let Some(reason) = unit.settings.acceptance(before.as_ref(), &unit.schema) {
+        let predecessor = self.predecessor(&step.subject, &unit.settings, &unit.schema).await?;
+        if let Some(reason) = unit.settings.acceptance(predecessor.as_ref(), &unit.schema) {
             step.revert_reason = Some(reason.to_owned());
             step.action = Action::Update;
             step.restores = Some(version);
             return Ok(());
         }
 
-        self.record_version(step, found);
+        self.record_version(step, older_version);
         if self.options.allows_older || unit.is_copy {
             step.action = Action::Older;
-        } else {
-            // Its importers will refer to the restored text, so they are no reverts and need no entries.
-            self.versions.borrow_mut().remove(&(step.unit, step.subject.clone()));
-
-            let origin = self.origin_of_latest(&step.subject).await?;
-            let remedy = if unit.settings.version.is_some() {
-                "add that version as a file with a higher number".to_owned()
-            } else if unit.settings.name.is_none() || unit.schema.own.is_converted() {
-                "copy that version into the file".to_owned()
-            } else {
-                let flags = self.options.reporter.given_flags(&[&REGISTRY_FLAGS[..], &["--env"]].concat());
-                let pull = Command::new("pull", &[&step.subject]).flags(["--replace"]).flags(flags);
-                format!("fetch that version with `{pull}` beside registrar.toml")
-            };
-            let why = format!(
-                "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}, change the file, or give --allow-older to leave the subject as it is"
-            );
-            let finding = Finding {
-                remedy: unit.settings.how_to_accept(before.as_ref(), &unit.schema),
-                ..Finding::new("OLDER_VERSION", why)
-            };
-
-            let check = SubjectCheck {
-                settings: unit.settings.clone(),
-                ..SubjectCheck::new(self.client, &step.subject, &self.review)
-            };
-            let report = Box::pin(check.report_revert(&unit.schema, finding)).await?;
-            step.refuse(report);
+            return Ok(());
         }
+
+        // Its importers will refer to the restored text, so they are no reverts and need no entries.
+        self.versions.borrow_mut().remove(&(step.unit, step.subject.clone()));
+
+        let origin = self.origin_of_latest(&step.subject).await?;
+        let remedy = self.advise_on_fetching_latest(step);
+        let why = format!(
+            "the file equals version {version}, but the latest stays {latest}, because a registry does not register a schema twice; {origin}; rebase if your branch is behind, or else {remedy}, change the file, or give --allow-older to leave the subject as it is"
+        );
+        let finding = Finding {
+            remedy: unit.settings.how_to_accept(predecessor.as_ref(), &unit.schema),
+            ..Finding::new("OLDER_VERSION", why)
+        };
+
+        let check = SubjectCheck {
+            settings: unit.settings.clone(),
+            ..SubjectCheck::new(self.client, &step.subject, &self.review)
+        };
+        let report = Box::pin(check.report_revert(&unit.schema, finding)).await?;
+        step.refuse(report);
         Ok(())
+    }
+
+    /// Says how the user gets the subject's latest version into the project.
+    fn advise_on_fetching_latest(&self, step: &Step) -> String {
+        let unit = &self.graph.units[step.unit];
+        if unit.settings.version.is_some() {
+            "add that version as a file with a higher number".to_owned()
+        } else if unit.settings.name.is_none() || unit.schema.own.is_converted() {
+            "copy that version into the file".to_owned()
+        } else {
+            let flags = self.options.reporter.given_flags(&[&REGISTRY_FLAGS[..], &["--env"]].concat());
+            let pull = Command::new("pull", &[&step.subject]).flags(["--replace"]).flags(flags);
+            format!("fetch that version with `{pull}` beside registrar.toml")
+        }
     }
 
     /// A registry corrects the property, so no later push would find the file, and each would add a version.

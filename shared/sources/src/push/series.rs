@@ -69,7 +69,11 @@ impl Push<'_> {
         Ok(alignment)
     }
 
-    /// Decides whether the step of a version file writes a version.
+    /// Decides whether a file of a series, such as `click/1.1.0.yaml`, needs a new version.
+    ///
+    /// It weighs three facts: what a lookup of the file has found (`status`), which version the file has when the whole
+    /// series is aligned with the subject, and whether a newer file is registered already. The step adds a version
+    /// unless an arm changes it.
     pub(super) async fn apply_status_in_series(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         if unit.schema.parsed().is_err() {
@@ -77,27 +81,27 @@ impl Push<'_> {
         }
 
         let alignment = self.align(step).await?;
-        let registered = alignment.position_of(&unit.schema).map(|position| alignment.stored[position].found);
-        let newer = unit.later_files.iter().rfind(|file| alignment.position_of(file).is_some());
+        let aligned_version = alignment.position_of(&unit.schema).map(|position| alignment.stored[position].found);
+        let newer_registered_file = unit.later_files.iter().rfind(|file| alignment.position_of(file).is_some());
 
-        match (status, registered, newer) {
-            (FileStatus::Older(found), None, Some(_)) => self.keep_version(step, found),
-            (_, None, Some(newer)) => self.skip_or_refuse(step, newer).await?,
+        match (status, aligned_version, newer_registered_file) {
+            (FileStatus::Older(version), None, Some(_)) => self.keep_version(step, version),
+            (_, None, Some(newer_registered_file)) => self.skip_or_refuse(step, newer_registered_file).await?,
             // A rollback: a new file with the text of an older one.
-            (FileStatus::Older(found), None, None) => step.restores = Some(found.version),
+            (FileStatus::Older(older), None, None) => step.restores = Some(older.version),
             // The file before it is still to be registered, so the version that a lookup finds will not stay the
             // latest.
             (_, None, None) if !self.pending_files_before(step, &alignment).is_empty() => {}
             // References lead to the file's own spelling, which may come after a producer's.
-            (FileStatus::Older(found), Some(first), _)
-                if !unit.later_files.is_empty() && found.version > first.version =>
+            (FileStatus::Older(older), Some(aligned), _)
+                if !unit.later_files.is_empty() && older.version > aligned.version =>
             {
-                self.keep_version(step, found);
+                self.keep_version(step, older);
             }
-            (FileStatus::Older(_) | FileStatus::Changed | FileStatus::NotInline, Some(found), _)
+            (FileStatus::Older(_) | FileStatus::Changed | FileStatus::NotInline, Some(version), _)
                 if !unit.later_files.is_empty() =>
             {
-                self.keep_version(step, found);
+                self.keep_version(step, version);
             }
             _ => self.apply_status(step, status).await?,
         }
@@ -147,7 +151,10 @@ impl Push<'_> {
         Ok(())
     }
 
-    /// Also marks the step if its major version needs it to be forced.
+    /// Checks a file of a series, such as `click/2.1.0.yaml`, against the earlier versions of its own major version.
+    ///
+    /// The registry knows no major versions. If the file passes here, but the registry would refuse it because of an
+    /// earlier major version, the step is marked to be forced.
     pub(super) async fn check_in_series(&self, step: &mut Step, review: &Review) -> Result<SchemaReport, Error> {
         let unit = &self.graph.units[step.unit];
         let subject = ConfiguredSubject::read(self.client, &step.subject, &unit.settings).await?;
@@ -155,28 +162,32 @@ impl Push<'_> {
         let policy = subject.policy();
         let alignment = self.align(step).await?;
 
-        // What the registry will compare it with.
-        let mut pending = self.pending_files_before(step, &alignment);
-        let start = self.find_start_of_major(step, &alignment, &pending);
-        let mut stored: Vec<_> = alignment.stored.iter().enumerate().collect();
+        // The registry will compare it with the stored versions, and with the files that this push registers first.
+        let mut pending_files = self.pending_files_before(step, &alignment);
+        let start_of_major = self.find_start_of_major(step, &alignment, &pending_files);
+        let mut stored_versions: Vec<_> = alignment.stored.iter().enumerate().collect();
         if !level.is_transitive() {
-            pending.truncate(1);
-            stored.retain(|(_, version)| pending.is_empty() && Some(version.found.version) == step.latest);
+            pending_files.truncate(1);
+            stored_versions
+                .retain(|(_, version)| pending_files.is_empty() && Some(version.found.version) == step.latest);
         }
 
-        // What it must be compatible with.
-        let mut earlier = self.graph.earlier_of_major(unit, level.is_transitive());
-        for (position, version) in &stored {
-            if *position >= start && !earlier.iter().any(|file| is_version_of(&version.schema, file)) {
-                earlier.push(version.schema.clone());
+        // It must be compatible only with the files and stored versions of its own major version.
+        let mut earlier_of_major = self.graph.earlier_of_major(unit, level.is_transitive());
+        for (position, version) in &stored_versions {
+            if *position >= start_of_major && !earlier_of_major.iter().any(|file| is_version_of(&version.schema, file))
+            {
+                earlier_of_major.push(version.schema.clone());
             }
         }
-        let is_first_of_major = earlier.is_empty();
+        let is_first_of_major = earlier_of_major.is_empty();
         let settings = Settings { level: Some(level), policy: Some(policy), ..unit.settings.clone() };
-        let report = review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier) })?;
-        let mut compared = stored.iter().map(|(_, version)| &version.schema).chain(pending);
+        let report =
+            review.check_compatibility(&History { settings, ..History::new(unit.schema.clone(), earlier_of_major) })?;
+
+        let mut compared_by_registry = stored_versions.iter().map(|(_, version)| &version.schema).chain(pending_files);
         let passes = report.findings.is_empty() && report.verdict != SchemaResult::Accepted;
-        if passes && !compared.all(|old| is_compatible(&unit.schema, old, level, policy)) {
+        if passes && !compared_by_registry.all(|old| is_compatible(&unit.schema, old, level, policy)) {
             step.permitted_break = is_first_of_major;
             step.skips_earlier_majors = !is_first_of_major;
         }

@@ -57,8 +57,27 @@ fn can_normalize_protobuf(schema: &LinkedSchema) -> bool {
     schema.own.schema_type == SchemaType::Protobuf && schema.parsed().is_ok_and(|one| one.normalized().is_ok())
 }
 
+/// Gives each import its subject. An import stays in the subject from which the latest version of `subject` takes it.
+async fn assign_import_subjects(
+    client: &RegistryClient,
+    subject: &str,
+    imports: &[(String, usize)],
+    graph: &mut ImportGraph,
+) -> Result<(), Error> {
+    let latest_version = if imports.is_empty() { None } else { registered::latest(client, subject).await? };
+    for (name, index) in imports {
+        let mut references = latest_version.iter().flat_map(|latest| &latest.references);
+        let previous_subject = references
+            .find(|reference| reference.name == name.as_str())
+            .map(|reference| Reference::from(reference.clone()).target(Subject::parse(subject).context()).to_string());
+        graph.use_as_import(*index, name, previous_subject);
+    }
+    Ok(())
+}
+
 impl<'a> Submission<'a> {
-    /// Reads a file, or stdin for `-`.
+    /// Reads the schema at `path`, or from stdin for `-`, and prepares it for `subject`. Each name that the schema uses
+    /// is resolved by one of the `given` references, or else by a local file. Nothing is written.
     pub async fn new(
         client: &'a RegistryClient,
         search: &FileSearch,
@@ -68,37 +87,40 @@ impl<'a> Submission<'a> {
         reporter: &'static dyn Reporter,
     ) -> Result<Self, Error> {
         let listing = search.list(&FileTree::Disk, "", path)?;
-        let own = only_schema(&listing)?;
+        let text = only_schema(&listing)?;
         let mut reader = listing.reader;
 
+        // The references of the command line may supply every type, also through their own references.
         let given = numbered(client, subject, given).await?;
-        let mut schema = LinkedSchema::new(Rc::clone(&own), Vec::new());
-        let is_given = |name: &String| given.iter().any(|one| one.name == name.as_str());
-        let mut is_complete = own.links.needed.iter().all(is_given);
-        if !is_complete && !given.is_empty() {
+        let mut schema = LinkedSchema::new(Rc::clone(&text), Vec::new());
+        let is_given = |name: &String| given.iter().any(|import| import.name == name.as_str());
+        let mut needs_no_files = text.links.needed.iter().all(is_given);
+        if !needs_no_files && !given.is_empty() {
             schema = LinkedSchema::with_registered(
-                Rc::clone(&own),
+                Rc::clone(&text),
                 given.clone(),
                 client.referenced_texts(Some(subject), given.clone()).await?,
             );
-            is_complete = schema.validated().is_ok();
+            needs_no_files = schema.validated().is_ok();
         }
 
-        let mut imports: Vec<Import> = if is_complete { Vec::new() } else { references_of(&mut reader, &own)? };
-        imports.retain(|one| !is_given(&one.name));
-        let settings = search.project.settings_of(&own);
-        if own.schema_type == SchemaType::Avro && settings.inline == Some(true) && given.is_empty() {
-            schema = reader.link(Rc::clone(&own))?;
+        // Local files supply the rest. An inline Avro schema carries its types inside, and needs no references.
+        let mut imports: Vec<Import> = if needs_no_files { Vec::new() } else { references_of(&mut reader, &text)? };
+        imports.retain(|import| !is_given(&import.name));
+        let settings = search.project.settings_of(&text);
+        if text.schema_type == SchemaType::Avro && settings.inline == Some(true) && given.is_empty() {
+            schema = reader.link(Rc::clone(&text))?;
             imports.clear();
         }
 
+        // A numbered version file is checked together with the earlier files of its series.
         let options = PushOptions { parallel: Workers::USUAL, allows_older: true, is_dry_run: false, reporter };
         let context = Subject::parse(subject).context().clone();
         let mut series = None;
         if settings.version.is_some() && given.is_empty() {
             let graph = ImportGraph::new(
                 std::slice::from_mut(&mut reader),
-                vec![(0, Rc::clone(&own))],
+                vec![(0, Rc::clone(&text))],
                 &search.project,
                 context.clone(),
             )?;
@@ -107,37 +129,31 @@ impl<'a> Submission<'a> {
             }
         }
 
-        let direct_imports = imports.iter().map(|one| (0, Rc::clone(&one.schema))).collect();
+        // The local imports form a push of their own, which runs before the schema is registered.
+        let direct_imports = imports.iter().map(|import| (0, Rc::clone(&import.schema))).collect();
         let mut graph = ImportGraph::new(&mut [reader], direct_imports, &search.project, context)?;
-        let place_of =
-            |one: &Import| graph.units.iter().position(|unit| unit.schema.own.identity() == one.schema.identity());
-        let mut local: Vec<_> = imports.iter().filter_map(|one| Some((one.name.clone(), place_of(one)?))).collect();
-        if schema.clone().and_imports(&graph.texts_behind(&local)).fails_with_repeated_id() {
-            resolve_names(&own, &mut local);
-            graph.name_references_by_url(local.iter().map(|(_, place)| *place).collect());
+        let index_of = |import: &Import| {
+            graph.units.iter().position(|unit| unit.schema.own.identity() == import.schema.identity())
+        };
+        let mut local_imports: Vec<_> =
+            imports.iter().filter_map(|import| Some((import.name.clone(), index_of(import)?))).collect();
+        if schema.clone().and_imports(&graph.texts_behind(&local_imports)).fails_with_repeated_id() {
+            resolve_names(&text, &mut local_imports);
+            graph.name_references_by_url(local_imports.iter().map(|(_, place)| *place).collect());
         }
 
-        let latest_version = if local.is_empty() { None } else { registered::latest(client, subject).await? };
-        for (name, place) in &local {
-            // An import stays in the subject from which the latest version takes it.
-            let reference =
-                latest_version.iter().flat_map(|latest| &latest.references).find(|one| one.name == name.as_str());
-            let previous_subject =
-                reference.map(|one| Reference::from(one.clone()).target(Subject::parse(subject).context()).to_string());
-            graph.use_as_import(*place, name, previous_subject);
-        }
-
+        assign_import_subjects(client, subject, &local_imports, &mut graph).await?;
         graph.refuse_shared_subjects();
-        graph.mark_copies(search, local.iter().map(|(_, to)| (own.path().to_owned(), *to)).collect())?;
-        let schema = schema.and_imports(&graph.texts_behind(&local));
+        graph.mark_copies(search, local_imports.iter().map(|(_, to)| (text.path().to_owned(), *to)).collect())?;
+        let schema = schema.and_imports(&graph.texts_behind(&local_imports));
 
-        let imports = Push { is_push_command: false, ..Push::of_graph(client, graph, options) };
+        let import_push = Push { is_push_command: false, ..Push::of_graph(client, graph, options) };
         Ok(Self {
             subject: subject.to_owned(),
             schema,
             given,
-            local,
-            imports,
+            local: local_imports,
+            imports: import_push,
             settings,
             has_found_losses: false,
             newly_encrypted: Vec::new(),
@@ -278,7 +294,8 @@ impl<'a> Submission<'a> {
         }
     }
 
-    /// Judges the schema as a push would. With a level or policy of its own, `check` judges compatibility alone.
+    /// Judges the schema as a push would, and writes nothing. If `review` overrides the level or policy, the registry
+    /// makes no dry run, and only compatibility is judged.
     pub async fn check(mut self, review: &Review) -> Result<SchemaReport, Error> {
         let schema = self.linked().await?;
         let settings = self.settings.clone();
@@ -286,48 +303,70 @@ impl<'a> Submission<'a> {
         if let Some(mut series) = self.series.take() {
             return Box::pin(series.check_one_version(&subject, review)).await;
         }
+
         let mut check =
             SubjectCheck { settings: settings.clone(), ..SubjectCheck::new(self.imports.client, &subject, review) };
         if self.schema.own.fault.is_none() && self.imports.graph.units.iter().all(|unit| unit.fault.is_none()) {
             self.imports.plan().await?;
             check.dry_run = Some(self.validation(&check, DryRunKind::AsPlanned));
         }
-        let verdict = match &check.dry_run {
+        let dry_run = match &check.dry_run {
             Some(call) if review.level.is_none() && review.policy.is_none() => self.dry_run(call).await?,
             _ => None,
         };
-        let old = self.imports.predecessor(&self.subject, &settings, &schema).await?;
-        let known = verdict.as_ref().filter(|one| one.is_new == Some(false)).and_then(|one| one.version.zip(one.id));
-        if let Some((version, id)) = known
-            && settings.name.is_some()
-            && settings.version.is_none()
-            && let Some(latest) = registered::latest(self.imports.client, &subject).await?
-            && let FileStatus::Older(_) =
-                self.lookup(&schema, &settings).status_of_found(FoundVersion::new(version, id), latest.version).await?
-            && settings.acceptance(old.as_ref(), &schema).is_none()
+
+        let predecessor = self.imports.predecessor(&self.subject, &settings, &schema).await?;
+        let existing_version = match &dry_run {
+            Some(Validation { is_new: Some(false), version, id, .. }) => version.zip(*id),
+            _ => None,
+        };
+        if let Some((version, id)) = existing_version
+            && let Some(finding) =
+                self.find_refused_revert(&schema, predecessor.as_ref(), FoundVersion::new(version, id)).await?
         {
-            let origin = self.imports.origin_of_latest(&self.subject).await?;
-            let why = format!(
-                "the file equals version {version}, which is not the latest, so push would refuse it; {origin}"
-            );
-            let finding =
-                Finding { remedy: settings.how_to_accept(old.as_ref(), &schema), ..Finding::new("OLDER_VERSION", why) };
             return check.report_revert(&schema, finding).await;
         }
 
-        let can_force = verdict.as_ref().is_some_and(breaks_rules)
+        let can_force = dry_run.as_ref().is_some_and(breaks_rules)
             && self.dry_run(&self.validation(&check, DryRunKind::Forced)).await?.is_some_and(|forced| forced.is_valid);
         // The dry run of a known version compares nothing.
-        let mut report = match verdict {
-            Some(verdict) if known.is_none() => check.explain_dry_run(&schema, &verdict).await,
+        let mut report = match dry_run {
+            Some(dry_run) if existing_version.is_none() => check.explain_dry_run(&schema, &dry_run).await,
             _ => check.check_compatibility(&schema, self.body_for_reading().await?).await?,
         };
-        let refusal = report.verdict;
-        if can_force || matches!(refusal, SchemaResult::Incompatible | SchemaResult::Compatible) {
-            Approval::new(&settings, old.as_ref(), &schema).apply(&mut report, SchemaResult::Accepted);
-            report.note_acceptance(refusal, review.reporter);
+
+        // An `accept` entry can override the level, and those content rules that forcing gets past.
+        let verdict_before_approval = report.verdict;
+        if can_force || matches!(verdict_before_approval, SchemaResult::Incompatible | SchemaResult::Compatible) {
+            Approval::new(&settings, predecessor.as_ref(), &schema).apply(&mut report, SchemaResult::Accepted);
+            report.note_acceptance(verdict_before_approval, review.reporter);
         }
         Ok(report)
+    }
+
+    /// Returns a finding if `push` would refuse the file, because the version that it equals is not the latest, and no
+    /// `accept` entry allows the revert.
+    async fn find_refused_revert(
+        &self,
+        schema: &LinkedSchema,
+        predecessor: Option<&LinkedSchema>,
+        equal_version: FoundVersion,
+    ) -> Result<Option<Finding>, Error> {
+        let settings = &self.settings;
+        if settings.name.is_none() || settings.version.is_some() {
+            return Ok(None);
+        }
+        let Some(latest) = registered::latest(self.imports.client, &self.subject).await? else { return Ok(None) };
+        let status = self.lookup(schema, settings).status_of_found(equal_version, latest.version).await?;
+        if !matches!(status, FileStatus::Older(_)) || settings.acceptance(predecessor, schema).is_some() {
+            return Ok(None);
+        }
+
+        let version = equal_version.version;
+        let origin = self.imports.origin_of_latest(&self.subject).await?;
+        let why =
+            format!("the file equals version {version}, which is not the latest, so push would refuse it; {origin}");
+        Ok(Some(Finding { remedy: settings.how_to_accept(predecessor, schema), ..Finding::new("OLDER_VERSION", why) }))
     }
 
     fn validation(&self, check: &SubjectCheck<'_>, trial: DryRunKind) -> Call<Validation> {
@@ -354,7 +393,7 @@ impl<'a> Submission<'a> {
     }
 
     /// Returns whether the subject has this Protobuf file only in its normalized form, as after `push`.
-    async fn is_pushed(&self, body: &Value) -> bool {
+    async fn exists_only_normalized(&self, body: &Value) -> bool {
         let find = async |normalize| {
             let call = calls::look_up(&self.subject, body.clone()).flag("normalize", normalize);
             registered::find(self.imports.client, &self.subject, call).await
@@ -397,7 +436,7 @@ impl<'a> Submission<'a> {
                 ErrorKind::NotFound.because(format!("a file that {} uses is not registered", self.schema.own.label))
             );
         };
-        let normalize = normalize || self.is_pushed(&body).await;
+        let normalize = normalize || self.exists_only_normalized(&body).await;
         let call = calls::look_up(&self.subject, body).flag("normalize", normalize);
         Ok(self
             .imports
@@ -431,6 +470,7 @@ impl<'a> Submission<'a> {
         let client = self.imports.client;
         let reporter = self.imports.options.reporter;
         self.warn_of_first_references().await;
+
         let mut plan = self.imports.plan().await?;
         self.imports.dry_run(&mut plan).await?;
         if plan.iter().any(Step::is_change) || plan.iter().any(|step| step.action == Action::Refused) {
@@ -439,17 +479,21 @@ impl<'a> Submission<'a> {
             plan.iter().filter_map(Step::written).for_each(|line| reporter.note(&line));
             written?;
         }
+
         let mut body = self.body().ok_or("an import is not found after its registration")?;
+        // To a registry, an inline schema equals the one with references, unless the request names a new version.
         if self.is_inline() && self.status_with(&self.settings_of_registration()).await? == FileStatus::NotInline {
             body["version"] = self.imports.next_version(&self.subject).await?.into();
         }
-        let normalize = normalize || self.is_pushed(&body).await;
+        let normalize = normalize || self.exists_only_normalized(&body).await;
         let call = calls::register(&self.subject, body).flag("normalize", normalize).flag("force", force);
         let response = client.typed().respond(&call).await?;
+
         let headers = response.headers().get_all(http::header::WARNING).iter().filter_map(|value| value.to_str().ok());
         // Each warning has its text in quotes.
         for text in headers.flat_map(|header| header.split('"').skip(1).step_by(2)) {
-            if !(self.has_found_losses && text.starts_with(DATA_LOSS_RULE)) {
+            let is_already_reported = self.has_found_losses && text.starts_with(DATA_LOSS_RULE);
+            if !is_already_reported {
                 reporter.warn(text);
             }
         }

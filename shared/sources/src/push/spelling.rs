@@ -26,12 +26,15 @@ impl Push<'_> {
         }
     }
 
-    /// Decides whether the step writes a version.
+    /// Decides from the file's status in its subject whether the step adds a version. It does, unless an arm keeps an
+    /// existing version or refuses the step.
+    ///
+    /// An equivalent version has the same schema as a producer spells it. A copy is a file that another team owns.
     pub(super) async fn apply_status(&self, step: &mut Step, status: FileStatus) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
         match status {
-            FileStatus::Latest(found) => self.keep_version(step, found),
-            FileStatus::FollowedByEquivalent { found, lacks_options } => {
+            FileStatus::Latest(version) => self.keep_version(step, version),
+            FileStatus::FollowedByEquivalent { found: version, lacks_options } => {
                 // Nothing tells the options that a producer has dropped from those that an author has removed.
                 if lacks_options {
                     self.options.reporter.warn(&format!(
@@ -39,21 +42,21 @@ impl Push<'_> {
                         step.file, step.latest.unwrap_or_default(), step.subject
                     ));
                 }
-                self.keep_version(step, found);
+                self.keep_version(step, version);
             }
-            FileStatus::OnlyEquivalent(found) if !self.is_push_command => self.keep_version(step, found),
-            FileStatus::OnlyEquivalent(found) if unit.is_copy => {
-                self.keep_equivalent(step, found, "it is a copy under `include`");
+            FileStatus::OnlyEquivalent(version) if !self.is_push_command => self.keep_version(step, version),
+            FileStatus::OnlyEquivalent(version) if unit.is_copy => {
+                self.keep_equivalent(step, version, "it is a copy under `include`");
             }
-            FileStatus::OnlyEquivalent(found) => step.equivalent = Some(found),
-            FileStatus::Older(found) if unit.is_copy && unit.settings.version.is_some() => {
-                self.keep_version(step, found);
+            FileStatus::OnlyEquivalent(version) => step.equivalent = Some(version),
+            FileStatus::Older(version) if unit.is_copy && unit.settings.version.is_some() => {
+                self.keep_version(step, version);
             }
-            FileStatus::Older(found) => self.plan_revert(step, found).await?,
+            FileStatus::Older(version) => self.plan_revert(step, version).await?,
             // A copy lacks the metadata of its owner.
             FileStatus::NotInline | FileStatus::Changed if unit.is_copy && self.are_registered(&unit.imports) => {
-                if let Some(found) = self.find_equivalent(step).await? {
-                    self.keep_version(step, found);
+                if let Some(version) = self.find_equivalent(step).await? {
+                    self.keep_version(step, version);
                 }
             }
             FileStatus::NotInline => step.explicit_version = Some(self.next_version(&step.subject).await?),
@@ -104,8 +107,11 @@ impl Push<'_> {
         Ok(None)
     }
 
-    /// Returns the version that an accepted change must follow: the latest, as its author has spelled it, since git has
-    /// that text. Without a `registrar.toml`, nothing is accepted.
+    /// Returns the version against which the `accept` entries for `file` are matched, or `None` if there is no version
+    /// or no `registrar.toml`.
+    ///
+    /// An entry is made against the author's text in git, and producers may have registered that schema again in their
+    /// own spelling. So this goes back from the latest version through the equivalent ones, until an entry matches.
     pub(super) async fn predecessor(
         &self,
         subject: &str,
@@ -116,30 +122,35 @@ impl Push<'_> {
             return Ok(None);
         }
 
-        let lowest = Cell::new(u64::MAX);
+        // The filter remembers its position, so each read below returns the next older version.
+        let lowest_number_seen = Cell::new(u64::MAX);
         let is_unread = |version: &Value| {
             let number = version["version"].as_u64().unwrap_or_default();
-            number < lowest.replace(number.min(lowest.get()))
+            let is_older = number < lowest_number_seen.get();
+            if is_older {
+                lowest_number_seen.set(number);
+            }
+            is_older
         };
 
-        let mut found = None::<LinkedSchema>;
+        let mut candidate = None::<LinkedSchema>;
         for _ in 0..MAX_READ {
             let Some(earlier) =
                 registered::versions_where(self.client, subject, HistoryDepth::Latest, is_unread).await?.pop()
             else {
                 break;
             };
-            if let Some(later) = &found
+            if let Some(later) = &candidate
                 && compare_spelling(later, &earlier)? == Likeness::Different
             {
                 break;
             }
 
-            found = Some(earlier);
-            if settings.acceptance(found.as_ref(), file).is_some() {
+            candidate = Some(earlier);
+            if settings.acceptance(candidate.as_ref(), file).is_some() {
                 break;
             }
         }
-        Ok(found)
+        Ok(candidate)
     }
 }

@@ -249,43 +249,54 @@ impl Step {
         self.action != Action::Refused && (self.adds_version() || self.settings().next().is_some())
     }
 
-    /// Returns its lines in the plan, which are none if nothing is to be done or said.
+    /// Returns the step's lines in the printed plan: one for each thing that it does, followed by its findings. There
+    /// are none if the step changes nothing and has no findings.
     pub fn planned(&self, style: Style) -> Vec<String> {
         let Self { subject, file, .. } = self;
-        let version = self.version.unwrap_or_default();
-        let latest = self.latest.unwrap_or_default();
-
-        let from =
-            if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
-        let what = match self.action {
-            Action::Create => Some(format!("create{from}")),
-            Action::Update => Some(format!("update{from}{}", self.purpose())),
-            Action::Unchanged => None,
-            Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
-            Action::Refused if from.is_empty() => Some("refused".to_owned()),
-            Action::Refused => Some(format!("refused: {file}")),
-        };
-
+        let action = self.describe_action(style);
         let settings = if self.is_change() { self.settings().collect() } else { Vec::new() };
         let settings = settings.into_iter().map(|setting| format!("set the {setting}"));
         let restores = self.restores.map(|version| format!("the text of version {version} becomes the latest again"));
         let accepted = self.accepted.as_ref().map(|reason| format!("{}, and accepted: {reason}", self.forced_past));
 
         // GitHub would obey the name of a subject that starts with `::`.
-        let start = if style == Style::Github { "subject " } else { "" };
-        let heads = settings
-            .chain(what)
+        let prefix = if style == Style::Github { "subject " } else { "" };
+        let headings = settings
+            .chain(action)
             .chain(restores)
             .chain(accepted)
-            .map(|line| printable_line(&format!("{start}{subject}: {line}")).into_owned());
+            .map(|line| printable_line(&format!("{prefix}{subject}: {line}")).into_owned());
 
-        let revert = self.restores.zip(self.revert_reason.clone()).map(|(version, reason)| Finding {
+        let approved_revert = self.restores.zip(self.revert_reason.clone()).map(|(version, reason)| Finding {
             reason: Some(reason),
             ..Finding::new("OLDER_VERSION", format!("The file returns to version {version}."))
         });
-        heads
-            .chain(explained_lines(file, self.report.all_findings().chain(&revert), &self.report.advice, style))
+        headings
+            .chain(explained_lines(
+                file,
+                self.report.all_findings().chain(&approved_revert),
+                &self.report.advice,
+                style,
+            ))
             .collect()
+    }
+
+    /// Says what happens to the file, or returns `None` if it is unchanged.
+    fn describe_action(&self, style: Style) -> Option<String> {
+        let Self { subject, file, .. } = self;
+        let version = self.version.unwrap_or_default();
+        let latest = self.latest.unwrap_or_default();
+
+        let from =
+            if style.is_for_person() && file.ends_with(subject) { String::new() } else { format!(" from {file}") };
+        match self.action {
+            Action::Create => Some(format!("create{from}")),
+            Action::Update => Some(format!("update{from}{}", self.purpose())),
+            Action::Unchanged => None,
+            Action::Older => Some(format!("{file} equals version {version}, but the latest stays {latest}")),
+            Action::Refused if from.is_empty() => Some("refused".to_owned()),
+            Action::Refused => Some(format!("refused: {file}")),
+        }
     }
 
     /// Returns a line about what was written.

@@ -38,26 +38,28 @@ impl Push<'_> {
         find_losses(&history, Checks::Losses, &self.review)
     }
 
-    /// Adds the losses and hazards of a new version to its report. The end of a field's encryption is a finding.
+    /// Adds warnings to the report of a new version: about the values that it loses, and the hazards of its tags and
+    /// rules. For `push`, a hazard that ends a field's encryption is a finding instead, which fails the step.
     pub(super) async fn add_losses_and_hazards(&self, step: &mut Step, verdict: RegistryVerdict) -> Result<(), Error> {
         let unit = &self.graph.units[step.unit];
-        let unchecked = |what: &str, why: &Error| {
+        let warn_unchecked = |what: &str, why: &Error| {
             self.options.reporter.warn(&format!("{} is not checked for {what}: {why}", step.file));
         };
 
         // A refused version has been compared already, and so has one of a series.
         if step.latest.is_some() && unit.settings.version.is_none() && verdict == RegistryVerdict::Passes {
             match self.find_subject_losses(&step.subject, &unit.schema, &unit.settings, Reach::Verdict).await {
-                Err(why) if is_denied_or_missing(&why) => unchecked("lost values", &why),
+                Err(why) if is_denied_or_missing(&why) => warn_unchecked("lost values", &why),
                 losses => step.report.warnings = losses?,
             }
         }
 
-        let names_version = step.restores.is_some() || step.explicit_version.is_some();
+        let has_explicit_version = step.restores.is_some() || step.explicit_version.is_some();
         let contract =
-            match review_contract(self.client, &step.subject, &unit.schema, &unit.settings, names_version).await {
+            match review_contract(self.client, &step.subject, &unit.schema, &unit.settings, has_explicit_version).await
+            {
                 Err(why) if is_denied_or_missing(&why) && !step.had_rules => {
-                    unchecked("its tags and rules", &why);
+                    warn_unchecked("its tags and rules", &why);
                     return Ok(());
                 }
                 contract => contract?,
@@ -65,9 +67,9 @@ impl Push<'_> {
         step.newly_encrypted = contract.newly_encrypted;
 
         let is_refusal = |hazard: &Finding| self.is_push_command && hazard.is_refused_hazard();
-        let (ended, others): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
-        step.report.warnings.extend(others);
-        step.report.findings.extend(ended.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
+        let (refusing_hazards, warnings): (Vec<_>, Vec<_>) = contract.warnings.into_iter().partition(is_refusal);
+        step.report.warnings.extend(warnings);
+        step.report.findings.extend(refusing_hazards.into_iter().map(|hazard| Finding { is_warning: false, ..hazard }));
         Ok(())
     }
 

@@ -66,37 +66,46 @@ impl<'a> Comparer<'a> {
         warn_briefly(&std::mem::take(&mut self.cut_comparisons), self.rules.review.reporter);
     }
 
+    /// Compares the new schema with one earlier version in one direction; `age` 0 is the latest version. Breaks become
+    /// findings if the level checks that direction, and losses become warnings. The comparison is also remembered for
+    /// the order of upgrades.
     fn add(&mut self, comparison: Comparison<'a>) {
         let Comparison { old, label, age, direction } = comparison;
-        let counts = direction.is_checked_by(self.rules.level);
-        let against = |finding| Finding {
+        let is_checked_by_level = direction.is_checked_by(self.rules.level);
+        let with_comparison = |finding| Finding {
             against: Some(label.to_owned()),
             direction: Some(direction.name()),
             is_against_older: age > 0,
             ..finding
         };
+
         if old.schema.schema_type() != self.new.schema.schema_type() {
             let finding = Finding::new(SCHEMA_TYPE_CHANGED, "The versions have different languages; use a new subject");
-            self.report.findings.extend(counts.then(|| against(finding)));
-            return self.explainer.safety.harm(direction);
+            if is_checked_by_level {
+                self.report.findings.push(with_comparison(finding));
+            }
+            self.explainer.safety.harm(direction);
+            return;
         }
 
         // Old data stay in a topic at any level, so their losses always count.
-        let is_reported = counts || (age == 0 && direction == Direction::Backward);
+        let is_reported = is_checked_by_level || (age == 0 && direction == Direction::Backward);
         if !is_reported {
-            return self.comparisons.push((comparison, None));
+            self.comparisons.push((comparison, None));
+            return;
         }
-        let Some(found) = self.explain(comparison) else { return };
-        if counts {
-            let mut breaks = self.describe(old, found.breaks.clone(), found.is_cut);
+
+        let Some(explanations) = self.explain(comparison) else { return };
+        if is_checked_by_level {
+            let mut breaks = self.describe(old, explanations.breaks.clone(), explanations.is_cut);
             if age > 0 {
                 self.mark_inherited(comparison, &mut breaks);
             }
-            self.report.findings.extend(breaks.into_iter().map(against));
+            self.report.findings.extend(breaks.into_iter().map(with_comparison));
         }
-        let losses = self.describe(old, found.losses.clone(), found.is_cut);
-        self.report.warnings.extend(losses.into_iter().map(against));
-        self.comparisons.push((comparison, Some(found)));
+        let losses = self.describe(old, explanations.losses.clone(), explanations.is_cut);
+        self.report.warnings.extend(losses.into_iter().map(with_comparison));
+        self.comparisons.push((comparison, Some(explanations)));
     }
 
     /// A change can break an older version alone, as by removing a default, so the age does not tell whether a break is

@@ -38,21 +38,26 @@ impl SchemaReport {
         self.add_hidden_losses(step, linter, &breaks)
     }
 
-    /// `breaks` count as reported, since a lint that stands for one of them does not keep its cause.
+    /// Adds the data losses against the latest version that are hidden behind a reported finding, so that whoever
+    /// approves that finding sees them too.
+    ///
+    /// The `breaks` count as reported as well, because a lint finding that has absorbed one does not keep its cause.
     fn add_hidden_losses(&mut self, history: &History, linter: &Linter<'_>, breaks: &[Finding]) -> Result<(), Error> {
         let Some(latest) = history.earlier.back() else { return Ok(()) };
         let new = history.new.version(history.new.parsed()?);
         let old = latest.version(latest.parsed()?);
-        let against = Some(latest.own.label.clone());
+        let latest_label = Some(latest.own.label.clone());
 
         for direction in [Direction::Backward, Direction::Forward] {
             // A break that is proved harmless hides nothing.
-            let may_hide = |one: &Explanation| one.direction == direction && !one.is_harmless;
-            let is_of_step =
-                |finding: &&Finding| finding.against == against && finding.explanation.as_ref().is_some_and(may_hide);
+            let may_hide_loss =
+                |explanation: &Explanation| explanation.direction == direction && !explanation.is_harmless;
+            let is_relevant = |finding: &&Finding| {
+                finding.against == latest_label && finding.explanation.as_ref().is_some_and(may_hide_loss)
+            };
             let findings = self.findings.iter().chain(&self.warnings).chain(breaks);
-            let reported: Vec<_> = findings.filter(is_of_step).filter_map(Finding::cause).collect();
-            if reported.is_empty() {
+            let reported_causes: Vec<_> = findings.filter(is_relevant).filter_map(Finding::cause).collect();
+            if reported_causes.is_empty() {
                 continue;
             }
 
@@ -62,15 +67,15 @@ impl SchemaReport {
                 direction,
                 policy: linter.review.policy_for(history),
             };
-            let mut causes = pair.hidden_losses(&reported, &mut Budget::default());
-            causes.retain(|cause| !linter.is_exempt_loss(history, &cause.path()));
-            if causes.is_empty() {
+            let mut hidden_causes = pair.hidden_losses(&reported_causes, &mut Budget::default());
+            hidden_causes.retain(|cause| !linter.is_exempt_loss(history, &cause.path()));
+            if hidden_causes.is_empty() {
                 continue;
             }
 
             let mut ids = FindingIds::new(&new.schema, &old.schema);
-            let losses = causes.into_iter().map(|cause| Finding {
-                against: against.clone(),
+            let losses = hidden_causes.into_iter().map(|cause| Finding {
+                against: latest_label.clone(),
                 needs_approval: true,
                 ..Finding::explained(Explanation::new(cause, direction), &mut ids)
             });

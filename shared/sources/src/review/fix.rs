@@ -74,20 +74,21 @@ impl SchemaReport {
     }
 }
 
-/// Replaces the text in one step, and keeps a link and the permissions.
+/// Applies a fix to the file on the disk, atomically. It keeps the file's encoding and permissions, and writes through
+/// a symbolic link. It fails if the file has changed since it was read.
 fn replace(file: &SourceFile, fix: &Fix) -> Result<(), FixError> {
     let path = file.path.canonicalize()?;
-    let reads_as = |bytes: &[u8], text: &str| {
+    let decodes_to = |bytes: &[u8], text: &str| {
         registrar_text::decode(bytes, Syntax::comments(Syntax::of(&path))).is_ok_and(|read| read == text)
     };
 
     let bytes = fs::read(&path)?;
-    if !reads_as(&bytes, &file.text) {
+    if !decodes_to(&bytes, &file.text) {
         return Err(FixError::Changed);
     }
 
     let edited = fix.applied_to(&bytes, &file.text);
-    if !reads_as(&edited, &fix.schema) {
+    if !decodes_to(&edited, &fix.schema) {
         return Err(FixError::Encoding);
     }
 
@@ -97,12 +98,16 @@ fn replace(file: &SourceFile, fix: &Fix) -> Result<(), FixError> {
     }
 
     let temporary_path = path.with_extension(format!("fix{}", std::process::id()));
-    let mut new = fs::File::create_new(&temporary_path)?;
+    let mut temporary_file = fs::File::create_new(&temporary_path)?;
     let mut write = || {
-        new.set_permissions(permissions.clone())?;
-        new.write_all(&edited)?;
-        new.sync_all()?;
+        temporary_file.set_permissions(permissions.clone())?;
+        temporary_file.write_all(&edited)?;
+        temporary_file.sync_all()?;
         fs::rename(&temporary_path, &path)
     };
-    Ok(write().or_else(|error| fs::remove_file(&temporary_path).and(Err(error)))?)
+    if let Err(error) = write() {
+        fs::remove_file(&temporary_path)?;
+        return Err(error.into());
+    }
+    Ok(())
 }

@@ -168,6 +168,17 @@ impl History {
         }
     }
 
+    /// Adds the version that an earlier set has for `entry`.
+    fn add_paired_version(&mut self, entry: &Entry, version: &LinkedSchema, decides_verdict: bool) {
+        if entry.has_later_file && version.own.text == self.new.own.text {
+            // An unedited older file of a series stays as it was registered, so changed imports do not reach it.
+            let unchanged = LinkedSchema::new(Rc::clone(&version.own), self.new.imports.to_vec());
+            self.add(&unchanged, decides_verdict);
+        } else {
+            self.add(version, decides_verdict);
+        }
+    }
+
     /// In the layout of `apply`, a new or edited version follows the files before it and the latest version of the
     /// base.
     fn add_folder_versions(&mut self, entry: &Entry, new: &SchemaSet, base: &SchemaSet, needs_all: bool) {
@@ -215,54 +226,52 @@ impl Comparison {
         }
     }
 
-    /// Adds a set that is older than all that were added before.
-    pub(super) fn add_set(&mut self, old: &SchemaSet) {
+    /// Gives each new schema the versions that it has in `old_set`, which must be older than all sets added before. The
+    /// first set is the base. Only for the base are the moved, replaced and removed files recorded too.
+    pub(super) fn add_set(&mut self, old_set: &SchemaSet) {
         let is_base = !self.has_base;
         self.has_base = true;
-        let pairs = pair(&self.new, old, &self.former, is_base);
+        let pairs = pair(&self.new, old_set, &self.former, is_base);
+
         for (key, history) in &mut self.histories {
-            let needs_all = self.purpose.needs_all_versions(history);
-            let decides_verdict = needs_all || history.earlier.is_empty();
+            let entry = &self.new.entries[key];
+            let needs_all_versions = self.purpose.needs_all_versions(history);
+            let decides_verdict = needs_all_versions || history.earlier.is_empty();
             let old_keys = pairs.get(key).into_iter().flatten();
-            let versions: Vec<_> = old_keys.map(|old_key| &old.entries[*old_key].schema).collect();
+            let versions: Vec<_> = old_keys.map(|old_key| &old_set.entries[*old_key].schema).collect();
             if is_base && !versions.iter().any(|version| version.has_texts_of(&history.new)) {
-                history.add_folder_versions(&self.new.entries[key], &self.new, old, needs_all);
+                history.add_folder_versions(entry, &self.new, old_set, needs_all_versions);
             }
             for version in versions {
-                if self.new.entries[key].has_later_file && version.own.text == history.new.own.text {
-                    // It stays as it was registered, so a change of its imports does not reach it.
-                    let unchanged = LinkedSchema::new(Rc::clone(&version.own), history.new.imports.to_vec());
-                    history.add(&unchanged, decides_verdict);
-                } else {
-                    history.add(version, decides_verdict);
-                }
+                history.add_paired_version(entry, version, decides_verdict);
             }
         }
 
-        let paired: BTreeSet<_> = pairs.values().flatten().copied().collect();
+        let paired_old_keys: BTreeSet<_> = pairs.values().flatten().copied().collect();
         for (key, entry) in self.new.asked() {
             if is_base || self.purpose.needs_all_versions(&self.histories[key]) {
-                self.gaps.add_if_unreadable(&entry.schema.own, old, &key.0, &paired);
+                self.gaps.add_if_unreadable(&entry.schema.own, old_set, &key.0, &paired_old_keys);
             }
         }
         if !is_base {
             return;
         }
 
-        // Older sets have a moved file at its old place.
+        // Remember where each moved file was, because older sets have it there too.
         for (&key, old_keys) in &pairs {
             for &old_key in old_keys.iter().filter(|old_key| **old_key != key) {
                 self.former.entry(key.clone()).or_default().insert(old_key.clone());
             }
         }
-        for (key, entry) in &old.entries {
+
+        for (key, entry) in &old_set.entries {
             if self.new.entries.get(key).is_none_or(|new| new.schema.own.text != entry.schema.own.text) {
                 self.replaced.push(entry.schema.clone());
             }
         }
 
-        self.unchecked = self.report_unread(old);
-        self.unchecked.extend(self.report_removed(old, &paired));
+        self.unchecked = self.report_unread(old_set);
+        self.unchecked.extend(self.report_removed(old_set, &paired_old_keys));
     }
 
     /// Returns a report for each changed file that cannot be compared, so that it does not pass unchecked.

@@ -80,15 +80,17 @@ fn simplify_stem(file: &Path) -> Option<String> {
 }
 
 impl HistoryReader<'_> {
+    /// Walks the commits up to the base revision, the newest first, and adds earlier versions to the schemas that need
+    /// them. Each such schema has a [`Trail`] of the files to watch, which ends once it has enough versions.
     pub(super) fn add_versions(mut self, comparison: &mut Comparison) -> Result<(), Error> {
         let roots = self.paths.iter().map(|path| real_path(path)).collect::<Result<Vec<_>, _>>()?;
         let mut trails = self.start_trails(comparison, &roots)?;
 
         let histories = &comparison.histories;
         // A shallow clone is enough for a new file, so that the usual checkout of CI can add one.
-        if histories.values().any(|history| self.purpose.needs_all_versions(history))
-            || trails.keys().any(|key| !histories[key].earlier.is_empty())
-        {
+        let needs_full_clone = histories.values().any(|history| self.purpose.needs_all_versions(history))
+            || trails.keys().any(|key| !histories[key].earlier.is_empty());
+        if needs_full_clone {
             self.repository.check_not_shallow()?;
         }
         if trails.is_empty() {
@@ -165,7 +167,10 @@ impl HistoryReader<'_> {
         self.purpose == Purpose::Lint && Syntax::of(file) == Some(Syntax::Protobuf)
     }
 
-    /// Adds the versions that a commit has made, and ends the trails of the schemas that need no more.
+    /// Adds the schema versions that one commit has made to their histories.
+    ///
+    /// A schema's trail lists its known paths, its imports, and the deleted files from which it may have been renamed
+    /// (`candidates`). The trail is updated here, and removed once the schema needs no older version.
     fn visit(
         &self,
         commit: &Commit,
@@ -173,58 +178,69 @@ impl HistoryReader<'_> {
         comparison: &mut Comparison,
     ) -> Result<(), Error> {
         // 1. Find the schemas that the commit concerns. A deletion makes no version.
-        let mut concerned = SchemaSet::default();
-        let mut changed = BTreeSet::new();
-        let mut wanted = BTreeSet::new();
+        let mut affected_schemas = SchemaSet::default();
+        let mut changed_files = BTreeSet::new();
+        let mut files_to_read = BTreeSet::new();
         for (key, trail) in &*trails {
             let files = commit.files.iter().filter(|(edit, file)| *edit != Edit::Deleted && trail.is_affected_by(file));
             let files: Vec<_> = files.map(|(_, file)| file).collect();
             if !files.is_empty() {
-                changed.extend(files);
-                wanted.extend(trail.files.iter().chain(&trail.candidates).cloned());
-                concerned.entries.insert(key.clone(), comparison.new.entries[key].clone());
+                changed_files.extend(files);
+                files_to_read.extend(trail.files.iter().chain(&trail.candidates).cloned());
+                affected_schemas.entries.insert(key.clone(), comparison.new.entries[key].clone());
             }
         }
-        if changed.is_empty() {
+        if changed_files.is_empty() {
             return Ok(());
         }
 
-        // 2. Read their files, without the tree if that is enough. The newest valid version always needs its imports.
-        let has_base = |key: &SchemaKey| has_valid_version(&comparison.histories[key]);
-        let old = match self.read_alone(commit, &changed)? {
-            Some(old)
-                if changed.iter().all(|file| self.needs_no_imports(file))
-                    && concerned.entries.keys().all(has_base)
-                    && !has_reused_number(&old, &concerned, comparison) =>
-            {
-                old
-            }
-            Some(old) if is_unrelated(&old, &concerned, comparison) => old,
-            _ => self.read_linked(&commit.id, &wanted)?,
+        // 2. Read their files. Listing the commit's tree for the imports is expensive, so it is avoided if possible.
+        let old_schemas = match self.read_alone(commit, &changed_files)? {
+            Some(texts) if self.are_texts_enough(&texts, &changed_files, &affected_schemas, comparison) => texts,
+            _ => self.read_linked(&commit.id, &files_to_read)?,
         };
 
         // 3. Give each schema its versions, and drop the candidates that have turned out to be other schemas.
-        for (key, old_keys) in match_versions(&old, &concerned, comparison) {
+        for (key, old_keys) in match_versions(&old_schemas, &affected_schemas, comparison) {
             let Some((trail, history)) = trails.get_mut(key).zip(comparison.histories.get_mut(key)) else { continue };
             // A file with a syntax error does not show which schema it is, so its version before decides.
-            trail.candidates.retain(|file| !changed.contains(file) || syntax_error_in(&old, file).is_some());
+            trail
+                .candidates
+                .retain(|file| !changed_files.contains(file) || syntax_error_in(&old_schemas, file).is_some());
 
             let paired = old_keys.iter().copied().collect();
             for file in &trail.files {
-                comparison.gaps.add_if_unreadable(&history.new.own, &old, file, &paired);
+                comparison.gaps.add_if_unreadable(&history.new.own, &old_schemas, file, &paired);
             }
             for old_key in old_keys {
-                trail.files.insert(old_key.0.clone());
-                if !self.needs_no_imports(&old_key.0) {
-                    trail.imports.extend(old.imported.iter().cloned());
+                let (old_file, _) = old_key;
+                trail.files.insert(old_file.clone());
+                if !self.needs_no_imports(old_file) {
+                    trail.imports.extend(old_schemas.imported.iter().cloned());
                 }
-                self.add_version(history, &old.entries[old_key].schema, &mut comparison.gaps);
+                self.add_version(history, &old_schemas.entries[old_key].schema, &mut comparison.gaps);
             }
             if !self.needs_more(history) {
                 trails.remove(key);
             }
         }
         Ok(())
+    }
+
+    /// Returns whether the `texts` of a commit can be judged without their imports.
+    fn are_texts_enough(
+        &self,
+        texts: &SchemaSet,
+        changed_files: &BTreeSet<&PathBuf>,
+        affected_schemas: &SchemaSet,
+        comparison: &Comparison,
+    ) -> bool {
+        // The newest valid version of a schema always needs its imports.
+        let has_newer_version = |key: &SchemaKey| has_valid_version(&comparison.histories[key]);
+        let can_be_compared_alone = changed_files.iter().all(|file| self.needs_no_imports(file))
+            && affected_schemas.entries.keys().all(has_newer_version)
+            && !has_reused_number(texts, affected_schemas, comparison);
+        can_be_compared_alone || is_unrelated(texts, affected_schemas, comparison)
     }
 
     fn add_version(&self, history: &mut History, version: &LinkedSchema, gaps: &mut HistoryGaps) {

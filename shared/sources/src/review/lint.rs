@@ -98,6 +98,8 @@ impl<'a> Linter<'a> {
         linter.lint(&history, &history.versions(), &Neighbours::default(), hazards)
     }
 
+    /// Returns the lint report of one schema against its `earlier` versions, with the project's approvals applied.
+    /// `hazards` are the findings about its tags and rules, and `neighbours` says how other files' changes affect it.
     fn lint(
         &self,
         history: &History,
@@ -106,11 +108,10 @@ impl<'a> Linter<'a> {
         hazards: Vec<Finding>,
     ) -> Result<SchemaReport, Error> {
         let History { new, settings, .. } = history;
-        let is_known = history.earlier.back().is_some_and(|last| last.has_texts_of(new));
+        let equals_latest = history.earlier.back().is_some_and(|last| last.has_texts_of(new));
         // Even in an unchanged file, a changed import may have taken a type away.
-        if !(history.is_unchanged && is_known)
-            && let Err(error) = new.validated()
-        {
+        let may_be_invalid = !history.is_unchanged || !equals_latest;
+        if may_be_invalid && let Err(error) = new.validated() {
             return Ok(SchemaReport::invalid_with_imports(new, &error));
         }
 
@@ -121,8 +122,9 @@ impl<'a> Linter<'a> {
 
         let (refusals, mut warnings): (Vec<_>, Vec<_>) = hazards.into_iter().partition(Finding::is_refused_hazard);
         warnings.extend(findings.extract_if(.., |finding| finding.is_warning));
-        // Only the rules have changed if a known text ends an encryption.
-        let old = if refusals.is_empty() { earlier.last() } else { history.earlier.back() };
+        // A change of rules alone can end an encryption. Its approval then refers to the latest version, which
+        // `earlier` omits if the text is the same.
+        let approval_base = if refusals.is_empty() { earlier.last() } else { history.earlier.back() };
         findings.extend(refusals.into_iter().map(|refusal| Finding { is_warning: false, ..refusal }));
 
         let mut report = SchemaReport {
@@ -136,13 +138,14 @@ impl<'a> Linter<'a> {
         .located_in(new);
         report.advice.is_verbose = self.review.reporter.is_verbose();
 
+        // One approval gets a change past `check` too, so a failing report also shows what `check` would find.
         if let Some(latest) = earlier.last()
             && !report.findings.is_empty()
         {
-            let step = History { settings: settings.clone(), ..History::new(new.clone(), vec![latest.clone()]) };
-            report.add_breaks_and_hidden_losses(&step, self)?;
+            let last_change = History { settings: settings.clone(), ..History::new(new.clone(), vec![latest.clone()]) };
+            report.add_breaks_and_hidden_losses(&last_change, self)?;
         }
-        Approval::new(settings, old, new).apply(&mut report, SchemaResult::Clean);
+        Approval::new(settings, approval_base, new).apply(&mut report, SchemaResult::Clean);
         Ok(report)
     }
 
@@ -168,7 +171,8 @@ impl<'a> Linter<'a> {
         Ok(findings)
     }
 
-    /// Selects the broken rules and the losses that the user has not exempted.
+    /// Compares a schema with its `earlier` versions, and returns the broken lint rules and the data losses that the
+    /// user has not exempted. A field that has both gets one finding.
     pub(super) fn compare(&self, history: &History, earlier: &[LinkedSchema]) -> Result<Vec<Finding>, Error> {
         let reviewed = review_change(history, earlier, Checks::AllResolved, self.review)?;
         // Only a revision shows which records are new to a project. A file that equals its only version has none.
@@ -176,21 +180,24 @@ impl<'a> Linter<'a> {
 
         let mut findings = Vec::new();
         let mut losses = Vec::new();
-        for ReviewedField { facts, lint, loss } in reviewed.found {
-            match facts.lint.zip(lint) {
-                None => losses.extend(loss),
-                // Teams allow the rules on reuse for the sake of renames, which must not hide a real reuse.
-                Some((lint, _)) if self.is_exempt(history, lint.rule.into(), &lint.path) => {
-                    if lint.rule.is_reuse() {
-                        losses.extend(loss);
-                    }
+        for ReviewedField { facts, lint, loss } in reviewed.fields {
+            let Some((lint, finding)) = facts.lint.zip(lint) else {
+                losses.extend(loss);
+                continue;
+            };
+            if self.is_exempt(history, lint.rule.into(), &lint.path) {
+                // Teams allow the rules on reuse for the sake of renames, which must not hide the loss of a real reuse.
+                if lint.rule.is_reuse() {
+                    losses.extend(loss);
                 }
-                // An id or a time has no sensible default.
-                Some(_) if facts.needs_no_default && knows_new_records => {}
-                Some((lint, finding)) if facts.is_new || !self.reports_only_new => {
-                    findings.push(join_lint_and_loss(lint.rule, finding, loss, history));
-                }
-                Some(_) => {}
+                continue;
+            }
+            // An id or a time has no sensible default.
+            if facts.needs_no_default && knows_new_records {
+                continue;
+            }
+            if facts.is_new || !self.reports_only_new {
+                findings.push(join_lint_and_loss(lint.rule, finding, loss, history));
             }
         }
 
@@ -202,7 +209,7 @@ impl<'a> Linter<'a> {
         }
 
         mark_renumbering(&mut findings);
-        findings.extend(reviewed.left_over);
+        findings.extend(reviewed.skipped_versions);
         Ok(findings)
     }
 

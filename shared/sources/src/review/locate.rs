@@ -12,25 +12,26 @@ use registrar_model::SchemaType;
 use std::collections::HashMap;
 use std::path::Path;
 
-/// Gives each finding its line, in the file of a schema or in one that it imports.
+/// Gives each finding its line, in the file of the schema or in one that it imports. Each text caches the lines that
+/// were found in it, in `located`.
 pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema: &LinkedSchema) {
-    let mut sources = HashMap::new();
+    let mut sources_by_label = HashMap::new();
     for finding in findings {
-        let import = import_with(finding, schema);
+        let import = import_containing(finding, schema);
         let text = import.unwrap_or(&schema.own);
         let is_in_import = import.is_some();
-        finding.import = included_file_with(finding, text).or(import.map(SchemaText::path)).map(Path::to_owned);
+        finding.import = idl_import_containing(finding, text).or(import.map(SchemaText::path)).map(Path::to_owned);
 
         let kind = finding.cause().map_or(finding.kind, |cause| cause.kind);
-        let key = finding.site().map(|site| (site.clone(), kind));
-        if let Some((key, file)) = key.as_ref().zip(text.file.as_ref())
-            && let Some((line, excerpt)) = text.located.borrow().get(key)
+        let cache_key = finding.site().map(|site| (site.clone(), kind));
+        if let Some((cache_key, file)) = cache_key.as_ref().zip(text.file.as_ref())
+            && let Some((line, excerpt)) = text.located.borrow().get(cache_key)
         {
             finding.place = Some(Place { is_in_import, ..Place::new(file, *line, excerpt) });
             continue;
         }
 
-        let Some(source) = sources.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
+        let Some(source) = sources_by_label.entry(&text.label).or_insert_with(|| Source::new(text)) else { continue };
         let token = match (finding.site(), &finding.path) {
             (Some(Site { reference: Some(name), .. }), _) if import.is_none() => source.use_of(name),
             (Some(site), _) => source.site(site, finding.cause().and_then(Cause::changed_part)),
@@ -39,12 +40,14 @@ pub(super) fn locate<'f>(findings: impl Iterator<Item = &'f mut Finding>, schema
         };
 
         let place = source.place(token);
-        text.located.borrow_mut().extend(key.map(|key| (key, (place.line, place.excerpt.clone()))));
+        if let Some(cache_key) = cache_key {
+            text.located.borrow_mut().insert(cache_key, (place.line, place.excerpt.clone()));
+        }
         finding.place = Some(Place { is_in_import, ..place });
     }
 }
 
-fn import_with<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<&'a SchemaText> {
+fn import_containing<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<&'a SchemaText> {
     if let Some(site) = finding.site() {
         return schema.file_of(site.reference.as_ref()?);
     }
@@ -60,7 +63,7 @@ fn import_with<'a>(finding: &Finding, schema: &'a LinkedSchema) -> Option<&'a Sc
 }
 
 /// The text that is made of IDL has its imports inside.
-fn included_file_with<'a>(finding: &Finding, schema: &'a SchemaText) -> Option<&'a Path> {
+fn idl_import_containing<'a>(finding: &Finding, schema: &'a SchemaText) -> Option<&'a Path> {
     let of_lint = || Some(finding.path.as_ref()?.rsplit_once('.')?.0);
     let owner = finding.site().map(|site| site.owner.as_str()).or_else(of_lint)?;
     let declares = |text: &str| Declarations::new(SchemaType::Avro, text).find(owner, None, "name").is_some();

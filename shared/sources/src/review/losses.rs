@@ -19,8 +19,8 @@ const STEPS: u64 = 2 * DEFAULT_STEPS;
 /// Returns a warning for each loss that a new version introduces, with its line.
 pub(crate) fn find_losses(history: &History, checks: Checks, review: &Review) -> Result<Vec<Finding>, Error> {
     let reviewed = review_change(history, &history.versions(), checks, review)?;
-    let losses = reviewed.found.into_iter().filter_map(|found| found.loss);
-    let mut warnings: Vec<_> = losses.chain(reviewed.unchecked).chain(reviewed.left_over).collect();
+    let losses = reviewed.fields.into_iter().filter_map(|field| field.loss);
+    let mut warnings: Vec<_> = losses.chain(reviewed.unchecked).chain(reviewed.skipped_versions).collect();
     locate(warnings.iter_mut(), &history.new);
     Ok(warnings)
 }
@@ -35,14 +35,15 @@ pub(super) struct ReviewedField {
 
 /// The result of a review.
 pub(super) struct ReviewedChange {
-    pub(super) found: Vec<ReviewedField>,
+    pub(super) fields: Vec<ReviewedField>,
     /// Says that the step from the latest version is not checked.
     pub(super) unchecked: Option<Finding>,
     /// Names the older versions that are not compared.
-    pub(super) left_over: Option<Finding>,
+    pub(super) skipped_versions: Option<Finding>,
 }
 
-/// Compares the new schema of a history with `earlier`, whose oldest version is first.
+/// Runs the `checks` for lints and data losses on the new schema of a history, against `earlier`, whose oldest version
+/// is first. The work has a budget, so the result also says what could not be checked.
 pub(super) fn review_change(
     history: &History,
     earlier: &[LinkedSchema],
@@ -51,17 +52,18 @@ pub(super) fn review_change(
 ) -> Result<ReviewedChange, Error> {
     let new = history.new.version(history.new.parsed()?);
     let level = review.level_for(history);
-    let mut change = ChangeReview::new(new.parts(), level, review.policy_for(history), checks, Budget::new(STEPS));
+    let mut change_review =
+        ChangeReview::new(new.parts(), level, review.policy_for(history), checks, Budget::new(STEPS));
     for (index, old) in earlier.iter().enumerate().rev() {
-        if change.needs_more() {
-            change.add(index, &old.parsed()?);
+        if change_review.needs_more() {
+            change_review.add(index, &old.parsed()?);
         }
     }
-    let findings = change.finish_as_written(&history.new.own.text, earlier.last().map(|old| &*old.own.text));
+    let findings = change_review.finish_as_written(&history.new.own.text, earlier.last().map(|old| &*old.own.text));
 
-    let versions = parse_named(&findings.found, earlier)?;
+    let versions = parse_cited_versions(&findings.found, earlier)?;
     let mut describer = Describer { review, new: &new, earlier, versions: &versions, ids: HashMap::new() };
-    let found = findings.found.into_iter().map(|facts| describer.field(facts)).collect();
+    let fields = findings.found.into_iter().map(|facts| describer.field(facts)).collect();
 
     let not_checked = |message| Finding { is_warning: true, ..Finding::new("NOT_CHECKED", message) };
     let unchecked = match findings.unchecked {
@@ -72,14 +74,14 @@ pub(super) fn review_change(
             ..not_checked(format!("The search for lost values is incomplete, because it {limit}."))
         }),
     };
-    let left_over = findings.left_over.map(|(index, why)| {
+    let skipped_versions = findings.left_over.map(|(index, why)| {
         not_checked(format!("{} and the versions before it are not compared, because {why}.", earlier[index].own.label))
     });
-    Ok(ReviewedChange { found, unchecked, left_over })
+    Ok(ReviewedChange { fields, unchecked, skipped_versions })
 }
 
 /// Parses the earlier versions that findings name.
-fn parse_named(found: &[ChangeFinding], earlier: &[LinkedSchema]) -> Result<HashMap<usize, Version>, Error> {
+fn parse_cited_versions(found: &[ChangeFinding], earlier: &[LinkedSchema]) -> Result<HashMap<usize, Version>, Error> {
     let of_lints = found.iter().filter_map(|finding| finding.lint.as_ref()?.earlier);
     let of_losses = found.iter().filter_map(|finding| Some(finding.loss.as_ref()?.earlier));
     let indexes: HashSet<_> = of_lints.chain(of_losses).filter(|index| *index != NO_VERSION).collect();

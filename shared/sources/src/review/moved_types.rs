@@ -40,36 +40,39 @@ fn top_level_types(schema: &LinkedSchema) -> BTreeSet<(Option<String>, String)> 
     heads.map(|head| (outline.namespace.clone(), head.name)).collect()
 }
 
+/// Finds the top-level Protobuf types that a change has removed from one file and added to another, under the same full
+/// name. Returns one move for each such pair of files, which it names by their positions in `histories.all`.
 pub(super) fn find_type_moves(histories: &Histories) -> Vec<TypeMove> {
-    let mut added_types = HashMap::new();
+    let mut destination_by_type = HashMap::new();
     for (position, history) in histories.all.iter().enumerate().filter(|(_, history)| !history.is_unchanged) {
-        let before = history.earlier.back().map(top_level_types).unwrap_or_default();
-        added_types.extend(top_level_types(&history.new).difference(&before).map(|name| (name.clone(), position)));
+        let previous_types = history.earlier.back().map(top_level_types).unwrap_or_default();
+        destination_by_type
+            .extend(top_level_types(&history.new).difference(&previous_types).map(|name| (name.clone(), position)));
     }
-    if added_types.is_empty() {
+    if destination_by_type.is_empty() {
         return Vec::new();
     }
 
     let mut moves = Vec::new();
-    for old in &histories.replaced {
+    for old_file in &histories.replaced {
         let is_successor =
-            |history: &History| history.earlier.back().is_some_and(|last| Rc::ptr_eq(&last.own, &old.own));
+            |history: &History| history.earlier.back().is_some_and(|last| Rc::ptr_eq(&last.own, &old_file.own));
         let from = histories.all.iter().position(is_successor);
         let successor = from.map(|position| &histories.all[position]);
-        let kept = successor.map(|history| top_level_types(&history.new)).unwrap_or_default();
+        let remaining_types = successor.map(|history| top_level_types(&history.new)).unwrap_or_default();
 
-        let mut destinations = BTreeMap::<_, BTreeSet<_>>::new();
-        for full_name in top_level_types(old).difference(&kept) {
-            if let Some(&to) = added_types.get(full_name) {
-                destinations.entry(to).or_default().insert(full_name.1.clone());
+        let mut names_by_destination = BTreeMap::<_, BTreeSet<_>>::new();
+        for full_name in top_level_types(old_file).difference(&remaining_types) {
+            if let Some(&to) = destination_by_type.get(full_name) {
+                names_by_destination.entry(to).or_default().insert(full_name.1.clone());
             }
         }
-        if destinations.is_empty() || old.validated().is_err() {
+        if names_by_destination.is_empty() || old_file.validated().is_err() {
             continue;
         }
 
-        for (to, names) in destinations {
-            let earlier = successor.map_or_else(|| vec![old.clone()], |history| history.earlier.clone().into());
+        for (to, names) in names_by_destination {
+            let earlier = successor.map_or_else(|| vec![old_file.clone()], |history| history.earlier.clone().into());
             moves.push(TypeMove { to, from, earlier, names });
         }
     }

@@ -15,40 +15,48 @@ pub(super) type Pairs<'a> = BTreeMap<&'a SchemaKey, Vec<&'a SchemaKey>>;
 /// The other keys that schemas are known to have had, by their new keys. An empty set says that a file is no rename.
 pub(super) type FormerKeys = BTreeMap<SchemaKey, BTreeSet<SchemaKey>>;
 
-/// Pairs by configured subject, by former key, by path, by the names of types, and with `guesses` by similar fields or
-/// keywords, or the title.
-pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys, guesses: bool) -> Pairs<'a> {
+/// Finds the earlier versions of each new schema in `old`: by subject and path, and then by the names of its types.
+/// With `may_guess`, the remaining schemas are paired by similar fields or keywords, or by their title.
+pub(super) fn pair<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys, may_guess: bool) -> Pairs<'a> {
+    let mut pairs = pair_by_subject_and_path(new, old, former);
+    pair_by_similarity(&mut pairs, new, old, names, |shared, _| shared > 0);
+    if may_guess {
+        pair_by_similarity(&mut pairs, new, old, features, |shared, total| shared > 0 && 2 * shared >= total);
+        // As for a rename in git, half of each file is enough, which is a third of what both have together.
+        pair_by_similarity(&mut pairs, new, old, keywords, |shared, total| shared > 0 && 3 * shared >= total);
+        pair_by_similarity(&mut pairs, new, old, title, |shared, _| shared > 0);
+        add_merged(&mut pairs, new, old);
+    }
+    pairs
+}
+
+/// Pairs each new schema with the old ones that have one of its subjects, one of its former paths, or its path.
+fn pair_by_subject_and_path<'a>(new: &'a SchemaSet, old: &'a SchemaSet, former: &FormerKeys) -> Pairs<'a> {
     let mut pairs = Pairs::new();
-    let mut owners = BTreeMap::<_, Vec<_>>::new();
+    let mut old_keys_by_subject = BTreeMap::<_, Vec<_>>::new();
     for (key, entry) in &old.entries {
         for subject in &entry.subjects {
-            owners.entry(subject).or_default().push(key);
+            old_keys_by_subject.entry(subject).or_default().push(key);
         }
     }
 
     for (key, entry) in new.asked() {
-        let sharing: BTreeSet<_> =
-            entry.subjects.iter().filter_map(|subject| owners.get(subject)).flatten().copied().collect();
-        let mut found: Vec<_> = sharing.into_iter().collect();
-        let here = old.entries.get_key_value(key).filter(|(_, other)| !has_traded_places(entry, other, new, old));
-        let elsewhere = former.get(key).into_iter().flatten().filter_map(|key| old.entries.get_key_value(key));
-        for (key, _) in elsewhere.chain(here) {
-            if !found.contains(&key) {
-                found.push(key);
+        let with_same_subject: BTreeSet<_> =
+            entry.subjects.iter().filter_map(|subject| old_keys_by_subject.get(subject)).flatten().copied().collect();
+        let mut old_keys: Vec<_> = with_same_subject.into_iter().collect();
+        let at_same_path =
+            old.entries.get_key_value(key).filter(|(_, old_entry)| !has_traded_places(entry, old_entry, new, old));
+        let at_former_paths = former.get(key).into_iter().flatten().filter_map(|key| old.entries.get_key_value(key));
+        for (old_key, _) in at_former_paths.chain(at_same_path) {
+            if !old_keys.contains(&old_key) {
+                old_keys.push(old_key);
             }
         }
-        if !found.is_empty() || former.contains_key(key) {
-            pairs.insert(key, found);
-        }
-    }
 
-    by_marks(&mut pairs, new, old, names, |shared, _| shared > 0);
-    if guesses {
-        by_marks(&mut pairs, new, old, features, |shared, all| shared > 0 && 2 * shared >= all);
-        // As for a rename in git, half of each file is enough, which is a third of what both have together.
-        by_marks(&mut pairs, new, old, keywords, |shared, all| shared > 0 && 3 * shared >= all);
-        by_marks(&mut pairs, new, old, title, |shared, _| shared > 0);
-        add_merged(&mut pairs, new, old);
+        // A file that the user calls new gets an empty entry, so that no version is guessed for it.
+        if !old_keys.is_empty() || former.contains_key(key) {
+            pairs.insert(key, old_keys);
+        }
     }
     pairs
 }
@@ -88,42 +96,50 @@ fn unpaired<'a>(pairs: &Pairs<'a>, old: &'a SchemaSet) -> Vec<(&'a SchemaKey, &'
     old.entries.iter().filter(|(key, _)| !taken.contains(key)).collect()
 }
 
-/// Pairs what is left, the most similar first. `is_enough` takes the counts of the shared marks and of all.
-fn by_marks<'a>(
+/// Pairs the schemas that have no partner yet, one to one, and the most similar first.
+///
+/// `marks_of` returns the strings by which a schema is recognized, such as its field names. `is_similar` decides from
+/// the number of marks that two schemas share, and the number that they have together.
+fn pair_by_similarity<'a>(
     pairs: &mut Pairs<'a>,
     new: &'a SchemaSet,
     old: &'a SchemaSet,
-    marks: fn(&Entry) -> IdentifyingNames,
-    is_enough: fn(usize, usize) -> bool,
+    marks_of: fn(&Entry) -> IdentifyingNames,
+    is_similar: fn(usize, usize) -> bool,
 ) {
-    let olds: Vec<_> = unpaired(pairs, old).into_iter().map(|(key, entry)| (key, entry, marks(entry))).collect();
+    let unpaired_old: Vec<_> =
+        unpaired(pairs, old).into_iter().map(|(key, entry)| (key, entry, marks_of(entry))).collect();
+    if unpaired_old.is_empty() {
+        return;
+    }
+
     let mut candidates = Vec::new();
-    for (key, entry) in new.asked().filter(|(key, _)| !olds.is_empty() && !pairs.contains_key(key)) {
+    for (key, entry) in new.asked().filter(|(key, _)| !pairs.contains_key(key)) {
         // The files of one series resemble each other, and their names say which follows which.
         if entry.earlier_files.is_some() {
             continue;
         }
 
-        let own = marks(entry);
-        for (old_key, before, theirs) in &olds {
-            let shared = own.intersection(theirs).count();
-            let all = own.union(theirs).count();
-            // A file that is still there is no earlier version of a further one in the folder of its subject.
-            let is_kept = before.version.is_some() && new.entries.contains_key(*old_key);
-            if entry.schema.own.schema_type == before.schema.own.schema_type
-                && !is_kept
-                && is_enough(shared, all)
-                && !is_another_type(entry, before)
+        let new_marks = marks_of(entry);
+        for (old_key, old_entry, old_marks) in &unpaired_old {
+            let shared_count = new_marks.intersection(old_marks).count();
+            let total_count = new_marks.union(old_marks).count();
+            // A version file such as `v1.avsc` that still exists has not been renamed to the new file.
+            let still_exists = old_entry.version.is_some() && new.entries.contains_key(*old_key);
+            if entry.schema.own.schema_type == old_entry.schema.own.schema_type
+                && !still_exists
+                && is_similar(shared_count, total_count)
+                && !is_another_type(entry, old_entry)
             {
-                candidates.push((std::cmp::Reverse(shared), all, key, *old_key));
+                candidates.push((std::cmp::Reverse(shared_count), total_count, key, *old_key));
             }
         }
     }
 
     candidates.sort();
-    let mut taken = BTreeSet::new();
+    let mut taken_old_keys = BTreeSet::new();
     for (_, _, key, old_key) in candidates {
-        if !pairs.contains_key(key) && taken.insert(old_key) {
+        if !pairs.contains_key(key) && taken_old_keys.insert(old_key) {
             pairs.insert(key, vec![old_key]);
         }
     }

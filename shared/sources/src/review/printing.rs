@@ -102,6 +102,8 @@ impl<'a> Paragraph<'a> {
             || (explanation.direction == Direction::Forward && explanation.example.is_none())
     }
 
+    /// Renders one finding as a heading, its source line and its details. The heading is the finding's sentence for a
+    /// person, and its code for a log. A warning of a hazard takes only one line, unless `is_verbose`.
     fn lines(mut self, style: Style, is_verbose: bool) -> Vec<String> {
         let finding = self.finding;
         let label = self.label();
@@ -253,39 +255,42 @@ fn group_findings<'a>(findings: &[&'a Finding], advice: &Suggestions, style: Sty
     groups
 }
 
-/// Returns one paragraph for a group, which is never empty.
+/// Returns one paragraph for a group of findings, which is never empty. It describes one of them, and lists the fields
+/// of the others. The findings either have a common cause, or are the same kind of edit in several places.
 fn describe_group<'a>(group: &[&'a Finding], has_example: bool, advice: &Suggestions) -> Paragraph<'a> {
     let is_move = |finding: &Finding| finding.cause().and_then(Cause::loss_kind) == Some(LossKind::NumberChanged);
     // A field that has moved shows a renumbering best, unless that would turn an error into a warning.
-    let shown = group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
-    let mut paragraph = Paragraph::new(shown.unwrap_or(group[0]), has_example, advice);
+    let moved_field =
+        group.iter().copied().find(|finding| is_move(finding) && finding.is_warning == group[0].is_warning);
+    let mut paragraph = Paragraph::new(moved_field.unwrap_or(group[0]), has_example, advice);
 
     // Whoever can override a refusal sees every field that it is about.
     let is_overridable = is_overridable(advice);
     let limit = if is_overridable { usize::MAX } else { MAX_FIELDS };
-    if group.len() > 1 && CommonCause::of(group[0], advice).is_none() {
+    let is_repeated_edit = group.len() > 1 && CommonCause::of(group[0], advice).is_none();
+    if is_repeated_edit {
         paragraph.details.push(describe_similar(&group[1..], limit));
         return paragraph;
     }
 
     let causes = group.iter().filter_map(|finding| finding.cause());
-    let mut names: Vec<&str> = causes.map(|cause| cause.site.member.as_deref().unwrap_or(&cause.name)).collect();
+    let mut field_names: Vec<&str> = causes.map(|cause| cause.site.member.as_deref().unwrap_or(&cause.name)).collect();
     if is_overridable {
         let lints = group.iter().filter(|finding| finding.cause().is_none());
-        names.extend(lints.filter_map(|lint| lint.path.as_ref()?.rsplit('.').next()));
+        field_names.extend(lints.filter_map(|lint| lint.path.as_ref()?.rsplit('.').next()));
     }
-    let mut seen = HashSet::new();
-    names.retain(|name| seen.insert(*name));
-    if names.len() < 2 {
+    let mut seen_names = HashSet::new();
+    field_names.retain(|name| seen_names.insert(*name));
+    if field_names.len() < 2 {
         return paragraph;
     }
 
     if let Some(name) = &group[0].renumbered_type {
-        let names = list(&names, limit);
+        let field_names = list(&field_names, limit);
         paragraph.sentence =
-            format!("{name} is numbered anew, so old values are lost or misread. This affects {names}.");
+            format!("{name} is numbered anew, so old values are lost or misread. This affects {field_names}.");
     } else {
-        paragraph.details.push(format!("The same applies to {}.", list(&names[1..], limit)));
+        paragraph.details.push(format!("The same applies to {}.", list(&field_names[1..], limit)));
     }
     paragraph
 }
@@ -345,33 +350,32 @@ pub(crate) fn explained_lines<'a>(
     [accepted_lines(source, accepted, advice.is_verbose, style), open_lines(source, &open, advice, style)].concat()
 }
 
-/// At a transitive level, an approved break returns in each later change. One line for those lets a new approval stand
-/// out.
+/// Returns a line for each finding that an `accept` entry approves.
+///
+/// At a transitive level, a break that was approved in the past is found again in each later change. Unless
+/// `is_verbose`, those breaks share one line, so that a new approval stands out.
 fn accepted_lines(source: &str, accepted: Vec<&Finding>, is_verbose: bool, style: Style) -> Vec<String> {
-    let (past, mut shown): (Vec<_>, Vec<_>) = accepted.into_iter().partition(|finding| is_past(finding));
+    let (past_breaks, mut listed_findings): (Vec<_>, Vec<_>) =
+        accepted.into_iter().partition(|finding| is_past(finding));
     if is_verbose {
-        shown.extend(&past);
+        listed_findings.extend(&past_breaks);
     }
 
     let mut lines = Vec::new();
-    for finding in shown {
+    for finding in listed_findings {
         let text = format!("accepted ({}): {}", finding.reason.as_deref().unwrap_or_default(), finding.summary());
         let place = finding.place.as_ref();
-        lines.push(if style == Style::Github && !is_past(finding) {
-            annotation(
-                "warning",
-                place.map_or(source, |place| &place.file),
-                place.map(|place| place.line),
-                finding.kind,
-                &text,
-            )
+        if style == Style::Github && !is_past(finding) {
+            let file = place.map_or(source, |place| &place.file);
+            lines.push(annotation("warning", file, place.map(|place| place.line), finding.kind, &text));
         } else {
-            format!("  {}", printable_line(&text))
-        });
+            lines.push(format!("  {}", printable_line(&text)));
+        }
     }
-    if !is_verbose && !past.is_empty() {
-        let reasons: BTreeSet<_> = past.iter().filter_map(|finding| finding.reason.as_deref()).collect();
-        let paths: BTreeSet<_> = past.iter().filter_map(|finding| finding.cause()).map(Cause::path).collect();
+
+    if !is_verbose && !past_breaks.is_empty() {
+        let reasons: BTreeSet<_> = past_breaks.iter().filter_map(|finding| finding.reason.as_deref()).collect();
+        let paths: BTreeSet<_> = past_breaks.iter().filter_map(|finding| finding.cause()).map(Cause::path).collect();
         let text = format!(
             "accepted ({}): against older versions, the changes of {}; --verbose describes them",
             list(&Vec::from_iter(reasons), MAX_FILES),

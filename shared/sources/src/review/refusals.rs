@@ -19,20 +19,20 @@ pub fn refusals(
     reporter: &'static dyn Reporter,
 ) -> Result<Vec<SchemaReport>, Error> {
     let mut units = nodes_at(search, &FileTree::Disk, "", paths)?;
-    let histories: HashMap<_, _> = histories.iter().map(|one| (one.new.own.identity(), one)).collect();
-    let differs = |unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
-        let history = histories.get(&unit.schema.own.identity());
-        history.is_some_and(|one| !one.earlier.back().is_some_and(|old| is_same(old, &one.new)))
+    let histories: HashMap<_, _> = histories.iter().map(|history| (history.new.own.identity(), history)).collect();
+    let differs_from_latest = |unit: &SchemaNode, is_same: fn(&LinkedSchema, &LinkedSchema) -> bool| {
+        let Some(history) = histories.get(&unit.schema.own.identity()) else { return false };
+        history.earlier.back().is_none_or(|latest| !is_same(latest, &history.new))
     };
 
-    let newly_named = units.iter().filter(|unit| differs(unit, has_same_name));
+    let newly_named = units.iter().filter(|unit| differs_from_latest(unit, has_same_name));
     let new_subjects: BTreeSet<_> = newly_named.flat_map(|unit| unit.subjects.clone()).collect();
 
     let mut reports = Vec::new();
     // Faults of files that nobody has edited share one line.
     let mut old_faults = Vec::new();
     for unit in &mut units {
-        let is_edited = differs(unit, |old, new| old.own.text == new.own.text);
+        let is_edited = differs_from_latest(unit, |old, new| old.own.text == new.own.text);
         let mut warn = |line: String| {
             if is_edited || reporter.is_verbose() {
                 reporter.warn(&line);
@@ -50,27 +50,32 @@ pub fn refusals(
         }
 
         let Some(finding) = unit.fault.take() else { continue };
-        let is_new = if finding.kind == SUBJECT_TAKEN {
+        let is_new_fault = if finding.kind == SUBJECT_TAKEN {
             unit.subjects.iter().any(|subject| new_subjects.contains(subject))
         } else {
-            differs(unit, has_same_imports)
+            differs_from_latest(unit, has_same_imports)
         };
         let label = &unit.schema.own.label;
-        if is_new || search.project.exists() {
+        if is_new_fault || search.project.exists() {
             reports.push(SchemaReport::failed(label, SchemaResult::Refused, finding));
         } else {
             warn(format!("push would refuse {label}: {}", finding.message));
         }
     }
 
-    match &old_faults[..] {
+    warn_in_one_line(&old_faults, reporter);
+    Ok(reports)
+}
+
+/// Prints the first warning about unchanged files, and counts the others.
+fn warn_in_one_line(warnings: &[String], reporter: &dyn Reporter) {
+    match warnings {
         [] => {}
         [only] => reporter.warn(only),
         [first, rest @ ..] => {
             reporter.warn(&format!("{first} (and {} more in unchanged files; see --verbose)", rest.len()));
         }
     }
-    Ok(reports)
 }
 
 /// The versions in the layout of `apply` are left out, since they share their subject on purpose.

@@ -22,36 +22,40 @@ pub(super) fn has_valid_version(history: &History) -> bool {
     history.earlier.iter().any(|old| check_valid(old, &history.new).is_ok())
 }
 
-/// Removes the invalid versions, each with a warning. One that only lacks a valid import is still compared, because Git
-/// may never have had that import, such as a generated file.
+/// Removes the earlier versions that no registry would have accepted, and records warnings in `gaps`. A version that
+/// only lacks a valid import is kept with the present import, because Git may never have had that file, as when it is
+/// generated.
 pub(super) fn remove_invalid_versions(history: &mut History, gaps: &mut HistoryGaps) {
     if history.is_unchanged && history.earlier.iter().all(|old| old.has_texts_of(&history.new)) {
         return;
     }
 
-    let count = history.earlier.len();
-    let mut invalid = Vec::new();
+    let version_count = history.earlier.len();
+    let mut invalid_versions = Vec::new();
     for (position, old) in std::mem::take(&mut history.earlier).into_iter().enumerate() {
         let Err(failure) = check_valid(&old, &history.new) else {
             history.earlier.push_back(old);
             continue;
         };
+
         if old.own.text == history.new.own.text {
-            // Only an import was repaired. With a valid version before, the file must still be compared with that.
-            if position + 1 < count || !history.earlier.is_empty() {
+            // The text is the same, so only an import was repaired. This version is kept, with the repaired imports,
+            // only if there is no other version to compare the file with.
+            let has_other_version = position + 1 < version_count || !history.earlier.is_empty();
+            if has_other_version {
                 continue;
             }
             history.is_unchanged = history.new.validated().is_ok();
             history.earlier.push_back(LinkedSchema::new(Rc::clone(&old.own), history.new.imports.to_vec()));
         } else if let Some(completed) = complete_imports(&old, &history.new) {
-            invalid.push((Gap::PresentImport, old, failure));
+            invalid_versions.push((Gap::PresentImport, old, failure));
             history.earlier.push_back(completed);
         } else {
-            invalid.push((Gap::LeftOut, old, failure));
+            invalid_versions.push((Gap::LeftOut, old, failure));
         }
     }
 
-    for (gap, old, failure) in invalid.into_iter().rev() {
+    for (gap, old, failure) in invalid_versions.into_iter().rev() {
         gaps.add(gap, &history.new.own, &old.own, &failure.to_string());
     }
 }

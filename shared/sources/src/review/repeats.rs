@@ -72,7 +72,7 @@ impl Finding {
         }
     }
 
-    fn take_over(&mut self, repeat: &mut Self) {
+    fn absorb_repeat(&mut self, repeat: &mut Self) {
         repeat.is_repeat = true;
         self.offered.append(std::mem::take(&mut repeat.offered));
         if self.harms.ids != repeat.harms.ids {
@@ -82,48 +82,66 @@ impl Finding {
     }
 }
 
-/// Leaves one finding of each cause to be printed, if possible that of the changed file. Each comes with the label of
-/// its schema.
+/// Leaves one finding of each cause to be printed, if possible that of the changed file, and marks the others as
+/// repeats. The printed finding then names the further versions and schemas that the cause affects. Each finding comes
+/// with the label of its schema.
 pub(super) fn mark_repeats<'a>(findings: impl Iterator<Item = (&'a str, &'a mut Finding)>) {
     let mut findings: Vec<_> = findings.filter(|(_, finding)| !finding.is_repeat).collect();
-    findings.sort_by_key(|(_, one)| {
-        let lacks_example = one.explanation.as_ref().is_some_and(|own| own.example.is_none());
-        let is_in_reference = one.site().is_some_and(|site| site.reference.is_some());
-        let is_in_import = one.import.is_some() || one.place.as_ref().is_some_and(|place| place.is_in_import);
-        (one.is_warning, one.is_against_older, one.is_inherited, is_in_reference, is_in_import, lacks_example)
-    });
+    findings.sort_by_key(|(_, finding)| printing_rank(finding));
 
     let mut printed = Vec::<(&str, &mut Finding)>::new();
-    let mut positions = HashMap::<(PathBuf, bool, Likeness), Vec<usize>>::new();
-    for (source, finding) in findings {
-        let file = finding
-            .import
-            .clone()
-            .or_else(|| Some(finding.place.as_ref()?.path.clone()))
-            .unwrap_or_else(|| source.into());
-        let keys: Vec<_> =
-            finding.likenesses().map(|likeness| (file.clone(), finding.reason.is_some(), likeness)).collect();
-        let position = keys.iter().find_map(|key| {
-            let mut alike = positions.get(key)?.iter().copied();
-            alike.find(|&at| printed[at].1.stands_for(finding, &key.2, printed[at].0 == source))
+    let mut positions_by_cause = HashMap::<CauseKey, Vec<usize>>::new();
+    for (label, finding) in findings {
+        let keys = cause_keys(label, finding);
+        let covering_position = keys.iter().find_map(|key| {
+            positions_by_cause.get(key)?.iter().copied().find(|&position| {
+                let (printed_label, printed_finding) = &printed[position];
+                printed_finding.stands_for(finding, &key.likeness, *printed_label == label)
+            })
         });
-        let Some(position) = position else {
+        let Some(position) = covering_position else {
             for key in keys {
-                positions.entry(key).or_default().push(printed.len());
+                positions_by_cause.entry(key).or_default().push(printed.len());
             }
-            printed.push((source, finding));
+            printed.push((label, finding));
             continue;
         };
 
-        let (own, first) = &mut printed[position];
-        first.take_over(finding);
-        if source == *own {
-            first.add_comparisons_of(finding);
+        let (printed_label, printed_finding) = &mut printed[position];
+        printed_finding.absorb_repeat(finding);
+        if label == *printed_label {
+            printed_finding.add_comparisons_of(finding);
         } else {
-            first.reaches.insert(source.to_owned());
+            printed_finding.reaches.insert(label.to_owned());
         }
     }
     mark_older_variants(printed);
+}
+
+/// Returns a sort key. Among the findings of one cause, the one with the lowest key is printed.
+fn printing_rank(finding: &Finding) -> [bool; 6] {
+    let lacks_example = finding.explanation.as_ref().is_some_and(|explanation| explanation.example.is_none());
+    let is_in_reference = finding.site().is_some_and(|site| site.reference.is_some());
+    let is_in_import = finding.import.is_some() || finding.place.as_ref().is_some_and(|place| place.is_in_import);
+    [finding.is_warning, finding.is_against_older, finding.is_inherited, is_in_reference, is_in_import, lacks_example]
+}
+
+/// Findings that share one of these keys may have the same cause.
+#[derive(PartialEq, Eq, Hash)]
+struct CauseKey {
+    file: PathBuf,
+    is_accepted: bool,
+    likeness: Likeness,
+}
+
+fn cause_keys(schema_label: &str, finding: &Finding) -> Vec<CauseKey> {
+    let file = match (&finding.import, &finding.place) {
+        (Some(import), _) => import.clone(),
+        (None, Some(place)) => place.path.clone(),
+        (None, None) => PathBuf::from(schema_label),
+    };
+    let is_accepted = finding.reason.is_some();
+    finding.likenesses().map(|likeness| CauseKey { file: file.clone(), is_accepted, likeness }).collect()
 }
 
 /// An element that has changed often, such as a growing enum, breaks each older version in other words. A finding is
@@ -146,7 +164,7 @@ fn mark_older_variants(findings: Vec<(&str, &mut Finding)>) {
         match position {
             Some(position) if finding.is_against_older && variants[position].against != finding.against => {
                 let variant = &mut *variants[position];
-                variant.take_over(finding);
+                variant.absorb_repeat(finding);
                 variant.add_comparisons_of(finding);
                 variant.reaches.append(&mut finding.reaches);
             }

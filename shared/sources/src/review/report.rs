@@ -143,44 +143,49 @@ impl SchemaReport {
         }
     }
 
-    /// Adds findings and warnings, except for the harms that it reports already. A finding takes the place of a
-    /// warning.
-    pub(super) fn add_unreported(&mut self, more: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
-        let mut all = std::mem::take(&mut self.findings);
-        all.append(&mut self.warnings);
-        // A place in JSON Schema has the same id in each document.
-        let key = |finding: &Finding, id: &FindingId| {
+    /// Adds findings and warnings to the report, and merges each duplicate into the entry that is already there. A
+    /// finding that is merged into a warning takes its place.
+    ///
+    /// A finding is a duplicate if all its harm ids are reported. One without ids must have the same site and sentence.
+    pub(super) fn add_unreported(&mut self, additions: impl IntoIterator<Item = Finding>, schema: &LinkedSchema) {
+        let mut entries = std::mem::take(&mut self.findings);
+        entries.append(&mut self.warnings);
+
+        // A JSON pointer gives the same id in every document, so the key of such a harm includes the document.
+        let harm_key = |finding: &Finding, id: &FindingId| {
             let document = finding.site().and_then(|site| site.reference.clone());
             (*id, if id.is_of_one_file() { document } else { None })
         };
-        let mut positions = HashMap::new();
-        for (position, known) in all.iter().enumerate().rev() {
-            positions
-                .extend(known.harms.ids.iter().chain(&known.harms.implied_ids).map(|id| (key(known, id), position)));
+        let mut position_by_harm = HashMap::new();
+        for (position, entry) in entries.iter().enumerate().rev() {
+            position_by_harm.extend(
+                entry.harms.ids.iter().chain(&entry.harms.implied_ids).map(|id| (harm_key(entry, id), position)),
+            );
         }
 
-        for finding in more {
-            let known: Option<Vec<_>> =
-                finding.harms.ids.iter().map(|id| positions.get(&key(&finding, id)).copied()).collect();
-            let same_sentence = || {
-                all.iter().position(|known| {
-                    known.cause().is_some() && known.site() == finding.site() && known.summary() == finding.summary()
+        for finding in additions {
+            let position = if finding.harms.ids.is_empty() {
+                entries.iter().position(|entry| {
+                    entry.cause().is_some() && entry.site() == finding.site() && entry.summary() == finding.summary()
                 })
+            } else {
+                let matches: Option<Vec<_>> =
+                    finding.harms.ids.iter().map(|id| position_by_harm.get(&harm_key(&finding, id)).copied()).collect();
+                matches.and_then(|matches| matches.last().copied())
             };
-            let position =
-                if finding.harms.ids.is_empty() { same_sentence() } else { known.and_then(|mut known| known.pop()) };
             if let Some(position) = position {
-                all[position].absorb(finding);
+                entries[position].absorb(finding);
                 continue;
             }
+
             if finding.explanation.is_some() {
-                positions.extend(finding.harms.ids.iter().map(|id| (key(&finding, id), all.len())));
+                position_by_harm.extend(finding.harms.ids.iter().map(|id| (harm_key(&finding, id), entries.len())));
             }
-            all.push(finding);
+            entries.push(finding);
         }
 
-        locate(all.iter_mut().filter(|finding| finding.place.is_none()), schema);
-        (self.warnings, self.findings) = all.into_iter().partition(|finding| finding.is_warning);
+        locate(entries.iter_mut().filter(|finding| finding.place.is_none()), schema);
+        (self.warnings, self.findings) = entries.into_iter().partition(|finding| finding.is_warning);
         self.merge_own_causes();
     }
 

@@ -27,7 +27,8 @@ pub struct Revision<'a> {
 }
 
 impl Revision<'_> {
-    /// `new` must be what [`SchemaSet::absorb`] has made of the paths.
+    /// Gives each of the `new` schemas its earlier versions from git: first the version in this revision, and then
+    /// those of older commits where they are needed. `new` must be what [`SchemaSet::absorb`] has made of the paths.
     pub fn histories(
         &self,
         search: &FileSearch,
@@ -35,25 +36,26 @@ impl Revision<'_> {
         purpose: Purpose,
         reporter: &'static dyn Reporter,
     ) -> Result<Histories, Error> {
-        let mut former = self.named_pairs(&new)?;
+        let mut former_keys = self.declared_moves(&new)?;
         let repository = self.repository()?;
-        let (mut old, change) = self.read(search, &repository, &new)?;
+        let (mut base_schemas, kind_of_change) = self.read(search, &repository, &new)?;
         let mut annotations = search.warn_of_unchecked_changes(&repository, self.name, &new, reporter)?;
 
-        let changes = subject_matches(search, &repository, self.name, self.paths, change).unwrap_or_else(|why| {
-            // This is only a warning, because the user cannot change the base revision, and `push` would have refused
-            // it.
-            reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
-            SubjectChanges::default()
-        });
-        for succession in changes.matches {
-            follow(succession, [&mut new, &mut old], &mut former, purpose);
+        let subject_changes = subject_matches(search, &repository, self.name, self.paths, kind_of_change)
+            .unwrap_or_else(|why| {
+                // This is only a warning, because the user cannot change the base revision, and `push` would have
+                // refused it.
+                reporter.warn(&format!("files are not paired by the subjects of {}: {why}", self.name));
+                SubjectChanges::default()
+            });
+        for subject_match in subject_changes.matches {
+            apply_subject_match(subject_match, [&mut new, &mut base_schemas], &mut former_keys, purpose);
         }
 
-        let mut comparison = self.pair(Comparison::new(new, former, purpose, reporter), &old)?;
-        annotations.extend(changes.lost.warn_of_moves(comparison.histories.values(), reporter));
+        let mut comparison = self.pair(Comparison::new(new, former_keys, purpose, reporter), &base_schemas)?;
+        annotations.extend(subject_changes.lost.warn_of_moves(comparison.histories.values(), reporter));
         self.add_earlier_settings(search, &repository, &mut comparison)?;
-        note_present_imports(&search.tree_at(&repository, self.name, self.paths)?, &mut comparison);
+        note_imports_from_disk(&search.tree_at(&repository, self.name, self.paths)?, &mut comparison);
 
         let reader =
             HistoryReader { search, repository: &repository, revision: self.name, paths: self.paths.to_vec(), purpose };
@@ -63,11 +65,12 @@ impl Revision<'_> {
 
         let mut histories = comparison.finish();
         histories.annotations.extend(annotations);
+        // A version file that is added or edited below a newer one is refused instead of being compared.
         if purpose != Purpose::Lint {
-            histories
-                .all
-                .retain(|history| changes.out_of_order.iter().all(|report| report.source != history.new.own.label));
-            histories.unchecked.extend(changes.out_of_order);
+            histories.all.retain(|history| {
+                subject_changes.out_of_order.iter().all(|report| report.source != history.new.own.label)
+            });
+            histories.unchecked.extend(subject_changes.out_of_order);
         }
         Ok(histories)
     }
@@ -96,7 +99,7 @@ impl Revision<'_> {
         Ok(())
     }
 
-    fn named_pairs(&self, new: &SchemaSet) -> Result<FormerKeys, Error> {
+    fn declared_moves(&self, new: &SchemaSet) -> Result<FormerKeys, Error> {
         let mut former = FormerKeys::new();
         for (file, old) in
             self.renamed.iter().map(|(old, new)| (new, Some(old))).chain(self.added.iter().map(|new| (new, None)))
@@ -152,7 +155,7 @@ impl Revision<'_> {
 }
 
 /// IDL has taken such an import from the disk, so a change of the import itself is not seen.
-fn note_present_imports(revision: &FileTree<'_>, comparison: &mut Comparison) {
+fn note_imports_from_disk(revision: &FileTree<'_>, comparison: &mut Comparison) {
     for history in comparison.histories.values().filter(|history| !history.is_unchanged) {
         if let Some(LinkedSchema { own: old, .. }) = history.earlier.back()
             && let Some((import, _)) = old.included.iter().find(|(import, _)| !revision.has(import))
@@ -185,7 +188,12 @@ fn change_between(old: &SchemaSet, new: &SchemaSet) -> Change {
 
 /// Pairs a schema with the one that had its subject. An import from outside the paths is pushed too, so it is checked
 /// if it has changed, but it is not linted.
-fn follow(succession: SubjectMatch, [new, old]: [&mut SchemaSet; 2], former: &mut FormerKeys, purpose: Purpose) {
+fn apply_subject_match(
+    succession: SubjectMatch,
+    [new, old]: [&mut SchemaSet; 2],
+    former: &mut FormerKeys,
+    purpose: Purpose,
+) {
     let SubjectMatch { new: after, old: before, settings } = succession;
     let key = new.key_of(&after);
     let old_key = old.key_of(&before);

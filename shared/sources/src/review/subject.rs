@@ -60,7 +60,9 @@ impl<'a> SubjectCheck<'a> {
     pub async fn explain_dry_run(&self, new: &LinkedSchema, verdict: &Validation) -> SchemaReport {
         let violations: Vec<_> = refusing(verdict).collect();
         let errors = other_errors(verdict);
-        if !verdict.is_valid && verdict.is_compatible != Some(false) && violations.is_empty() {
+        let is_incompatible = verdict.is_compatible == Some(false);
+        let is_refused_for_other_reason = !verdict.is_valid && !is_incompatible && violations.is_empty();
+        if is_refused_for_other_reason {
             if verdict.error_code == Some(ErrorCode::InvalidSchema.number())
                 && let Err(why) = new.validated()
             {
@@ -71,13 +73,14 @@ impl<'a> SubjectCheck<'a> {
                 .located_in(new);
         }
 
-        let mut report = self.explain(new, verdict.is_compatible != Some(false), errors, &violations).await;
+        let mut report = self.explain(new, !is_incompatible, errors, &violations).await;
         if verdict.is_compatible.is_none() {
             report.add_unreported(
                 errors.iter().map(|error| Finding::new(REFUSED, cause_first(error.clone()).message)),
                 new,
             );
         }
+
         report.advice.way_past_rules = way_past(&violations).map(|way| format!("If all of this is intended, {way}."));
         for violation in violations {
             report.verdict = SchemaResult::Refused;
@@ -102,7 +105,9 @@ impl<'a> SubjectCheck<'a> {
         Ok(report)
     }
 
-    /// Judges a schema. Without the `body` of a request, or with a level or policy, the verdict is made here.
+    /// Asks the registry whether a schema is compatible with the subject, and explains its verdict. The schema is
+    /// compared locally instead if there is no request `body`, if the level or policy is overridden, or if the registry
+    /// cannot judge it.
     pub async fn check_compatibility(&self, new: &LinkedSchema, body: Option<Value>) -> Result<SchemaReport, Error> {
         let (Some(body), None, None) = (body, self.level(), self.policy()) else {
             return self.check_locally(new).await;
@@ -125,7 +130,8 @@ impl<'a> SubjectCheck<'a> {
             answer => answer?,
         };
 
-        // Unlike a registration, that route does not inherit the group of the latest version.
+        // With a `compatibilityGroup`, the response may be wrong: unlike a registration, the compatibility route does
+        // not let the schema inherit the group of the latest version.
         if registered::config(self.client, self.subject)
             .await
             .is_ok_and(|config| CheckConfig::read(&config).group_property.is_some())
@@ -173,7 +179,8 @@ impl<'a> SubjectCheck<'a> {
         self.compare(new, &[]).await
     }
 
-    /// The verdict of the report is that of the level alone.
+    /// Reads the subject's versions, and compares the schema with them locally. The report also explains the
+    /// `violations` of content rules that the registry has found, but its verdict depends on the level alone.
     async fn compare(&self, new: &LinkedSchema, violations: &[&Violation]) -> Result<SchemaReport, Error> {
         let settings = Settings { level: self.level(), policy: self.policy(), ..self.settings.clone() };
         let subject = ConfiguredSubject::read(self.client, self.subject, &settings).await?;
@@ -186,23 +193,27 @@ impl<'a> SubjectCheck<'a> {
         if report.verdict == SchemaResult::Invalid {
             return Ok(report);
         }
+
         if let Err(failure) = self.confirm_advice(new, &mut report).await {
             self.review.reporter.note(&format!("no advice is given, since it could not be confirmed: {failure}"));
             report.advice = Suggestions::default();
             report.name_remedies();
         }
 
-        let (mut broken, needs_older) = explain_violations(violations, &history, self.review)?;
-        if needs_older && reach == Reach::Verdict {
+        // A content rule may refer to an older version than the level needs, and then those are read too.
+        let (mut rule_findings, needs_older_versions) = explain_violations(violations, &history, self.review)?;
+        if needs_older_versions && reach == Reach::Verdict {
             history = subject.history(new, Reach::Records).await?;
-            broken = explain_violations(violations, &history, self.review)?.0;
+            rule_findings = explain_violations(violations, &history, self.review)?.0;
         }
-        report.add_unreported(broken, new);
+        report.add_unreported(rule_findings, new);
         report.add_lints_and_hidden_losses(&history, self.review)?;
         Ok(report)
     }
 
-    /// Only the registry knows its content rules, and what the caller may do.
+    /// Adapts the report's advice to the registry, which alone knows its content rules and the caller's permissions.
+    /// The suggested fixes are tried in a dry run. If an incompatible schema looks like a common mistake, the advice
+    /// begins with that.
     async fn confirm_advice(&self, new: &LinkedSchema, report: &mut SchemaReport) -> Result<(), Error> {
         let dry_run = self.dry_run.clone().unwrap_or_else(|| {
             let mut body = new.own.request(&new.registered);
@@ -218,9 +229,9 @@ impl<'a> SubjectCheck<'a> {
                 schema: new.own.text.clone().into(),
                 ..SchemaString::default()
             };
-            let sent =
+            let lookup =
                 FailedLookup { subject: Subject::parse(self.subject), schema, normalize: false, had_contract: false };
-            if let Some(mistake) = sent.usual_mistake_of_text(&self.client.typed(), !new.imports.is_empty()).await? {
+            if let Some(mistake) = lookup.usual_mistake_of_text(&self.client.typed(), !new.imports.is_empty()).await? {
                 report.advice.ways_out.insert(0, mistake);
             }
         }

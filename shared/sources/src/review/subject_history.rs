@@ -46,16 +46,19 @@ impl<'a> ConfiguredSubject<'a> {
         self.settings.policy.unwrap_or(CheckConfig::read(&self.config).policy)
     }
 
-    /// Returns a schema with the versions that it is compared with, and with the level and the policy in its settings.
+    /// Reads the versions with which a new schema is compared, from the newest backwards, as far as `reach` asks.
+    ///
+    /// In the result, `earlier` has the versions that decide the verdict, and `older` those that matter only because
+    /// topics may still hold their records. Its settings have the effective level and policy.
     pub(crate) async fn history(&self, new: &LinkedSchema, reach: Reach) -> Result<History, Error> {
         let config = CheckConfig::read(&self.config);
-        let has_groups = config.group_property.is_some();
-        let own_metadata = if has_groups { self.new_metadata().await? } else { None };
-        let mut selector = VersionSelector::new(self.level(), config.group_of(own_metadata.as_ref()), reach);
+        let has_compatibility_groups = config.group_property.is_some();
+        let new_metadata = if has_compatibility_groups { self.new_metadata().await? } else { None };
+        let mut selector = VersionSelector::new(self.level(), config.group_of(new_metadata.as_ref()), reach);
 
         let settings = Settings { level: Some(self.level()), policy: Some(self.policy()), ..self.settings.clone() };
         let mut history = History { settings, ..History::new(new.clone(), Vec::new()) };
-        let mut withdrawn = Vec::new();
+        let mut withdrawn_versions = Vec::new();
         for (number, mut availability) in self.list_versions(reach).await? {
             // A disabled version is read only with this parameter.
             let call = calls::version(&self.name, number).flag("deleted", true);
@@ -65,14 +68,14 @@ impl<'a> ConfiguredSubject<'a> {
                 availability = Availability::Disabled;
             }
 
-            let metadata = if has_groups { rules_of(&json, &label)?.metadata } else { None };
+            let metadata = if has_compatibility_groups { rules_of(&json, &label)?.metadata } else { None };
             let role = selector.select(availability, metadata.as_ref());
-            let version = registered::linked(self.client, typed, label);
+            let read_version = registered::linked(self.client, typed, label);
             match role {
                 Role::Skipped(_) => {}
-                Role::Decides => history.earlier.push_front(version.await?),
-                Role::HasRecords if availability == Availability::Live => history.older.push_front(version.await?),
-                Role::HasRecords => withdrawn.push(version.await?),
+                Role::Decides => history.earlier.push_front(read_version.await?),
+                Role::HasRecords if availability == Availability::Live => history.older.push_front(read_version.await?),
+                Role::HasRecords => withdrawn_versions.push(read_version.await?),
             }
 
             let has_verdict = role == Role::Decides && !self.level().is_transitive();
@@ -81,8 +84,8 @@ impl<'a> ConfiguredSubject<'a> {
             }
         }
 
-        // They are searched last, so that the budget goes to the versions that are in use.
-        for version in withdrawn {
+        // Deleted and disabled versions are searched last, so that the budget goes to the versions that are in use.
+        for version in withdrawn_versions {
             history.older.push_front(version);
         }
         Ok(history)

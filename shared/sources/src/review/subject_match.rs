@@ -88,26 +88,35 @@ fn owners(units: &[SchemaNode]) -> HashMap<&String, Vec<&SchemaNode>> {
     owners
 }
 
+/// Matches each new schema with the old one that had its subject, if that was another file or another text. It also
+/// finds the lost subjects, and the numbered version files that were added or edited below a newer one.
 fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
-    let now = owners(new);
-    let before = owners(old);
-    let mut series = HashMap::new();
+    let new_by_subject = owners(new);
+    let old_by_subject = owners(old);
+    let mut series_by_subject = HashMap::new();
     let mut changes = SubjectChanges { lost: LostSubjects::find(new, old), ..SubjectChanges::default() };
 
     for unit @ SchemaNode { schema, subjects, settings, .. } in new {
-        let mut refusal = None;
+        let mut order_refusal: Option<SchemaReport> = None;
         for subject in subjects {
-            let Some(old_owners) = before.get(subject) else { continue };
+            let Some(old_owners) = old_by_subject.get(subject) else { continue };
             let predecessor = if settings.version.is_some() {
-                let [old_files, new_files] = &*series
+                let [old_files, new_files] = &*series_by_subject
                     .entry(subject)
-                    .or_insert_with(|| [NumberedFiles::new(old_owners), NumberedFiles::new(&now[subject])]);
-                refusal = refusal.or_else(|| old_files.check_order(unit));
+                    .or_insert_with(|| [NumberedFiles::new(old_owners), NumberedFiles::new(&new_by_subject[subject])]);
+                if order_refusal.is_none() {
+                    order_refusal = old_files.check_order(unit);
+                }
                 old_files.find_predecessor(schema, new_files)
             } else {
-                let newest: Vec<_> = old_owners.iter().copied().filter(|owner| owner.later_files.is_empty()).collect();
+                let latest_owners: Vec<_> =
+                    old_owners.iter().copied().filter(|owner| owner.later_files.is_empty()).collect();
                 // `push` refuses a subject that several files have.
-                if newest.len() == 1 && now[subject].len() == 1 { Some(&newest[0].schema) } else { None }
+                if latest_owners.len() == 1 && new_by_subject[subject].len() == 1 {
+                    Some(&latest_owners[0].schema)
+                } else {
+                    None
+                }
             };
 
             if let Some(old) = predecessor
@@ -120,7 +129,7 @@ fn by_subject(new: &[SchemaNode], old: &[SchemaNode]) -> SubjectChanges {
                 });
             }
         }
-        changes.out_of_order.extend(refusal);
+        changes.out_of_order.extend(order_refusal);
     }
     changes
 }

@@ -100,12 +100,13 @@ impl<'a> CheckRules<'a> {
         Ok(Comparer::run(self, history, &new, &parse_earlier(history)?).report.findings)
     }
 
+    /// Judges a schema by the level and policy. An unchanged schema, an invalid one and a first version need no
+    /// comparison.
     pub(super) fn check_compatibility(self, history: &History) -> Result<SchemaReport, Error> {
-        let own = &history.new.own;
-        let source = own.label.clone();
+        let source = history.new.own.label.clone();
         let level = Some(self.level);
         // A registry returns a version that it has, whatever rules have come since.
-        if history.is_unchanged && history.new.parsed().is_ok_and(|one| one.validate(false).is_ok()) {
+        if history.is_unchanged && history.new.parsed().is_ok_and(|schema| schema.validate(false).is_ok()) {
             let upgrade = Some(UpgradeOrder::Any);
             return Ok(SchemaReport {
                 source,
@@ -115,6 +116,7 @@ impl<'a> CheckRules<'a> {
                 ..SchemaReport::default()
             });
         }
+
         let new = match history.new.validated() {
             Ok(new) => new,
             Err(error) => return Ok(SchemaReport::invalid_with_imports(&history.new, &error)),
@@ -123,21 +125,35 @@ impl<'a> CheckRules<'a> {
             let warnings = find_losses(history, Checks::Losses, self.review)?;
             return Ok(SchemaReport { source, verdict: SchemaResult::New, warnings, ..SchemaReport::default() });
         }
-        let new = history.new.version(new);
+        self.compare_with_earlier(history, &history.new.version(new))
+    }
+
+    /// Compares a valid schema with its earlier versions. The report has the verdict, the order in which to upgrade
+    /// clients, and advice on how to fix what was found.
+    fn compare_with_earlier(self, history: &History, new: &Version) -> Result<SchemaReport, Error> {
         let earlier = parse_earlier(history)?;
-        let mut comparer = Comparer::run(self, history, &new, &earlier);
+        let mut comparer = Comparer::run(self, history, new, &earlier);
         comparer.add_drift()?;
 
-        let found = std::mem::take(&mut comparer.report);
-        let mut report = SchemaReport { source, level, schema: Some(Rc::clone(own)), ..found }.located_in(&history.new);
-        let approved = approval_of(history, &series_of(history)).approved_in(&report);
-        let rolled_out = causes_of(approved.iter().copied().filter(|finding| finding.is_inherited), history);
-        let approved = causes_of(approved.into_iter(), history);
+        let comparison_report = std::mem::take(&mut comparer.report);
+        let mut report = SchemaReport {
+            source: history.new.own.label.clone(),
+            level: Some(self.level),
+            schema: Some(Rc::clone(&history.new.own)),
+            ..comparison_report
+        }
+        .located_in(&history.new);
+
+        // A break that was approved for an earlier change has been rolled out, and no longer affects the order.
+        let approved_findings = approval_of(history, &series_of(history)).approved_in(&report);
+        let rolled_out = causes_of(approved_findings.iter().copied().filter(|finding| finding.is_inherited), history);
+        let approved_causes = causes_of(approved_findings.into_iter(), history);
         report.upgrade = comparer.upgrade_order(&rolled_out);
         report.verdict = if report.findings.is_empty() { SchemaResult::Compatible } else { SchemaResult::Incompatible };
-        let has_own_warning = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
-        if !report.findings.is_empty() || has_own_warning || !self.review.renames.is_empty() {
-            report.advice = self.advice(history, &new, &earlier, &report.findings, &approved);
+
+        let has_warning_in_file = report.warnings.iter().filter_map(Finding::site).any(|site| site.reference.is_none());
+        if !report.findings.is_empty() || has_warning_in_file || !self.review.renames.is_empty() {
+            report.advice = self.advice(history, new, &earlier, &report.findings, &approved_causes);
             report.advice.check_command = self.check_command(&history.new);
             report.name_remedies();
         }

@@ -46,9 +46,9 @@ pub(super) fn explain_violations(
 /// Returns each lint and each loss, with its check as the kind.
 fn review_as_server(history: &History, review: &Review) -> Result<Vec<Finding>, Error> {
     let mut candidates = Vec::new();
-    for found in review_change(history, &history.versions(), Checks::All, review)?.found {
-        candidates.extend(found.lint);
-        candidates.extend(found.loss.map(|loss| Finding { kind: DATA_LOSS_RULE, ..loss }));
+    for field in review_change(history, &history.versions(), Checks::All, review)?.fields {
+        candidates.extend(field.lint);
+        candidates.extend(field.loss.map(|loss| Finding { kind: DATA_LOSS_RULE, ..loss }));
     }
     Ok(candidates)
 }

@@ -24,34 +24,35 @@ pub(crate) fn has_own_text_of(version: &LinkedSchema, file: &LinkedSchema) -> bo
         || (!version.imports.is_empty() && version.likeness_to(file) == Likeness::Same)
 }
 
-/// Replaces the inline definitions of these Avro types by their names.
-fn replace_definitions(schema: &mut Value, namespace: &str, names: &[&String]) {
+/// Replaces the inline definition of each Avro type in `full_names` by its name, at any depth of `schema`. `namespace`
+/// is that of the enclosing type.
+fn replace_definitions(schema: &mut Value, namespace: &str, full_names: &[&String]) {
     if let Value::Array(branches) = schema {
         for branch in branches {
-            replace_definitions(branch, namespace, names);
+            replace_definitions(branch, namespace, full_names);
         }
         return;
     }
 
     let mut namespace = schema["namespace"].as_str().unwrap_or(namespace).to_owned();
     if let Some(name) = schema["name"].as_str() {
-        let full =
+        let full_name =
             if name.contains('.') || namespace.is_empty() { name.to_owned() } else { format!("{namespace}.{name}") };
-        if names.contains(&&full) {
-            *schema = full.into();
+        if full_names.contains(&&full_name) {
+            *schema = full_name.into();
             return;
         }
-        full.rsplit_once('.').map_or("", |(start, _)| start).clone_into(&mut namespace);
+        full_name.rsplit_once('.').map_or("", |(prefix, _)| prefix).clone_into(&mut namespace);
     }
 
     for key in ["items", "values"] {
-        if let Some(inner) = schema.get_mut(key) {
-            replace_definitions(inner, &namespace, names);
+        if let Some(inner_type) = schema.get_mut(key) {
+            replace_definitions(inner_type, &namespace, full_names);
         }
     }
 
     let fields = schema.get_mut("fields").and_then(Value::as_array_mut).into_iter().flatten();
-    for inner in fields.filter_map(|field| field.get_mut("type")) {
-        replace_definitions(inner, &namespace, names);
+    for inner_type in fields.filter_map(|field| field.get_mut("type")) {
+        replace_definitions(inner_type, &namespace, full_names);
     }
 }

@@ -141,6 +141,8 @@ impl Parser {
         result
     }
 
+    /// Parses a whole Avro IDL file into `self.file`. Its declarations stand either at the top level, or inside one
+    /// `protocol { … }`.
     fn whole_file(&mut self) -> Result<(), InvalidText> {
         if self.takes_word("namespace") {
             self.file.namespace = self.name()?;
@@ -164,7 +166,8 @@ impl Parser {
                 is_in_protocol = true;
             } else if self.takes_word("import") {
                 self.import()?;
-            } else if let Some(kind) = ["record", "error", "enum", "fixed"].into_iter().find(|one| self.takes_word(one))
+            } else if let Some(kind) =
+                ["record", "error", "enum", "fixed"].into_iter().find(|keyword| self.takes_word(keyword))
             {
                 let declared = self.declaration(kind, doc, annotations)?;
                 self.file.types.push(declared);
