@@ -11,7 +11,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 const MAX_NAMED: usize = 30;
 
-/// Names the subjects that refer to a version, or without one to the newest live versions.
+/// Returns sentences that name the subjects which refer to a version of `subject`. Without a `version`, each of the
+/// newest live versions that has referrers gets a sentence. Referrers that cannot be named are counted.
 pub async fn referrers<R: Registry>(
     registry: &R,
     subject: &Subject,
@@ -23,34 +24,37 @@ pub async fn referrers<R: Registry>(
         None => visible(registry, calls::versions(subject)).await?.iter().flatten().rev().map(u32::to_string).collect(),
     };
 
-    let mut all = Vec::new();
+    let mut sentences = Vec::new();
     for version in versions.iter().take(MAX_NAMED) {
-        let ids = visible(registry, calls::referenced_by(subject, version).flag("deleted", with_deleted))
+        let referrer_ids = visible(registry, calls::referenced_by(subject, version).flag("deleted", with_deleted))
             .await?
             .unwrap_or_default();
         let mut names = Vec::new();
-        let mut unnamed = ids.len();
-        for &id in ids.iter().take(MAX_NAMED) {
-            let users = referring_versions(registry, subject, id, with_deleted).await?;
-            if !users.is_empty() {
-                names.extend(users.iter().map(|(user, number)| format!("{user} (version {number})")));
-                unnamed -= 1;
+        let mut unnamed_count = referrer_ids.len();
+        for &id in referrer_ids.iter().take(MAX_NAMED) {
+            let referrer_versions = referring_versions(registry, subject, id, with_deleted).await?;
+            if !referrer_versions.is_empty() {
+                names.extend(
+                    referrer_versions.iter().map(|(referrer, number)| format!("{referrer} (version {number})")),
+                );
+                unnamed_count -= 1;
             }
         }
 
-        if unnamed > 0 {
-            names.push(format!("{unnamed} more schemas"));
+        if unnamed_count > 0 {
+            names.push(format!("{unnamed_count} more schemas"));
         }
-        let which = if version == "latest" { "the latest version".to_owned() } else { format!("version {version}") };
+        let version_label =
+            if version == "latest" { "the latest version".to_owned() } else { format!("version {version}") };
         if !names.is_empty() {
-            all.push(format!("These refer to {which} of {subject}: {}.", names.join(", ")));
+            sentences.push(format!("These refer to {version_label} of {subject}: {}.", names.join(", ")));
         }
     }
 
     if versions.len() > MAX_NAMED {
-        all.push(format!("Only the referrers of the newest {MAX_NAMED} versions were looked for."));
+        sentences.push(format!("Only the referrers of the newest {MAX_NAMED} versions were looked for."));
     }
-    Ok(all)
+    Ok(sentences)
 }
 
 /// Returns the versions behind an id that refers to `target`. A referrer in another context has none: its id means
@@ -69,11 +73,12 @@ pub async fn referring_versions<R: Registry>(
     Ok(if refers { users } else { Vec::new() })
 }
 
-/// Names the referrers of the latest version, and who has recently used a version that `new` cannot read.
+/// Returns sentences on who is affected if `new` is registered: the subjects that refer to the latest version, and the
+/// recent users of each version that `new` cannot read. Users are named only if the caller can read the usage.
 pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schema) -> Result<Vec<String>, R::Error> {
-    let mut all = referrers(registry, subject, Some("latest".to_owned()), false).await?;
+    let mut sentences = referrers(registry, subject, Some("latest".to_owned()), false).await?;
     if visible(registry, calls::usage(subject).with("limit", 1)).await?.is_none() {
-        return Ok(all);
+        return Ok(sentences);
     }
 
     let config = visible(registry, calls::setting(calls::Setting::Config, subject).flag("defaultToGlobal", true))
@@ -82,30 +87,35 @@ pub async fn by_change<R: Registry>(registry: &R, subject: &Subject, new: &Schem
     let policy = CheckConfig::read(&config).policy;
 
     let usage = whole_usage(registry, subject, None).await?;
-    let now =
+    let now_millis =
         SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis().try_into().unwrap_or(u64::MAX);
-    let recent: Vec<_> = usage.recently_fetched(now).into_iter().map(|used| (used.version, users(used, now))).collect();
-    if recent.len() > MAX_NAMED {
-        all.push(format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent.len()));
+    let recent_versions: Vec<_> = usage
+        .recently_fetched(now_millis)
+        .into_iter()
+        .map(|used| (used.version, describe_recent_users(used, now_millis)))
+        .collect();
+    if recent_versions.len() > MAX_NAMED {
+        sentences.push(format!("Only {MAX_NAMED} of the {} versions in use were compared.", recent_versions.len()));
     }
 
-    for (version, by) in recent.into_iter().take(MAX_NAMED) {
+    for (version, by_users) in recent_versions.into_iter().take(MAX_NAMED) {
         let stored: SchemaString<'static> =
             registry.call(calls::version(subject, version).flag("deleted", true).read_as()).await?;
         let old = registry.parse(subject, stored).await?;
         if old.schema_type() != new.schema_type()
             || !compatibility_with(policy, ProtobufRules::default(), new, &old).is_empty()
         {
-            all.push(format!(
-                "The new schema cannot read version {version}, which was used in the last {} days{by}.",
+            sentences.push(format!(
+                "The new schema cannot read version {version}, which was used in the last {} days{by_users}.",
                 SubjectUsage::RECENT_DAYS
             ));
         }
     }
-    Ok(all)
+    Ok(sentences)
 }
 
-fn users(used: &VersionUsage<'_>, now: u64) -> String {
+/// Returns " by " followed by the principals that have recently used a version, or nothing if none is known.
+fn describe_recent_users(used: &VersionUsage<'_>, now: u64) -> String {
     let recent = used.users.iter().flatten().filter(|user| SubjectUsage::is_recent(user.last_day, now));
     let names: BTreeSet<_> = recent.map(|user| format!("{} ({})", user.principal, user.kind)).collect();
     if names.is_empty() { String::new() } else { format!(" by {}", Vec::from_iter(names).join(", ")) }

@@ -30,20 +30,23 @@ pub struct Declarations<'a> {
 }
 
 impl<'a> Declarations<'a> {
-    /// Reads a text. In one of another syntax, nothing is found.
+    /// Splits a schema's text into tokens, and indexes where its types, fields and JSON members are declared. This
+    /// never fails; in a text of another syntax, nothing is found.
     pub fn new(schema_type: SchemaType, text: &'a str) -> Self {
         let tokens = tokens(text);
+
+        // Match the brackets, to learn where each value ends and which bracket encloses each token.
         let mut ends: Vec<_> = (0..tokens.len()).collect();
         let mut parents = Vec::new();
-        let mut open = Vec::new();
-        for (at, token) in tokens.iter().enumerate() {
-            parents.push(open.last().copied());
+        let mut open_brackets = Vec::new();
+        for (position, token) in tokens.iter().enumerate() {
+            parents.push(open_brackets.last().copied());
             if token.is("{") || token.is("[") {
-                open.push(at);
+                open_brackets.push(position);
             } else if (token.is("}") || token.is("]"))
-                && let Some(start) = open.pop()
+                && let Some(start) = open_brackets.pop()
             {
-                ends[start] = at;
+                ends[start] = position;
             }
         }
 
@@ -54,14 +57,25 @@ impl<'a> Declarations<'a> {
         };
 
         let (types, members, fields) = Default::default();
-        let mut found = Self { notation, tokens, ends, parents, types, members, fields };
-        found.members = (0..found.tokens.len())
-            .filter_map(|at| Some(((found.parents[at]?, found.tokens[found.key_of(at)?].unescaped()), at)))
-            .collect();
+        let mut declarations = Self { notation, tokens, ends, parents, types, members, fields };
+        declarations.members = declarations.index_members();
         if schema_type != SchemaType::Json {
-            found.find_types();
+            declarations.find_types();
         }
-        found
+        declarations
+    }
+
+    /// Maps each JSON object and key to the first token of that member's value.
+    fn index_members(&self) -> HashMap<(usize, Cow<'a, str>), usize> {
+        let mut members = HashMap::new();
+        for (value, &parent) in self.parents.iter().enumerate() {
+            if let Some(object) = parent
+                && let Some(key) = self.key_of(value)
+            {
+                members.insert((object, self.tokens[key].unescaped()), value);
+            }
+        }
+        members
     }
 
     /// Returns the text of the token that stands so many places before another.

@@ -43,41 +43,31 @@ impl<'a> Focus<'a> {
         self.field.filter(|field| error.contains(field) && !mentions(message, &[field]))
     }
 
-    /// Returns a message as text. `other` is the same message as the other version has it.
-    pub(crate) fn print(&self, value: &Value, other: Option<&Value>) -> String {
-        let whole = value.to_string();
-        if whole.chars().count() <= MAX_WHOLE_CHARS {
-            return whole;
+    /// Returns a message as JSON on one line. A long one is cut down to the parts that lead to the field in focus, as
+    /// in `{"parcel":{"weight":5,…},…}`. `counterpart` is the same message as the other schema version sees it.
+    pub(crate) fn print(&self, value: &Value, counterpart: Option<&Value>) -> String {
+        let full_text = value.to_string();
+        if full_text.chars().count() <= MAX_WHOLE_CHARS {
+            return full_text;
         }
 
-        let parts: Vec<_> = match value {
-            Value::Object(members) => members
-                .iter()
-                .map(|(key, value)| Part { key: Some(key), value, other: other.and_then(|other| other.get(key)) })
-                .collect(),
-            Value::Array(items) => items
-                .iter()
-                .enumerate()
-                .map(|(index, value)| Part { key: None, value, other: other.and_then(|other| other.get(index)) })
-                .collect(),
-            _ => return shorten(&whole, MAX_WHOLE_CHARS),
-        };
+        let Some(parts) = parts_of(value, counterpart) else { return shorten(&full_text, MAX_WHOLE_CHARS) };
 
         let is_named =
             |part: &Part<'_>| part.key.is_some_and(|key| self.names.contains(&key) || self.route.contains(&key));
         let holds_field = |part: &Part<'_>| mentions(part.value, &self.names) || mentions(part.value, &self.route);
-        let differs = |part: &Part<'_>| other.is_some() && part.other != Some(part.value);
+        let differs = |part: &Part<'_>| counterpart.is_some() && part.counterpart != Some(part.value);
         // Try these tests in order, and show the parts that pass the first test with any match.
         let tests: [&dyn Fn(&Part<'_>) -> bool; 3] = [&is_named, &holds_field, &differs];
         let test = tests.into_iter().find(|test| parts.iter().any(test));
-        let chosen = parts.iter().filter(|part| test.is_none_or(|test| test(part)));
+        let relevant_parts = parts.iter().filter(|part| test.is_none_or(|test| test(part)));
         // If the message lacks the field, one part is enough to show what sort of message it is.
         let limit = if test.is_none() && self.field.is_some() { 1 } else { MAX_PARTS };
 
         let mut texts = Vec::new();
-        for part in chosen.take(limit) {
+        for part in relevant_parts.take(limit) {
             let key = part.key.map(|key| format!("{}:", Value::from(key))).unwrap_or_default();
-            texts.push(key + &self.print(part.value, part.other));
+            texts.push(key + &self.print(part.value, part.counterpart));
         }
         if texts.len() < parts.len() {
             texts.push("…".to_owned());
@@ -91,7 +81,26 @@ impl<'a> Focus<'a> {
 struct Part<'a> {
     key: Option<&'a str>,
     value: &'a Value,
-    other: Option<&'a Value>,
+    counterpart: Option<&'a Value>,
+}
+
+/// Returns the members or items of a value, each with the matching part of `counterpart`, or `None` for a scalar.
+fn parts_of<'a>(value: &'a Value, counterpart: Option<&'a Value>) -> Option<Vec<Part<'a>>> {
+    let mut parts = Vec::new();
+    match value {
+        Value::Object(members) => {
+            for (key, value) in members {
+                parts.push(Part { key: Some(key), value, counterpart: counterpart.and_then(|object| object.get(key)) });
+            }
+        }
+        Value::Array(items) => {
+            for (index, value) in items.iter().enumerate() {
+                parts.push(Part { key: None, value, counterpart: counterpart.and_then(|array| array.get(index)) });
+            }
+        }
+        _ => return None,
+    }
+    Some(parts)
 }
 
 /// Returns whether one of the names is a key or a symbol at any depth.

@@ -147,7 +147,8 @@ impl Explanation {
         Some(format!("The change is in the reference {}.", shorten(name, MAX_LINE_CHARS)))
     }
 
-    /// Returns what one version writes and what the other makes of it, cut around the field.
+    /// Returns two lines: an example message that one version writes, and how the other version reads it or fails.
+    /// Without an example, one line says so. A harmless change has no lines.
     pub fn example_lines(&self) -> Vec<String> {
         if self.is_harmless {
             return Vec::new();
@@ -157,22 +158,22 @@ impl Explanation {
         };
 
         let (reader, writer) = self.direction.arrange("new", "old");
-        let name = message_type.as_ref().and_then(|name| name.rsplit('.').next());
-        let name = name.map(|name| format!("{name} ")).unwrap_or_default();
+        let type_name = message_type.as_ref().and_then(|full_name| full_name.rsplit('.').next());
+        let type_prefix = type_name.map(|name| format!("{name} ")).unwrap_or_default();
         let focus = Focus::of(&self.cause);
 
         let lines = match reading {
             ReadOutcome::ReadAs(value) => [
-                format!("The {writer} version writes {name}{}", focus.print(message, Some(value))),
+                format!("The {writer} version writes {type_prefix}{}", focus.print(message, Some(value))),
                 format!("The {reader} version reads it as {}", focus.print(value, Some(message))),
             ],
             ReadOutcome::Error(error) => {
-                let lack = focus.missing_field(message, error).map(|field| format!(", without {field}"));
+                let missing_field_note = focus.missing_field(message, error).map(|field| format!(", without {field}"));
                 [
                     format!(
-                        "The {writer} version writes {name}{}{}",
+                        "The {writer} version writes {type_prefix}{}{}",
                         focus.print(message, None),
-                        lack.unwrap_or_default()
+                        missing_field_note.unwrap_or_default()
                     ),
                     format!("The {reader} version fails: {error}"),
                 ]
@@ -276,7 +277,7 @@ impl ExampleSearch {
 /// Finds the causes in the comparisons of one schema, within one budget.
 #[derive(Default)]
 pub struct Explainer {
-    causes: Budget,
+    budget: Budget,
     policy: Option<Policy>,
     /// What the comparisons so far mean for the order of upgrades.
     pub safety: UpgradeSafety,
@@ -314,24 +315,26 @@ impl Explainer {
             direction,
             policy: self.policy.unwrap_or(Policy::Strict),
         };
-        let mut found = pair.explain(latest, differences, &mut self.causes);
+        let mut causes = pair.explain(latest, differences, &mut self.budget);
         if latest.is_some() {
-            found.losses.clear();
+            causes.losses.clear();
         }
 
         let are_breaks_harmless = if direction == Direction::Backward && !differences.is_empty() {
-            pair.reads_every_record(differences, &mut self.causes.at_most(MAX_STEPS_OF_ONE))
+            pair.reads_every_record(differences, &mut self.budget.at_most(MAX_STEPS_OF_ONE))
         } else {
             Some(false)
         };
-        let [mut breaks, losses]: [Vec<_>; 2] = [found.breaks, found.losses]
-            .map(|all| all.into_iter().map(|cause| Explanation::new(cause, direction)).collect());
+        let to_explanation = |cause| Explanation::new(cause, direction);
+        let mut breaks: Vec<_> = causes.breaks.into_iter().map(to_explanation).collect();
+        let losses = causes.losses.into_iter().map(to_explanation).collect();
         if are_breaks_harmless == Some(true) && new.schema.schema_type() == SchemaType::Json {
             self.mark_harmless(pair, latest.is_some(), &mut breaks);
         }
 
-        let bytes: usize = differences.iter().map(|one| one.path.len() + one.info.len()).sum();
-        let is_cut = differences.len() >= MAX_DIFFERENCES || bytes >= MAX_DIFFERENCE_BYTES;
+        let difference_bytes: usize =
+            differences.iter().map(|difference| difference.path.len() + difference.info.len()).sum();
+        let is_cut = differences.len() >= MAX_DIFFERENCES || difference_bytes >= MAX_DIFFERENCE_BYTES;
         Explanations { breaks, losses, is_cut, are_breaks_harmless }
     }
 
@@ -339,7 +342,7 @@ impl Explainer {
     fn mark_harmless(&self, pair: PairAnalysis<'_>, is_against_older: bool, breaks: &mut [Explanation]) {
         let strict = PairAnalysis { policy: Policy::Strict, ..pair };
         let needs_lenient = pair.policy == Policy::Lenient
-            && strict.reads_every_record(&[], &mut self.causes.at_most(MAX_STEPS_OF_ONE)) != Some(true);
+            && strict.reads_every_record(&[], &mut self.budget.at_most(MAX_STEPS_OF_ONE)) != Some(true);
         let condition = if needs_lenient { " if it has only declared properties" } else { "" };
         let record = if is_against_older { "record of that earlier version" } else { "old record" };
 

@@ -137,9 +137,12 @@ impl<'a> FixSearch<'a> {
         (!self.is_cut_short).then_some(())
     }
 
+    /// Checks a candidate schema against every earlier version. Returns the breaks and the losses of old values that
+    /// are not approved, each with the age of its version, which is 0 for the latest. Returns `None` if the languages
+    /// differ or the budget runs out.
     fn causes_of(&mut self, schema: &Schema) -> Option<Vec<(usize, Cause)>> {
         let AdviceRequest { new, earlier, level, policy, .. } = *self.question;
-        let mut all = Vec::new();
+        let mut aged_causes = Vec::new();
         for (age, old) in earlier.iter().enumerate() {
             for direction in [Direction::Backward, Direction::Forward] {
                 let differences = self.differences(schema, old, direction, level, policy)?;
@@ -147,7 +150,7 @@ impl<'a> FixSearch<'a> {
                     continue;
                 }
 
-                let found = causes_in_history(
+                let pair_causes = causes_in_history(
                     (schema, &new.references),
                     (&old.schema, &old.references),
                     (age > 0).then_some(&earlier[0].schema),
@@ -158,15 +161,15 @@ impl<'a> FixSearch<'a> {
                 // The search for losses ends in silence at the end of the budget, so it counts only if some is left.
                 self.spend(schema.text().len() + old.schema.text().len())?;
 
-                all.extend(found.breaks.into_iter().map(|cause| (age, cause)));
+                aged_causes.extend(pair_causes.breaks.into_iter().map(|cause| (age, cause)));
                 if direction == Direction::Backward {
-                    all.extend(found.losses.into_iter().map(|cause| (age, cause)));
+                    aged_causes.extend(pair_causes.losses.into_iter().map(|cause| (age, cause)));
                 }
             }
         }
 
-        all.retain(|(age, cause)| !self.question.approved.contains(*age, cause));
-        Some(all)
+        aged_causes.retain(|(age, cause)| !self.question.approved.contains(*age, cause));
+        Some(aged_causes)
     }
 
     fn original(&mut self) -> Option<CandidateFix> {
@@ -332,29 +335,25 @@ impl<'a> FixSearch<'a> {
         drafts.into_iter().map(|draft| self.fix(draft, &original)).collect()
     }
 
+    /// Turns a candidate that passes the check into a fix for the user, with its diff and instructions. The fix gets an
+    /// objection, which keeps `--fix` from applying it, if it has side effects or relies on a guessed rename.
     fn fix(&self, draft: CandidateFix, original: &CandidateFix) -> Fix {
         let schema_type = draft.schema.schema_type();
         let summary = EditSummary::of(&draft.planned_edits, schema_type);
         let effects = if summary.effects.is_empty() { draft.side_effects(original) } else { summary.effects };
         let objection = if !effects.is_empty() {
             Some(FixCaveat::Effects(effects))
-        } else if draft.renames.iter().any(|one| !self.question.renames.contains(one)) {
+        } else if draft.renames.iter().any(|rename| !self.question.renames.contains(rename)) {
             Some(FixCaveat::Guess(draft.renames.clone()))
         } else {
             None
         };
 
         let (diff, shown) = diffs(schema_type, &original.text, &draft.text);
-        let planned_edits = draft
-            .planned_edits
-            .iter()
-            .map(|planned_edit| (planned_edit.site.clone(), planned_edit.instruction(schema_type)))
-            .collect();
-        let renumbered = draft
-            .planned_edits
-            .iter()
-            .filter(|planned_edit| matches!(planned_edit.edit_kind, EditKind::SetNumber { .. }));
-        let renumbered = renumbered.map(|planned_edit| planned_edit.site.clone()).collect();
+        let edits = &draft.planned_edits;
+        let planned_edits = edits.iter().map(|edit| (edit.site.clone(), edit.instruction(schema_type))).collect();
+        let number_edits = edits.iter().filter(|edit| matches!(edit.edit_kind, EditKind::SetNumber { .. }));
+        let renumbered = number_edits.map(|edit| edit.site.clone()).collect();
 
         let is_of_file = self.question.is_as_written;
         Fix {

@@ -109,7 +109,7 @@ impl AdviceRequest<'_> {
     }
 
     /// Returns the strictest other level under which the change passes.
-    fn other_level(&self, search: &mut FixSearch<'_>) -> Level {
+    fn strictest_passing_level(&self, search: &mut FixSearch<'_>) -> Level {
         let levels: &[Level] = if self.level.is_transitive() {
             &[Level::Full, Level::BackwardTransitive, Level::ForwardTransitive, Level::Backward, Level::Forward]
         } else {
@@ -122,7 +122,8 @@ impl AdviceRequest<'_> {
             .unwrap_or(Level::None)
     }
 
-    /// Returns the ways out, the safest first.
+    /// Returns the alternatives to an automatic fix of a refused schema, the safest first: keep both names of a renamed
+    /// property, use the policy LENIENT, use a new subject, or change the compatibility level.
     fn ways_out(&self, search: &mut FixSearch<'_>) -> Suggestions {
         let mut ways_out = Vec::new();
         let latest = self.earlier.first();
@@ -143,9 +144,9 @@ impl AdviceRequest<'_> {
             ));
         }
 
-        let level = self.other_level(search);
-        let ends_checks = level == Level::None;
-        if ends_checks && let SettingSources { subject: Some(subject), file, flags, .. } = self.situation {
+        let level = self.strictest_passing_level(search);
+        let passes_only_unchecked = level == Level::None;
+        if passes_only_unchecked && let SettingSources { subject: Some(subject), file, flags, .. } = self.situation {
             let command = Command::new("register", &["NEW-SUBJECT", file]).flags(flags);
             let advice =
                 Advice::run("A new topic can use this schema as it is", command, Action::RegisterSchema, subject);
@@ -153,10 +154,13 @@ impl AdviceRequest<'_> {
         }
 
         // A project lets one break pass with `accept`. NONE would end the checks of all its subjects.
-        if !(ends_checks && matches!(self.situation.level, SettingPlace::Project(..))) {
-            // A flag changes nothing in the registry, and a level is made transitive for the sake of old records.
-            let is_on_request =
-                ends_checks || self.level.is_transitive() || matches!(self.situation.level, SettingPlace::Flag);
+        let ends_project_checks = passes_only_unchecked && matches!(self.situation.level, SettingPlace::Project(..));
+        if !ends_project_checks {
+            // This advice is shown only on request where it is poor: NONE checks nothing, a transitive level was
+            // chosen to protect old records, and a flag changes nothing in the registry.
+            let is_on_request = passes_only_unchecked
+                || self.level.is_transitive()
+                || matches!(self.situation.level, SettingPlace::Flag);
             ways_out.push(Advice::Fallback { advice: Box::new(self.change_level(level)), is_on_request });
         }
 

@@ -7,8 +7,8 @@ use registrar_model::Level;
 use registrar_text::shorten;
 
 impl Explanation {
-    /// Returns the steps as one sentence. `is_only_in_history` says that the break concerns only versions before the
-    /// latest.
+    /// Returns one sentence on how to make this change in compatible steps, or `None` if no such way is known or
+    /// needed. `is_only_in_history` says that the break concerns only versions before the latest.
     pub fn safe_steps(&self, level: Level, is_only_in_history: bool) -> Option<String> {
         if self.is_harmless {
             return None;

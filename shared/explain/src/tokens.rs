@@ -53,18 +53,18 @@ fn string_end(text: &str, quote: char) -> usize {
     text.len()
 }
 
-/// Splits a text, without its comments.
+/// Splits a text into words, strings and single signs, each with its position. Comments and white space are skipped.
 pub fn tokens(text: &str) -> Vec<Token<'_>> {
     let mut start = 0;
     let mut line = 1;
     let mut depth = 0_usize;
-    let mut all = Vec::new();
-    let is_word = |one: char| one.is_alphanumeric() || "_$-".contains(one);
+    let mut tokens = Vec::new();
+    let is_word_char = |letter: char| letter.is_alphanumeric() || "_$-".contains(letter);
 
     while let Some(first) = text[start..].chars().next() {
         let rest = &text[start..];
         let is_quote = matches!(first, '"' | '\'' | '`');
-        let (length, word) = if rest.starts_with("//") {
+        let (length, token_text) = if rest.starts_with("//") {
             (rest.find('\n').unwrap_or(rest.len()), None)
         } else if let Some(comment) = rest.strip_prefix("/*") {
             (comment.find("*/").map_or(rest.len(), |end| end + "/**/".len()), None)
@@ -72,23 +72,27 @@ pub fn tokens(text: &str) -> Vec<Token<'_>> {
             let end = string_end(rest, first);
             (rest.len().min(end + 1), Some(&rest[1..end]))
         } else {
-            let end =
-                if is_word(first) { rest.find(|one| !is_word(one)).unwrap_or(rest.len()) } else { first.len_utf8() };
+            let end = if is_word_char(first) {
+                rest.find(|letter| !is_word_char(letter)).unwrap_or(rest.len())
+            } else {
+                first.len_utf8()
+            };
             (end, (!first.is_whitespace()).then(|| &rest[..end]))
         };
 
-        depth = depth.saturating_sub(matches!(first, '}' | ']').into());
-        all.extend(word.map(|text| Token {
-            text,
-            is_sign: !is_quote && !is_word(first),
-            line,
-            depth,
-            bytes: start..start + length,
-        }));
+        if matches!(first, '}' | ']') {
+            depth = depth.saturating_sub(1);
+        }
+        if let Some(text) = token_text {
+            let is_sign = !is_quote && !is_word_char(first);
+            tokens.push(Token { text, is_sign, line, depth, bytes: start..start + length });
+        }
+        if matches!(first, '{' | '[') {
+            depth += 1;
+        }
 
-        depth += usize::from(matches!(first, '{' | '['));
         line += rest[..length].matches('\n').count();
         start += length;
     }
-    all
+    tokens
 }

@@ -14,54 +14,49 @@ use file::{File, Splice};
 use registrar_formats::{Budget, Exceeded, SchemaType};
 use std::collections::{HashMap, HashSet};
 
-/// Returns the edited text, and the fixes that it has. The others are of a declaration that is not found or cannot be
-/// edited.
+/// Applies planned edits to a schema's text. Returns the new text and the edits that were made. An edit is dropped if
+/// its declaration is not found or cannot be edited. `earlier` has the newest version first.
 pub(crate) fn applied(
     schema_type: SchemaType,
     text: &str,
-    mut waiting: Vec<PlannedEdit>,
+    mut pending_edits: Vec<PlannedEdit>,
     earlier: &[Version],
     budget: &mut Budget,
 ) -> Result<(String, Vec<PlannedEdit>), Exceeded> {
     let mut text = text.to_owned();
-    let mut done = Vec::new();
+    let mut applied_edits = Vec::new();
     let mut old_files = HashMap::new();
-    let mut renumbered = HashMap::new();
+    let mut renumbered_by_type = HashMap::new();
 
-    // Each pass makes the edits that do not touch each other.
-    while !waiting.is_empty() {
-        budget.spend(text.len() + waiting.len().pow(2) / 2)?;
+    // An edit is a set of splices, which replace byte ranges. If it overlaps another edit or changes the same
+    // declaration, it waits for the next pass, which reads the edited text again.
+    while !pending_edits.is_empty() {
+        budget.spend(text.len() + pending_edits.len().pow(2) / 2)?;
         let file = File::new(schema_type, &text);
         let mut splices = Vec::new();
-        let mut sites = HashSet::new();
+        let mut edited_sites = HashSet::new();
 
-        for planned_edit in std::mem::take(&mut waiting) {
-            let old = old_files
+        for planned_edit in std::mem::take(&mut pending_edits) {
+            let old_file = old_files
                 .entry(planned_edit.age)
                 .or_insert_with(|| File::new(schema_type, earlier[planned_edit.age].schema.text()));
-            let Some(own) = splices_of(
-                schema_type,
-                &file,
-                old,
-                &planned_edit,
-                renumbered.entry(planned_edit.site.owner.clone()).or_default(),
-            ) else {
+            let renumbered_count = renumbered_by_type.entry(planned_edit.site.owner.clone()).or_default();
+            let Some(edit_splices) = splices_of(schema_type, &file, old_file, &planned_edit, renumbered_count) else {
                 continue;
             };
 
-            if own.iter().any(|one| splices.iter().any(|other| touch(one, other)))
-                || !sites.insert(planned_edit.site.clone())
-            {
-                waiting.push(planned_edit);
+            let overlaps = edit_splices.iter().any(|splice| splices.iter().any(|accepted| touch(splice, accepted)));
+            if overlaps || !edited_sites.insert(planned_edit.site.clone()) {
+                pending_edits.push(planned_edit);
             } else {
-                splices.extend(own);
-                done.push(planned_edit);
+                splices.extend(edit_splices);
+                applied_edits.push(planned_edit);
             }
         }
 
         text = spliced(&text, splices);
     }
-    Ok((text, done))
+    Ok((text, applied_edits))
 }
 
 fn splices_of(

@@ -6,31 +6,42 @@ use registrar_formats::review::{Edit, Site};
 use std::ops::Range;
 
 impl File<'_> {
-    /// `renumbered` counts the new numbers that the message has got.
-    pub(super) fn protobuf(&self, site: &Site, edit: &Edit, renumbered: &mut i32) -> Option<Vec<Splice>> {
+    /// Returns the text replacements that apply `edit` to the Protobuf field at `site`, or `None` if it cannot be
+    /// applied. `renumbered_count` counts the new numbers that this message has got, so that each field gets another
+    /// one.
+    pub(super) fn protobuf(&self, site: &Site, edit: &Edit, renumbered_count: &mut i32) -> Option<Vec<Splice>> {
         let owner = *self.parts.types.get(&site.owner)?;
         let name = site.member.as_ref()?;
-        let field = || self.parts.field(owner, name);
+        let find_field = || self.parts.field(owner, name);
         match edit {
             Edit::Optional => {
-                let mut statement =
-                    (0..field()?).rev().take_while(|&at| !matches!(self.parts.tokens[at].text, ";" | "{" | "}"));
-                Some(vec![(
-                    self.bytes(statement.find(|&at| self.parts.tokens[at].text == "required")?),
-                    "optional".to_owned(),
-                )])
+                let mut statement_backwards = (0..find_field()?)
+                    .rev()
+                    .take_while(|&position| !matches!(self.parts.tokens[position].text, ";" | "{" | "}"));
+                let label = statement_backwards.find(|&position| self.parts.tokens[position].text == "required")?;
+                Some(vec![(self.bytes(label), "optional".to_owned())])
             }
             Edit::Reserve(number) if self.is_for_extensions(owner, *number) => None,
             Edit::Reserve(number) => {
                 let quote = if self.parts.tokens[0].text == "edition" { "" } else { "\"" };
-                let is_taken = self.parts.inside(owner).any(|at| self.parts.tokens[at].text == name);
-                let by_name = (!is_taken).then(|| self.reserved(owner, &format!("{quote}{name}{quote}")));
-                Some([self.reserved(owner, &number.to_string())].into_iter().chain(by_name).collect())
+                let is_name_in_use = self.parts.inside(owner).any(|position| self.parts.tokens[position].text == name);
+                let mut splices = vec![self.reserved(owner, &number.to_string())];
+                if !is_name_in_use {
+                    splices.push(self.reserved(owner, &format!("{quote}{name}{quote}")));
+                }
+                Some(splices)
             }
-            Edit::Renumber(old, free) => {
-                let number = free.checked_add(*renumbered).filter(|&number| !self.is_for_extensions(owner, number))?;
-                *renumbered += 1;
-                Some(vec![(self.bytes(field()? + 2), number.to_string()), self.reserved(owner, &old.to_string())])
+            Edit::Renumber(old_number, first_free_number) => {
+                let number = first_free_number
+                    .checked_add(*renumbered_count)
+                    .filter(|&number| !self.is_for_extensions(owner, number))?;
+                *renumbered_count += 1;
+                // The tokens are `name = number`.
+                let number_token = find_field()? + 2;
+                Some(vec![
+                    (self.bytes(number_token), number.to_string()),
+                    self.reserved(owner, &old_number.to_string()),
+                ])
             }
             Edit::Alias(_) | Edit::EnumDefault(_) => None,
         }

@@ -24,37 +24,40 @@ pub(crate) fn plan_old_numbers(
     new.types.iter().filter_map(plan).flatten().collect()
 }
 
-/// Returns `None` if no field of the type has moved, or no number is left.
+/// Plans the edits that give the renumbered fields of a Protobuf message or enum their old numbers back. A field that
+/// occupies such a number gets one that no version has used. `history` has the type's versions, the newest first.
+///
+/// Returns `None` if no field was renumbered without approval, or if no number is left.
 fn plan_type(
     new: &TypeOutline,
     history: &[&TypeOutline],
     is_approved: &dyn Fn(&Site) -> bool,
 ) -> Option<Vec<PlannedEdit>> {
-    let old = *history.first()?;
+    let latest = *history.first()?;
     let site_of = |name: &str| Site { reference: None, owner: new.head.name.clone(), member: Some(name.to_owned()) };
-    let mut moved = find_moved_fields(new, old);
-    moved.retain(|name, _| !is_approved(&site_of(name)));
-    if moved.is_empty() {
+    let mut old_numbers = find_moved_fields(new, latest);
+    old_numbers.retain(|name, _| !is_approved(&site_of(name)));
+    if old_numbers.is_empty() {
         return None;
     }
 
-    let restored: HashSet<_> = moved.values().copied().collect();
-    let staying = new.fields.iter().filter(|field| !moved.contains_key(field.name.as_str()));
+    let restored_numbers: HashSet<_> = old_numbers.values().copied().collect();
+    let unmoved_fields = new.fields.iter().filter(|field| !old_numbers.contains_key(field.name.as_str()));
     let old_fields = history.iter().flat_map(|version| &version.fields);
-    let mut highest = staying.chain(old_fields).filter_map(|field| field.number).max()?;
+    let mut highest_number = unmoved_fields.chain(old_fields).filter_map(|field| field.number).max()?;
 
     // The first constant of an enum is its default, so new constants must not stay in front of it.
-    let first_name = &old.fields.first()?.name;
+    let first_name = &latest.fields.first()?.name;
     let first_position = new.fields.iter().position(|field| field.name == *first_name).unwrap_or(0);
 
     let mut planned_edits = Vec::new();
     for (position, field) in new.fields.iter().enumerate() {
         let is_moved_last = new.category() == TypeCategory::Enum && position < first_position;
-        let (number, effect) = if let Some(&number) = moved.get(field.name.as_str()) {
+        let (number, effect) = if let Some(&number) = old_numbers.get(field.name.as_str()) {
             (number, None)
-        } else if field.number.is_some_and(|number| restored.contains(&number)) {
-            highest = next_free_number(highest, new, history)?;
-            (highest, describe_possible_rename(field, new, old))
+        } else if field.number.is_some_and(|number| restored_numbers.contains(&number)) {
+            highest_number = next_free_number(highest_number, new, history)?;
+            (highest_number, describe_possible_rename(field, new, latest))
         } else {
             continue;
         };

@@ -10,6 +10,8 @@ use super::tagged_fields::TaggedFields;
 use crate::tokens::{Token, tokens};
 use registrar_formats::field_graph::{FieldGraph, FieldNode};
 
+/// Returns a hazard for each field that a CEL rule reads and the new schema lacks. It checks the rules of the rule set,
+/// and then those that are written inside the schema.
 pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> Vec<Hazard> {
     let mut hazards = Vec::new();
     for rule in new.contract.active_rules() {
@@ -17,16 +19,18 @@ pub(super) fn check(old: Option<&TaggedFields<'_>>, new: &TaggedFields<'_>) -> V
         if !is_field_rule && !has_type(rule, "CEL") {
             continue;
         }
-        let words = split(rule.expr.as_deref().unwrap_or_default());
+
+        let cel_tokens = split(rule.expr.as_deref().unwrap_or_default());
         // In a field rule, `message` is the record that has the field.
         let types = if is_field_rule { new.graph.records.keys().collect() } else { new.graph.roots.iter().collect() };
         let variable = Variable { name: "message", types, has_any_type: is_field_rule };
-        let mut missing = missing_selections(&words, &variable, old.map(|old| &old.graph), &new.graph);
+        let mut missing_fields = missing_selections(&cel_tokens, &variable, old.map(|old| &old.graph), &new.graph);
         if is_field_rule && let Some(old) = old {
-            let is_gone = |name: &&str| has_field(&old.graph, name) && !has_field(&new.graph, name);
-            missing.extend(guarded_names(&words).filter(is_gone).map(|name| format!("the field {name}")));
+            let is_removed = |name: &&str| has_field(&old.graph, name) && !has_field(&new.graph, name);
+            missing_fields
+                .extend(guarded_names(&cel_tokens).filter(is_removed).map(|name| format!("the field {name}")));
         }
-        hazards.extend(missing.iter().map(|name| missing_field(rule_name(rule), name)));
+        hazards.extend(missing_fields.iter().map(|name| missing_field(rule_name(rule), name)));
     }
 
     for rule in &new.graph.inline_rules {
@@ -78,39 +82,46 @@ fn split(expression: &str) -> Vec<CelToken<'_>> {
     words
 }
 
+/// Returns the field selections of a CEL expression, such as `message.address.city`, that begin at `variable` and do
+/// not exist in the new schema. Each is cut off after its first missing field.
 fn missing_selections(
-    words: &[CelToken<'_>],
+    cel_tokens: &[CelToken<'_>],
     variable: &Variable<'_>,
     old: Option<&FieldGraph>,
     new: &FieldGraph,
 ) -> Vec<String> {
-    let mut tested = Vec::new();
-    let mut missing = Vec::new();
-    for (index, word) in words.iter().enumerate() {
-        let before = &words[..index];
-        if *word != Name(variable.name) || before.ends_with(&[Sign(".")]) {
+    let mut guarded_paths = Vec::new();
+    let mut missing_paths = Vec::new();
+    for (index, token) in cel_tokens.iter().enumerate() {
+        let preceding_tokens = &cel_tokens[..index];
+        if *token != Name(variable.name) || preceding_tokens.ends_with(&[Sign(".")]) {
             continue;
         }
 
-        let path = selected_path(&words[index + 1..]);
-        if before.ends_with(&[Name("has"), Sign("(")]) {
-            tested.push(path.clone());
+        let path = selected_path(&cel_tokens[index + 1..]);
+        if preceding_tokens.ends_with(&[Name("has"), Sign("(")]) {
+            guarded_paths.push(path.clone());
         }
 
+        // If the path existed in the old schema, the types that had it show which record the rule means.
         let types = variable.types.clone();
         let had_field = |name: &&String| old.is_some_and(|old| resolves(old, name, &path));
         let former_types: Vec<_> = types.iter().copied().filter(had_field).collect();
         let length = if former_types.is_empty() {
             // A rule that asks `has(message.x)` first is written for schemas without that field too.
-            first_missing(new, types, &path).filter(|length| !tested.iter().any(|known| known[..] == path[..*length]))
+            missing_prefix_length(new, types, &path)
+                .filter(|length| !guarded_paths.iter().any(|guarded| guarded[..] == path[..*length]))
         } else if variable.has_any_type {
-            first_missing(new, former_types, &path)
+            missing_prefix_length(new, former_types, &path)
         } else {
-            first_missing(new, former_types[..1].to_vec(), &path)
+            // A producer writes only one of the types, which is taken to be the first.
+            missing_prefix_length(new, former_types[..1].to_vec(), &path)
         };
-        missing.extend(length.map(|length| format!("{}.{}", variable.name, path[..length].join("."))));
+        if let Some(length) = length {
+            missing_paths.push(format!("{}.{}", variable.name, path[..length].join(".")));
+        }
     }
-    missing
+    missing_paths
 }
 
 /// Returns the field names at the start of `.a['b'].size()`.
@@ -126,11 +137,11 @@ fn selected_path<'a>(mut words: &[CelToken<'a>]) -> Vec<&'a str> {
 }
 
 fn resolves(graph: &FieldGraph, record: &String, path: &[&str]) -> bool {
-    graph.records.contains_key(record) && first_missing(graph, vec![record], path).is_none()
+    graph.records.contains_key(record) && missing_prefix_length(graph, vec![record], path).is_none()
 }
 
 /// Returns the length of the shortest start of a path that none of the types has. The keys of a map are not known.
-fn first_missing<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, path: &[&str]) -> Option<usize> {
+fn missing_prefix_length<'a>(graph: &'a FieldGraph, mut types: Vec<&'a String>, path: &[&str]) -> Option<usize> {
     for (index, name) in path.iter().enumerate() {
         let records = types.iter().filter_map(|name| graph.records.get(*name));
         let mut fields: Vec<&FieldNode> = records.flat_map(|record| &record.fields).collect();

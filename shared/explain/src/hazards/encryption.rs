@@ -12,53 +12,76 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 /// The rule that encrypts a field, by the field's full name.
 type EncryptedFields<'a> = BTreeMap<&'a str, &'a Rule>;
 
+/// Returns a hazard for each field that the old version encrypts, and that producers would or could write as plain text
+/// with the new version.
 pub(super) fn check(old: &TaggedFields<'_>, new: &TaggedFields<'_>) -> Vec<Hazard> {
-    let was_encrypted = encrypted_fields(old);
-    if was_encrypted.is_empty() {
+    let encrypted_before = encrypted_fields(old);
+    if encrypted_before.is_empty() {
         return Vec::new();
     }
 
     let stops_in_clients = old.contract.runs_in_clients() && !new.contract.runs_in_clients();
-    let is_encrypted = if stops_in_clients { EncryptedFields::new() } else { encrypted_fields(new) };
+    let encrypted_now = if stops_in_clients { EncryptedFields::new() } else { encrypted_fields(new) };
     let mut hazards = Vec::new();
     let pairs = pair_fields(&old.graph, &new.graph);
-    for &(before, after) in &pairs {
-        let Some(rule) = was_encrypted.get(before.full_name.as_str()) else { continue };
-        if is_encrypted.contains_key(after.full_name.as_str()) {
+    for &(old_field, new_field) in &pairs {
+        let Some(rule) = encrypted_before.get(old_field.full_name.as_str()) else { continue };
+        if encrypted_now.contains_key(new_field.full_name.as_str()) {
             continue;
         }
 
-        let formerly =
-            if before.full_name == after.full_name { String::new() } else { format!(" as {}", before.full_name) };
+        let former_name = if old_field.full_name == new_field.full_name {
+            String::new()
+        } else {
+            format!(" as {}", old_field.full_name)
+        };
         let message = format!(
-            "{} was encrypted{formerly} by the rule {}, and producers would now write it as plain text; {}.",
-            after.full_name,
+            "{} was encrypted{former_name} by the rule {}, and producers would now write it as plain text; {}.",
+            new_field.full_name,
             rule_name(rule),
-            if stops_in_clients { "enable the rules in clients again".to_owned() } else { remedy(new, after, rule) }
+            if stops_in_clients {
+                "enable the rules in clients again".to_owned()
+            } else {
+                remedy(new, new_field, rule)
+            }
         );
-        hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, after, message));
+        hazards.push(Hazard::of_field(HazardKind::EncryptionEnds, new_field, message));
     }
 
     if !new.contract.active_rules().any(|rule| encrypts(rule, "ENCRYPT_PAYLOAD")) {
-        hazards.extend(check_undeclared(&old.graph, &new.graph, &was_encrypted));
-        hazards.extend(check_removed_numbers(&old.graph, &pairs, &was_encrypted));
+        hazards.extend(check_undeclared(&old.graph, &new.graph, &encrypted_before));
+        hazards.extend(check_removed_numbers(&old.graph, &pairs, &encrypted_before));
     }
 
-    let unions = pairs.iter().map(|(before, after)| (&before.types, &after.types));
+    hazards.extend(check_union_order(old, new, &pairs, &encrypted_before, &encrypted_now));
+    hazards
+}
+
+/// Returns a hazard for each plain field that newly comes before an encrypted field of the same name, in an earlier
+/// branch of a union. `pairs` has the old and the new form of each field that stays.
+fn check_union_order(
+    old: &TaggedFields<'_>,
+    new: &TaggedFields<'_>,
+    pairs: &[(&FieldNode, &FieldNode)],
+    encrypted_before: &EncryptedFields<'_>,
+    encrypted_now: &EncryptedFields<'_>,
+) -> Vec<Hazard> {
+    let mut hazards = Vec::new();
+    let unions = pairs.iter().map(|(old_field, new_field)| (&old_field.types, &new_field.types));
     // The roots of Protobuf are no union, since a producer names its message.
     let is_avro = new.contract.schema.schema_type() == SchemaType::Avro;
-    for (before, after) in unions.chain(is_avro.then_some((&old.graph.roots, &new.graph.roots))) {
-        let already_shadowing = shadowing_fields(&old.graph, before, &was_encrypted);
-        for (name, (plain, hidden)) in shadowing_fields(&new.graph, after, &is_encrypted) {
+    for (old_branches, new_branches) in unions.chain(is_avro.then_some((&old.graph.roots, &new.graph.roots))) {
+        let already_shadowing = shadowing_fields(&old.graph, old_branches, encrypted_before);
+        for (name, (plain_field, shadowed_name)) in shadowing_fields(&new.graph, new_branches, encrypted_now) {
             if !already_shadowing.contains_key(name)
-                && !was_encrypted.contains_key(name)
-                && was_encrypted.contains_key(hidden)
+                && !encrypted_before.contains_key(name)
+                && encrypted_before.contains_key(shadowed_name)
             {
                 let message = format!(
-                    "{name} comes before the encrypted {hidden} in a union, so producers that choose a branch by its fields, as \
+                    "{name} comes before the encrypted {shadowed_name} in a union, so producers that choose a branch by its fields, as \
                      Python's does, can write the value as plain text; tag it too, or put its record last."
                 );
-                hazards.push(Hazard::of_field(HazardKind::EncryptionAtRisk, plain, message));
+                hazards.push(Hazard::of_field(HazardKind::EncryptionAtRisk, plain_field, message));
             }
         }
     }
@@ -133,26 +156,29 @@ fn check_undeclared(old: &FieldGraph, new: &FieldGraph, was_encrypted: &Encrypte
     hazards
 }
 
-/// A Protobuf producer writes all fields of its own class, and encrypts only those whose numbers the latest version
-/// has.
+/// Returns a hazard for each encrypted Protobuf field whose number the new version no longer has. A producer writes all
+/// fields of its own class, and encrypts only those whose numbers are in the latest version.
+///
+/// `pairs` has the old and the new form of each field that stays.
 fn check_removed_numbers(
     old: &FieldGraph,
     pairs: &[(&FieldNode, &FieldNode)],
     was_encrypted: &EncryptedFields<'_>,
 ) -> Vec<Hazard> {
-    let with_same_number = pairs.iter().filter(|(before, after)| before.number == after.number);
-    let kept: HashSet<_> = with_same_number.map(|(before, _)| &before.full_name).collect();
+    let with_same_number = pairs.iter().filter(|(old_field, new_field)| old_field.number == new_field.number);
+    let remaining_fields: HashSet<_> = with_same_number.map(|(old_field, _)| &old_field.full_name).collect();
 
     let mut hazards = Vec::new();
-    let mut seen = HashSet::new();
-    for removed in old.fields().filter(|field| field.number.is_some() && !kept.contains(&field.full_name)) {
-        // The fields of a message go with the field that holds it.
-        let mut unread = vec![removed];
-        while let Some(field) = unread.pop() {
-            if !seen.insert(&field.full_name) {
+    let mut visited_fields = HashSet::new();
+    for removed in old.fields().filter(|field| field.number.is_some() && !remaining_fields.contains(&field.full_name)) {
+        // Removing a field of a message type also removes all fields within that message.
+        let mut pending_fields = vec![removed];
+        while let Some(field) = pending_fields.pop() {
+            if !visited_fields.insert(&field.full_name) {
                 continue;
             }
-            unread.extend(field.types.iter().filter_map(|name| old.records.get(name)).flat_map(|held| &held.fields));
+            pending_fields
+                .extend(field.types.iter().filter_map(|name| old.records.get(name)).flat_map(|record| &record.fields));
 
             let Some(rule) = was_encrypted.get(field.full_name.as_str()) else { continue };
             let message = format!(
@@ -230,19 +256,19 @@ enum FieldKey<'a> {
     Number(i32),
 }
 
-/// Returns each field that stays, old and new. Records are a pair if they have one name, or if a pair of fields leads
-/// to them.
+/// Returns the old and the new form of each field that both versions have. Fields match by name, alias or Protobuf
+/// number, within matching records. Records match if they have the same name, or are the types of matching fields.
 pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(&'a FieldNode, &'a FieldNode)> {
-    let mut records: Vec<_> = old.records.keys().rev().map(|name| (name, name)).collect();
-    records.extend(pair_types(&old.roots, &new.roots, new));
+    let mut pending_record_pairs: Vec<_> = old.records.keys().rev().map(|name| (name, name)).collect();
+    pending_record_pairs.extend(pair_types(&old.roots, &new.roots, new));
 
-    let mut seen = HashSet::new();
-    let mut pairs = Vec::new();
-    while let Some((old_name, new_name)) = records.pop() {
+    let mut visited_record_pairs = HashSet::new();
+    let mut field_pairs = Vec::new();
+    while let Some((old_name, new_name)) = pending_record_pairs.pop() {
         let (Some(old_record), Some(new_record)) = (old.records.get(old_name), new.records.get(new_name)) else {
             continue;
         };
-        if !seen.insert((old_name, new_name)) {
+        if !visited_record_pairs.insert((old_name, new_name)) {
             continue;
         }
 
@@ -252,15 +278,16 @@ pub(super) fn pair_fields<'a>(old: &'a FieldGraph, new: &'a FieldGraph) -> Vec<(
             old_fields.extend(field.number.map(|number| (FieldKey::Number(number), field)));
         }
 
-        for after in &new_record.fields {
-            let names = std::iter::once(&after.name).chain(&after.aliases).map(|name| FieldKey::Name(name));
-            for before in names.chain(after.number.map(FieldKey::Number)).filter_map(|key| old_fields.get(&key)) {
-                pairs.push((*before, after));
-                records.extend(pair_types(&before.types, &after.types, new));
+        for new_field in &new_record.fields {
+            let names = std::iter::once(&new_field.name).chain(&new_field.aliases).map(|name| FieldKey::Name(name));
+            for old_field in names.chain(new_field.number.map(FieldKey::Number)).filter_map(|key| old_fields.get(&key))
+            {
+                field_pairs.push((*old_field, new_field));
+                pending_record_pairs.extend(pair_types(&old_field.types, &new_field.types, new));
             }
         }
     }
-    pairs
+    field_pairs
 }
 
 /// Pairs the types that have changed their names. Avro ignores a namespace, so only the last part counts.

@@ -86,7 +86,8 @@ impl LatestChange {
         Ok(Self { warning, note: None })
     }
 
-    /// Compares the version that was the latest with the one that takes its place.
+    /// Says what happens to field encryption when `new` takes the place of `old` as the latest version. The result
+    /// warns of the fields that are no longer encrypted, and notes those whose encryption begins.
     pub async fn between<R: Registry>(
         registry: &R,
         subject: &Subject,
@@ -96,28 +97,29 @@ impl LatestChange {
         if !new.rules.has_encryption() && !old.is_some_and(|old| old.rules.has_encryption()) {
             return Ok(Self::default());
         }
+
         let old = match old {
             Some(old) => Some((registry.parse(subject, old.text.clone()).await?, &old.rules)),
             None => None,
         };
         let schema = registry.parse(subject, new.text.clone()).await?;
-        let before = old.as_ref().map(|(schema, rules)| Contract::new(schema, &[]).with_rules(rules));
-        let after = Contract::new(&schema, &[]).with_rules(&new.rules);
+        let old_contract = old.as_ref().map(|(schema, rules)| Contract::new(schema, &[]).with_rules(rules));
+        let new_contract = Contract::new(&schema, &[]).with_rules(&new.rules);
 
-        let mut exposed = find_hazards(None, before, after);
-        exposed.retain(|hazard| hazard.kind.is_refusal() || hazard.kind == HazardKind::EncryptionAtRisk);
-        let warning = exposed.first().map(|first| {
+        let mut encryption_hazards = find_hazards(None, old_contract, new_contract);
+        encryption_hazards.retain(|hazard| hazard.kind.is_refusal() || hazard.kind == HazardKind::EncryptionAtRisk);
+        let warning = encryption_hazards.first().map(|first| {
             let number = new.number;
             if first.kind == HazardKind::EncryptionUnchecked {
                 return format!("Version {number} is then the latest, and may encrypt less. {}", first.message);
             }
-            let fields = list_names(exposed.iter().map(|hazard| hazard.name.as_str()));
+            let fields = list_names(encryption_hazards.iter().map(|hazard| hazard.name.as_str()));
             format!(
                 "Version {number} is then the latest and does not encrypt {fields}, so producers will write plain text; to keep \
                  the encryption, register a version with the tags and the rule."
             )
         });
-        Ok(Self { warning, note: encryption_note(&find_newly_encrypted(before, after)) })
+        Ok(Self { warning, note: encryption_note(&find_newly_encrypted(old_contract, new_contract)) })
     }
 }
 

@@ -46,45 +46,50 @@ fn without_number(rules: &Rules) -> Rules {
     Rules { metadata: Metadata::filed(rules.metadata.as_ref()), rule_set: rules.rule_set.clone() }
 }
 
-/// Returns a hazard if a text is found before a change and not after it. `added` is the schema of the version that it
-/// adds.
+/// Returns a hazard that names the versions which a producer's lookup finds before a change of metadata or rules, and
+/// no longer finds after it.
+///
+/// A lookup sends only the schema's text, and inherits its metadata and rules: `before` until the change, and `after`
+/// from then on. `new_schema` is the schema of the version that the change adds, if any.
 pub async fn find_unfindable<R: Registry>(
     registry: &R,
     subject: &Subject,
     before: &InheritedRules,
     after: &InheritedRules,
-    added: Option<&Schema>,
+    new_schema: Option<&Schema>,
 ) -> Result<Option<Hazard>, R::Error> {
     if before == after || before.rules == Rules::default() {
         return Ok(None);
     }
-    let mut found_texts = HashSet::new();
-    let mut lost = Vec::new();
+
+    let mut findable_texts = HashSet::new();
+    let mut lost_versions = Vec::new();
     for number in visible(registry, calls::versions(subject)).await?.unwrap_or_default() {
         match RuledVersion::read(registry, subject, &number.to_string()).await? {
-            Some(version) if after.finds(&version) => _ = found_texts.insert(version.text.schema),
-            Some(version) if before.finds(&version) => lost.push(version),
+            Some(version) if after.finds(&version) => _ = findable_texts.insert(version.text.schema),
+            Some(version) if before.finds(&version) => lost_versions.push(version),
             _ => {}
         }
     }
-    lost.retain(|version| !found_texts.contains(&version.text.schema));
+    lost_versions.retain(|version| !findable_texts.contains(&version.text.schema));
 
-    let normalized = added.and_then(|schema| schema.normalized().ok());
-    let mut numbers = Vec::new();
-    for version in lost {
+    // A lookup still succeeds if the new version has the same schema.
+    let normalized = new_schema.and_then(|schema| schema.normalized().ok());
+    let mut lost_numbers = Vec::new();
+    for version in lost_versions {
         let schema = registry.parse(subject, version.text).await?;
-        if !added.into_iter().chain(&normalized).any(|new| new.equality_text() == schema.equality_text()) {
-            numbers.push(version.number.to_string());
+        if !new_schema.into_iter().chain(&normalized).any(|new| new.equality_text() == schema.equality_text()) {
+            lost_numbers.push(version.number.to_string());
         }
     }
-    if numbers.is_empty() {
+    if lost_numbers.is_empty() {
         return Ok(None);
     }
 
     let message = format!(
         "With the new metadata or rules, a producer of version {} gets error 40403 at its next start, or registers its old schema \
          as the latest; {}.",
-        list_names(numbers.iter().map(String::as_str)),
+        list_names(lost_numbers.iter().map(String::as_str)),
         ProducerAdvice::BuildFromFile
     );
     Ok(Some(Hazard::of_schema(HazardKind::VersionsUnfindable, message)))

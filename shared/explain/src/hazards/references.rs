@@ -19,23 +19,24 @@ struct Definition {
     text: String,
 }
 
-/// Follows the references of an Avro schema of `subject`, as far as the caller may read them.
+/// Returns a hazard for each Avro type that a schema of `subject` reaches in two different versions. It follows the
+/// `references` at any depth, as far as the caller may read them.
 pub async fn find_version_conflicts<R: Registry>(
     registry: &R,
     subject: &str,
     references: &[SchemaReference<'_>],
 ) -> Result<Vec<Hazard>, R::Error> {
-    let mut unread = targets(&Subject::parse(subject), references);
-    let mut seen = HashSet::new();
+    let mut pending_versions = targets(&Subject::parse(subject), references);
+    let mut visited_versions = HashSet::new();
     let mut definitions: HashMap<String, Definition> = HashMap::new();
     let mut hazards = Vec::new();
 
-    while let Some((target, version)) = unread.pop() {
+    while let Some((target, version)) = pending_versions.pop() {
         let label = format!("{target}@{version}");
-        if !seen.insert(label.clone()) {
+        if !visited_versions.insert(label.clone()) {
             continue;
         }
-        if seen.len() > MAX_VERSIONS {
+        if visited_versions.len() > MAX_VERSIONS {
             let message = format!("Only the first {MAX_VERSIONS} referenced versions are compared with each other.");
             hazards.push(Hazard::of_schema(HazardKind::TypeInTwoVersions, message));
             break;
@@ -46,17 +47,17 @@ pub async fn find_version_conflicts<R: Registry>(
         if SchemaType::parse(&schema.schema_type) != Some(SchemaType::Avro) {
             continue;
         }
-        unread.extend(targets(&target, &schema.references));
+        pending_versions.extend(targets(&target, &schema.references));
 
-        let outermost = links(SchemaType::Avro, &schema.schema).into_iter().flat_map(|links| links.defined).next();
-        let Some(name) = outermost else { continue };
+        let outermost_type = links(SchemaType::Avro, &schema.schema).into_iter().flat_map(|links| links.defined).next();
+        let Some(name) = outermost_type else { continue };
         let definition = || Definition { label: label.clone(), text: schema.schema.to_string() };
-        let first = definitions.entry(name.clone()).or_insert_with(definition);
-        if first.text != schema.schema {
+        let first_definition = definitions.entry(name.clone()).or_insert_with(definition);
+        if first_definition.text != schema.schema {
             let message = format!(
                 "The references reach {name} in two versions, {} and {label}, and clients differ in which one they use; \
                  refer to one version everywhere.",
-                first.label
+                first_definition.label
             );
             hazards.push(Hazard { name, ..Hazard::of_schema(HazardKind::TypeInTwoVersions, message) });
         }

@@ -7,37 +7,39 @@ use registrar_model::{ContextName, Subject};
 
 const MAX_EVENTS: usize = 1_000;
 
-/// Says, in whole sentences, what can be known about an id that was not found for a subject or in a context.
+/// Explains, in whole sentences, why an id was not found for a subject or in a context. It may belong to another
+/// subject or context, be lost by a restore, be deleted permanently, or never have existed in this registry.
 pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u32) -> Result<String, R::Error> {
-    let holder = holder(registry, context, id).await?;
-    let elsewhere = holder.as_ref().map(|(subject, version)| {
+    let holder = find_version_with_id(registry, context, id).await?;
+    let holder_sentence = holder.as_ref().map(|(subject, version)| {
         format!(
             "The context {} has an id {id}, as version {version} of {subject}; use the producer's subject and context.",
             scope(subject.context())
         )
     });
 
+    // If an id that was not found is in the audit trail, it has existed.
     let mut events = visible(registry, calls::access::audit().flag("newestFirst", true).with("limit", MAX_EVENTS))
         .await?
         .unwrap_or_default();
-    events.retain(|one| Subject::parse(&one.subject).context() == context);
-    let deleted = events.iter().find(|one| one.id == Some(id));
+    events.retain(|entry| Subject::parse(&entry.subject).context() == context);
+    let audit_event = events.iter().find(|entry| entry.id == Some(id));
 
     if holder.is_some_and(|(subject, _)| subject.context() == context) {
-        return Ok(elsewhere.unwrap_or_default());
+        return Ok(holder_sentence.unwrap_or_default());
     }
 
-    if deleted.is_none()
-        && let Some(floor) = floor(registry).await?
+    if audit_event.is_none()
+        && let Some(floor) = first_id_after_restore(registry).await?
         && id < floor
     {
-        let lost = format!(
+        let restore_sentence = format!(
             "Ids go on from {floor} since a restore, so the id {id} was probably given out after the backup, and is lost; import the producer's schema under that id."
         );
-        return Ok([lost].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "));
+        return Ok(join_sentences(restore_sentence, holder_sentence));
     }
 
-    let cause = match deleted {
+    let cause = match audit_event {
         Some(event) => format!(
             "The audit trail has the id {id} in {}, so it was deleted permanently, unless you may not read that subject.",
             event.subject
@@ -46,21 +48,32 @@ pub async fn unknown_id<R: Registry>(registry: &R, context: &ContextName, id: u3
             Some(highest) if id <= highest => format!(
                 "There are higher ids than {id}, so it was deleted permanently, was never given out, or is of a subject that you may not read."
             ),
-            Some(_) if elsewhere.is_some() => return Ok(elsewhere.unwrap_or_default()),
+            Some(_) if holder_sentence.is_some() => return Ok(holder_sentence.unwrap_or_default()),
             Some(_) => format!(
                 "The id {id} is above every id here; the message is from another registry, is newer than this copy of the data, or has no prefix."
             ),
-            None if elsewhere.is_some() => format!("The id {id} may have been deleted permanently here."),
+            None if holder_sentence.is_some() => format!("The id {id} may have been deleted permanently here."),
             None => "Check that the producer uses the same registry and context.".to_owned(),
         },
     };
 
     // Each context counts from 1, so the same number in another one does not rule out a delete.
-    Ok([cause].into_iter().chain(elsewhere).collect::<Vec<_>>().join(" "))
+    Ok(join_sentences(cause, holder_sentence))
+}
+
+fn join_sentences(first: String, second: Option<String>) -> String {
+    match second {
+        Some(second) => format!("{first} {second}"),
+        None => first,
+    }
 }
 
 /// Returns a version that has the id, in this context if possible.
-async fn holder<R: Registry>(registry: &R, context: &ContextName, id: u32) -> Result<Option<(Subject, u32)>, R::Error> {
+async fn find_version_with_id<R: Registry>(
+    registry: &R,
+    context: &ContextName,
+    id: u32,
+) -> Result<Option<(Subject, u32)>, R::Error> {
     let listed = visible(registry, calls::contexts()).await?.unwrap_or_default();
     let others = listed.iter().filter_map(|name| ContextName::parse_lenient(name)).filter(|other| other != context);
     let contexts: Vec<_> = std::iter::once(context.clone()).chain(others).take(MAX_PLACES).collect();
@@ -73,7 +86,7 @@ async fn holder<R: Registry>(registry: &R, context: &ContextName, id: u32) -> Re
 }
 
 /// Returns the id from which a restore has gone on.
-async fn floor<R: Registry>(registry: &R) -> Result<Option<u32>, R::Error> {
+async fn first_id_after_restore<R: Registry>(registry: &R) -> Result<Option<u32>, R::Error> {
     // The inventory scans the table, and a registry with a floor has a range.
     if visible(registry, calls::deployment()).await?.is_none_or(|found| found.id_range.is_none()) {
         return Ok(None);

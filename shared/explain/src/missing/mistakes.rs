@@ -35,7 +35,10 @@ impl FailedLookup {
         self.usual_mistake_of_text(registry, !self.schema.references.is_empty()).await
     }
 
-    /// A file may have imports that are not registered yet, and so have no references.
+    /// Returns advice if the schema shows one of three common mistakes: it was read as Avro for lack of a `schemaType`,
+    /// it is the latest JSON Schema without its references, or it is one branch of the subject's union.
+    ///
+    /// `has_imports` is given separately, because a file's imports have no references until they are registered.
     pub async fn usual_mistake_of_text<R: Registry>(
         &self,
         registry: &R,
@@ -52,9 +55,12 @@ impl FailedLookup {
             );
             return Ok(Some(Advice::Note(sentence)));
         }
+
         let latest =
             visible(registry, calls::version(&self.subject, "latest").read_as::<SchemaString<'static>>()).await?;
-        let Some(latest) = latest.filter(|found| found.schema_type == self.schema.schema_type) else { return Ok(None) };
+        let Some(latest) = latest.filter(|version| version.schema_type == self.schema.schema_type) else {
+            return Ok(None);
+        };
         if schema_type == SchemaType::Json
             && !has_imports
             && !latest.references.is_empty()

@@ -49,19 +49,23 @@ fn references(schema: &SchemaString<'_>) -> Vec<Reference> {
     schema.references.iter().cloned().map(Reference::from).collect()
 }
 
-/// Returns the subjects that the latest version of `subject` imports, at any depth, for which requests were refused. A
-/// serializer asks for those first, and its error does not say which one has failed.
+/// Returns advice for each subject that the latest version of `subject` imports, at any depth, and for which the
+/// registry has refused requests. A serializer asks for the imports first, and its error does not say which has failed.
 pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Result<Vec<Advice>, R::Error> {
     let mut subjects = vec![subject.clone()];
-    let mut sentences = Vec::new();
-    for at in 0..=MAX_PLACES {
-        let Some(next) = subjects.get(at).cloned() else { break };
-        let name = next.to_string();
-        if at > 0 && visible(registry, calls::refusals(&name)).await?.is_some_and(|found| !found.refusals.is_empty()) {
-            if built_in_text(next.name()).is_some() {
-                sentences.push(mistakes::skip_built_in(next.name()));
+    let mut advice = Vec::new();
+    // The list is a queue, to which each subject adds its own imports.
+    for position in 0..=MAX_PLACES {
+        let Some(current_subject) = subjects.get(position).cloned() else { break };
+        let name = current_subject.to_string();
+        let is_import = position > 0;
+        if is_import
+            && visible(registry, calls::refusals(&name)).await?.is_some_and(|response| !response.refusals.is_empty())
+        {
+            if built_in_text(current_subject.name()).is_some() {
+                advice.push(mistakes::skip_built_in(current_subject.name()));
             }
-            sentences.push(Advice::run(
+            advice.push(Advice::run(
                 "Requests for an import were refused",
                 Command::new("why", &[&name]),
                 Action::ReadSubject,
@@ -69,8 +73,9 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
             ));
         }
 
-        let latest = visible(registry, calls::version(&next, "latest").read_as::<SchemaString<'static>>()).await?;
-        for target in latest.iter().flat_map(|latest| imported_subjects(&next, latest)) {
+        let latest =
+            visible(registry, calls::version(&current_subject, "latest").read_as::<SchemaString<'static>>()).await?;
+        for target in latest.iter().flat_map(|latest| imported_subjects(&current_subject, latest)) {
             if !subjects.contains(&target) {
                 subjects.push(target);
             }
@@ -78,9 +83,9 @@ pub async fn refused_imports<R: Registry>(registry: &R, subject: &Subject) -> Re
     }
 
     if subjects.len() > MAX_PLACES + 1 {
-        sentences.push(Advice::Note(format!("Only the first {MAX_PLACES} imports were asked.")));
+        advice.push(Advice::Note(format!("Only the first {MAX_PLACES} imports were asked.")));
     }
-    Ok(sentences)
+    Ok(advice)
 }
 
 /// Includes the built-in Protobuf files, which have no reference, but which some producers look up.
