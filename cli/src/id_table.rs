@@ -51,26 +51,34 @@ pub(crate) fn read(path: &Path) -> Result<SavedIdTable, String> {
     text.and_then(|text| parse(&text)).map_err(|why| format!("{}: {why}", path.display()))
 }
 
+/// Parses the table that maps Glue's UUIDs to schema ids. Fails if one UUID has two ids.
 fn parse(text: &str) -> Result<SavedIdTable, String> {
     const NO_HEADINGS: &str = "it lacks the headings uuid, id and subject, which the id table of an import has";
     let grid = grid_with_headings(text, |headings| Columns::find(headings).is_some()).ok_or(NO_HEADINGS)??;
     let columns = Columns::find(&grid.headings).ok_or(NO_HEADINGS)?;
 
     let mut table = SavedIdTable::default();
-    let mut ids = HashMap::new();
+    let mut ids_by_uuid = HashMap::new();
     // Files that were joined repeat their headings.
     for row in grid.rows.iter().filter(|row| row.cells != grid.headings) {
         let entry = columns.read(row)?;
-        if let Some(other) = ids.insert(entry.uuid.to_ascii_lowercase(), entry.id)
-            && other != entry.id
+        if let Some(earlier_id) = ids_by_uuid.insert(entry.uuid.to_ascii_lowercase(), entry.id)
+            && earlier_id != entry.id
         {
-            return Err(format!("line {} gives its UUID the id {}, and an earlier line {other}", row.line, entry.id));
+            return Err(format!(
+                "line {} gives its UUID the id {}, and an earlier line {earlier_id}",
+                row.line, entry.id
+            ));
         }
         table.rows.push(entry);
     }
 
+    // Record each further column that has a value or a heading, by that heading or else by its number.
     for cells in grid.rows.iter().map(|row| &row.cells).chain([&grid.headings]) {
-        for index in (0..cells.len()).filter(|&index| !columns.contains(index) && !cells[index].is_empty()) {
+        for (index, cell) in cells.iter().enumerate() {
+            if columns.contains(index) || cell.is_empty() {
+                continue;
+            }
             table.added_columns.insert(match grid.headings.get(index) {
                 Some(heading) if !heading.is_empty() => format!("{heading:?}"),
                 _ => format!("number {}", index + 1),

@@ -35,9 +35,10 @@ impl ImportAdvice {
         }
     }
 
+    /// Returns the sentence that tells the user how to resolve a conflict, with the command or flag for it.
     fn describe(&self, remedy: &Remedy) -> String {
-        // These flags know a subject of the default context only without that context.
-        let word =
+        // `--keep-config` and `--keep-mode` match a subject of the default context only without the prefix `:.:`.
+        let scope_argument =
             |scope: &Subject| shell_word(&if scope.is_context() { qualified_name(scope) } else { scope.to_string() });
         match remedy {
             Remedy::DeleteVersion { id, subject, version } => {
@@ -49,9 +50,9 @@ impl ImportAdvice {
                 format!("to let the source's configuration replace the target's, first run: {reset}")
             }
             Remedy::KeepConfig(scope) => {
-                format!("to keep the target's configuration, add: --keep-config {}", word(scope))
+                format!("to keep the target's configuration, add: --keep-config {}", scope_argument(scope))
             }
-            Remedy::KeepMode(scope) => format!("to keep the target's mode, add: --keep-mode {}", word(scope)),
+            Remedy::KeepMode(scope) => format!("to keep the target's mode, add: --keep-mode {}", scope_argument(scope)),
             Remedy::CopyChanges => format!(
                 "once clients have switched, this command would undo their deletes on the target; before that, to copy soft deletes and the other changes of existing versions too, run: {}",
                 self.plain_command.clone().flag("--only", ":*:*")
@@ -69,7 +70,8 @@ impl ImportAdvice {
         }
     }
 
-    /// Names what is left out or closed. `is_done` is false if nothing has been written.
+    /// Names the subjects that only the target has, the contexts that the import leaves out, and the scopes whose mode
+    /// refuses new schemas on the target. `is_done` is false if nothing has been written.
     pub(crate) fn note_gaps(&self, cutover: &Cutover, is_done: bool) {
         if !cutover.only_on_target.is_empty() {
             note(&format!(
@@ -84,13 +86,13 @@ impl ImportAdvice {
             note(&format!("this leaves out the contexts {}{hint}", scopes.join(", ")));
         }
 
-        let closed = cutover.closed_scopes.iter().map(|(name, mode)| (Subject::parse(name), name, mode));
-        let (contexts, subjects): (Vec<_>, Vec<_>) = closed.partition(|(scope, ..)| scope.is_context());
+        let unwritable_scopes = cutover.closed_scopes.iter().map(|(name, mode)| (Subject::parse(name), name, mode));
+        let (contexts, subjects): (Vec<_>, Vec<_>) = unwritable_scopes.partition(|(scope, ..)| scope.is_context());
         let verb = if is_done { "is" } else { "will be" };
         for (scope, name, mode) in contexts.iter().chain(subjects.iter().take(MAX_COMMANDS)) {
             note(&format!(
                 "{name} {verb} in {mode} mode on the target; to accept new schemas there, run: {}",
-                thaw(scope)
+                make_writable_command(scope)
             ));
         }
         if subjects.len() > MAX_COMMANDS {
@@ -133,7 +135,7 @@ impl ImportAdvice {
 }
 
 /// A narrower scope gets no mode of its own, because a later freeze would miss it.
-fn thaw(scope: &Subject) -> Command {
+fn make_writable_command(scope: &Subject) -> Command {
     let mode = command("mode", &[&qualified_name(scope)]);
     if scope.is_context() && (scope.context().is_default() || scope.context().is_global()) {
         mode.flag("--set", Mode::ReadWrite.name())

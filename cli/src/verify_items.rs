@@ -38,43 +38,47 @@ impl ItemFlags {
         Ok(())
     }
 
-    /// Checks the items. Counts that differ are shown, and are no finding: a write during the scan may cause that.
+    /// Scans the stored items, prints the report, and fails if they break an invariant. `--repair` runs before the
+    /// scan. `--recount` and `--reindex` run after it, and only on sound data.
+    ///
+    /// Counts that differ are shown but do not fail the command, because a write during the scan may cause that.
     pub(crate) async fn verify(&self, place: &DataLocation, output: Output) -> Result<(), Failure> {
-        let failed = |error| format!("{place}: {}", with_remedy(&error));
+        let describe_error = |error| format!("{place}: {}", with_remedy(&error));
         let store = self.open(place).await?;
 
         let repair = if self.repair {
-            Some(Box::pin(registrar_server::repair(&store, self.dry_run)).await.map_err(failed)?)
+            Some(Box::pin(registrar_server::repair(&store, self.dry_run)).await.map_err(describe_error)?)
         } else {
             None
         };
-        let found = store.verify().await.map_err(failed)?;
+        let verification = store.verify().await.map_err(describe_error)?;
 
-        // A table without a layout stays empty.
-        let recounts = self.recount && found.violations.is_empty() && found.items > 0;
+        // An empty table must stay empty, so no counts are written to it.
+        let recounts = self.recount && verification.violations.is_empty() && verification.items > 0;
         if recounts {
             let is_folder = matches!(place, DataLocation::Folder(_));
-            if is_folder { recount_folder(&store).await } else { store.recount().await }.map_err(failed)?;
+            let recount_result = if is_folder { recount_folder(&store).await } else { store.recount().await };
+            recount_result.map_err(describe_error)?;
         }
 
-        let mut reindexed = None;
-        if self.reindex && found.violations.is_empty() {
-            let corrected = store.reindex_all(&found.hints, hint_of).await.map_err(failed)?;
-            reindexed = Some(corrected + store.complete_hints(hint_of).await.map_err(failed)?);
-            store.index_drafts().await.map_err(failed)?;
+        let mut changed_hints = None;
+        if self.reindex && verification.violations.is_empty() {
+            let corrected = store.reindex_all(&verification.hints, hint_of).await.map_err(describe_error)?;
+            changed_hints = Some(corrected + store.complete_hints(hint_of).await.map_err(describe_error)?);
+            store.index_drafts().await.map_err(describe_error)?;
         }
 
-        let mut result = response(&found, recounts, reindexed);
+        let mut json = report_json(&verification, recounts, changed_hints);
         let mut lines = Vec::new();
         if let Some(repair) = &repair {
             note("warning: if a write was lost without a trace, its version number and its id may be used again");
-            result["repair"] = crate::repair_report::json(repair);
+            json["repair"] = crate::repair_report::json(repair);
             lines = crate::repair_report::lines(repair, self.dry_run);
         }
-        lines.push(text(&found, recounts, reindexed));
-        output.print(&result, &lines.join("\n"))?;
+        lines.push(report_text(&verification, recounts, changed_hints));
+        output.print(&json, &lines.join("\n"))?;
 
-        if found.violations.is_empty() {
+        if verification.violations.is_empty() {
             return Ok(());
         }
         let advice = match repair {
@@ -100,20 +104,20 @@ impl ItemFlags {
     }
 }
 
-fn response(found: &Verification, recounted: bool, reindexed: Option<usize>) -> Value {
+fn report_json(scan: &Verification, recounted: bool, reindexed: Option<usize>) -> Value {
     let numbers = |counts: Counts| Gauge::ALL.iter().map(|&gauge| (gauge.name(), counts[gauge])).collect::<Value>();
     json!({
-        "items": found.items,
-        "findings": found.violations.iter().map(|message| json!({ "kind": "item", "message": message })).collect::<Value>(),
-        "unfinished": found.unfinished,
-        "searchHints": { "missing": found.hints.missing, "stale": found.hints.stale, "changed": reindexed.unwrap_or(0) },
-        "draftIndex": { "wrong": found.draft_index_gaps },
-        "census": { "stored": numbers(found.stored.counts), "counted": numbers(found.counted), "recounted": recounted },
+        "items": scan.items,
+        "findings": scan.violations.iter().map(|message| json!({ "kind": "item", "message": message })).collect::<Value>(),
+        "unfinished": scan.unfinished,
+        "searchHints": { "missing": scan.hints.missing, "stale": scan.hints.stale, "changed": reindexed.unwrap_or(0) },
+        "draftIndex": { "wrong": scan.draft_index_gaps },
+        "census": { "stored": numbers(scan.stored.counts), "counted": numbers(scan.counted), "recounted": recounted },
     })
 }
 
-fn text(found: &Verification, recounted: bool, reindexed: Option<usize>) -> String {
-    let Verification { items, violations, unfinished, counted, stored, hints, draft_index_gaps } = found;
+fn report_text(verification: &Verification, recounted: bool, reindexed: Option<usize>) -> String {
+    let Verification { items, violations, unfinished, counted, stored, hints, draft_index_gaps } = verification;
     let mut lines = violations.clone();
     lines.extend(unfinished.iter().map(|work| format!("harmless, a later writer finishes it: {work}")));
     for &gauge in Gauge::ALL.iter().filter(|&&gauge| stored.counts[gauge] != counted[gauge]) {

@@ -32,37 +32,35 @@ pub(super) fn hint(line: &[String], cause: &str) -> Option<&'static str> {
     hint.or_else(|| cause.contains("unexpected argument '--context'").then_some(CONTEXT))
 }
 
-/// Returns other ways to write a line, the likeliest first.
+/// Returns other ways to write an invalid command line, the likeliest first.
 pub(super) fn alternatives(line: &[String]) -> Vec<Line> {
     let line: Line = line.iter().flat_map(|word| split_flag(word)).map(str::to_owned).collect();
     let words: Vec<_> = line.iter().map(String::as_str).collect();
     let is_version = |word: &str| word == "latest" || word.parse::<u32>().is_ok();
 
-    let mut all = Vec::from_iter(match words[..] {
-        ["config" | "mode", ..] => Some(setting(line.clone())),
+    let guess_for_command = match words[..] {
+        ["config" | "mode", ..] => Some(rewrite_setting_command(line.clone())),
         ["diff", subject, old, new, ..] if is_version(old) && is_version(new) => {
-            Some(replaced(&line, 1, 3, &[&format!("{subject}@{old}"), &format!("{subject}@{new}")]))
+            Some(splice_words(&line, 1, 3, &[&format!("{subject}@{old}"), &format!("{subject}@{new}")]))
         }
         ["get" | "state" | "delete" | "undelete" | "referrers", _, version, ..] if is_version(version) => {
-            Some(replaced(&line, 2, 0, &["--version"]))
+            Some(insert_word(&line, 2, "--version"))
         }
-        ["audit" | "watch", subject, ..] if !subject.starts_with('-') => Some(replaced(&line, 1, 0, &["--subject"])),
-        ["subjects", pattern, ..] if pattern.contains('*') => Some(replaced(&line, 1, 0, &["--subject"])),
-        ["rules", "set", ..] => value_of(&line, "--preset").map(|(_, preset)| replaced(&line, 2, 0, &[preset])),
-        ["search", ..] => ["field", "record", "doc", "tag", "owner", "subject"].iter().find_map(|term| {
-            let (at, value) = value_of(&line, &format!("--{term}"))?;
-            Some(replaced(&line, at, 2, &[&format!("{term}:{value}")]))
-        }),
+        ["audit" | "watch", subject, ..] if !subject.starts_with('-') => Some(insert_word(&line, 1, "--subject")),
+        ["subjects", pattern, ..] if pattern.contains('*') => Some(insert_word(&line, 1, "--subject")),
+        ["rules", "set", ..] => value_of(&line, "--preset").map(|(_, preset)| insert_word(&line, 2, preset)),
+        ["search", ..] => with_search_term(&line),
         _ => None,
-    });
+    };
 
-    all.extend(with_positional_subject(&line));
+    let mut guesses = Vec::from_iter(guess_for_command);
+    guesses.extend(with_positional_subject(&line));
     if let ["export" | "import" | "apply" | "rules" | "watch", ..] = words[..]
         && let Some((at, prefix)) = value_of(&line, "--prefix")
     {
-        all.push(replaced(&line, at, 2, &["--subject", &format!("{prefix}*")]));
+        guesses.push(splice_words(&line, at, 2, &["--subject", &format!("{prefix}*")]));
     }
-    all
+    guesses
 }
 
 fn split_flag(word: &str) -> Vec<&str> {
@@ -82,10 +80,25 @@ fn value_of<'a>(line: &'a [String], flag: &str) -> Option<(usize, &'a str)> {
     Some((at, line.get(at + 1).filter(|value| !value.starts_with('-'))?))
 }
 
-fn replaced(line: &[String], at: usize, count: usize, words: &[&str]) -> Line {
+/// Returns a copy of the line in which `words` replace `count` words from the position `at`.
+fn splice_words(line: &[String], at: usize, count: usize, words: &[&str]) -> Line {
     let mut line = line.to_vec();
     line.splice(at..at + count, words.iter().map(|&word| word.to_owned()));
     line
+}
+
+fn insert_word(line: &[String], at: usize, word: &str) -> Line {
+    splice_words(line, at, 0, &[word])
+}
+
+/// Turns a flag such as `--field email` into the search term `field:email`.
+fn with_search_term(line: &[String]) -> Option<Line> {
+    for term in ["field", "record", "doc", "tag", "owner", "subject"] {
+        if let Some((at, value)) = value_of(line, &format!("--{term}")) {
+            return Some(splice_words(line, at, 2, &[&format!("{term}:{value}")]));
+        }
+    }
+    None
 }
 
 /// Moves `--subject S` to the place of a command whose first argument is the subject.
@@ -97,17 +110,17 @@ fn with_positional_subject(line: &[String]) -> Option<Line> {
         "drafts" if at > 1 => 2,
         _ => return None,
     };
-    Some(replaced(&replaced(line, at, 2, &[]), place, 0, &[subject]))
+    Some(splice_words(&splice_words(line, at, 2, &[]), place, 0, &[subject]))
 }
 
 /// Reads `config set S --level FULL`, `config S FULL` and `mode S --set mode=READONLY`.
-fn setting(mut line: Line) -> Line {
+fn rewrite_setting_command(mut line: Line) -> Line {
     let is_config = line[0] == "config";
     let verb = line.get(1).is_some_and(|word| matches!(word.as_str(), "set" | "get")).then(|| line.remove(1));
     if let Some((at, value)) = value_of(&line, "--set")
         && let Some(mode) = value.strip_prefix("mode=")
     {
-        line = replaced(&line, at + 1, 1, &[mode]);
+        line = splice_words(&line, at + 1, 1, &[mode]);
     }
 
     let last = line.iter().take_while(|word| !word.starts_with('-')).count() - 1;

@@ -14,7 +14,8 @@ use registrar_server::{DataLocation, TableSetup};
 /// The logical id of the table in `template.yaml`, and the one that it had in the first release.
 const LOGICAL_IDS: [&str; 2] = ["-GlobalTable-", "-Table-"];
 
-/// Only prints, because no failure of this search may keep an operator from creating a key.
+/// Warns if a DynamoDB table has no schemas, and names the tables with schemas that an earlier stack of the same name
+/// has left behind. Errors are only printed, because this search must not keep an operator from creating a key.
 pub(crate) async fn warn_if_table_is_empty(place: &DataLocation, client: &RegistryClient) {
     let DataLocation::Table { name, endpoint, region, .. } = place else { return };
     match has_schemas(client).await {
@@ -29,8 +30,9 @@ pub(crate) async fn warn_if_table_is_empty(place: &DataLocation, client: &Regist
     }
 
     let Some(stack) = stack_name(name) else { return };
-    let listed = async { TableSetup::connect(name, endpoint.clone(), region.clone()).await?.list_others(stack).await };
-    let tables = match listed.await {
+    let list_tables =
+        async { TableSetup::connect(name, endpoint.clone(), region.clone()).await?.list_others(stack).await };
+    let tables = match list_tables.await {
         Ok(tables) => tables,
         Err(why) => return note(&format!("warning: cannot look for the table of an earlier stack: {why}")),
     };

@@ -12,6 +12,7 @@ use crate::terminal::Terminal;
 use clap::Args;
 use registrar_client::{Error, RegistryClient, Reporter};
 use registrar_explain::REGISTRY_FLAGS;
+use registrar_model::{ContextName, Subject};
 use registrar_sources::review::{AddedVersions, SuccessiveVersions};
 use registrar_transfer::{FolderApply, PlannedSubject, SchemaFolder};
 use serde_json::{Value, json};
@@ -38,37 +39,36 @@ pub(crate) struct Apply {
 }
 
 impl Apply {
+    /// Prints what the registry lacks of the folder, and warns of new versions that lose data. It then writes the plan,
+    /// unless this is a dry run or any step is refused.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         if self.keep_ids {
             return Box::pin(Import::of_folder(self.folder, self.dry_run, self.workers, self.server).run()).await;
         }
+
         let folder = SchemaFolder::read(&self.folder, registrar_sources::read_alone, &self.only)?;
         let api = self.workers.open(&self.server.destination()?).await?;
         let application = FolderApply::new(&api, &folder, Terminal::Normal.given_flags(&REGISTRY_FLAGS));
+
         let plan = application.plan().await?;
-        let refused = FolderApply::refusals(&plan);
-        let older = application.older().await?;
-        let summary = listed(&older, &format!("changes: {}, refused: {refused}", plan.len() - refused));
-        self.server
-            .output
-            .print(&json!({ "plan": plan, "refused": refused, "older": older }), &listed(&plan, &summary))?;
-        let refusal = || Exit::Finding.because("nothing is written");
+        let refused_count = FolderApply::refusals(&plan);
+        let reverted_subjects = application.older().await?;
+        let summary =
+            listed(&reverted_subjects, &format!("changes: {}, refused: {refused_count}", plan.len() - refused_count));
+        let json = json!({ "plan": plan, "refused": refused_count, "older": reverted_subjects });
+        self.server.output.print(&json, &listed(&plan, &summary))?;
+
+        let nothing_written = || Exit::Finding.because("nothing is written");
         if !FolderApply::can_review(&plan) {
-            return Err(refusal());
+            return Err(nothing_written());
         }
 
-        if let Some(context) = api.client().url_context()
-            && let Some(other) =
-                application.scopes().iter().find(|scope| !scope.context().is_default() && *scope.context() != context)
-        {
-            note(&format!(
-                "{other} keeps its own context, so it does not reach {} of the URL; to promote schemas, use `registrar push --env`",
-                context.as_str()
-            ));
+        if let Some(url_context) = api.client().url_context() {
+            note_scope_outside_url_context(&application.scopes(), &url_context);
         }
         let mut reviews = Box::pin(application.review(async |client, subject| {
-            let what = format!("whether {} loses data", subject.name);
-            hints::or_noted(&what, review_subject(client, subject).await)
+            let question = format!("whether {} loses data", subject.name);
+            hints::or_noted(&question, review_subject(client, subject).await)
         }))
         .await?;
         reviews.sort_by(|left, right| left.subject.cmp(&right.subject));
@@ -76,20 +76,20 @@ impl Apply {
             note(line);
         }
 
-        if refused > 0 {
-            return Err(refusal());
+        if refused_count > 0 {
+            return Err(nothing_written());
         }
         if self.dry_run {
             reviews.iter().for_each(SubjectReview::note_planned_encryption);
             return Ok(());
         }
 
-        // After a failure too, the versions that are written stay.
-        let written = application.write(&plan).await;
+        // Versions that are written before a failure stay, so report their encryption before returning the error.
+        let write_result = application.write(&plan).await;
         for review in &reviews {
             review.report_stored_encryption(&application.registered(&review.subject));
         }
-        written?;
+        write_result?;
 
         for (scope, config) in application.planned_configs(&plan) {
             reach::note_missed_by_applied(api.client(), scope, config).await;
@@ -127,6 +127,7 @@ impl SubjectReview {
     }
 }
 
+/// Compares each planned version of a subject with the versions before it, and collects the warnings.
 async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) -> Result<SubjectReview, Error> {
     let mut versions = SuccessiveVersions::read(client, &subject.name, subject.config).await?;
     let mut lines = Vec::new();
@@ -136,6 +137,18 @@ async fn review_subject(client: &RegistryClient, subject: PlannedSubject<'_>) ->
             lines.push(format!("{} v{}: {line}", subject.name, version.number));
         }
     }
+
     let versions = versions.finish();
     Ok(SubjectReview { subject: subject.name, warnings: lines, versions })
+}
+
+/// Names the first scope of the folder that has a context of its own, and so is not written to the URL's context.
+fn note_scope_outside_url_context(scopes: &[Subject], url_context: &ContextName) {
+    let outside_scope = scopes.iter().find(|scope| !scope.context().is_default() && scope.context() != url_context);
+    if let Some(scope) = outside_scope {
+        note(&format!(
+            "{scope} keeps its own context, so it does not reach {} of the URL; to promote schemas, use `registrar push --env`",
+            url_context.as_str()
+        ));
+    }
 }

@@ -81,11 +81,12 @@ enum AssociationsCommand {
 }
 
 impl Associations {
+    /// Lists, sets or deletes the links between topics and subjects. After `set`, it lists those of the topic.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;
 
-        let listed = match self.command {
+        let list_call = match self.command {
             AssociationsCommand::List { id: Some(id), .. } => associations::by_id(id),
             AssociationsCommand::List { subject: Some(subject), .. } => {
                 associations::by_subject(self.project.resolver(&client)?.subject(&subject, Intent::Read).await?)
@@ -96,8 +97,9 @@ impl Associations {
             AssociationsCommand::Set { id, topic, namespace, subject, part, lifecycle } => {
                 let lifecycle = lifecycle.map(|word| word.to_uppercase());
                 let subject = self.project.resolver(&client)?.subject(&subject, Intent::Change).await?;
-                let one = without_nulls(json!({"subject": subject, "associationType": part, "lifecycle": lifecycle}));
-                let body = json!({"resourceId": id, "resourceName": topic, "resourceNamespace": namespace, "associations": [one]});
+                let association =
+                    without_nulls(json!({"subject": subject, "associationType": part, "lifecycle": lifecycle}));
+                let body = json!({"resourceId": id, "resourceName": topic, "resourceNamespace": namespace, "associations": [association]});
                 client.call(associations::set(&id, body)).await?;
                 associations::by_id(id)
             }
@@ -116,6 +118,6 @@ impl Associations {
             ("SUBJECT", "subject"),
             ("LIFECYCLE", "lifecycle"),
         ];
-        output.rows(&client.list(listed).await?, columns)
+        output.rows(&client.list(list_call).await?, columns)
     }
 }

@@ -29,6 +29,7 @@ pub(crate) struct Audit {
 }
 
 impl Audit {
+    /// Prints the audit events: the newest first, or with `--from` the oldest first.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.flags.open().await?;
         let resolver = self.project.resolver(&client)?;

@@ -79,11 +79,12 @@ impl Check {
         if is_written { verdict } else { Err("a fix could not be written".into()) }
     }
 
-    /// Names each file that is fixed or left. Returns whether all fixes could be written.
+    /// Applies the proven fixes to the schema files, in rounds until no file changes. It prints each edit, and why the
+    /// other files are not fixed. Returns `false` if a fix was found but could not be written.
     async fn fix_files(&self, review: &Review) -> Result<bool, Failure> {
         self.history.check_editable()?;
 
-        // Only the report after the edits is printed.
+        // These rounds are silent, because only the report after the last edit is printed.
         let review = Review {
             renames: review.renames.clone(),
             examples: ExampleSearch::none(),
@@ -92,24 +93,25 @@ impl Check {
             ..*review
         };
 
-        let mut unused = self.rename.clone();
-        let mut left = Vec::new();
-        let mut edited = HashSet::new();
+        let mut unused_renames = self.rename.clone();
+        let mut unfixed_files = Vec::new();
+        let mut edited_files = HashSet::new();
         // The fix of a file can be proven only after those of its imports.
         for _ in 0..MAX_FIX_ROUNDS {
-            left.clear();
+            unfixed_files.clear();
             let mut has_edited = false;
-            for report in self.reports(&review).await?.0 {
+            let (reports, _) = self.reports(&review).await?;
+            for report in reports {
                 match report.apply_fix() {
                     Ok(Some(fix)) => {
                         note(&format!("fixed {}", report.source));
                         fix.shown.lines().for_each(|line| note(&format!("  {}", line.replace('\t', "    "))));
-                        unused.retain(|rename| !fix.renames.contains(rename));
-                        edited.insert(report.source.clone());
+                        unused_renames.retain(|rename| !fix.renames.contains(rename));
+                        edited_files.insert(report.source.clone());
                         has_edited = true;
                     }
                     Ok(None) => {}
-                    Err(why) => left.push((report.source, why)),
+                    Err(why) => unfixed_files.push((report.source, why)),
                 }
             }
             if !has_edited {
@@ -117,20 +119,23 @@ impl Check {
             }
         }
 
-        for (source, why) in &left {
-            let state = if edited.contains(source) { "needs more than that edit" } else { "is not fixed" };
+        for (source, why) in &unfixed_files {
+            let state = if edited_files.contains(source) { "needs more than that edit" } else { "is not fixed" };
             note(&format!("{source} {state}: {}", registrar_text::shorten(&why.to_string(), MAX_REASON_CHARS)));
         }
-        for rename in unused {
+        for rename in unused_renames {
             note(&format!(
                 "warning: --rename {rename} has made no alias; it needs a removed and a new Avro name, and an edit that passes"
             ));
         }
 
-        Ok(!left.iter().any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding)))
+        let has_write_error = unfixed_files
+            .iter()
+            .any(|(_, why)| matches!(why, FixError::Io(_) | FixError::Changed | FixError::Encoding));
+        Ok(!has_write_error)
     }
 
-    /// Also returns the warnings about the project.
+    /// Checks the schemas. Returns their reports, and the warnings about the project.
     async fn reports(&self, review: &Review) -> Result<(Vec<SchemaReport>, Vec<Annotation>), Failure> {
         if let Some(subject) = &self.history.subject {
             return Ok((vec![self.against_subject(subject, review).await?], Vec::new()));

@@ -107,40 +107,45 @@ struct DekName {
 }
 
 impl Deks {
+    /// Runs a subcommand on data encryption keys. Only `get` and `create` reach the end, which prints the key.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;
         let resolver = self.project.resolver(&client)?;
-        let to_read = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Read).await;
-        let to_change = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Change).await;
+        let subject_to_read = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Read).await;
+        let subject_to_change = async |dek: &DekName| resolver.subject(&dek.subject, Intent::Change).await;
 
         let call = match self.command {
             DeksCommand::List { kek, deleted } => {
                 return output.list(client.list(keys::dek_subjects(kek).flag("deleted", deleted)).await?);
             }
             DeksCommand::Versions { dek, deleted } => {
-                let call = dek.narrowed(keys::dek_versions(&dek.kek, to_read(&dek).await?)).flag("deleted", deleted);
+                let call = dek
+                    .with_algorithm(keys::dek_versions(&dek.kek, subject_to_read(&dek).await?))
+                    .flag("deleted", deleted);
                 return output.list(client.list(call).await?);
             }
             DeksCommand::Delete { dek, version, deletion, alias } => {
-                let subject = to_change(&dek).await?;
+                let subject = subject_to_change(&dek).await?;
                 alias.check_for_deks(&client, &subject).await?;
                 return deletion
-                    .send(&client, dek.narrowed(keys::delete_dek(&dek.kek, &subject, version)), output)
+                    .send(&client, dek.with_algorithm(keys::delete_dek(&dek.kek, &subject, version)), output)
                     .await;
             }
             DeksCommand::Undelete { dek, version } => {
-                client.call(dek.narrowed(keys::undelete_dek(&dek.kek, to_change(&dek).await?, version))).await?;
+                client
+                    .call(dek.with_algorithm(keys::undelete_dek(&dek.kek, subject_to_change(&dek).await?, version)))
+                    .await?;
                 return output.show(&json!({"deleted": false}), "undeleted");
             }
             DeksCommand::Get { dek, version, deleted } => {
-                dek.narrowed(keys::dek(&dek.kek, to_read(&dek).await?, version)).flag("deleted", deleted)
+                dek.with_algorithm(keys::dek(&dek.kek, subject_to_read(&dek).await?, version)).flag("deleted", deleted)
             }
             DeksCommand::Create { dek, version, wrapped } => {
                 let wrapped = wrapped.map(|file| text_file(&file, registrar_text::Comments::None)).transpose()?;
                 let wrapped = wrapped.map(|text| text.split_whitespace().collect::<String>());
                 let body = json!({"algorithm": dek.algorithm, "version": version, "encryptedKeyMaterial": wrapped});
-                keys::create_dek(&dek.kek, to_change(&dek).await?, without_nulls(body))
+                keys::create_dek(&dek.kek, subject_to_change(&dek).await?, without_nulls(body))
             }
         };
         // A terminal or the log of a build is no place for a key in clear.
@@ -149,7 +154,7 @@ impl Deks {
 }
 
 impl DekName {
-    fn narrowed<T>(&self, call: Call<T>) -> Call<T> {
+    fn with_algorithm<T>(&self, call: Call<T>) -> Call<T> {
         call.with("algorithm", &self.algorithm)
     }
 }

@@ -7,7 +7,7 @@ use crate::help::online;
 use crate::output::{note, plain};
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, VersionName, no_effect, producers};
 use clap::Args;
-use registrar_client::{RegistryClient, Transport, calls};
+use registrar_client::{Call, RegistryClient, Transport, calls};
 use registrar_text::shell_word;
 use serde_json::{Value, json};
 use std::io::{IsTerminal, Write};
@@ -39,6 +39,7 @@ pub(crate) struct Delete {
 }
 
 impl Delete {
+    /// Deletes a subject or one of its versions, after warning of the clients that this affects.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
@@ -59,7 +60,7 @@ impl Delete {
             Some(VersionName::Number(number)) => Some(number.get()),
             None => None,
         };
-        let (call, what) = match version {
+        let (call, target) = match version {
             Some(version) => {
                 (calls::delete_version(subject, version).read_as::<Value>(), format!("version {version} of {subject}"))
             }
@@ -69,19 +70,11 @@ impl Delete {
         super::usage::warn_of_recent_use(&client, subject, version.as_slice()).await;
         producers::report_removal(&client, subject.as_str(), version).await;
         if self.permanent && !self.yes {
-            confirm("a permanent delete", &format!("Permanently delete {what}? Records may become unreadable."))?;
+            confirm("a permanent delete", &format!("Permanently delete {target}? Records may become unreadable."))?;
         }
 
-        let mut deleted = client.call(call.clone()).await;
-        // The soft delete fails with "not found" if it was done earlier. The permanent delete can still follow.
-        if self.permanent && deleted.as_ref().err().is_none_or(|failure| failure.exit == Exit::NotFound) {
-            deleted = client.call(call.flag("permanent", true)).await.map_err(|failure| {
-                let done = if deleted.is_ok() { "only the soft delete is done: " } else { "" };
-                failure.exit.because(format!("{done}{failure}"))
-            });
-        }
-
-        if deleted.as_ref().is_err_and(|failure| failure.exit == Exit::Failed) {
+        let delete_result = self.send_deletes(&client, call).await;
+        if delete_result.as_ref().is_err_and(|failure| failure.exit == Exit::Failed) {
             crate::review::hints::name_referrers(
                 &client,
                 &subject.to_string(),
@@ -91,8 +84,8 @@ impl Delete {
             .await;
         }
 
-        let deleted = subject.or_suggest(&client, deleted).await;
-        let versions = deleted.map(|response| if response.is_array() { response } else { json!([response]) })?;
+        let response = subject.or_suggest(&client, delete_result).await?;
+        let versions = if response.is_array() { response } else { json!([response]) };
         if version.is_none() && !self.permanent && self.server.output.is_for_person() {
             note(&format!(
                 "to bring these versions back, run: {}",
@@ -100,9 +93,23 @@ impl Delete {
             ));
         }
 
-        let how = if self.permanent { "permanently deleted" } else { "soft-deleted" };
-        let text = format!("{how}: {subject}, version {}", plain(&versions));
+        let outcome = if self.permanent { "permanently deleted" } else { "soft-deleted" };
+        let text = format!("{outcome}: {subject}, version {}", plain(&versions));
         self.server.output.show(&json!({"subject": subject, "versions": versions, "permanent": self.permanent}), &text)
+    }
+
+    /// Sends the soft delete, and with `--permanent` the permanent delete after it. Returns the last response.
+    async fn send_deletes(&self, client: &RegistryClient, call: Call<Value>) -> Result<Value, Failure> {
+        let soft_delete = client.call(call.clone()).await;
+        // The soft delete fails with "not found" if it was done earlier. The permanent delete can still follow.
+        let has_failed = soft_delete.as_ref().is_err_and(|failure| failure.exit != Exit::NotFound);
+        if !self.permanent || has_failed {
+            return soft_delete;
+        }
+
+        let progress = if soft_delete.is_ok() { "only the soft delete is done: " } else { "" };
+        let permanent_delete = client.call(call.flag("permanent", true)).await;
+        permanent_delete.map_err(|failure| failure.exit.because(format!("{progress}{failure}")))
     }
 
     /// Once a subject called `a@1` is permanently deleted, the same command would go on to version 1 of `a`.
@@ -118,15 +125,16 @@ impl Delete {
         }
     }
 
-    /// The version that clients get as the latest stays, even if the newer ones are disabled.
-    async fn prune(&self, client: &RegistryClient, subject: &SubjectName, count: usize) -> Result<(), Failure> {
+    /// Soft-deletes all versions but the newest `keep_count`, except those that another schema refers to. The version
+    /// that clients get as the latest stays, even if the newer ones are disabled.
+    async fn prune(&self, client: &RegistryClient, subject: &SubjectName, keep_count: usize) -> Result<(), Failure> {
         let latest = client.call(calls::version(subject, "latest").whole()).await?.typed.version;
-        let mut older = client.list(calls::versions(subject)).await?;
-        older.sort_unstable();
-        older.truncate(older.len().saturating_sub(count));
+        let mut older_versions = client.list(calls::versions(subject)).await?;
+        older_versions.sort_unstable();
+        older_versions.truncate(older_versions.len().saturating_sub(keep_count));
 
         let mut versions = Vec::new();
-        for version in older.into_iter().filter(|&version| version != latest) {
+        for version in older_versions.into_iter().filter(|&version| version != latest) {
             if client.call(calls::referenced_by(subject, version)).await?.is_empty() {
                 versions.push(version);
             } else {
@@ -140,8 +148,8 @@ impl Delete {
         }
 
         super::usage::warn_of_recent_use(client, subject, &versions).await;
-        let what = format!("{subject}, version {}", plain(&result["versions"]));
-        note(&format!("to soft-delete: {what}"));
+        let target = format!("{subject}, version {}", plain(&result["versions"]));
+        note(&format!("to soft-delete: {target}"));
         note(
             "warning: new versions will no longer be compared with these, so their records lose that guard; a producer \
              of one gets error 40403 at its next start, or registers its old schema as the latest",
@@ -156,7 +164,7 @@ impl Delete {
                 why.exit.because(format!("version {version} and the later ones are not deleted: {why}"))
             })?;
         }
-        self.server.output.show(&result, &format!("soft-deleted: {what}"))
+        self.server.output.show(&result, &format!("soft-deleted: {target}"))
     }
 }
 

@@ -45,50 +45,55 @@ pub(crate) struct Diff {
 }
 
 impl Diff {
+    /// Prints the changes between two schemas or folders, file by file and field by field.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let (old_source, new_source) = self.sides()?;
         let search = self.sources.search(new_source.path().or(old_source.path()), &[])?;
-        let old = self.sources.load(&search, &old_source).await?;
+        let old_set = self.sources.load(&search, &old_source).await?;
         let new_set = self.sources.load(&search, &new_source).await?;
-        old.check_comparable(&new_set)?;
-        let old = old.schemas();
-        let new = new_set.schemas();
+        old_set.check_comparable(&new_set)?;
+        let old_schemas = old_set.schemas();
+        let new_schemas = new_set.schemas();
+        let all_keys: BTreeSet<_> = old_schemas.keys().chain(new_schemas.keys()).copied().collect();
 
-        let mut values = Vec::new();
-        let mut text = Vec::new();
-        for key @ (path, member) in old.keys().chain(new.keys()).copied().collect::<BTreeSet<_>>() {
-            let old = old.get(key).copied();
-            let new = new.get(key).copied();
-            let mut found = between(old, new)?;
+        let mut json_changes = Vec::new();
+        let mut text_lines = Vec::new();
+        for key in all_keys {
+            let old = old_schemas.get(key).copied();
+            let new = new_schemas.get(key).copied();
+            let mut file_changes = changes_between(old, new)?;
+            // A new file with a version number in its name is also compared with the file before it.
             if old.is_none()
                 && let Some(previous) = new_set.previous_version(key)
             {
-                found.extend(between(Some(previous), new)?);
+                file_changes.extend(changes_between(Some(previous), new)?);
             }
 
+            // Between a file and a registered version, a difference counts if `push` would act on it.
             if let Some((old, new)) = old.zip(new)
                 && old.is_of_file() != new.is_of_file()
             {
                 let status = Box::pin(self.file_status(&search, &old_source, &new_source)).await?;
-                drop_spellings(&mut found, old, new, status)?;
-                if found.is_empty() {
-                    found.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
+                drop_spelling_changes(&mut file_changes, old, new, status)?;
+                if file_changes.is_empty() {
+                    file_changes.extend(status.and_then(|status| unlisted_change(status, new.is_of_file())));
                 }
             }
 
+            let (path, member) = key;
             let member = member.as_ref().map(|name| format!("#{name}")).unwrap_or_default();
             let file = Some(format!("{}{member}", path.display())).filter(|file| !file.is_empty());
-            if file.is_some() && !found.is_empty() {
-                text.push(lines(&file));
+            if file.is_some() && !file_changes.is_empty() {
+                text_lines.push(lines(&file));
             }
-            text.extend(found.iter().map(|change| self.line(change)));
-            for Change { path, aspect, old, new } in found {
-                values.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
+            text_lines.extend(file_changes.iter().map(|change| self.line(change)));
+            for Change { path, aspect, old, new } in file_changes {
+                json_changes.push(json!({"file": file, "path": path, "aspect": aspect, "old": old, "new": new}));
             }
         }
 
-        self.sources.server.output.show_coloured(&values.into(), &text.join("\n"))?;
-        if self.exit_code && !text.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
+        self.sources.server.output.show_coloured(&json_changes.into(), &text_lines.join("\n"))?;
+        if self.exit_code && !text_lines.is_empty() { Err(Exit::Finding.because("the schemas differ")) } else { Ok(()) }
     }
 
     /// Returns the old side and the new one.
@@ -138,7 +143,7 @@ impl Diff {
     }
 }
 
-fn between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec<Change>, Failure> {
+fn changes_between(old: Option<&LinkedSchema>, new: Option<&LinkedSchema>) -> Result<Vec<Change>, Failure> {
     let language = |one: &LinkedSchema| one.own.schema_type.name().to_owned();
     let Some((old, new)) = old.zip(new).filter(|(old, new)| old.own.schema_type == new.own.schema_type) else {
         return Ok(vec![Change {
@@ -162,7 +167,7 @@ fn compare_outlines(
 
 /// Between a file and a registered version, a producer's spelling is no change, unless `push` would register the file
 /// for it.
-fn drop_spellings(
+fn drop_spelling_changes(
     found: &mut Vec<Change>,
     old: &LinkedSchema,
     new: &LinkedSchema,

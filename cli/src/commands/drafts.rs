@@ -8,7 +8,7 @@ use crate::help::online;
 use crate::output::{Output, lines, note};
 use crate::review::hints;
 use crate::subjects::producers::EarlierLatest;
-use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
+use crate::subjects::{Intent, ProjectFlags, SubjectArgument, SubjectName, no_effect};
 use crate::views::to_json;
 use clap::{Args, Subcommand};
 use registrar_client::calls::drafts;
@@ -106,52 +106,11 @@ impl Drafts {
             }
             DraftsCommand::Get(DraftName { subject, draft }) => {
                 let subject = resolver.subject(&subject, Intent::Read).await?;
-                let mut json = to_json(&client.extension(drafts::get(&subject, draft)).await?)?;
-                let report = reviewed(&client, &subject.to_string(), &json).await;
-
-                let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
-                let text = format!("{}\n\n{schema}", output.members_table(&json));
-                json["explanation"] = json!(report);
-                output.show(&json, &text)?;
-
-                if matches!(output, Output::Table) {
-                    for one in
-                        report.iter().filter(|one| one.findings.len() + one.warnings.len() + one.affected.len() > 0)
-                    {
-                        hints::note_report(one);
-                    }
-                }
-                Ok(())
+                show_draft(&client, &subject, draft, output).await
             }
             DraftsCommand::Approve { name, normalize, force } => {
                 let subject = resolver.subject(&name.subject, Intent::Change).await?;
-                let call = drafts::approve(&subject, name.draft).flag("normalize", normalize).flag("force", force);
-
-                // Review the draft first: after the approval it is the latest version, and would be compared with
-                // itself.
-                let report = match client.extension(drafts::get(&subject, name.draft)).await {
-                    Ok(draft) => Ok(reviewed(&client, &subject.to_string(), &json!(draft)).await),
-                    Err(failure) => Err(Error::from(failure)),
-                };
-                let earlier = EarlierLatest::read(&client, subject.as_str()).await;
-
-                let version = match client.extension(call).await {
-                    Err(failure) if failure.exit == Exit::Finding => {
-                        return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
-                    }
-                    approved => approved?,
-                };
-
-                let warnings = report.map(|report| report.unwrap_or_default().warnings);
-                hints::note_warnings(&hints::accepted_warnings(warnings));
-                version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
-                if let Some(line) = earlier.compare(&client).await.note {
-                    note(&line);
-                }
-                if let Some(number) = version.version {
-                    no_effect::note_if_older(&client, subject.as_str(), number).await;
-                }
-                output.members(&version)
+                approve_draft(&client, &subject, name.draft, normalize, force, output).await
             }
             DraftsCommand::Discard { name: DraftName { subject, draft }, alias } => {
                 let subject = resolver.subject(&subject, Intent::Change).await?;
@@ -181,7 +140,64 @@ async fn list_all(client: &RegistryClient, prefix: Option<String>, output: Outpu
     )
 }
 
-async fn reviewed(client: &RegistryClient, subject: &str, draft: &Value) -> Option<SchemaReport> {
+/// Prints a draft with its schema, and what registering it would break.
+async fn show_draft(client: &RegistryClient, subject: &SubjectName, draft: u32, output: Output) -> Result<(), Failure> {
+    let mut json = to_json(&client.extension(drafts::get(subject, draft)).await?)?;
+    let report = review_draft(client, &subject.to_string(), &json).await;
+
+    let schema = lines(json["schema"].as_str().unwrap_or_default().lines());
+    let text = format!("{}\n\n{schema}", output.members_table(&json));
+    json["explanation"] = json!(report);
+    output.show(&json, &text)?;
+
+    if matches!(output, Output::Table)
+        && let Some(report) = &report
+        && report.findings.len() + report.warnings.len() + report.affected.len() > 0
+    {
+        hints::note_report(report);
+    }
+    Ok(())
+}
+
+/// Registers a draft, and prints the new version with its warnings. A refusal is explained with its causes.
+async fn approve_draft(
+    client: &RegistryClient,
+    subject: &SubjectName,
+    draft_number: u32,
+    normalize: bool,
+    force: bool,
+    output: Output,
+) -> Result<(), Failure> {
+    let call = drafts::approve(subject, draft_number).flag("normalize", normalize).flag("force", force);
+
+    // Review the draft first: after the approval it is the latest version, and would be compared with itself.
+    let report = match client.extension(drafts::get(subject, draft_number)).await {
+        Ok(draft) => Ok(review_draft(client, &subject.to_string(), &json!(draft)).await),
+        Err(failure) => Err(Error::from(failure)),
+    };
+    let earlier_latest = EarlierLatest::read(client, subject.as_str()).await;
+
+    let version = match client.extension(call).await {
+        Err(failure) if failure.exit == Exit::Finding => {
+            return Err(hints::refused(report.unwrap_or_default().as_ref(), failure));
+        }
+        approved => approved?,
+    };
+
+    let warnings = report.map(|report| report.unwrap_or_default().warnings);
+    hints::note_warnings(&hints::accepted_warnings(warnings));
+    version.warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+    if let Some(line) = earlier_latest.compare(client).await.note {
+        note(&line);
+    }
+    if let Some(number) = version.version {
+        no_effect::note_if_older(client, subject.as_str(), number).await;
+    }
+    output.members(&version)
+}
+
+/// Finds what a draft would break in its subject, and who is affected. Returns `None` if it cannot be checked.
+async fn review_draft(client: &RegistryClient, subject: &str, draft: &Value) -> Option<SchemaReport> {
     let schema = async {
         let schema = serde_json::from_value(draft.clone()).map_err(|error| error.to_string())?;
         hints::linked(client, subject, schema, format!("draft {}", draft["draft"])).await

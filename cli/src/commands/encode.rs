@@ -64,6 +64,7 @@ enum WrittenAs {
 }
 
 impl Encode {
+    /// Fetches the schema, and prints each JSON value of the files as a Kafka message.
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         if matches!((self.format, self.server.output), (WrittenAs::Raw, Output::Json)) {
             return Err(Exit::Usage.because("--output json needs --format hex or base64"));
@@ -82,6 +83,7 @@ impl Encode {
             ));
         }
 
+        // This command does not run the schema's rules, so it would write in clear text what they encrypt.
         let (refusal, warning) = match &schema.rules {
             Ok(rules) => (rules.refusal(), rules.warning()),
             Err(why) => (Some(why.clone()), Some(why.clone())),
@@ -96,15 +98,15 @@ impl Encode {
         }
 
         in_one_loop(|_| {
-            let mut run = EncodeSession {
+            let mut session = EncodeSession {
                 flags: &self,
                 schema,
                 progress: self.messages.progress(),
                 out: OutputBuffer::default(),
                 is_first: true,
             };
-            let done = self.files.iter().try_for_each(|file| run.file(file));
-            run.progress.finish(done, "encoded", &mut run.out)
+            let result = self.files.iter().try_for_each(|file| session.file(file));
+            session.progress.finish(result, "encoded", &mut session.out)
         })
     }
 }
@@ -130,15 +132,19 @@ impl EncodeSession<'_> {
         Ok(())
     }
 
+    /// Encodes one JSON value, and appends the message to the output buffer in the chosen format.
     fn encode(&mut self, json: &[u8]) -> Result<(), Failure> {
         let (message, header) = self.framed(json)?;
         let output = self.flags.server.output;
         let is_first = std::mem::take(&mut self.is_first);
-        let start = self.out.0.len();
+        let message_start = self.out.0.len();
         let out = &mut self.out.0;
 
-        // All messages have the same header.
-        if let (Some(header), Output::Table, true) = (&header, output, is_first) {
+        // All messages have the same header, so it is printed once.
+        if is_first
+            && matches!(output, Output::Table)
+            && let Some(header) = &header
+        {
             note(&format!("the header __key_schema_id or __value_schema_id is {header}"));
         }
 
@@ -154,8 +160,9 @@ impl EncodeSession<'_> {
             }
         }
 
+        // Take the hex or base64 text back out of the buffer, and wrap it in an object.
         if matches!(output, Output::Json) {
-            let text = String::from_utf8_lossy(&out.split_off(start)).into_owned();
+            let text = String::from_utf8_lossy(&out.split_off(message_start)).into_owned();
             let line = json!({"id": self.schema.id.map(SchemaId::get), "message": text, "header": header});
             out.extend_from_slice(line.to_string().as_bytes());
         }

@@ -102,15 +102,15 @@ impl Exporters {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;
-        let change = async |call: Call<Value>, done: &str| {
+        let send_change = async |call: Call<Value>, outcome: &str| {
             let response = client.call(call).await?;
-            output.show(&response, &format!("exporter {} is {done}", plain(&response["name"])))
+            output.show(&response, &format!("exporter {} is {outcome}", plain(&response["name"])))
         };
 
         match self.command {
             ExportersCommand::List => list(&client, output).await,
             ExportersCommand::Create(exporter) => {
-                change(calls::create_exporter(exporter.body(Map::new())?), "created").await?;
+                send_change(calls::create_exporter(exporter.body(Map::new())?), "created").await?;
                 // The exporter exists, so a failure of this request must not fail the command.
                 match client.call(calls::exporter_status(&exporter.name).read_as::<Value>()).await {
                     Ok(status) => warn(&status),
@@ -135,8 +135,8 @@ impl Exporters {
             }
             ExportersCommand::Update(exporter) => {
                 // The request replaces all settings.
-                let stored = client.call(calls::exporter_config(&exporter.name).read_as()).await?;
-                change(calls::update_exporter(&exporter.name, exporter.body(stored)?), "changed").await?;
+                let stored_config = client.call(calls::exporter_config(&exporter.name).read_as()).await?;
+                send_change(calls::update_exporter(&exporter.name, exporter.body(stored_config)?), "changed").await?;
                 if !exporter.subjects.is_empty() {
                     note_exporter_coverage(&client, &exporter.subjects).await;
                 }
@@ -145,16 +145,20 @@ impl Exporters {
             ExportersCommand::Config { exporter: ExporterNameFlags { name }, settings } => {
                 let settings = settings.read()?;
                 if !settings.is_empty() {
-                    return change(calls::update_exporter_config(&name, settings.into()), "changed").await;
+                    return send_change(calls::update_exporter_config(&name, settings.into()), "changed").await;
                 }
                 let config = client.call(calls::exporter_config(&name)).await?;
                 output.show(&config, &shown_settings(&config))
             }
-            ExportersCommand::Pause(ExporterNameFlags { name }) => change(calls::pause_exporter(&name), "paused").await,
-            ExportersCommand::Resume(ExporterNameFlags { name }) => {
-                change(calls::resume_exporter(&name), "resumed").await
+            ExportersCommand::Pause(ExporterNameFlags { name }) => {
+                send_change(calls::pause_exporter(&name), "paused").await
             }
-            ExportersCommand::Reset(ExporterNameFlags { name }) => change(calls::reset_exporter(&name), "reset").await,
+            ExportersCommand::Resume(ExporterNameFlags { name }) => {
+                send_change(calls::resume_exporter(&name), "resumed").await
+            }
+            ExportersCommand::Reset(ExporterNameFlags { name }) => {
+                send_change(calls::reset_exporter(&name), "reset").await
+            }
             ExportersCommand::Delete(ExporterNameFlags { name }) => {
                 client.call(calls::delete_exporter(&name)).await?;
                 output.show(&json!({ "name": name }), &format!("exporter {name} is deleted"))

@@ -35,12 +35,15 @@ pub(crate) struct Get {
 }
 
 impl Get {
+    /// Prints the schema of an id, a version or a guid. With an id, the subject only chooses the context. If nothing is
+    /// found, the error says what may have been meant.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let resolver = self.project.resolver(&client)?;
         let (subject, version) = match &self.subject {
             Some(name) => {
-                resolver.versioned(name, self.version, Intent::Read).await.map(|(name, at)| (Some(name), at))?
+                let (subject, version) = resolver.versioned(name, self.version, Intent::Read).await?;
+                (Some(subject), version)
             }
             None if self.id.is_some() => (resolver.scope(), None),
             None => (None, None),
@@ -54,13 +57,14 @@ impl Get {
             }
             (None, None) => calls::schema_by_guid(self.guid.unwrap_or_default()),
         };
+
         let Whole { typed, json } = match (client.schema(call).await, self.id) {
             (Err(failure), Some(id)) => {
                 return Err(crate::review::hints::about_id(&client.uncounted(), scope, id, failure).await);
             }
-            (found, _) => match subject {
-                Some(subject) => subject.or_suggest(&client, found).await?,
-                None => found?,
+            (result, _) => match subject {
+                Some(subject) => subject.or_suggest(&client, result).await?,
+                None => result?,
             },
         };
         show_text(self.server.output, &json, &typed.schema)

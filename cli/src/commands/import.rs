@@ -189,6 +189,8 @@ impl Import {
         ImportAdvice { plain_command, is_part: !self.mapping.only.is_empty(), skips_subjects }
     }
 
+    /// Copies the source into the target registry, and prints the plan or the final comparison. With `--abandon`, it
+    /// only restores the modes that an unfinished import has changed.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let advice = self.advice();
         let output = self.target.output;
@@ -216,13 +218,13 @@ impl Import {
         }
 
         let source = self.source.open(self.workers).await?;
-        let listen = || {
+        let listen_for_signals = || {
             let mut signals = Signals::new().map_err(|error| format!("cannot watch for signals: {error}"))?;
             Ok(async move || signals.wait().await)
         };
 
         let began = Instant::now();
-        match Box::pin(import.run(source, listen)).await? {
+        match Box::pin(import.run(source, listen_for_signals)).await? {
             ImportOutcome::Planned(plan) => print_plan(output, &plan, &advice),
             ImportOutcome::Copied(comparison) => print_comparison(output, &comparison, began.elapsed(), &advice),
         }
@@ -268,21 +270,23 @@ fn print_plan(output: Output, plan: &PlanSummary, advice: &ImportAdvice) -> Resu
         .because("nothing is written, and clients cannot switch yet; resolve the conflicts, and import again"))
 }
 
+/// Prints how the target compares with the source after an import, and whether clients can switch to it. Fails if the
+/// two differ.
 fn print_comparison(
     output: Output,
     comparison: &Comparison,
-    time: Duration,
+    elapsed: Duration,
     advice: &ImportAdvice,
 ) -> Result<(), Failure> {
     let Comparison { counts, differences, written, .. } = comparison;
-    let seconds = time.as_secs_f64();
-    let rate = *written as u128 * 1_000 / time.as_millis().max(1);
+    let seconds = elapsed.as_secs_f64();
+    let versions_per_second = *written as u128 * 1_000 / elapsed.as_millis().max(1);
     let mut rows = vec![["COMPARED", "SOURCE", "EQUAL ON TARGET"].map(str::to_owned)];
     rows.extend(
         counts.iter().map(|(&name, count)| [name.to_owned(), count.source.to_string(), count.equal.to_string()]),
     );
     let summary = format!(
-        "{}\ncopied {written} versions in {seconds:.1} s, {rate} a second; differences: {}",
+        "{}\ncopied {written} versions in {seconds:.1} s, {versions_per_second} a second; differences: {}",
         table(&rows),
         differences.len()
     );

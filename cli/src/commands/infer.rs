@@ -111,13 +111,12 @@ async fn protobuf_versions(client: &RegistryClient, subject: &str) -> Result<Vec
 }
 
 impl Infer {
+    /// Infers a schema from samples or a table, or extends a subject's latest version with them. It prints the schema,
+    /// or with `--register` registers it.
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let unnamed = || Exit::Usage.because("--register needs a subject, unless --extend names one");
-        let target =
-            self.register.as_ref().map(|subject| subject.as_ref().or(self.extend.as_ref()).ok_or_else(unnamed));
-        let target = target.transpose()?;
+        let target = self.subject_to_register()?;
 
-        let (made, client) = match &self.extend {
+        let (schema, client) = match &self.extend {
             Some(subject) => {
                 let client = self.server.open().await?;
                 let subject = self.project.resolver(&client)?.subject(subject, Intent::Read).await?;
@@ -126,25 +125,35 @@ impl Infer {
             None => (self.inferred()?, None),
         };
 
-        made.notes.iter().take(MAX_NOTES).for_each(|text| note(text));
-        if made.notes.len() > MAX_NOTES {
-            note(&format!("{} more notes are left out", made.notes.len() - MAX_NOTES));
+        schema.notes.iter().take(MAX_NOTES).for_each(|text| note(text));
+        if schema.notes.len() > MAX_NOTES {
+            note(&format!("{} more notes are left out", schema.notes.len() - MAX_NOTES));
         }
 
-        let Some(subject) = target else { return write_out(format!("{}\n", printable(&made.text)).as_bytes()) };
-        let mut body = json!({"schemaType": made.schema_type.name(), "schema": made.text});
-        if !made.references.is_null() {
-            body["references"] = made.references;
+        let Some(subject) = target else { return write_out(format!("{}\n", printable(&schema.text)).as_bytes()) };
+        let mut body = json!({"schemaType": schema.schema_type.name(), "schema": schema.text});
+        if !schema.references.is_null() {
+            body["references"] = schema.references;
         }
 
         let client = if let Some(client) = client { client } else { self.server.open().await? };
         let resolver = self.project.resolver(&client)?;
+        // `--extend` accepts SUBJECT@VERSION, and that suffix must not become a part of the name.
         let subject = if self.extend.as_ref() == Some(subject) {
             resolver.versioned(subject, None, Intent::Change).await?.0
         } else {
             resolver.subject(subject, Intent::Change).await?
         };
         self.register(&client, subject.as_str(), body).await
+    }
+
+    /// Returns `None` without `--register`. If that flag has no value, it means the subject of `--extend`.
+    fn subject_to_register(&self) -> Result<Option<&SubjectArgument>, Failure> {
+        let Some(flag_value) = &self.register else { return Ok(None) };
+        match flag_value.as_ref().or(self.extend.as_ref()) {
+            Some(subject) => Ok(Some(subject)),
+            None => Err(Exit::Usage.because("--register needs a subject, unless --extend names one")),
+        }
     }
 
     fn inferred(&self) -> Result<InferredSchema, Failure> {

@@ -37,6 +37,8 @@ pub(crate) struct Lint {
 }
 
 impl Lint {
+    /// Lints one schema against a subject of the registry, or files against their earlier versions, and prints the
+    /// reports.
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         self.history.take_leading_subject();
         let review = Review {

@@ -32,6 +32,7 @@ pub(crate) struct Locate {
 }
 
 impl Locate {
+    /// Prints the versions that have an id, a subject's latest version with some metadata, or the ids of a guid.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let output = self.server.output;
@@ -45,7 +46,7 @@ impl Locate {
                 let call =
                     calls::versions_of_id(id).with_each("subject", subject.as_ref()).flag("deleted", self.deleted);
                 match client.list(call).await {
-                    Ok(users) => output.rows(&users, [subject_column, version_column]),
+                    Ok(versions) => output.rows(&versions, [subject_column, version_column]),
                     Err(failure) => Err(crate::review::hints::about_id(
                         &client.uncounted(),
                         subject.map(|name| name.to_string()),

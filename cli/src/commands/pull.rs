@@ -41,7 +41,7 @@ impl Pull {
         let client = self.server.open().await?.with_reference_cache();
         let is_tree = self.subjects.iter().any(|(subject, _)| subject.has_star())
             && self.subjects.iter().all(|(_, version)| *version == VersionName::Latest);
-        let subjects = expanded(&client, &self.project.resolver(&client)?, &self.subjects).await?;
+        let subjects = expand_patterns(&client, &self.project.resolver(&client)?, &self.subjects).await?;
         if let Some(path) = &self.descriptor_set {
             return self.write_descriptor_set(&client, &subjects, path).await;
         }
@@ -86,40 +86,42 @@ impl Pull {
 }
 
 /// Replaces each pattern by the subjects that it matches, unless a subject has that very name.
-async fn expanded(
+async fn expand_patterns(
     client: &RegistryClient,
     resolver: &SubjectResolver<'_>,
-    given: &[(SubjectArgument, VersionName)],
+    arguments: &[(SubjectArgument, VersionName)],
 ) -> Result<Vec<(String, VersionName)>, Failure> {
-    let mut all = Vec::new();
-    for (subject, version) in given {
+    let mut subject_versions = Vec::new();
+    for (subject, version) in arguments {
         let (subject, _) = resolver.versioned(subject, Some(*version), Intent::Read).await?;
         let glob = SubjectGlob(subject.to_string());
         if !glob.0.contains('*') {
-            all.push((glob.0, *version));
+            subject_versions.push((glob.0, *version));
             continue;
         }
 
-        let mut names =
-            client.list(calls::subjects().with_each("subjectPrefix", glob.0.starts_with(':').then_some(":*:"))).await?;
-        let is_name = names.contains(&glob.0);
+        // A pattern that begins with a colon names contexts, so the subjects of all contexts are listed.
+        let prefix = glob.0.starts_with(':').then_some(":*:");
+        let mut names = client.list(calls::subjects().with_each("subjectPrefix", prefix)).await?;
+        let is_literal_name = names.contains(&glob.0);
 
-        let everywhere = SubjectGlob(format!(":*:{}", glob.0));
-        let is_elsewhere = |name: &&String| name.starts_with(":.") && everywhere.matches(&Subject::parse(name));
-        if let Some(name) = names.iter().find(is_elsewhere) {
+        let glob_in_all_contexts = SubjectGlob(format!(":*:{}", glob.0));
+        let matches_in_other_context =
+            |name: &&String| name.starts_with(":.") && glob_in_all_contexts.matches(&Subject::parse(name));
+        if let Some(name) = names.iter().find(matches_in_other_context) {
             note(&format!(
                 "{subject} leaves out other contexts, as in {name}; the pattern {} covers all",
-                everywhere.0
+                glob_in_all_contexts.0
             ));
         }
 
-        names.retain(|name| if is_name { *name == glob.0 } else { glob.matches(&Subject::parse(name)) });
+        names.retain(|name| if is_literal_name { *name == glob.0 } else { glob.matches(&Subject::parse(name)) });
         if names.is_empty() {
             return Err(Exit::NotFound.because(format!("{subject} matches no subject")));
         }
         for name in names {
-            all.push((name, *version));
+            subject_versions.push((name, *version));
         }
     }
-    Ok(all)
+    Ok(subject_versions)
 }

@@ -36,6 +36,8 @@ pub(crate) struct Push {
 }
 
 impl Push {
+    /// Plans the registration of all schema files, and tries the plan in a dry run. It writes only if no step is
+    /// refused.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let mut search = self.sources.search(self.paths.first().map(PathBuf::as_path), &self.exclusions.exclude)?;
         let paths = if self.paths.is_empty() { search.project.default_paths() } else { self.paths.clone() };
@@ -68,7 +70,7 @@ impl Push {
             push.warn_of_idle_rules(&plan)?;
         }
         push.warn_of_missing_keks(&plan).await;
-        // An environment has topics of its own.
+        // An environment has topics of its own, so its records carry no ids of the default context.
         if search.project.environment().is_none() {
             push.note_namesakes(&plan).await;
         }
@@ -78,70 +80,124 @@ impl Push {
         if is_whole_project {
             search.note_files_outside_roots(options.reporter)?;
         }
-        let without_files =
+        let fileless_subjects =
             if is_whole_project { subjects_without_files(&push, options.reporter).await } else { Vec::new() };
 
-        let changes = plan.iter().filter(|step| step.is_change()).count();
-        let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
-        let unchanged = plan.len() - changes - refused;
-        let mut total =
-            (!self.report.quiet).then(|| format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}"));
-
+        let counts = StepCounts::of(&plan);
         if matches!(output, Output::Table) {
-            let style = self.report.style();
-            // Nobody needs a plan of what the next lines report as written.
-            let is_brief = !options.reporter.is_verbose() && !self.dry_run && refused == 0;
-            let is_shown =
-                |step: &&Step| step.needs_attention() || !(self.report.quiet || (is_brief && step.is_routine()));
-            print_lines(plan.iter().filter(is_shown).flat_map(|step| step.planned(style)))?;
-            if !is_brief {
-                print_lines(total.take())?;
-            }
+            self.print_plan(&plan, &counts)?;
         }
 
-        let done = match refused {
+        let write_result = match counts.refused {
             0 if self.dry_run => Ok(()),
             0 => push.write(&mut plan).await.map_err(Failure::from),
             _ => Err(Exit::Finding.because("nothing is written")),
         };
+        self.report_outcome(&plan, &counts, fileless_subjects, write_result)
+    }
 
-        let written: Vec<_> = plan.iter().filter_map(Step::written).collect();
-        let count = written.len();
-        match output {
-            Output::Table if self.report.quiet && done.is_ok() => {}
-            Output::Table if done.is_ok() => print_lines(written.into_iter().chain(total))?,
-            Output::Table => print_lines(written)?,
+    /// Whether the plan omits its routine steps, because the next lines will report them as written. The totals then
+    /// come after those lines.
+    fn is_plan_brief(&self, counts: &StepCounts) -> bool {
+        !self.report.reporter().is_verbose() && !self.dry_run && counts.refused == 0
+    }
+
+    /// Returns the line with the totals, or `None` with `--quiet`.
+    fn totals_line(&self, counts: &StepCounts) -> Option<String> {
+        let StepCounts { changes, unchanged, refused } = counts;
+        (!self.report.quiet).then(|| format!("changes: {changes}, unchanged: {unchanged}, refused: {refused}"))
+    }
+
+    fn print_plan(&self, plan: &[Step], counts: &StepCounts) -> Result<(), Failure> {
+        let style = self.report.style();
+        let is_brief = self.is_plan_brief(counts);
+
+        let mut lines = Vec::new();
+        for step in plan {
+            let may_omit = self.report.quiet || (is_brief && step.is_routine());
+            if step.needs_attention() || !may_omit {
+                lines.extend(step.planned(style));
+            }
+        }
+        if !is_brief {
+            lines.extend(self.totals_line(counts));
+        }
+        print_lines(lines)
+    }
+
+    /// Prints what is written, and returns `write_result`. If another push can finish the work, the error says so.
+    fn report_outcome(
+        &self,
+        plan: &[Step],
+        counts: &StepCounts,
+        fileless_subjects: Vec<String>,
+        write_result: Result<(), Failure>,
+    ) -> Result<(), Failure> {
+        let StepCounts { changes, unchanged, refused } = *counts;
+        let written_lines: Vec<_> = plan.iter().filter_map(Step::written).collect();
+        let written_count = written_lines.len();
+
+        match self.sources.server.output {
+            Output::Table if write_result.is_ok() && self.report.quiet => {}
+            Output::Table if write_result.is_ok() && self.is_plan_brief(counts) => {
+                print_lines(written_lines.into_iter().chain(self.totals_line(counts)))?;
+            }
+            Output::Table => print_lines(written_lines)?,
             Output::Json => {
-                let mut response = json!({"plan": plan, "changes": changes, "unchanged": unchanged, "refused": refused, "written": count});
-                if !without_files.is_empty() {
-                    response["withoutFiles"] = without_files.into();
+                let mut response = json!({
+                    "plan": plan,
+                    "changes": changes,
+                    "unchanged": unchanged,
+                    "refused": refused,
+                    "written": written_count,
+                });
+                if !fileless_subjects.is_empty() {
+                    response["withoutFiles"] = fileless_subjects.into();
                 }
-                output.show(&response, "")?;
+                Output::Json.show(&response, "")?;
             }
         }
 
-        let with_progress = |why: Failure| {
-            why.exit.because(format!("{why}; {count} of {changes} changes are written; run push again to continue"))
-        };
         let can_continue = refused == 0 && !plan.iter().any(Step::has_dropped_encryption);
-        if can_continue { done.map_err(with_progress) } else { done }
+        if can_continue && let Err(why) = &write_result {
+            let message =
+                format!("{why}; {written_count} of {changes} changes are written; run push again to continue");
+            return Err(why.exit.because(message));
+        }
+        write_result
     }
 }
 
-/// Only counts more than a few, since the registry may also hold the subjects of other projects.
+/// How many steps of a plan have each outcome.
+struct StepCounts {
+    changes: usize,
+    unchanged: usize,
+    refused: usize,
+}
+
+impl StepCounts {
+    fn of(plan: &[Step]) -> Self {
+        let changes = plan.iter().filter(|step| step.is_change()).count();
+        let refused = plan.iter().filter(|step| step.action == Action::Refused).count();
+        Self { changes, unchanged: plan.len() - changes - refused, refused }
+    }
+}
+
+/// Notes and returns the registered subjects that have no file. If there are more than a few, the note only counts
+/// them, since the registry may also hold the subjects of other projects.
 async fn subjects_without_files(push: &push::Push<'_>, reporter: &dyn Reporter) -> Vec<String> {
     const SHOWN: usize = 3;
     let listed = push.subjects_without_files().await;
-    let all = listed
+    let subjects = listed
         .inspect_err(|why| reporter.note(&format!("the subjects without a file are not listed: {why}")))
         .unwrap_or_default();
-    if !all.is_empty() {
-        let shown = if all.len() <= SHOWN || reporter.is_verbose() {
-            all.join(", ")
+    if !subjects.is_empty() {
+        let shown = if subjects.len() <= SHOWN || reporter.is_verbose() {
+            subjects.join(", ")
         } else {
-            format!("{}; --verbose names them", all.len())
+            format!("{}; --verbose names them", subjects.len())
         };
         reporter.note(&format!("subjects without a file, which stay: {shown}"));
     }
-    all
+    subjects
 }

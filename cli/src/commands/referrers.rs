@@ -13,7 +13,7 @@ use registrar_model::Subject;
 use serde_json::json;
 
 /// Each takes two requests, so further schemas are listed by their ids alone.
-const NAMED: usize = 200;
+const MAX_LOOKED_UP_IDS: usize = 200;
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar referrers money --version 1"]))]
@@ -54,6 +54,8 @@ impl Referrers {
     }
 }
 
+/// Prints the ids that refer to `target`, each with its subjects and versions. After too many ids, or after a failed
+/// lookup, the remaining ids are printed alone.
 async fn print_table(
     client: &RegistryClient,
     target: &Subject,
@@ -61,29 +63,29 @@ async fn print_table(
     with_deleted: bool,
 ) -> Result<(), Failure> {
     let mut rows = Vec::new();
-    let mut named = NAMED;
-    for (at, &id) in ids.iter().enumerate() {
-        let mut users = Vec::new();
-        // An id comes once for each context in which it refers.
-        if at < named && !ids[..at].contains(&id) {
-            let found = referring_versions(&client.typed(), target, id, with_deleted).await;
-            if found.is_err() {
-                named = at;
+    let mut lookup_limit = MAX_LOOKED_UP_IDS;
+    for (index, &id) in ids.iter().enumerate() {
+        let mut referrers = Vec::new();
+        // The list repeats an id for each context in which it refers to the target. One lookup is enough.
+        if index < lookup_limit && !ids[..index].contains(&id) {
+            let lookup = referring_versions(&client.typed(), target, id, with_deleted).await;
+            if lookup.is_err() {
+                lookup_limit = index;
             }
-            users = hints::or_noted("the referring subjects", found);
+            referrers = hints::or_noted("the referring subjects", lookup);
         }
 
-        if users.is_empty() {
+        if referrers.is_empty() {
             rows.push(json!({"id": id}));
         }
-        rows.extend(
-            users.iter().map(|(user, version)| json!({"subject": user.to_string(), "version": version, "id": id})),
-        );
+        for (subject, version) in &referrers {
+            rows.push(json!({"subject": subject.to_string(), "version": version, "id": id}));
+        }
     }
 
     Output::Table.rows(&rows, [("SUBJECT", "subject"), ("VERSION", "version"), ("ID", "id")])?;
-    if ids.len() > named {
-        note(&format!("only the subjects of the first {named} ids were looked up"));
+    if ids.len() > lookup_limit {
+        note(&format!("only the subjects of the first {lookup_limit} ids were looked up"));
     } else if rows.iter().any(|row| row["subject"].is_null()) {
         note("an id without a subject is in another context, or you may not read it");
     }

@@ -57,6 +57,17 @@ pub(super) fn first_id(text: &str) -> Result<SchemaId, &'static str> {
 
 impl Restore {
     pub(crate) async fn run(self) -> Result<(), Failure> {
+        let restore = self.prepare_restore()?;
+        let name = restore.place.to_string();
+        let report = Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
+            Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),
+            None => format!("{name} is not restored: {error}"),
+        })?;
+        self.print_report(&name, report)
+    }
+
+    /// Turns the flags into the description of a restore, and reads the key file.
+    fn prepare_restore(&self) -> Result<registrar_server::Restore, Failure> {
         let table = |name: &str| DataLocation::Table {
             name: name.to_owned(),
             endpoint: self.endpoint.clone(),
@@ -64,6 +75,7 @@ impl Restore {
             create: false,
         };
         let folder = |path: &Path| data_folder(Some(path)).map_err(String::from);
+
         let place = match &self.data {
             Some(path) => DataLocation::Folder(folder(path)?),
             None => table(self.table.as_deref().unwrap_or_default()),
@@ -74,16 +86,16 @@ impl Restore {
             None if self.data.is_some() => NextIds::After(DataLocation::Folder(folder(old.as_ref())?)),
             None => NextIds::After(table(old)),
         };
-        let backup = self.backup.as_deref().map(folder).transpose()?;
 
-        let name = place.to_string();
+        let backup = self.backup.as_deref().map(folder).transpose()?;
         let keys = self.key_file.as_deref().map(read_keys).transpose()?.unwrap_or_default();
-        let restore = registrar_server::Restore { backup, place, next_ids, keys, author: direct_author("restore")? };
-        let RestoreReport { first_id, subjects, last_change, repair, paused, needs_key, warnings } =
-            Box::pin(restore.run()).await.map_err(|error| match self.remedy(&error) {
-                Some(remedy) => format!("{name} is not restored: {error}. {remedy}"),
-                None => format!("{name} is not restored: {error}"),
-            })?;
+        Ok(registrar_server::Restore { backup, place, next_ids, keys, author: direct_author("restore")? })
+    }
+
+    /// Prints what the restore of the folder or table `name` has done, and the steps that the operator must still take.
+    /// Fails if the data has damage that could not be repaired.
+    fn print_report(&self, name: &str, report: RestoreReport) -> Result<(), Failure> {
+        let RestoreReport { first_id, subjects, last_change, repair, paused, needs_key, warnings } = report;
         for warning in &warnings {
             note(&format!("warning: {warning}"));
         }
@@ -95,6 +107,7 @@ impl Restore {
                 self.place_flags()
             ));
         }
+
         let mut lines = if repair.changed > 0 { repair_report::lines(&repair, false) } else { Vec::new() };
         lines.extend(repair.remaining.iter().cloned());
         lines.push(match first_id {
@@ -105,8 +118,18 @@ impl Restore {
         lines.push(format!("subjects: {subjects}, last change: {time}"));
         lines.push("What is left for you:".to_owned());
         lines.extend(steps.iter().map(|step| format!("- {step}")));
-        let result = json!({ "firstId": first_id.map(SchemaId::get), "subjects": subjects, "lastChange": last_change, "repair": repair_report::json(&repair), "pausedExporters": paused, "steps": steps, "warnings": warnings });
+
+        let result = json!({
+            "firstId": first_id.map(SchemaId::get),
+            "subjects": subjects,
+            "lastChange": last_change,
+            "repair": repair_report::json(&repair),
+            "pausedExporters": paused,
+            "steps": steps,
+            "warnings": warnings,
+        });
         self.output.print(&result, &lines.join("\n"))?;
+
         if repair.remaining.is_empty() {
             Ok(())
         } else {

@@ -102,27 +102,35 @@ struct RuleFlags {
 }
 
 impl Rules {
+    /// Lists, adds, changes or deletes content rules. After a rule is stored, it says which subjects the rule covers.
     pub(crate) async fn run(mut self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let resolver = self.project.resolver(&client)?;
         let context = self.resolve_scope(&resolver)?;
 
         let output = self.server.output;
-        let name = ("NAME", "name");
-        let rule_type = ("TYPE", "rule_type");
-        let description = ("DESCRIPTION", "description");
+        let name_column = ("NAME", "name");
+        let type_column = ("TYPE", "rule_type");
+        let description_column = ("DESCRIPTION", "description");
         match self.command {
             RulesCommand::List => {
                 // A script that saves the rules gets all that the API returns at its URL.
-                let context =
+                let listed_context =
                     if matches!(output, Output::Json) { resolver.of_environment() } else { resolver.chosen() };
                 output.rows(
-                    &patterns::rules_of_context(client.extension(rules::list()).await?, context),
-                    [name, rule_type, ("LEVEL", "level"), ("ACTIVE", "active"), ("SUBJECTS", "subjects"), description],
+                    &patterns::rules_of_context(client.extension(rules::list()).await?, listed_context),
+                    [
+                        name_column,
+                        type_column,
+                        ("LEVEL", "level"),
+                        ("ACTIVE", "active"),
+                        ("SUBJECTS", "subjects"),
+                        description_column,
+                    ],
                 )
             }
             RulesCommand::Presets => {
-                output.rows(&client.extension(rules::presets()).await?, [name, rule_type, description])
+                output.rows(&client.extension(rules::presets()).await?, [name_column, type_column, description_column])
             }
             RulesCommand::Get { name } => output.members(&client.extension(rules::get(&name)).await?),
             RulesCommand::Add { name, rule } => {
@@ -137,23 +145,28 @@ impl Rules {
                 output.members(&added)
             }
             RulesCommand::Set { name, rule } => {
-                let before = match client.extension(rules::get(&name)).await {
-                    Err(failure) if rule.is_whole() && matches!(failure.exit, Exit::NotFound | Exit::Denied) => None,
-                    before => Some(before?),
+                // Flags that describe a whole rule add or replace it. Other flags edit the stored rule.
+                let old_rule = match client.extension(rules::get(&name)).await {
+                    Err(failure)
+                        if rule.describes_whole_rule() && matches!(failure.exit, Exit::NotFound | Exit::Denied) =>
+                    {
+                        None
+                    }
+                    old_rule => Some(old_rule?),
                 };
 
-                let stored = if rule.is_whole() { json!({}) } else { json!(before) };
-                let body = rule.body(Some(&name), stored.clone())?;
-                if body == stored {
+                let base_body = if rule.describes_whole_rule() { json!({}) } else { json!(old_rule) };
+                let body = rule.body(Some(&name), base_body.clone())?;
+                if body == base_body {
                     note(&format!("nothing changes, because the rule {name} has these values already"));
                 }
 
-                let changed = client.extension(rules::set(&name, body).with_each("context", context)).await?;
-                patterns::note_rule_coverage(&client, &resolver, &changed).await;
-                if let Some(before) = &before {
-                    patterns::note_dropped_by_rule(before, &changed);
+                let new_rule = client.extension(rules::set(&name, body).with_each("context", context)).await?;
+                patterns::note_rule_coverage(&client, &resolver, &new_rule).await;
+                if let Some(old_rule) = &old_rule {
+                    patterns::note_dropped_by_rule(old_rule, &new_rule);
                 }
-                output.members(&changed)
+                output.members(&new_rule)
             }
             RulesCommand::Delete { name } => {
                 client.extension(rules::delete(&name).with_each("context", context)).await?;
@@ -214,7 +227,7 @@ impl RuleFlags {
     /// The registry itself confines a rule to the context of the URL.
     fn resolve_subjects(&mut self, resolver: &SubjectResolver<'_>) {
         if resolver.of_environment().is_some() {
-            if self.subjects.is_empty() && self.is_whole() {
+            if self.subjects.is_empty() && self.describes_whole_rule() {
                 self.subjects.push("*".to_owned());
             }
             self.subjects = self.subjects.iter().map(|pattern| resolver.pattern(pattern)).collect();
@@ -222,7 +235,7 @@ impl RuleFlags {
     }
 
     /// Whether the flags describe a whole rule, and not changes of one.
-    fn is_whole(&self) -> bool {
+    fn describes_whole_rule(&self) -> bool {
         self.preset.is_some() || self.rule_type.is_some() || self.file.is_some()
     }
 

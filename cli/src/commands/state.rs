@@ -30,6 +30,8 @@ pub(crate) struct State {
 }
 
 impl State {
+    /// Prints the state of a version, after changing it if `--set` is given. A change can make another version the
+    /// latest, so it also reports what that does to the subject's producers.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let intent = if self.set.is_some() { Intent::Change } else { Intent::Read };
@@ -38,27 +40,30 @@ impl State {
             return Err(Exit::Usage.because("--set needs --version, or SUBJECT@VERSION"));
         }
         let version = version.unwrap_or_default();
+
         let disables = self.set.as_ref().is_some_and(|state| state.eq_ignore_ascii_case("disabled"));
         if disables {
             self.alias.check(&client, &subject).await?;
         }
-        if let Some(wanted) = &self.set
-            && let Ok(present) = client.extension(calls::state(&subject, version)).await
-            && present.state.eq_ignore_ascii_case(wanted)
+
+        if let Some(new_state) = &self.set
+            && let Ok(current) = client.extension(calls::state(&subject, version)).await
+            && current.state.eq_ignore_ascii_case(new_state)
         {
-            note(&format!("nothing changes, because version {} is {wanted} already", present.version));
+            note(&format!("nothing changes, because version {} is {new_state} already", current.version));
         }
 
-        let (call, earlier) = match self.set {
+        let (call, earlier_latest) = match self.set {
             Some(state) => {
-                let earlier = EarlierLatest::read(&client, subject.as_str()).await;
-                (calls::set_state(&subject, version, &state.to_uppercase()), Some(earlier))
+                let earlier_latest = EarlierLatest::read(&client, subject.as_str()).await;
+                (calls::set_state(&subject, version, &state.to_uppercase()), Some(earlier_latest))
             }
             None => (calls::state(&subject, version), None),
         };
         let state = subject.or_suggest(&client, client.extension(call).await).await?;
-        if let Some(earlier) = earlier {
-            producers::report(&earlier.compare(&client).await);
+
+        if let Some(earlier_latest) = earlier_latest {
+            producers::report(&earlier_latest.compare(&client).await);
         }
         if disables {
             note(

@@ -12,7 +12,7 @@ use clap::Args;
 use registrar_client::{Transport, calls};
 use registrar_explain::hazards::HazardKind;
 use registrar_sources::review::SuccessiveVersions;
-use serde_json::json;
+use serde_json::{Value, json};
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&[
@@ -41,10 +41,10 @@ pub(crate) struct Tag {
 }
 
 impl Tag {
+    /// Registers a copy of a version with tags added or removed, and warns of the effects, such as on encryption.
     pub(crate) async fn run(self) -> Result<(), Failure> {
-        let kind = if self.records { "sr_record" } else { "sr_field" };
-        let entry = |(path, tag): &(String, String)| json!({"schemaEntity": {"entityPath": path, "entityType": kind}, "tags": [tag]});
-        let [add, remove] = [&self.add, &self.remove].map(|pairs| pairs.iter().map(entry).collect::<Vec<_>>());
+        let tags_to_add = self.tag_entries(&self.add);
+        let tags_to_remove = self.tag_entries(&self.remove);
 
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
@@ -52,36 +52,48 @@ impl Tag {
         let version = version.unwrap_or_default();
         let name = subject.to_string();
 
-        let before = SuccessiveVersions::read(&client, &name, None).await;
-        let untagged = client.typed().call_uncounted(calls::version(&subject, version)).await;
+        // These two reads are made before the change, for the warnings below.
+        let earlier_versions = SuccessiveVersions::read(&client, &name, None).await;
+        let old_version = client.typed().call_uncounted(calls::version(&subject, version)).await;
         // The registry would take a version that the subject lacks from another context.
-        let untagged = match untagged {
+        let old_version = match old_version {
             Err(error) if error.is_not_found() && client.keeps_to_default_context() => return Err(error.into()),
-            other => other,
+            result => result,
         };
 
-        let call = calls::tag(&subject, version, json!({"tagsToAdd": add, "tagsToRemove": remove}));
-        let version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
+        let call = calls::tag(&subject, version, json!({"tagsToAdd": tags_to_add, "tagsToRemove": tags_to_remove}));
+        let new_version = subject.or_suggest(&client, client.call(call.whole()).await).await?.json;
 
-        let review = async {
-            let mut versions = before?;
+        let find_warnings = async {
+            let mut versions = earlier_versions?;
             let warnings = versions.add_registered().await?;
             if let Some(line) = versions.finish().encryption_note()? {
                 note(&line);
             }
             Ok(warnings)
         };
-        let mut warnings = hints::accepted_warnings(review.await);
+        let mut warnings = hints::accepted_warnings(find_warnings.await);
+        // With `--remove`, a dropped tag is intended.
         if !self.remove.is_empty() {
             warnings.retain(|warning| warning.kind != HazardKind::TagDropped.name());
         }
         hints::note_warnings(&warnings);
 
-        if untagged.is_ok_and(|old| version["schema"] == *old.schema) {
+        if old_version.is_ok_and(|old| new_version["schema"] == *old.schema) {
             note(
                 "no tag has changed, because the schema had the added ones and lacked the removed ones; check their spelling",
             );
         }
-        self.server.output.show(&version, &facts(&version, ["id", "version", "guid"]))
+        self.server.output.show(&new_version, &facts(&new_version, ["id", "version", "guid"]))
+    }
+
+    /// Turns `PATH=TAG` pairs into the entries of the request.
+    fn tag_entries(&self, pairs: &[(String, String)]) -> Vec<Value> {
+        let entity_type = if self.records { "sr_record" } else { "sr_field" };
+        let mut entries = Vec::new();
+        for (path, tag) in pairs {
+            entries.push(json!({"schemaEntity": {"entityPath": path, "entityType": entity_type}, "tags": [tag]}));
+        }
+        entries
     }
 }

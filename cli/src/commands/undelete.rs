@@ -36,22 +36,28 @@ pub(crate) struct Undelete {
 }
 
 impl Undelete {
+    /// Restores one soft-deleted version. Without a version, it restores all that were deleted with the subject.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, version) =
             self.project.resolver(&client)?.versioned(&self.subject, self.version, Intent::Change).await?;
-        let summary = deleted_with_subject(subject.as_str());
+        let summary_call = deleted_with_subject(subject.as_str());
 
         match version {
             Some(VersionName::Latest) => Err(Exit::Usage.because(NEEDS_NUMBER)),
             Some(VersionName::Number(version)) => {
-                let was_live =
-                    client.call(summary).await.is_ok_and(|known| known.summary.versions.contains(&version.get()));
-                let earlier = EarlierLatest::read(&client, subject.as_str()).await;
+                let was_live = client
+                    .call(summary_call)
+                    .await
+                    .is_ok_and(|response| response.summary.versions.contains(&version.get()));
+                let earlier_latest = EarlierLatest::read(&client, subject.as_str()).await;
+
                 let call =
                     calls::undelete(&subject, version).flag("force", self.force).read_as::<VersionState<'static>>();
-                let state = Self::explained(&client, &subject, version.get(), client.extension(call).await).await?;
-                producers::report(&earlier.compare(&client).await);
+                let state =
+                    Self::explain_failure(&client, &subject, version.get(), client.extension(call).await).await?;
+
+                producers::report(&earlier_latest.compare(&client).await);
                 if was_live {
                     note(&format!(
                         "nothing changes, because version {version} is not deleted; `registrar state` enables a disabled one"
@@ -60,7 +66,7 @@ impl Undelete {
                 self.server.output.members(&state)
             }
             None => {
-                let details = client.extension(summary).await;
+                let details = client.extension(summary_call).await;
                 let details = subject.or_suggest(&client, details).await?;
                 // An older server also lists the versions that were deleted one by one.
                 if details.deleted_with_subject.is_none() {
@@ -84,7 +90,7 @@ impl Undelete {
         if let Err(UndeleteStopped { version, left, error }) =
             undelete_versions(client, subject.as_str(), versions, self.force).await
         {
-            let failed = Self::explained(client, subject, version, Err(error)).await;
+            let failed = Self::explain_failure(client, subject, version, Err(error)).await;
             return failed
                 .map_err(|why| why.exit.because(format!("{why}; still deleted: version {}", plain(&json!(left)))));
         }
@@ -98,7 +104,7 @@ impl Undelete {
         self.server.output.show(&json!({"subject": subject, "versions": versions}), &text)
     }
 
-    async fn explained<T>(
+    async fn explain_failure<T>(
         client: &RegistryClient,
         subject: &SubjectName,
         version: u32,

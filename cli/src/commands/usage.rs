@@ -46,7 +46,7 @@ impl Usage {
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?;
         let subject = self.project.resolver(&client)?.subject(&self.subject, Intent::Read).await?;
-        let usage = whole_usage(&client, &subject, None).await.map_err(explained)?;
+        let usage = whole_usage(&client, &subject, None).await.map_err(explain_missing_usage)?;
         let mut rows = vec![["VERSION", "ID", "STATE", "LAST FETCHED", "BY"].map(String::from)];
         rows.extend(usage.versions.iter().map(|used| {
             [json!(used.version), json!(used.id), state(used), day(used.last_day), json!(users(used))]
@@ -64,7 +64,7 @@ impl Unused {
         let client = self.server.open().await?;
         let from = now().saturating_sub(u64::from(self.days) * DAY_MILLIS);
         let subjects = client.list(calls::subjects().flag("deleted", true).with("subjectPrefix", &self.prefix)).await?;
-        let found = stream::iter(&subjects).map(|subject| self.of_subject(&client, subject, from));
+        let found = stream::iter(&subjects).map(|subject| self.find_unused_versions(&client, subject, from));
         let found: Vec<Value> = found.buffered(SIDE_BY_SIDE).try_concat().await?;
         let mut rows = vec![["SUBJECT", "VERSION", "ID", "STATE", "LAST FETCHED"].map(String::from)];
         rows.extend(found.iter().map(|one| {
@@ -75,12 +75,18 @@ impl Unused {
         Ok(())
     }
 
-    /// A version that was written after `from` has had no time to be fetched, so it does not count.
-    async fn of_subject(&self, client: &RegistryClient, subject: &str, from: u64) -> Result<Vec<Value>, Failure> {
+    /// Returns the versions of a subject that nobody has fetched since `cutoff_millis`, and that no schema refers to. A
+    /// version that was written after the cutoff has had no time to be fetched, so it does not count.
+    async fn find_unused_versions(
+        &self,
+        client: &RegistryClient,
+        subject: &str,
+        cutoff_millis: u64,
+    ) -> Result<Vec<Value>, Failure> {
         let usage = match whole_usage(client, &subject, None).await {
             // It was deleted since the list was read.
             Err(failure) if failure.exit == Exit::NotFound => return Ok(Vec::new()),
-            usage => usage.map_err(explained)?,
+            usage => usage.map_err(explain_missing_usage)?,
         };
 
         if usage.subject != subject {
@@ -88,8 +94,8 @@ impl Unused {
             return Ok(Vec::new());
         }
 
-        // The record lacks the first hours of the day on which it begins.
-        if usage.since.is_none_or(|since| since.saturating_add(DAY_MILLIS) > from) {
+        // Recording must cover the whole period. Its first day does not count, because it lacks the first hours.
+        if usage.since.is_none_or(|since| since.saturating_add(DAY_MILLIS) > cutoff_millis) {
             let since = match usage.since {
                 Some(since) => format!("begins on {}", plain(&day(Some(since)))),
                 None => "has not begun".to_owned(),
@@ -98,13 +104,15 @@ impl Unused {
         }
 
         let mut unused = Vec::new();
-        let is_idle =
-            |used: &&VersionUsage<'_>| used.ts <= from && used.last_day.is_none_or(|day| day + DAY_MILLIS <= from);
-        for used in usage.versions.iter().filter(is_idle) {
-            let referrers = calls::referenced_by(subject, used.version).flag("deleted", true).with("limit", 1);
+        let is_idle = |version_usage: &&VersionUsage<'_>| {
+            version_usage.ts <= cutoff_millis
+                && version_usage.last_day.is_none_or(|day| day + DAY_MILLIS <= cutoff_millis)
+        };
+        for version_usage in usage.versions.iter().filter(is_idle) {
+            let referrers = calls::referenced_by(subject, version_usage.version).flag("deleted", true).with("limit", 1);
             if client.call(referrers).await?.is_empty() {
-                let VersionUsage { version, id, last_day, .. } = used;
-                unused.push(json!({"subject": subject, "version": version, "id": id, "state": state(used), "lastDay": last_day}));
+                let VersionUsage { version, id, last_day, .. } = version_usage;
+                unused.push(json!({"subject": subject, "version": version, "id": id, "state": state(version_usage), "lastDay": last_day}));
             }
         }
         Ok(unused)
@@ -137,7 +145,7 @@ pub(super) async fn warn_of_recent_use(client: &RegistryClient, subject: &Subjec
 }
 
 /// A registrar without the setting answers like a server without the route.
-fn explained(failure: Failure) -> Failure {
+fn explain_missing_usage(failure: Failure) -> Failure {
     if failure.exit != Exit::NeedsRegistrar {
         return failure;
     }

@@ -10,10 +10,11 @@ use crate::review::report::style_within;
 use crate::subjects::{Intent, ProjectFlags, SubjectArgument, no_effect};
 use crate::views::to_json;
 use clap::Args;
+use registrar_api::Validation;
 use registrar_client::calls::rules;
 use registrar_explain::violations::{check_in, refusing};
 use registrar_sources::registered::cause_first;
-use registrar_sources::review::SchemaReport;
+use registrar_sources::review::{Finding, SchemaReport};
 
 #[derive(Debug, Args)]
 #[command(after_help = online(&["registrar validate orders-value order.avsc"]))]
@@ -32,15 +33,16 @@ pub(crate) struct Validate {
 }
 
 impl Validate {
+    /// Asks the registry whether it would accept a schema, and fails if not. It adds the causes of a refusal, or the
+    /// risks of a new version, to the result.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let (subject, body, mut schema) =
             self.schema.request(&client, &self.project, &self.subject, Intent::PredictWrite).await?;
         let result = client.extension(rules::validate(&subject, body).flag("normalize", self.normalize)).await?;
 
-        let is_about_change = result.is_compatible == Some(false)
-            || refusing(&result).any(|violation| check_in(&violation.message).is_some());
-        let report = if is_about_change {
+        let breaks_lint_rule = refusing(&result).any(|violation| check_in(&violation.message).is_some());
+        let refusal_report = if result.is_compatible == Some(false) || breaks_lint_rule {
             hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await)
         } else {
             None
@@ -49,25 +51,10 @@ impl Validate {
         let makes_version = result.is_valid && result.is_new != Some(false);
         let risks = if makes_version { hints::accepted_warnings(schema.warnings().await) } else { Vec::new() };
 
-        // A refusal for the mode or the name has only a message.
-        let message = if result.errors.is_empty() { result.message.as_ref() } else { None };
-        let errors = result.errors.iter().chain(message);
-        let errors = errors.filter(|error| report.is_none() && !registrar_client::quotes_old_schema(error));
-        let errors = errors.map(|error| cause_first(error.clone()).message);
-
-        let risk_report = SchemaReport { warnings: risks.clone(), ..SchemaReport::default() };
-        let warnings =
-            result.warnings.iter().filter(|warning| !report.as_ref().unwrap_or(&risk_report).is_repeated_by(warning));
-        let warnings = warnings.map(|warning| format!("warning: {warning}"));
-        let warnings = warnings.chain(hints::warning_lines(&risks));
-
-        let verdict = result.is_valid.then(|| "the registry would accept the schema".to_owned());
-        let causes = report.iter().flat_map(|report| report.lines(style_within(self.server.output)));
-        let text = lines(errors.map(|error| format!("error: {error}")).chain(causes).chain(warnings).chain(verdict));
-
+        let text = self.describe_result(&result, refusal_report.as_ref(), &risks);
         let mut json = to_json(&result)?;
-        if let Some(report) = &report {
-            json["explanation"] = to_json(report)?;
+        if let Some(refusal_report) = &refusal_report {
+            json["explanation"] = to_json(refusal_report)?;
         }
         if !risks.is_empty() {
             json["risks"] = to_json(&risks)?;
@@ -78,5 +65,35 @@ impl Validate {
             no_effect::note_if_older(&client, &subject, version).await;
         }
         if result.is_valid { Ok(()) } else { Err(Exit::Finding.because("the registry would refuse the schema")) }
+    }
+
+    /// Returns the errors, warnings and verdict as text. A `refusal_report` replaces the registry's errors.
+    fn describe_result(&self, result: &Validation, refusal_report: Option<&SchemaReport>, risks: &[Finding]) -> String {
+        let mut text_lines = Vec::new();
+        if let Some(report) = refusal_report {
+            text_lines.extend(report.lines(style_within(self.server.output)));
+        } else {
+            // A refusal for the mode or the name has only a message.
+            let errors = if result.errors.is_empty() { result.message.as_slice() } else { result.errors.as_slice() };
+            for error in errors {
+                if !registrar_client::quotes_old_schema(error) {
+                    text_lines.push(format!("error: {}", cause_first(error.clone()).message));
+                }
+            }
+        }
+
+        let risk_report = SchemaReport { warnings: risks.to_vec(), ..SchemaReport::default() };
+        let printed_report = refusal_report.unwrap_or(&risk_report);
+        for warning in &result.warnings {
+            if !printed_report.is_repeated_by(warning) {
+                text_lines.push(format!("warning: {warning}"));
+            }
+        }
+        text_lines.extend(hints::warning_lines(risks));
+
+        if result.is_valid {
+            text_lines.push("the registry would accept the schema".to_owned());
+        }
+        lines(text_lines)
     }
 }

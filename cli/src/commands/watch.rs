@@ -75,23 +75,29 @@ impl Watch {
         }
     }
 
-    async fn follow(&self, client: &RegistryClient, hold: u64) -> Result<(), Failure> {
-        let mut saved = match self.cursor_file.as_deref() {
+    /// Prints the feed of changes page by page, and saves the cursor after each page. With `--once` it stops at the end
+    /// of the feed.
+    ///
+    /// Otherwise each request after the first is a long poll, which the server may hold for `hold_seconds`. Only long
+    /// polls are retried during an outage, so a server that never responds fails the command.
+    async fn follow(&self, client: &RegistryClient, hold_seconds: u64) -> Result<(), Failure> {
+        let mut saved_cursor = match self.cursor_file.as_deref() {
             Some(file) => read_cursor(file)?,
             None => None,
         };
-        let mut after = saved.clone();
-        if after.is_none() && self.from != "oldest" {
-            after = Some(self.from.clone());
+        let mut request_cursor = saved_cursor.clone();
+        if request_cursor.is_none() && self.from != "oldest" {
+            request_cursor = Some(self.from.clone());
         }
         let mut has_answered = false;
         let mut is_down = false;
 
         loop {
             let began = Instant::now();
-            let wait = (has_answered && !self.once).then_some(hold);
-            let page = match self.page(client, after.as_deref(), wait).await {
-                Err(failure) if failure.exit == Exit::Unavailable && wait.is_some() => {
+            let is_long_poll = has_answered && !self.once;
+            let wait = is_long_poll.then_some(hold_seconds);
+            let page = match self.page(client, request_cursor.as_deref(), wait).await {
+                Err(failure) if failure.exit == Exit::Unavailable && is_long_poll => {
                     if !is_down {
                         is_down = true;
                         note(&format!("{failure}; trying again"));
@@ -112,17 +118,19 @@ impl Watch {
 
             let Changes { changes, cursor, position, latest } = page.typed;
             if let Some(file) = self.cursor_file.as_deref()
-                && saved.as_ref() != Some(&cursor)
+                && saved_cursor.as_ref() != Some(&cursor)
             {
                 save_cursor(file, &cursor).map_err(|error| format!("cannot write {}: {error}", file.display()))?;
-                saved = Some(cursor.clone());
+                saved_cursor = Some(cursor.clone());
             }
-            after = Some(cursor);
+            request_cursor = Some(cursor);
 
-            if position >= latest && self.once {
+            let is_at_end = position >= latest;
+            if is_at_end && self.once {
                 return Ok(());
             }
-            if position >= latest && changes.is_empty() && wait.is_some() {
+            // The server may have responded at once, so keep a pause between two empty polls.
+            if is_at_end && changes.is_empty() && is_long_poll {
                 sleep_until(began + POLL).await;
             }
         }

@@ -32,51 +32,47 @@ pub(crate) struct Why {
 }
 
 impl Why {
+    /// Prints the recent refused requests of a subject with their causes. Notes follow on how to create a missing
+    /// subject, on its encryption, and on refused imports.
     pub(crate) async fn run(self) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
         let project = self.project.project()?;
-        let names = SubjectResolver::new(&client, &project).as_clients_send(&self.subject).await?;
-        let (subject, found) = first_with_refusals(&client, names).await?;
+        let candidate_names = SubjectResolver::new(&client, &project).as_clients_send(&self.subject).await?;
+        let (subject, response) = first_with_refusals(&client, candidate_names).await?;
 
         if let Some(id) = &self.schema {
-            let schema = found.refusals.iter().find(|one| one.id == *id).and_then(RefusedRequest::schema);
-            let schema = schema
-                .ok_or_else(|| Exit::NotFound.because(format!("no schema is kept of a request {id} for {subject}")))?;
-
-            // With a final line feed, a descriptor would be no base64 any more.
-            let is_descriptor =
-                schema.schema_type == SchemaType::Protobuf.name() && !schema.schema.contains(char::is_whitespace);
-            if is_descriptor && matches!(self.server.output, Output::Table) && !self.server.output.is_for_person() {
-                return write_out(schema.schema.as_bytes());
-            }
-            return super::get::show_text(self.server.output, &json!(schema), &schema.schema);
+            return self.print_refused_schema(&subject, &response.refusals, id);
         }
 
-        let mut entries = Vec::new();
-        let mut text = Vec::new();
+        let mut json_entries = Vec::new();
+        let mut text_lines = Vec::new();
         let review = Review::new(&Terminal::Normal);
-        for refused in &found.refusals {
+        for refused in &response.refusals {
             let RefusedRequest { id, operation, principal, error_code, count, .. } = refused;
             let time = date_time(refused.ts).unwrap_or_default();
-            text.push(format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}"));
+            text_lines
+                .push(format!("{id}: {operation} by {principal}, error {error_code}, count {count}, last at {time}"));
             let (causes, report) =
-                explained(&client, &subject, refused, &review, style_within(self.server.output)).await;
-            text.extend(causes.iter().map(|line| format!("  {line}")));
+                explain_refusal(&client, &subject, refused, &review, style_within(self.server.output)).await;
+            text_lines.extend(causes.iter().map(|line| format!("  {line}")));
 
             let mut entry = json!(refused);
             entry["causes"] = causes.into();
             entry["explanation"] = json!(report);
-            entries.push(entry);
+            json_entries.push(entry);
         }
 
-        let steps = absent::steps(&client, project, &subject, &found.refusals).await;
-        if entries.is_empty() {
-            let hint =
-                if steps.is_empty() { "; give the name as the client has sent it, such as TOPIC-value" } else { "" };
-            text.push(format!("no refusal is known for {subject}{hint}"));
+        let creation_steps = absent::steps(&client, project, &subject, &response.refusals).await;
+        if json_entries.is_empty() {
+            let hint = if creation_steps.is_empty() {
+                "; give the name as the client has sent it, such as TOPIC-value"
+            } else {
+                ""
+            };
+            text_lines.push(format!("no refusal is known for {subject}{hint}"));
         }
-        self.server.output.show(&entries.into(), &lines(text))?;
-        steps.print();
+        self.server.output.show(&json_entries.into(), &lines(text_lines))?;
+        creation_steps.print();
 
         let encryption = encryption_reminder(&client.typed(), &Subject::parse(&subject)).await;
         if let Some(reminder) = hints::or_noted("whether the subject encrypts", encryption) {
@@ -88,14 +84,30 @@ impl Why {
             note(&line);
         }
 
-        if !found.stored && found.alone && found.refusals.is_empty() && steps.is_empty() {
+        // Unless refusals are stored in the table, each process remembers only its own.
+        if !response.stored && response.alone && response.refusals.is_empty() && creation_steps.is_empty() {
             note("the server knows only the refusals since its start");
-        } else if !found.stored && !found.alone {
+        } else if !response.stored && !response.alone {
             note(
                 "this is what one process has seen since its start; several servers need REGISTRAR_STORE_REFUSALS=true, and a stack needs StoreRefusals",
             );
         }
         Ok(())
+    }
+
+    /// Prints the schema that the refused request with this id has sent.
+    fn print_refused_schema(&self, subject: &str, refusals: &[RefusedRequest], id: &str) -> Result<(), Failure> {
+        let schema = refusals.iter().find(|refused| refused.id == id).and_then(RefusedRequest::schema);
+        let schema = schema
+            .ok_or_else(|| Exit::NotFound.because(format!("no schema is kept of a request {id} for {subject}")))?;
+
+        // With a final line feed, a descriptor would be no base64 any more.
+        let is_descriptor =
+            schema.schema_type == SchemaType::Protobuf.name() && !schema.schema.contains(char::is_whitespace);
+        if is_descriptor && matches!(self.server.output, Output::Table) && !self.server.output.is_for_person() {
+            return write_out(schema.schema.as_bytes());
+        }
+        super::get::show_text(self.server.output, &json!(schema), &schema.schema)
     }
 }
 
@@ -119,7 +131,7 @@ async fn first_with_refusals(
     Ok((first.to_string(), found?))
 }
 
-async fn explained(
+async fn explain_refusal(
     client: &RegistryClient,
     subject: &str,
     refused: &RefusedRequest,

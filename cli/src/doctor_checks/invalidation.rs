@@ -56,6 +56,8 @@ pub(super) async fn check_deletion(scratch: &ScratchContext<'_>) -> Result<Check
     Ok(CheckOutcome::Passed("a cached version is gone as soon as it is deleted".to_owned()))
 }
 
+/// Checks that a revoked API key is refused at once. It reads a version with the temporary key until the response is
+/// cached, revokes the key, and reads again.
 pub(super) async fn check_revocation(
     scratch: &ScratchContext<'_>,
     key: &ScratchKey,
@@ -66,8 +68,9 @@ pub(super) async fn check_revocation(
         (ScratchKey::Unavailable(why), _) => return Ok(CheckOutcome::left_out(why)),
         _ => return Ok(CheckOutcome::left_out("the registry does not require authentication")),
     };
-    let verdict = scratch.probe.permissions(Action::ReadServer, "").await?;
-    if matches!(verdict, Permissions::Judged(verdict) if verdict.reasons.iter().any(|reason| reason == Explanation::REPORT_ONLY))
+    let permissions = scratch.probe.permissions(Action::ReadServer, "").await?;
+    if let Permissions::Judged(verdict) = &permissions
+        && verdict.reasons.iter().any(|reason| reason == Explanation::REPORT_ONLY)
     {
         return Ok(CheckOutcome::left_out("access is report-only, so no key is refused"));
     }
@@ -77,7 +80,7 @@ pub(super) async fn check_revocation(
         client.map_err(|failure| Problem::new(failure.into(), "the profile: it cannot be used with an API key"))?;
     let reader = DoctorClient::new(&client);
 
-    let read = match cache_version(scratch, &reader, COMMON).await {
+    let cached_read = match cache_version(scratch, &reader, COMMON).await {
         Err(problem) if problem.code() == Some(ErrorCode::Forbidden) => {
             return Ok(CheckOutcome::left_out("a custom policy does not let the temporary key read"));
         }
@@ -85,17 +88,17 @@ pub(super) async fn check_revocation(
         Err(problem) if problem.error().is_denied() && !caller.principal.starts_with("key:") => {
             return Ok(CheckOutcome::left_out("the API does not accept API keys"));
         }
-        read => read?,
+        cached_read => cached_read?,
     };
 
     scratch.revoke_key().await?;
-    // Only once, because a server slows down an address that keeps sending wrong credentials.
-    match reader.call(read).await {
+    // Read only once, because a server slows down an address that keeps sending wrong credentials.
+    match reader.call(cached_read).await {
         Err(problem) if problem.error().is_denied() => {
             Ok(CheckOutcome::Passed("a key is refused as soon as it is revoked, even for a cached version".to_owned()))
         }
         Err(problem) => Err(problem),
-        // No failure, because the operator may have chosen this delay.
+        // This is only a warning, because the operator may have chosen this delay.
         Ok(_) => Ok(CheckOutcome::Warning(
             "a revoked key is still accepted; the cause is REGISTRAR_ACCESS_CACHE_SECONDS, \
              REGISTRAR_MAX_STALENESS_SECONDS or a cache in the gateway"

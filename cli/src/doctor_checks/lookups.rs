@@ -41,6 +41,7 @@ pub(super) async fn check_lookup(scratch: &ScratchContext<'_>) -> Result<CheckOu
     Ok(CheckOutcome::Passed("registered schemas are found by their text".to_owned()))
 }
 
+/// Checks on a temporary subject that a compatible schema passes, and that an incompatible one is refused.
 pub(super) async fn check_compatibility(scratch: &ScratchContext<'_>) -> Result<CheckOutcome, Problem> {
     const NAME: &str = "compatibility";
     let subject = scratch.named(NAME);

@@ -29,7 +29,8 @@ pub(super) fn cheapest() -> Call<Vec<String>> {
     calls::subjects().with("limit", 1)
 }
 
-/// Returns whether the registry can be used.
+/// Runs the checks that only read, and adds their outcomes to the report. If the URL lists several addresses,
+/// `addresses` has a client for each. Returns `false` if the first request fails, so that no other check can run.
 pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient], report: &mut DoctorReport) -> bool {
     let began = Instant::now();
     let response = match probe.respond(&cheapest()).await {
@@ -39,30 +40,30 @@ pub(super) async fn check(probe: &DoctorClient<'_>, addresses: &[RegistryClient]
             return report.add(if is_tls { "TLS" } else { "reachability" }, Err(problem));
         }
     };
-    let first = began.elapsed();
+    let first_latency = began.elapsed();
 
     let one_of = if addresses.is_empty() { "" } else { "one of " };
     report.note("reachability", CheckOutcome::Passed(format!("{one_of}{} responds", probe.urls())));
     report.note("TLS", tls(&probe.urls()));
 
     if let Err(problem) = probe.read(&cheapest(), &response) {
-        let is_of_registry = problem.error().is_denied() && problem.body.is_some();
-        return report.add(if is_of_registry { "credentials" } else { "registry" }, Err(problem));
+        let is_denied_by_registry = problem.error().is_denied() && problem.body.is_some();
+        return report.add(if is_denied_by_registry { "credentials" } else { "registry" }, Err(problem));
     }
     report.note("registry", CheckOutcome::Passed("it reads its storage".to_owned()));
 
     for address in addresses {
-        report.add("address", alone(&DoctorClient::new(address)).await);
+        report.add("address", check_single_address(&DoctorClient::new(address)).await);
     }
     report.add("credentials", credentials(probe).await);
     report.add("permissions", permissions(probe).await);
     report.add("paths", paths(probe).await);
-    report.add("read latency", latency(probe, first).await);
+    report.add("read latency", latency(probe, first_latency).await);
     true
 }
 
 /// A client passes over an address that fails, so the other checks cannot see it.
-async fn alone(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
+async fn check_single_address(probe: &DoctorClient<'_>) -> Result<CheckOutcome, Problem> {
     match probe.call(cheapest()).await {
         Ok(_) => Ok(CheckOutcome::Passed(format!("{} reads its storage", probe.urls()))),
         Err(problem) => Err(Problem { seen: format!("{}: {}", probe.urls(), problem.seen), ..problem }),

@@ -18,6 +18,11 @@ const NOT_DELIVERED: &str = "on AWS, a log line can take 10 minutes to arrive; i
      KeyUse does not pass the read function's log to the write function, or the read function's role may not write its \
      log; a process also stores only 500 KB of refusals an hour";
 
+/// Checks that `registrar why` can see a refusal: it looks up a schema that was never registered, and then lists the
+/// refusals.
+///
+/// A single server lists them from its memory at once. Several processes share them through the table, so the check
+/// polls for up to `timeout`.
 pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Result<CheckOutcome, Problem> {
     let probe = scratch.probe;
     let subject = scratch.named("unregistered");
@@ -50,8 +55,8 @@ pub(super) async fn check(scratch: &ScratchContext<'_>, timeout: Duration) -> Re
     }
 
     let began = Instant::now();
-    let list = calls::refusals(&subject).flag("stored", needs_table);
-    while !probe.call(list.clone()).await?.refusals.iter().any(RefusedRequest::is_miss) {
+    let list_call = calls::refusals(&subject).flag("stored", needs_table);
+    while !probe.call(list_call.clone()).await?.refusals.iter().any(RefusedRequest::is_miss) {
         if !needs_table {
             return Err(Problem::wrong("a refused lookup is not listed", TWO_REGISTRIES));
         }

@@ -180,7 +180,7 @@ impl<'a> ScratchContext<'a> {
     }
 
     /// A registry that ignores the prefix lists other subjects too.
-    async fn listed(&self) -> Result<Vec<String>, Problem> {
+    async fn list_subjects(&self) -> Result<Vec<String>, Problem> {
         self.probe.call(calls::subjects().with("subjectPrefix", self.named("")).flag("deleted", true)).await
     }
 
@@ -194,34 +194,25 @@ impl<'a> ScratchContext<'a> {
         Ok(outcome)
     }
 
+    /// Permanently deletes the subjects of the scratch context, checks that they are gone, and deletes the context.
     async fn remove_context(&self) -> Result<CheckOutcome, Problem> {
         let mut subjects = self.subjects.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        // If a gateway rewrites names, the registry has other subjects than those that were sent.
-        let listed = self.listed().await?;
+        // If a gateway rewrites names, the registry has other subjects than those that were sent. So its list is
+        // preferred, unless it has ignored the prefix and lists real subjects too.
+        let listed_subjects = self.list_subjects().await?;
         let is_scratch = |subject: &String| subject.starts_with(&self.named(""));
-        if listed.iter().all(is_scratch) {
-            subjects = listed.into_iter().collect();
+        if listed_subjects.iter().all(is_scratch) {
+            subjects = listed_subjects.into_iter().collect();
         }
 
+        // Referrers come first, because a schema cannot be deleted while another refers to it.
         let mut subjects = Vec::from_iter(subjects);
         subjects.sort_by_key(|subject| !subject.starts_with(&self.named(REFERRER)));
         for subject in subjects {
-            for permanent in [false, true] {
-                match self.probe.call(calls::delete_subject(&subject).flag("permanent", permanent)).await {
-                    Err(problem)
-                        if !matches!(
-                            problem.code(),
-                            Some(ErrorCode::SubjectNotFound | ErrorCode::SubjectSoftDeleted)
-                        ) =>
-                    {
-                        return Err(problem);
-                    }
-                    _ => {}
-                }
-            }
+            self.delete_permanently(&subject).await?;
         }
 
-        if let Some(subject) = self.listed().await?.into_iter().find(is_scratch) {
+        if let Some(subject) = self.list_subjects().await?.into_iter().find(is_scratch) {
             return Err(Problem::wrong(format!("{subject} is still listed after its delete"), FRONT_KEEPS));
         }
 
@@ -238,5 +229,18 @@ impl<'a> ScratchContext<'a> {
             "{} is removed; audit events, refusals and changes in a feed remain",
             self.context
         )))
+    }
+
+    /// Sends the soft delete and then the permanent one. A subject that is already deleted is no error.
+    async fn delete_permanently(&self, subject: &str) -> Result<(), Problem> {
+        for permanent in [false, true] {
+            let call = calls::delete_subject(subject).flag("permanent", permanent);
+            if let Err(problem) = self.probe.call(call).await
+                && !matches!(problem.code(), Some(ErrorCode::SubjectNotFound | ErrorCode::SubjectSoftDeleted))
+            {
+                return Err(problem);
+            }
+        }
+        Ok(())
     }
 }

@@ -58,6 +58,8 @@ async fn open(browser: &mut Browser<'_>, key: &ScratchKey) -> Result<CheckOutcom
     Ok(CheckOutcome::Passed(format!("{path} opens, with its stylesheet and script")))
 }
 
+/// Checks that the web UI can read and write the table. It signs in, opens the pages of a scratch subject, deletes the
+/// subject through its form, and asks the API whether it is gone.
 async fn submit_forms(
     scratch: &ScratchContext<'_>,
     browser: &mut Browser<'_>,
@@ -79,9 +81,9 @@ async fn submit_forms(
 
     scratch.register("web-ui", "web UI").await?;
     let subject = scratch.named("web-ui");
-    let of_context = encode_form(&[("context", &scratch.context)]);
-    let of_subject = encode_form(&[("subject", &subject)]);
-    for (path, query) in [(START, &of_context), (SUBJECT, &of_subject), (DELETE, &of_subject)] {
+    let context_query = encode_form(&[("context", &scratch.context)]);
+    let subject_query = encode_form(&[("subject", &subject)]);
+    for (path, query) in [(START, &context_query), (SUBJECT, &subject_query), (DELETE, &subject_query)] {
         let page = browser.get(&format!("{path}?{query}")).await?;
         if page.status() == StatusCode::FORBIDDEN && is_page(&page) {
             return Ok(CheckOutcome::LeftOut(format!("a custom policy does not let the temporary key open {path}")));

@@ -23,6 +23,7 @@ pub(super) const TWO_REGISTRIES: &str = "the gateway or the region: a cache, a r
      REGISTRAR_MAX_STALENESS_SECONDS allows old responses";
 pub(super) const FRONT_RECODES: &str = "the gateway: it changes bodies; a REST API needs the binary media type */*";
 
+/// Runs the checks that write, in a scratch context. It removes that context afterwards, even after Ctrl-C.
 pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, report: &mut DoctorReport) {
     let scratch = match ScratchContext::prepare(probe).await {
         Ok(scratch) => scratch,
@@ -32,7 +33,7 @@ pub(super) async fn check(probe: &DoctorClient<'_>, extras: &OptionalChecks, rep
         }
     };
 
-    // Outside the future, which may first be polled when a write is already on its way.
+    // Listen for signals now. The future below may first be polled when a write is already on its way.
     let signals = Signals::new();
     let interrupted = async {
         match signals {
@@ -65,14 +66,15 @@ pub(super) fn is_chosen_limit(problem: &Problem) -> bool {
 }
 
 impl ScratchContext<'_> {
+    /// Runs each check that writes, and adds its outcome to the report.
     async fn check_all(&self, extras: &OptionalChecks, report: &mut DoctorReport) {
         if !report.add("write latency", self.latency().await) {
             report.note("the other checks", CheckOutcome::left_out("they need a registration that succeeds"));
             return;
         }
 
-        // Not earlier, because the write function of a new stack turns the feed on when it first starts.
-        let cursor = feed::end(self.probe).await;
+        // Read the cursor after the first write: the write function of a new stack turns the feed on when it starts.
+        let feed_cursor = feed::end(self.probe).await;
 
         report.add("read-your-writes", self.read_your_writes().await);
         report.add("encoded subjects", self.encoded_subjects().await);
@@ -93,9 +95,9 @@ impl ScratchContext<'_> {
             );
         }
 
-        match cursor {
-            Ok(Some(cursor)) => {
-                feed::check(self.probe, cursor, &self.named(TWO_VERSIONS), extras.patience, report).await;
+        match feed_cursor {
+            Ok(Some(feed_cursor)) => {
+                feed::check(self.probe, feed_cursor, &self.named(TWO_VERSIONS), extras.patience, report).await;
             }
             Ok(None) => report.note("feed", CheckOutcome::left_out("it is off (REGISTRAR_CHANGES; on AWS, Changes)")),
             Err(problem) if problem.error().is_denied() => {
@@ -104,7 +106,7 @@ impl ScratchContext<'_> {
             Err(problem) => report.note("feed", CheckOutcome::Failed(problem)),
         }
 
-        // Before the clean-up, so that there are schemas to list.
+        // This runs before the clean-up, so that there are schemas to list.
         if let Some(idle) = &extras.idle {
             report.add("idle", idle.check(self.probe).await);
         } else {

@@ -22,16 +22,18 @@ impl AliasFlag {
         self.check_members(client, subject, &["alias"]).await
     }
 
-    /// The same for a DEK, which has an alias of its own.
+    /// Like [`Self::check`], but the option `aliasForDeks` takes precedence over `alias`.
     pub(crate) async fn check_for_deks(&self, client: &RegistryClient, subject: &SubjectName) -> Result<(), Failure> {
         self.check_members(client, subject, &["aliasForDeks", "alias"]).await
     }
 
+    /// Fails if the subject is an alias, or may be one, unless `--follow-alias` is set. `alias_options` names the
+    /// options of the subject's configuration that can hold an alias. The first one that is set counts.
     async fn check_members(
         &self,
         client: &RegistryClient,
         subject: &SubjectName,
-        members: &[&str],
+        alias_options: &[&str],
     ) -> Result<(), Failure> {
         let config = match client.typed().call(calls::setting(Setting::Config, subject)).await {
             Ok(config) => config,
@@ -50,18 +52,21 @@ impl AliasFlag {
             }
         };
 
-        let named = Subject::parse(&subject.to_string());
-        let alias = members.iter().find_map(|&member| config[member].as_str().filter(|alias| !alias.is_empty()));
-        match alias.map(|alias| named.alias_target(alias)).filter(|target| *target != named) {
-            None => Ok(()),
-            Some(target) if self.follow_alias => {
-                note(&format!("{subject} is an alias, so this acts on {target}"));
-                Ok(())
-            }
-            Some(target) => Err(Exit::Usage.because(format!(
-                "{subject} is an alias of {target}, so nothing is changed; name {target} or add --follow-alias. The alias itself is a \
-                 part of the configuration of {subject}"
-            ))),
+        let given_subject = Subject::parse(&subject.to_string());
+        let alias = alias_options.iter().find_map(|&option| config[option].as_str().filter(|alias| !alias.is_empty()));
+        let Some(alias) = alias else { return Ok(()) };
+        let target = given_subject.alias_target(alias);
+        if target == given_subject {
+            return Ok(());
         }
+
+        if self.follow_alias {
+            note(&format!("{subject} is an alias, so this acts on {target}"));
+            return Ok(());
+        }
+        Err(Exit::Usage.because(format!(
+            "{subject} is an alias of {target}, so nothing is changed; name {target} or add --follow-alias. The alias itself is a \
+             part of the configuration of {subject}"
+        )))
     }
 }

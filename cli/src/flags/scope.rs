@@ -30,6 +30,8 @@ pub(crate) struct ScopeFlags {
 }
 
 impl ScopeFlags {
+    /// Runs `config` or `mode` for a subject or context. It writes `change`, if there is one, or with `--reset` removes
+    /// the setting. Then it prints the setting that is in force. The empty scope is the default context.
     pub(crate) async fn change_and_show(
         &self,
         setting: Setting,
@@ -37,49 +39,32 @@ impl ScopeFlags {
         force: bool,
     ) -> Result<(), Failure> {
         let client = self.server.open().await?.uncounted();
-        let changes = self.reset || change.is_some();
-        let intent = if changes { Intent::Change } else { Intent::Read };
+        let is_write = self.reset || change.is_some();
+        let intent = if is_write { Intent::Change } else { Intent::Read };
         let subject = self.project.resolver(&client)?.subject_or_scope(self.subject.as_ref(), intent).await?;
 
-        let parsed = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
-        let scope = parsed.to_string();
-        let name = parsed.name();
-        let intended_flag = if changes { None } else { missing_flag(name) };
+        let scope = Subject::parse(subject.as_ref().map_or("", SubjectName::as_str));
+        let scope_name = scope.to_string();
         let sets_alias = change.as_ref().is_some_and(|change| change["alias"].is_string());
         let prepares_import = change.as_ref().is_some_and(|change| change["mode"] == "IMPORT");
 
-        let clears_all_contexts = prepares_import && !force && scope.is_empty();
+        // This switch to IMPORT can delete subjects, so list them first, to name the deleted ones afterwards.
+        let clears_all_contexts = prepares_import && !force && scope_name.is_empty();
         let earlier_subjects = if clears_all_contexts { Some(EarlierSubjects::read(&client).await) } else { None };
-        let encryption = if changes && setting == Setting::Config {
-            Box::pin(EarlierEncryption::read(&client, &parsed, change.as_ref())).await
-        } else {
-            None
-        };
-        if self.reset {
-            client.call(calls::reset(setting, &scope)).await?;
-        } else if let Some(change) = change.clone() {
-            let contracts = EarlierContracts::read(&client, &parsed, &change).await;
-            write(&client, setting, &scope, change, force).await?;
-            if let Some(contracts) = contracts {
-                contracts.report(&client).await;
-            }
-        }
-        if let Some(encryption) = encryption {
-            Box::pin(encryption.report(&client, &parsed)).await;
+        if is_write {
+            Box::pin(self.apply_change(&client, setting, &scope, change.as_ref(), force)).await?;
         }
 
-        // A registrar follows every mode that it accepts.
-        if change.as_ref().is_some_and(freeze::is_frozen) && in_force::is_registrar(&client).await != Ok(true) {
-            freeze::confirm(&client, &parsed).await?;
-        }
+        let setting_in_force =
+            in_force::show(&client, setting, &scope, self.server.output, is_write && !self.reset).await?;
 
-        let answer = in_force::show(&client, setting, &parsed, self.server.output, changes && !self.reset).await?;
-        if changes && parsed.is_context() {
-            let context = parsed.context();
-            ContextSetting { client: &client, setting, context, change: change.as_ref(), in_force: &answer }
+        // The rest warns if the command has probably not done what was meant.
+        if is_write && scope.is_context() {
+            let context = scope.context();
+            ContextSetting { client: &client, setting, context, change: change.as_ref(), in_force: &setting_in_force }
                 .note_missed()
                 .await;
-        } else if change.is_some() && !sets_alias && reach::note_if_alias(&client, setting, &parsed).await {
+        } else if change.is_some() && !sets_alias && reach::note_if_alias(&client, setting, &scope).await {
             return Ok(());
         }
 
@@ -89,20 +74,51 @@ impl ScopeFlags {
             return Ok(());
         }
 
-        let may_miss = if scope.is_empty() { changes && subject.is_none() } else { !(self.reset || prepares_import) };
-        if let Some(flag) = intended_flag {
-            let context = if parsed.context().is_default() {
-                String::new()
-            } else {
-                format!(" {}", parsed.context().qualified())
-            };
-            alert(&format!(
-                "nothing is changed: {name} is read as the name of a subject; to set it, run `registrar {flag} {name}{context}`"
-            ));
-        } else if matches!(name, "set" | "get") {
-            note(&format!("{name} is read as the name of a subject; for the whole context, leave that word out"));
-        } else if may_miss && answer["alias"].as_str().is_none_or(str::is_empty) {
-            no_effect::note_reach_of_setting(&client, &scope).await;
+        if note_misread_subject(&scope, is_write) {
+            return Ok(());
+        }
+
+        let may_be_wrong_scope =
+            if scope_name.is_empty() { is_write && subject.is_none() } else { !(self.reset || prepares_import) };
+        let is_alias = setting_in_force["alias"].as_str().is_some_and(|alias| !alias.is_empty());
+        if may_be_wrong_scope && !is_alias {
+            no_effect::note_reach_of_setting(&client, &scope_name).await;
+        }
+        Ok(())
+    }
+
+    /// Writes or resets the setting. It reads the rules before and after, to warn of the effects on producers.
+    async fn apply_change(
+        &self,
+        client: &RegistryClient,
+        setting: Setting,
+        scope: &Subject,
+        change: Option<&Value>,
+        force: bool,
+    ) -> Result<(), Failure> {
+        let scope_name = scope.to_string();
+        let encryption = if setting == Setting::Config {
+            Box::pin(EarlierEncryption::read(client, scope, change)).await
+        } else {
+            None
+        };
+
+        if self.reset {
+            client.call(calls::reset(setting, &scope_name)).await?;
+        } else if let Some(change) = change {
+            let contracts = EarlierContracts::read(client, scope, change).await;
+            write(client, setting, &scope_name, change.clone(), force).await?;
+            if let Some(contracts) = contracts {
+                contracts.report(client).await;
+            }
+        }
+        if let Some(encryption) = encryption {
+            Box::pin(encryption.report(client, scope)).await;
+        }
+
+        // Another product may store a read-only mode and ignore it. A registrar follows every mode that it accepts.
+        if change.is_some_and(freeze::is_frozen) && in_force::is_registrar(client).await != Ok(true) {
+            freeze::confirm(client, scope).await?;
         }
         Ok(())
     }
@@ -146,6 +162,25 @@ async fn refuse_unknown(client: &RegistryClient, members: &Map<String, Value>) -
         "nothing is changed, because the registry has no option {}; check the spelling, or put a property of your own into defaultMetadata",
         unknown.join(", ")
     )))
+}
+
+/// Warns if the subject's name was probably meant as a value or a verb, as in `registrar config FULL`. Returns whether
+/// it has warned.
+fn note_misread_subject(scope: &Subject, is_write: bool) -> bool {
+    let name = scope.name();
+    if !is_write && let Some(flag) = missing_flag(name) {
+        let context =
+            if scope.context().is_default() { String::new() } else { format!(" {}", scope.context().qualified()) };
+        alert(&format!(
+            "nothing is changed: {name} is read as the name of a subject; to set it, run `registrar {flag} {name}{context}`"
+        ));
+        return true;
+    }
+    if matches!(name, "set" | "get") {
+        note(&format!("{name} is read as the name of a subject; for the whole context, leave that word out"));
+        return true;
+    }
+    false
 }
 
 /// The command and flag that take this word as their value.

@@ -38,15 +38,19 @@ pub(crate) struct Submission {
 }
 
 impl Submission {
-    /// Reads the schema, hands it to `send` with the flag `--normalize`, and prints the id in the response. `send` also
-    /// returns what it has printed, so that the warnings of the response do not repeat that.
+    /// Runs `register` or `lookup`: it reads the schema file, sends it, and prints the id, version and guid. A refusal
+    /// or a failed lookup is explained.
+    ///
+    /// `send_request` gets the schema and the value of `--normalize`. It returns the response and the report that it
+    /// has printed, so that no warning appears twice.
     pub(crate) async fn send(
         self,
         intent: Intent,
-        send: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<(Value, SchemaReport), Error>,
+        send_request: impl AsyncFnOnce(&mut push::Submission<'_>, bool) -> Result<(Value, SchemaReport), Error>,
     ) -> Result<(), Failure> {
-        let named = self.subject.or(self.subject_flag).zip(self.file.or(self.file_flag));
-        let (subject, file) = named.ok_or_else(|| Exit::Usage.because("give a subject and a file"))?;
+        let (Some(subject), Some(file)) = (self.subject.or(self.subject_flag), self.file.or(self.file_flag)) else {
+            return Err(Exit::Usage.because("give a subject and a file"));
+        };
 
         let search = self.sources.search(Some(&file), &[])?;
         let client = self.sources.server.open().await?;
@@ -54,8 +58,8 @@ impl Submission {
         let mut schema =
             push::Submission::new(&client, &search, &subject, &file, &self.references, &Terminal::Normal).await?;
 
-        let (answer, printed) = match send(&mut schema, self.normalize).await {
-            Ok(answer) => answer,
+        let (response, printed_report) = match send_request(&mut schema, self.normalize).await {
+            Ok(response) => response,
             Err(error) if hints::has_findings(&error) => {
                 let report = hints::or_noted("the causes", Box::pin(schema.refusal(self.normalize)).await);
                 if let (Some(report), Output::Json) = (&report, self.sources.server.output) {
@@ -76,14 +80,15 @@ impl Submission {
             }
         };
 
-        for warning in answer["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
-            if !printed.is_repeated_by(warning) {
+        for warning in response["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+            if !printed_report.is_repeated_by(warning) {
                 note(&format!("warning: {warning}"));
             }
         }
 
+        // A registration can succeed without doing what was meant.
         if intent == Intent::SendFile
-            && let Some(version) = answer["version"].as_u64().and_then(|version| version.try_into().ok())
+            && let Some(version) = response["version"].as_u64().and_then(|version| version.try_into().ok())
         {
             no_effect::note_if_older(&client, &subject, version).await;
             if version == 1 {
@@ -95,6 +100,6 @@ impl Submission {
                 }
             }
         }
-        self.sources.server.output.show(&answer, &facts(&answer, ["id", "version", "guid"]))
+        self.sources.server.output.show(&response, &facts(&response, ["id", "version", "guid"]))
     }
 }

@@ -201,7 +201,10 @@ impl<'a> Decoder<'a> {
         }
     }
 
-    /// Returns `None` if the prefix is cut off.
+    /// Finds the schema and the payload of a record's key or value. Returns `None` if its prefix is cut off.
+    ///
+    /// A message is bare, or has the prefix of AWS Glue, or names its schema in Confluent's prefix or in a Kafka
+    /// header. Flags that override the framing or the schema apply only to values.
     fn open<'m>(
         &mut self,
         bytes: &'m [u8],
@@ -212,36 +215,43 @@ impl<'a> Decoder<'a> {
         'a: 'm,
     {
         let flags = self.flags;
-        let chosen = &self.catalog.flags;
+        let schema_flags = &self.catalog.flags;
         let header = if is_key { header } else { header.or(flags.header.as_deref()) };
 
-        let (named, content) = if flags.bare && !is_key {
-            (
-                SchemaSelector::Value(chosen.key(None)),
-                FramedPayload::Frame(Frame::bare(bytes, flags.message_type.as_deref())),
-            )
+        let (selector, content) = if flags.bare && !is_key {
+            let frame = Frame::bare(bytes, flags.message_type.as_deref());
+            (SchemaSelector::Value(schema_flags.key(None)), FramedPayload::Frame(frame))
         } else if header.is_none() && bytes.first() == Some(&glue::MAGIC) {
-            let Some(opened) = glue::open(bytes)? else { return Ok(None) };
-            let named = if chosen.is_chosen() && !is_key {
-                SchemaSelector::Value(chosen.key(None))
+            let Some(payload) = glue::open(bytes)? else { return Ok(None) };
+            let selector = if schema_flags.is_chosen() && !is_key {
+                SchemaSelector::Value(schema_flags.key(None))
             } else {
-                SchemaSelector::Glue(opened.uuid)
+                SchemaSelector::Glue(payload.uuid)
             };
-            (named, FramedPayload::Glue(opened))
+            (selector, FramedPayload::Glue(payload))
         } else {
-            let (key, frame) = match Frame::read(bytes, header) {
-                Err(error) if error.is_cut_off() && header.is_none() => return Ok(None),
-                read => read.map_err(|error| self.origin.guessed(unfit(error), header.map_or(bytes, |_| &[])))?,
+            let (id_or_guid, frame) = match Frame::read(bytes, header) {
+                Ok(framed) => framed,
+                Err(error) if header.is_some() => return Err(self.origin.guessed(unfit(error), &[])),
+                Err(error) if error.is_cut_off() => return Ok(None),
+                Err(error) => return Err(self.origin.guessed(unfit(error), bytes)),
             };
-            (
-                if is_key { SchemaSelector::Key(key) } else { SchemaSelector::Value(chosen.key(Some(key))) },
-                FramedPayload::Frame(frame),
-            )
+            let selector = if is_key {
+                SchemaSelector::Key(id_or_guid)
+            } else {
+                SchemaSelector::Value(schema_flags.key(Some(id_or_guid)))
+            };
+            (selector, FramedPayload::Frame(frame))
         };
-        let has_id = header.is_none() && bytes.first() == Some(&0) && !chosen.is_chosen();
-        let schema = self.catalog.get(named).map_err(|failure| {
-            if has_id && failure.exit == Exit::NotFound { self.origin.guessed(failure, bytes) } else { failure }
-        })?;
+
+        // An unknown id may mean that the first bytes are no prefix at all, so the error guesses what they are.
+        let is_id_from_prefix = header.is_none() && bytes.first() == Some(&0) && !schema_flags.is_chosen();
+        let schema = match self.catalog.get(selector) {
+            Err(failure) if is_id_from_prefix && failure.exit == Exit::NotFound => {
+                return Err(self.origin.guessed(failure, bytes));
+            }
+            result => result?,
+        };
         Ok(Some(ResolvedMessage { schema, content }))
     }
 

@@ -70,7 +70,9 @@ fn is_of_other_topic(subject: &Subject, topic: &str) -> bool {
     subject.name().rsplit_once('-').is_some_and(|(prefix, _)| prefix != topic)
 }
 
-/// Judges an id that belongs to `owner`, and not to the subject of its topic.
+/// Decides whether to decode a record whose schema id belongs to the subject `owner`, and not to `subject`, which is
+/// its topic's. It fails if the two are in different contexts: each context counts its own ids, so the schema may be
+/// unrelated. Otherwise it warns at most.
 async fn check_other_owner(
     client: &RegistryClient,
     topic: &str,
@@ -79,7 +81,7 @@ async fn check_other_owner(
     id: SchemaId,
 ) -> Result<(), Failure> {
     // A registry looks for a subject in the other contexts too.
-    let expected = match client.typed().call(calls::version(subject, "latest")).await.map_err(Failure::from) {
+    let topic_subject = match client.typed().call(calls::version(subject, "latest")).await.map_err(Failure::from) {
         Ok(latest) => Subject::parse(&latest.subject),
         Err(failure) if matches!(failure.exit, Exit::NotFound | Exit::Denied) => {
             if is_of_other_topic(owner, topic) {
@@ -94,15 +96,15 @@ async fn check_other_owner(
     };
 
     let id = id.get();
-    if expected.context() != owner.context() {
+    if topic_subject.context() != owner.context() {
         return Err(Exit::NotFound.because(format!(
-            "the topic's subject {expected} has no id {id}; it may have been deleted permanently. The id {id} of {owner} is in \
+            "the topic's subject {topic_subject} has no id {id}; it may have been deleted permanently. The id {id} of {owner} is in \
              another context; to use it all the same, give --subject :{}:",
             owner.context().as_str()
         )));
     }
-    if expected != *owner {
-        note(&format!("warning: the id {id} belongs to {owner}, and not to the topic's subject {expected}"));
+    if topic_subject != *owner {
+        note(&format!("warning: the id {id} belongs to {owner}, and not to the topic's subject {topic_subject}"));
     }
     Ok(())
 }

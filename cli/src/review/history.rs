@@ -112,7 +112,7 @@ impl HistoryFlags {
     }
 
     /// Returns the search, and the given sources or else the default ones.
-    fn searched(&self) -> Result<(FileSearch, Vec<SchemaSource>), Failure> {
+    fn search_and_sources(&self) -> Result<(FileSearch, Vec<SchemaSource>), Failure> {
         let search =
             self.sources.search(self.given().first().and_then(SchemaSource::path), &self.exclusions.exclude)?;
         let mut sources = self.given().to_vec();
@@ -128,7 +128,7 @@ impl HistoryFlags {
         histories: &[History],
         reporter: &'static dyn Reporter,
     ) -> Result<Vec<SchemaReport>, Failure> {
-        let (search, sources) = self.searched()?;
+        let (search, sources) = self.search_and_sources()?;
         let on_disk = |source| match source {
             SchemaSource::Path(path) if path.is_dir() || path.is_file() => Some(path),
             _ => None,
@@ -136,43 +136,46 @@ impl HistoryFlags {
         Ok(refusals(&search, &sources.into_iter().filter_map(on_disk).collect::<Vec<_>>(), histories, reporter)?)
     }
 
-    /// Returns the histories from `--against` or `--git`, and the reports of changed files that could not be read.
+    /// Loads the new schemas, and pairs each with its earlier versions from `--git` or `--against`. The result also has
+    /// the warnings about the project, and the reports of changed files that could not be read.
     pub(crate) async fn compare(
         &self,
         purpose: Purpose,
         reporter: &'static dyn Reporter,
     ) -> Result<Histories, Failure> {
-        let (search, sources) = self.searched()?;
+        let (search, sources) = self.search_and_sources()?;
         for source in &sources {
             if let SchemaSource::Path(path) = source {
                 search.project.check_covers(path)?;
             }
         }
-        let (new, paths) = match &sources[..] {
-            [only] if self.git.is_none() => (self.sources.load(&search, only).await?, Vec::new()),
+
+        let (new_schemas, paths) = match &sources[..] {
+            [only_source] if self.git.is_none() => (self.sources.load(&search, only_source).await?, Vec::new()),
             _ if !self.against.is_empty() => {
                 let failure = Exit::Usage.because("--against needs one file or folder");
                 return Err(with_git_advice(failure, &self.against[0]));
             }
             _ => self.load_paths(&search, &sources).await?,
         };
-        new.report_omissions(reporter);
-        let given: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
-        let annotations = search.report_project(&given, reporter)?;
-        if purpose == Purpose::Lint && self.exclusions.exclude.is_empty() && search.reads_whole_project(&given) {
-            new.warn_of_idle_rules(reporter)?;
+
+        new_schemas.report_omissions(reporter);
+        let source_paths: Vec<_> = sources.iter().filter_map(SchemaSource::path).map(PathBuf::from).collect();
+        let annotations = search.report_project(&source_paths, reporter)?;
+        if purpose == Purpose::Lint && self.exclusions.exclude.is_empty() && search.reads_whole_project(&source_paths) {
+            new_schemas.warn_of_idle_rules(reporter)?;
         }
 
         let mut histories = if let Some(name) = &self.git {
             let revision = Revision { name, paths: &paths, renamed: &self.renamed, added: &self.added };
-            revision.histories(&search, new, purpose, reporter)?
+            revision.histories(&search, new_schemas, purpose, reporter)?
         } else {
-            let mut earlier = Vec::new();
+            let mut earlier_sets = Vec::new();
             for source in self.against.iter().rev() {
                 let loaded = self.sources.load(&search, source).await;
-                earlier.push(loaded.map_err(|failure| with_git_advice(failure, source))?);
+                earlier_sets.push(loaded.map_err(|failure| with_git_advice(failure, source))?);
             }
-            against_sets(new, earlier, purpose, reporter)?
+            against_sets(new_schemas, earlier_sets, purpose, reporter)?
         };
         histories.annotations.extend(annotations);
         Ok(histories)

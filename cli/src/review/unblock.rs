@@ -31,7 +31,8 @@ pub(crate) async fn explain_miss(
     Ok(lines)
 }
 
-/// Returns all findings of the schema as it is judged now, followed by the commands that let it through.
+/// Checks the schema of a refused registration again, in a dry run. Returns the lines to print, and the report with the
+/// findings. If `--force` would get the schema registered, the lines end with the commands for that.
 pub(crate) async fn explain(
     client: &RegistryClient,
     subject: &str,
@@ -45,9 +46,10 @@ pub(crate) async fn explain(
         let body = json!({"schema": schema, "schemaType": schema_type, "references": references, "pending": pending});
         client.extension(calls::rules::validate(subject, body).flag("normalize", *normalize)).await
     };
+
     let verdict = dry_run(false).await?;
-    let sent = refused.schema().ok_or("its schema is not kept")?;
-    let schema = hints::linked(client, subject, sent, "its schema, judged now".to_owned()).await?;
+    let sent_schema = refused.schema().ok_or("its schema is not kept")?;
+    let schema = hints::linked(client, subject, sent_schema, "its schema, judged now".to_owned()).await?;
     let check = SubjectCheck::new(client, subject, review);
     // The dry run of a read-only subject says nothing about the schema.
     let mut report = if verdict.error_code == Some(ErrorCode::Denied.number()) {
@@ -55,26 +57,31 @@ pub(crate) async fn explain(
     } else {
         check.explain_dry_run(&schema, &verdict).await
     };
+
     if verdict.is_valid {
         return Ok((vec![refused.message.clone(), "The registry accepts this schema now.".to_owned()], report));
     }
-    if !dry_run(true).await?.is_valid {
+    let forced_verdict = dry_run(true).await?;
+    if !forced_verdict.is_valid {
         return Ok((report.lines(style), report));
     }
 
-    let way = "If all of this is intended, force this one schema, which also skips the compatibility check.";
-    report.advice.way_past_rules = Some(way.to_owned());
-    // A weaker level would let later breaks through as well, so only the JSON keeps such ways out.
+    let force_advice = "If all of this is intended, force this one schema, which also skips the compatibility check.";
+    report.advice.way_past_rules = Some(force_advice.to_owned());
+    // A weaker level would let later breaks through as well, so the advice to lower it appears only in the JSON.
     for advice in &mut report.advice.ways_out {
         if let Advice::Fallback { is_on_request, .. } = advice {
             *is_on_request = true;
         }
     }
+
     let mut lines = report.lines(style);
     lines.extend(registering_steps(client, subject, refused, Action::RegisterUnchecked).await);
     Ok((lines, report))
 }
 
+/// Returns indented lines with two commands: one saves the refused schema to a file, and the other registers that file
+/// as it was sent. `action` is the permission that the registration needs, and decides whether it is forced.
 async fn registering_steps(
     client: &RegistryClient,
     subject: &str,

@@ -30,7 +30,8 @@ impl CreationSteps {
     }
 }
 
-/// Returns no lines for a subject that exists.
+/// Returns advice on how to create a subject that clients ask for: by pushing the project's file, by adding a rule to
+/// the project, or by registering a file. The advice is empty unless the subject is known to have no versions.
 pub(crate) async fn steps(
     client: &RegistryClient,
     project: Project,
@@ -40,26 +41,28 @@ pub(crate) async fn steps(
     if no_effect::has_versions(client, subject).await != Some(false) {
         return CreationSteps::default();
     }
-    let parsed = Subject::parse(subject);
+
+    let parsed_subject = Subject::parse(subject);
     let search = FileSearch { project, ..FileSearch::default() };
-    let source = or_noted("the file of the subject", SubjectSource::find(&search, &parsed));
-    let push = no_effect::command("push", &[]).flags(Terminal::Normal.given_flags(&["--env"]));
+    let source = or_noted("the file of the subject", SubjectSource::find(&search, &parsed_subject));
+    let push_command = no_effect::command("push", &[]).flags(Terminal::Normal.given_flags(&["--env"]));
 
     let hint = no_effect::suggestion(client, subject, Search::TypingErrors).await;
     let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
     let mut lines = vec![format!("{subject} does not exist, so a client that asks for it gets error 40401{hint}")];
+
     match source {
         Some(SubjectSource::File(file)) => {
             let context = search.project.context();
-            if !context.is_default() && context != *parsed.context() {
+            if !context.is_default() && context != *parsed_subject.context() {
                 lines.push(format!("end the client's registry URL with /contexts/{}", context.as_str()));
             }
-            lines.push(format!("{file} has that subject in this project; run: {push}"));
+            lines.push(format!("{file} has that subject in this project; run: {push_command}"));
         }
-        // A refusal has the client's schema, so its own advice is better.
+        // A refused request has the client's schema, so the advice that is printed with it is better than this.
         _ if !refusals.is_empty() => lines.clear(),
         Some(SubjectSource::NoFile { rule }) => {
-            lines.push(format!("give it to its file in {PROJECT_FILE}, and then run: {push}"));
+            lines.push(format!("give it to its file in {PROJECT_FILE}, and then run: {push_command}"));
             lines.push("if that file has a rule, extend its `topics`, or replace them with a list `subjects` of all its subjects".to_owned());
             lines.push("otherwise add this to the rules, with the path in place of FILE:".to_owned());
             return CreationSteps { lines, rule };

@@ -41,6 +41,7 @@ pub(crate) async fn confirm(client: &RegistryClient, scope: &Subject) -> Result<
         client.keep_to_default_context();
     }
     let mut outcome = find_outcome(client, scope).await;
+    // A follower of a cluster may not have seen the new mode yet, so ask once more.
     if matches!(outcome, Ok(FreezeOutcome::Ignored(_))) {
         tokio::time::sleep(FOLLOWER_LAG).await;
         outcome = find_outcome(client, scope).await;
@@ -91,33 +92,35 @@ async fn find_outcome(client: &RegistryClient, scope: &Subject) -> Result<Freeze
     })
 }
 
+/// Finds out whether a read-only mode on `.__GLOBAL` really freezes the registry. It does if a context without a mode
+/// of its own inherits it. Otherwise each existing context is asked whether it is still writable.
 async fn find_global_outcome(client: &RegistryClient) -> Result<FreezeOutcome, Error> {
-    // The default context cannot tell, because it may be writable, or frozen, by a mode of its own.
+    // Ask an unused context, because the default context may have a mode of its own.
     let unused_context = Subject::parse(&format!(":.{UNUSED_NAME}:"));
     let is_inherited = is_read_only(client, &unused_context).await?;
     if is_inherited == Some(true) {
         return Ok(FreezeOutcome::InForce);
     }
 
-    let default = Subject::new(ContextName::default_context(), "");
+    let default_context = Subject::new(ContextName::default_context(), "");
     let contexts = list_contexts(client).await.unwrap_or_else(|why| {
         note(&format!("the contexts besides the default one are unknown: {why}"));
         None
     });
-    let mut writable = Vec::new();
+    let mut writable_contexts = Vec::new();
     let mut has_unknown = false;
-    for context in contexts.unwrap_or_else(|| vec![default]) {
+    for context in contexts.unwrap_or_else(|| vec![default_context]) {
         match is_read_only(client, &context).await? {
             Some(true) => {}
-            Some(false) => writable.push(context),
-            // Once the scope is known to be ignored, a context without an answer needs its command too.
-            None if !writable.is_empty() => writable.push(context),
+            Some(false) => writable_contexts.push(context),
+            // Once one context is known to ignore the global mode, a context that shows no mode counts as writable.
+            None if !writable_contexts.is_empty() => writable_contexts.push(context),
             None => has_unknown = true,
         }
     }
 
-    Ok(if !writable.is_empty() {
-        FreezeOutcome::Ignored(writable)
+    Ok(if !writable_contexts.is_empty() {
+        FreezeOutcome::Ignored(writable_contexts)
     } else if has_unknown {
         FreezeOutcome::Unknown
     } else if is_inherited == Some(false) {

@@ -106,25 +106,12 @@ pub(crate) async fn note_if_mistaken(client: &RegistryClient, subject: &str, con
     }
 }
 
-/// Says that a setting reaches no schema, or not those of other contexts.
+/// Warns if the scope of a setting is probably not the one that was meant: a subject that does not exist, the default
+/// context although there are others, or an empty context whose name resembles another.
 pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) {
     let parsed = Subject::parse(scope);
     if !parsed.is_context() {
-        if has_versions(client, scope).await == Some(false) {
-            let context = format!(".{}", scope.trim_matches(['.', ':']));
-            let hint = if client.call(calls::contexts()).await.is_ok_and(|all| all.contains(&context)) {
-                Some(format!("did you mean the context :{context}:?"))
-            } else {
-                suggestion(client, scope, Search::Thorough).await
-            };
-            // A new registry is configured before its first schema.
-            if hint.is_none() && client.call(calls::subjects().with("limit", 1)).await.is_ok_and(|all| all.is_empty()) {
-                return;
-            }
-            let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
-            note(&format!("no subject is called {scope}, so this applies to nothing until one is{hint}"));
-        }
-        return;
+        return note_if_subject_is_missing(client, scope).await;
     }
 
     let mut contexts = client.call(calls::contexts()).await.unwrap_or_default();
@@ -137,12 +124,34 @@ pub(crate) async fn note_reach_of_setting(client: &RegistryClient, scope: &str) 
         ));
     } else if !parsed.context().is_default() && !parsed.context().is_global() {
         contexts.retain(|context| context != parsed.context().as_str());
-        if let Some(meant) = nearest(parsed.context().as_str(), &contexts)
+        if let Some(similar_context) = nearest(parsed.context().as_str(), &contexts)
             && matching(client, &format!("{scope}*")).await.is_empty()
         {
-            note(&format!("the context {scope} has no subjects; did you mean :{meant}:?"));
+            note(&format!("the context {scope} has no subjects; did you mean :{similar_context}:?"));
         }
     }
+}
+
+/// Warns that a setting applies to nothing if its subject has no versions, and suggests what may have been meant.
+async fn note_if_subject_is_missing(client: &RegistryClient, subject: &str) {
+    if has_versions(client, subject).await != Some(false) {
+        return;
+    }
+
+    let context = format!(".{}", subject.trim_matches(['.', ':']));
+    let is_context_name = client.call(calls::contexts()).await.is_ok_and(|contexts| contexts.contains(&context));
+    let hint = if is_context_name {
+        Some(format!("did you mean the context :{context}:?"))
+    } else {
+        suggestion(client, subject, Search::Thorough).await
+    };
+
+    // It is no mistake to configure a new registry before its first schema.
+    if hint.is_none() && client.call(calls::subjects().with("limit", 1)).await.is_ok_and(|names| names.is_empty()) {
+        return;
+    }
+    let hint = hint.map(|hint| format!("; {hint}")).unwrap_or_default();
+    note(&format!("no subject is called {subject}, so this applies to nothing until one is{hint}"));
 }
 
 /// Speaks if a pattern matches nothing, although another one would.

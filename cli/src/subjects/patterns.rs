@@ -15,7 +15,7 @@ pub(super) async fn list_subjects(client: &RegistryClient, place: PatternPlace) 
     Ok(client.list(place.subjects_call()).await?.iter().map(|name| Subject::parse(name)).collect())
 }
 
-/// What patterns are compared with.
+/// The registry's subjects and aliases, against which patterns are matched.
 struct KnownSubjects {
     place: PatternPlace,
     subjects: Vec<Subject>,
@@ -25,7 +25,7 @@ struct KnownSubjects {
 }
 
 impl KnownSubjects {
-    /// Says so and returns `None` if the subjects cannot be listed.
+    /// Lists the subjects and aliases. If the subjects cannot be listed, it prints why and returns `None`.
     async fn read(client: &RegistryClient, place: PatternPlace) -> Option<Self> {
         // A stored pattern means the same behind any URL.
         client.keep_to_default_context();
@@ -50,7 +50,8 @@ impl KnownSubjects {
         Some(known)
     }
 
-    /// Prints one line for all patterns. One may be for future subjects, so only a likely slip gets a warning.
+    /// Prints in one line how many subjects each pattern matches, followed by `remarks`. A pattern may be meant for
+    /// future subjects, so one without a match gets a warning only if it looks like a mistake.
     fn note_counts(&self, patterns: &[impl AsRef<str>], remarks: Vec<String>) {
         let reservation = self.reservation.map(|text| format!("; {text}")).unwrap_or_default();
         let mut clauses = Vec::new();
@@ -84,13 +85,15 @@ pub(super) fn suggest_pattern(place: PatternPlace, pattern: &str, subjects: &[Su
         return Some(format!("{} would match all in that scope", shell_word(&pattern_of_context(scope.context()))));
     }
 
-    let mut others = vec![format!("{pattern}-value"), format!(":*:{pattern}")];
-    others.extend(ContextName::parse_lenient(pattern.trim_end_matches('*')).as_ref().map(pattern_of_context));
-    others.push(format!("{pattern}*"));
-    others.iter().find_map(|other| {
-        let example = *place.matching(other, subjects).first()?;
-        Some(format!("{} would match {example}", shell_word(other)))
-    })
+    let mut candidates = vec![format!("{pattern}-value"), format!(":*:{pattern}")];
+    candidates.extend(ContextName::parse_lenient(pattern.trim_end_matches('*')).as_ref().map(pattern_of_context));
+    candidates.push(format!("{pattern}*"));
+    for candidate in &candidates {
+        if let Some(example) = place.matching(candidate, subjects).first() {
+            return Some(format!("{} would match {example}", shell_word(candidate)));
+        }
+    }
+    None
 }
 
 fn pattern_of_context(context: &ContextName) -> String {
@@ -125,35 +128,43 @@ pub(crate) async fn note_rule_coverage(
     }
     known.note_counts(&rule.subjects, remarks);
 
-    let unguarded =
-        known.aliases.iter().filter(|(alias, target)| rule_covers(rule, alias) && !rule_covers(rule, target));
-    let unguarded: Vec<_> = unguarded.map(|(alias, target)| format!("{alias} is an alias of {target}")).collect();
-    if !unguarded.is_empty() {
-        note(&format!("warning: the rule has no effect on an alias, so add its target: {}", name_some(&unguarded)));
+    let mut unguarded_aliases = Vec::new();
+    for (alias, target) in &known.aliases {
+        if rule_covers(rule, alias) && !rule_covers(rule, target) {
+            unguarded_aliases.push(format!("{alias} is an alias of {target}"));
+        }
+    }
+    if !unguarded_aliases.is_empty() {
+        note(&format!(
+            "warning: the rule has no effect on an alias, so add its target: {}",
+            name_some(&unguarded_aliases)
+        ));
     }
 }
 
-/// A pattern without a context covers only the default one, which is a surprise unless the user has chosen that.
+/// Returns a remark that names the subjects which `glob` would match in other contexts, and which the rule misses. A
+/// pattern without a context covers only the default one, which is a surprise unless the user has chosen that.
 fn left_out_contexts(rule: &ContentRule<'_>, glob: &SubjectGlob, subjects: &[Subject]) -> Option<String> {
     // A pattern that matches nothing has a hint of its own.
     if glob.qualified().is_some() || !subjects.iter().any(|subject| glob.matches(subject)) {
         return None;
     }
-    let everywhere = format!(":*:{}", glob.0);
-    let mut missed = PatternPlace::Rule.matching(&everywhere, subjects);
-    missed.retain(|subject| !rule_covers(rule, subject));
-    if missed.is_empty() {
+
+    let pattern_in_all_contexts = format!(":*:{}", glob.0);
+    let mut missed_subjects = PatternPlace::Rule.matching(&pattern_in_all_contexts, subjects);
+    missed_subjects.retain(|subject| !rule_covers(rule, subject));
+    if missed_subjects.is_empty() {
         return None;
     }
 
-    let contexts: BTreeSet<_> = missed.iter().map(|subject| subject.context().as_str()).collect();
-    let names: Vec<_> = missed.iter().map(ToString::to_string).collect();
+    let contexts: BTreeSet<_> = missed_subjects.iter().map(|subject| subject.context().as_str()).collect();
+    let names: Vec<_> = missed_subjects.iter().map(ToString::to_string).collect();
     Some(format!(
         "{} leaves out the contexts {}, with {}; the pattern {} covers all",
         glob.0,
         name_some(&Vec::from_iter(contexts)),
         name_some(&names),
-        shell_word(&everywhere)
+        shell_word(&pattern_in_all_contexts)
     ))
 }
 
@@ -161,34 +172,38 @@ fn globs_of(rule: &ContentRule<'_>) -> Vec<SubjectGlob> {
     rule.subjects.iter().map(|pattern| SubjectGlob(pattern.to_string())).collect()
 }
 
-/// `--subject` replaces the patterns of a rule, although it reads like an addition.
-pub(crate) fn note_dropped_by_rule(before: &ContentRule<'_>, after: &ContentRule<'_>) {
-    let kept = globs_of(after);
-    let is_kept = |pattern: &str| kept.iter().any(|glob| glob.0 == pattern || glob.matches(&Subject::parse(pattern)));
-    let mut dropped: Vec<_> = globs_of(before).into_iter().map(|glob| glob.0).filter(|old| !is_kept(old)).collect();
-    if before.subjects.is_empty() && !kept.iter().any(|glob| glob.0 == ":*:*") {
-        dropped.push("any other subject".to_owned());
+/// Warns of the patterns that a changed rule no longer covers. `--subject` replaces the patterns of a rule, although it
+/// reads like an addition.
+pub(crate) fn note_dropped_by_rule(old_rule: &ContentRule<'_>, new_rule: &ContentRule<'_>) {
+    let new_globs = globs_of(new_rule);
+    let is_still_covered =
+        |pattern: &str| new_globs.iter().any(|glob| glob.0 == pattern || glob.matches(&Subject::parse(pattern)));
+    let mut dropped_patterns: Vec<_> =
+        globs_of(old_rule).into_iter().map(|glob| glob.0).filter(|old| !is_still_covered(old)).collect();
+    if old_rule.subjects.is_empty() && !new_globs.iter().any(|glob| glob.0 == ":*:*") {
+        dropped_patterns.push("any other subject".to_owned());
     }
-    if before.active && !kept.is_empty() && !dropped.is_empty() {
+
+    if old_rule.active && !new_globs.is_empty() && !dropped_patterns.is_empty() {
         note(&format!(
             "warning: the rule no longer covers {}; repeat --subject for each pattern that it is to keep",
-            dropped.join(", ")
+            dropped_patterns.join(", ")
         ));
     }
 }
 
-/// Returns the rules that can apply in the chosen context, and counts the others.
+/// Returns the rules that can apply in the chosen context, and prints how many others there are.
 pub(crate) fn rules_of_context<'a>(rules: Vec<ContentRule<'a>>, context: Option<&ContextName>) -> Vec<ContentRule<'a>> {
     let Some(context) = context else { return rules };
-    let reaches = |glob: &SubjectGlob| {
+    let reaches_context = |glob: &SubjectGlob| {
         let contexts = glob.qualified().map_or(".", |(contexts, _)| contexts);
         SubjectGlob(format!(":{contexts}:*")).matches(&Subject::new(context.clone(), ""))
     };
 
-    let (own, others): (Vec<_>, Vec<_>) =
-        rules.into_iter().partition(|rule| rule.subjects.is_empty() || globs_of(rule).iter().any(reaches));
-    if !others.is_empty() {
-        note(&format!("rules that apply only in other contexts: {}", others.len()));
+    let (applicable_rules, other_rules): (Vec<_>, Vec<_>) =
+        rules.into_iter().partition(|rule| rule.subjects.is_empty() || globs_of(rule).iter().any(reaches_context));
+    if !other_rules.is_empty() {
+        note(&format!("rules that apply only in other contexts: {}", other_rules.len()));
     }
-    own
+    applicable_rules
 }

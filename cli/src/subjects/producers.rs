@@ -27,7 +27,7 @@ pub(crate) fn report(change: &LatestChange) {
     }
 }
 
-/// Speaks before a version, or each one, is deleted.
+/// Says what the delete of a version will do to encrypted fields. `None` stands for all versions.
 pub(crate) async fn report_removal(client: &RegistryClient, subject: &str, version: Option<u32>) {
     let change = Box::pin(LatestChange::by_removal(&client.typed(), &Subject::parse(subject), version)).await;
     report(&or_noted(ENCRYPTION, change));
@@ -44,13 +44,13 @@ impl EarlierLatest {
         Self::read_version(client, subject, "latest").await
     }
 
-    /// Takes the version that was the latest when its subject was deleted, once it is back.
+    /// Treats the given version as the earlier latest one. `undelete` passes the newest version that it has restored.
     pub(crate) async fn read_version(client: &RegistryClient, subject: &str, version: &str) -> Self {
         let subject = Subject::parse(subject);
         Self { version: RuledVersion::read(&client.typed(), &subject, version).await, subject }
     }
 
-    /// Compares it with the version that is the latest now.
+    /// Compares the earlier latest version with the version that is the latest now.
     pub(crate) async fn compare(self, client: &RegistryClient) -> LatestChange {
         let client = client.typed();
         let change = async {
@@ -63,12 +63,21 @@ impl EarlierLatest {
     }
 }
 
-/// What lookups inherit in a scope, before its configuration gets other metadata or rules.
+/// A subject whose latest version has metadata or rules.
+struct SubjectContract {
+    subject: Subject,
+    latest_rules: Rules,
+    /// The metadata and rules that a lookup inherits before the configuration changes.
+    inherited_rules: InheritedRules,
+}
+
+/// The state of a scope before its configuration gets other metadata or rules. A producer's lookup inherits those, so
+/// after the change it may no longer find its version.
 pub(crate) struct EarlierContracts {
-    /// The subjects whose latest version has metadata or rules, with those.
-    subjects: Vec<(Subject, Rules, InheritedRules)>,
-    /// The names of further such subjects.
+    subjects: Vec<SubjectContract>,
+    /// The names of the subjects beyond [`MAX_CHECKED_SUBJECTS`].
     unchecked: Vec<String>,
+    /// Whether the change encrypts, and the configuration did not.
     begins_encryption: bool,
 }
 
@@ -84,6 +93,8 @@ impl EarlierContracts {
         }
     }
 
+    /// Records which metadata and rules the subjects of a scope inherit, before `change` is written to the scope's
+    /// configuration. Only subjects whose latest version has metadata or rules count.
     async fn read_subjects(client: &RegistryClient, scope: &Subject, change: &Value) -> Result<Self, Error> {
         let prefix = if scope.context().is_global() {
             ":*:".to_owned()
@@ -91,38 +102,39 @@ impl EarlierContracts {
             format!(":{}:{}", scope.context().as_str(), scope.name())
         };
         let call = calls::schemas().with("subjectPrefix", prefix).flag("latestOnly", true);
+
         let mut subjects = Vec::new();
         let mut unchecked = Vec::new();
         for version in client.list(call.read_as::<Vec<Value>>()).await? {
             let subject = Subject::parse(version["subject"].as_str().unwrap_or_default());
             let rules = Rules::from_json(&version).map_err(|error| error.to_string())?;
-            if rules == Rules::default() || !(scope.is_context() || subject.name() == scope.name()) {
+            // The prefix also matches subjects with longer names.
+            let is_in_scope = scope.is_context() || subject.name() == scope.name();
+            if rules == Rules::default() || !is_in_scope {
                 continue;
             }
             if subjects.len() == MAX_CHECKED_SUBJECTS {
                 unchecked.push(subject.to_string());
             } else {
-                let inherited = inherited(client, &subject, &rules).await?;
-                subjects.push((subject, rules, inherited));
+                let inherited_rules = read_inherited_rules(client, &subject, &rules).await?;
+                subjects.push(SubjectContract { subject, latest_rules: rules, inherited_rules });
             }
         }
 
-        // The registry refuses rules that cannot be read.
+        // Unreadable rules count as no encryption, because the registry will refuse them.
         let encrypts =
             |config: &Value| Rules::default().effective(None, config).is_ok_and(|rules| rules.has_encryption());
-        Ok(Self {
-            subjects,
-            unchecked,
-            begins_encryption: encrypts(change) && !encrypts(&config(client, scope).await?),
-        })
+        let begins_encryption = encrypts(change) && !encrypts(&read_config_in_force(client, scope).await?);
+        Ok(Self { subjects, unchecked, begins_encryption })
     }
 
-    /// Speaks once the configuration has changed.
+    /// Warns of lookups that now fail, and says what a new encryption rule needs. Call it after the change.
     pub(crate) async fn report(self, client: &RegistryClient) {
-        let warning = or_noted(LOOKUPS, Box::pin(self.unfindable(client)).await);
+        let warning = or_noted(LOOKUPS, Box::pin(self.describe_failing_lookups(client)).await);
         let fields = Vec::from_iter(self.begins_encryption.then(|| "the tagged fields of new versions".to_owned()));
         let steps = encryption_note(&fields).map(|for_producers| format!("{EXISTING_VERSIONS}; {for_producers}"));
         report(&LatestChange { warning, note: steps });
+
         if !self.unchecked.is_empty() {
             note(&format!(
                 "only the first {MAX_CHECKED_SUBJECTS} subjects with metadata or rules are checked, so it is unknown {LOOKUPS} in {}",
@@ -131,20 +143,28 @@ impl EarlierContracts {
         }
     }
 
-    async fn unfindable(&self, client: &RegistryClient) -> Result<Option<String>, Error> {
-        let mut first = None;
-        let mut others = Vec::new();
-        for (subject, rules, before) in &self.subjects {
-            let after = inherited(client, subject, rules).await?;
-            match find_unfindable(&client.typed(), subject, before, &after, None).await? {
-                Some(hazard) if first.is_none() => first = Some(format!("{subject}: {}", hazard.message)),
-                Some(_) => others.push(subject.to_string()),
+    /// Returns a warning that explains the first subject whose producers no longer find their version, and names the
+    /// others. Returns `None` if there is no such subject.
+    async fn describe_failing_lookups(&self, client: &RegistryClient) -> Result<Option<String>, Error> {
+        let mut first_warning = None;
+        let mut further_subjects = Vec::new();
+        for SubjectContract { subject, latest_rules, inherited_rules } in &self.subjects {
+            let new_rules = read_inherited_rules(client, subject, latest_rules).await?;
+            match find_unfindable(&client.typed(), subject, inherited_rules, &new_rules, None).await? {
+                Some(hazard) if first_warning.is_none() => {
+                    first_warning = Some(format!("{subject}: {}", hazard.message));
+                }
+                Some(_) => further_subjects.push(subject.to_string()),
                 None => {}
             }
         }
-        let others =
-            if others.is_empty() { String::new() } else { format!(" This also affects {}.", name_some(&others)) };
-        Ok(first.map(|first| first + &others))
+
+        let postscript = if further_subjects.is_empty() {
+            String::new()
+        } else {
+            format!(" This also affects {}.", name_some(&further_subjects))
+        };
+        Ok(first_warning.map(|warning| warning + &postscript))
     }
 }
 
@@ -154,7 +174,8 @@ pub(crate) struct EarlierEncryption {
 }
 
 impl EarlierEncryption {
-    /// A reset has no `change`. Returns `None` if no such rule is known to be at stake.
+    /// Returns `None` if the change leaves the rule sets alone, or if no rule is known to encrypt. A reset has no
+    /// `change`.
     pub(crate) async fn read(client: &RegistryClient, scope: &Subject, change: Option<&Value>) -> Option<Self> {
         if change.is_some_and(|change| change["defaultRuleSet"].is_null() && change["overrideRuleSet"].is_null()) {
             return None;
@@ -166,30 +187,36 @@ impl EarlierEncryption {
         (!rule_names.is_empty()).then_some(Self { rule_names })
     }
 
-    /// Warns of those that are out of force once the configuration has changed.
+    /// Warns of the encryption rules that are no longer in force. Call it after the change.
     pub(crate) async fn report(self, client: &RegistryClient, scope: &Subject) {
-        let Some(kept) = or_noted(ENCRYPTION, encrypting_rules(client, scope).await.map(Some)) else { return };
-        let mut ended = self.rule_names;
-        ended.retain(|name| !kept.contains(name));
-        if !ended.is_empty() {
+        let Some(remaining_rules) = or_noted(ENCRYPTION, encrypting_rules(client, scope).await.map(Some)) else {
+            return;
+        };
+        let mut ended_rules = self.rule_names;
+        ended_rules.retain(|name| !remaining_rules.contains(name));
+        if !ended_rules.is_empty() {
             note(&format!(
                 "warning: the configuration no longer applies the ENCRYPT rule {}, so producers can write plain text \
                  with new versions; to keep the rule, set the rule set again with all its rules",
-                name_some(&ended)
+                name_some(&ended_rules)
             ));
         }
     }
 }
 
 async fn encrypting_rules(client: &RegistryClient, scope: &Subject) -> Result<Vec<String>, Error> {
-    let in_force = config(client, scope).await?;
+    let in_force = read_config_in_force(client, scope).await?;
     Ok(registrar_transfer::encrypting_rule_names(&in_force).into_iter().map(str::to_owned).collect())
 }
 
-async fn config(client: &RegistryClient, scope: &Subject) -> Result<Value, Error> {
+async fn read_config_in_force(client: &RegistryClient, scope: &Subject) -> Result<Value, Error> {
     client.typed().call(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await
 }
 
-async fn inherited(client: &RegistryClient, subject: &Subject, latest: &Rules) -> Result<InheritedRules, Error> {
-    Ok(InheritedRules::new(latest, &config(client, subject).await?).map_err(|error| error.to_string())?)
+async fn read_inherited_rules(
+    client: &RegistryClient,
+    subject: &Subject,
+    latest: &Rules,
+) -> Result<InheritedRules, Error> {
+    Ok(InheritedRules::new(latest, &read_config_in_force(client, subject).await?).map_err(|error| error.to_string())?)
 }

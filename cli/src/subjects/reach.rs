@@ -16,12 +16,14 @@ pub(crate) fn qualified_name(scope: &Subject) -> String {
     format!(":{}:{}", scope.context().as_str(), scope.name())
 }
 
-/// Registries say this with several codes, and some with none.
+/// Whether an error means that the setting or the route does not exist. Registries say this with several codes, and
+/// some with none.
 pub(super) fn is_absent(error: &Error) -> bool {
     error.is_not_found() || matches!(error.kind, ErrorKind::UnknownRoute(_))
 }
 
-/// Returns `None` if the registry has no answer for this scope, as older ones that ignore `defaultToGlobal`.
+/// Reads the setting that applies to a scope, which may be inherited. Returns `None` if the registry has no answer for
+/// this scope, as with older ones that ignore `defaultToGlobal`.
 pub(super) async fn read_in_force(
     client: &RegistryClient,
     setting: Setting,
@@ -39,10 +41,13 @@ pub(super) async fn list_contexts(client: &RegistryClient) -> Result<Option<Vec<
         Err(error) if is_absent(&error) => return Ok(None),
         names => names?,
     };
-    let contexts = names.iter().filter_map(|name| ContextName::parse_lenient(name));
-    let others = contexts.filter(|context| !context.is_default() && !context.is_global());
+
     let mut scopes = vec![Subject::parse("")];
-    scopes.extend(others.map(|context| Subject::new(context, "")));
+    for context in names.iter().filter_map(|name| ContextName::parse_lenient(name)) {
+        if !context.is_default() && !context.is_global() {
+            scopes.push(Subject::new(context, ""));
+        }
+    }
     Ok(Some(scopes))
 }
 
@@ -56,10 +61,13 @@ pub(crate) async fn note_if_alias(client: &RegistryClient, setting: Setting, sub
             return false;
         }
     };
-    let alias = config["alias"].as_str().filter(|alias| !alias.is_empty());
-    let Some(target) = alias.map(|alias| subject.alias_target(alias)).filter(|target| target != subject) else {
+
+    let Some(alias) = config["alias"].as_str().filter(|alias| !alias.is_empty()) else { return false };
+    let target = subject.alias_target(alias);
+    if target == *subject {
         return false;
-    };
+    }
+
     note(&format!(
         "warning: this has no effect: {subject} is an alias, so only the {} of {target} counts",
         noun(setting)
@@ -74,13 +82,13 @@ fn noun(setting: Setting) -> &'static str {
     }
 }
 
-/// Names what a configuration of `apply` misses, if it is that of a context.
+/// After `apply` has configured a context, names the scopes within it that keep a configuration of their own.
 pub(crate) async fn note_missed_by_applied(client: &RegistryClient, scope: &Subject, config: &Value) {
     if !scope.is_context() {
         return;
     }
     let context = match client.url_context() {
-        Some(of_url) if scope.context().is_default() => of_url,
+        Some(url_context) if scope.context().is_default() => url_context,
         _ => scope.context().clone(),
     };
     let setting =
@@ -99,6 +107,7 @@ pub(crate) struct ContextSetting<'a> {
     pub(crate) in_force: &'a Value,
 }
 
+/// The scopes whose own setting overrides that of their context.
 struct MissedScopes {
     scopes: Vec<Subject>,
     /// Why there may be more.
@@ -123,7 +132,7 @@ impl ContextSetting<'_> {
     }
 
     /// Returns the members that have changed, as a response names them.
-    fn members(&self) -> Vec<&str> {
+    fn changed_members(&self) -> Vec<&str> {
         match (self.setting, self.change.and_then(Value::as_object)) {
             (Setting::Mode, _) => vec!["mode"],
             (Setting::Config, None) => vec![LEVEL],
@@ -133,46 +142,54 @@ impl ContextSetting<'_> {
         }
     }
 
+    /// Finds the scopes whose own setting overrides this one, if possible from the registry's inventory of settings.
     async fn find_missed(&self) -> Result<MissedScopes, Error> {
         let coverage = match SettingCoverage::read(&self.client.typed(), self.context, usize::MAX).await {
             Ok(coverage) => coverage,
             Err(why) if why.kind == ErrorKind::NeedsRegistrar => {
-                return self.ask_contexts("only a registrar lists them").await;
+                return self.find_missed_contexts("only a registrar lists them").await;
             }
-            Err(why) => return self.ask_contexts(&why.message).await,
+            Err(why) => return self.find_missed_contexts(&why.message).await,
         };
 
         let scopes = match &coverage.uncompared {
-            None => coverage.missed(&self.members()),
+            None => coverage.missed(&self.changed_members()),
             // Only a freeze is worth a request for each scope.
-            Some(scopes) if is_frozen(self.in_force) => self.ask_each(scopes.iter().cloned().collect()).await?,
-            Some(_) => return self.ask_contexts("the server is an older release").await,
+            Some(scopes) if is_frozen(self.in_force) => {
+                self.find_differing_scopes(scopes.iter().cloned().collect()).await?
+            }
+            Some(_) => return self.find_missed_contexts("the server is an older release").await,
         };
         Ok(MissedScopes { scopes, unknown: coverage.has_hidden.then(|| "you may not read all of them".to_owned()) })
     }
 
-    /// Without an inventory, the contexts are still few enough to ask.
-    async fn ask_contexts(&self, why: &str) -> Result<MissedScopes, Error> {
+    /// The fallback for a registry without an inventory. For a global setting it asks each context, since there are
+    /// few. The subjects stay unknown, for the reason `why`.
+    async fn find_missed_contexts(&self, why: &str) -> Result<MissedScopes, Error> {
         let mut missed = MissedScopes { scopes: Vec::new(), unknown: Some(why.to_owned()) };
         if self.context.is_global() {
             let contexts = list_contexts(self.client).await?.unwrap_or_else(|| vec![Subject::parse("")]);
-            missed.scopes = self.ask_each(contexts).await?;
+            missed.scopes = self.find_differing_scopes(contexts).await?;
         }
         Ok(missed)
     }
 
-    async fn ask_each(&self, scopes: Vec<Subject>) -> Result<Vec<Subject>, Error> {
-        let differs = |own: Value| {
-            let are_both_frozen = is_frozen(&own) && is_frozen(self.in_force);
-            !are_both_frozen && self.members().iter().any(|member| own[member] != self.in_force[member])
+    /// Reads the setting in force in each scope, and returns the scopes in which it differs from this one, sorted. Two
+    /// read-only modes count as equal.
+    async fn find_differing_scopes(&self, scopes: Vec<Subject>) -> Result<Vec<Subject>, Error> {
+        let differs = |scope_setting: Value| {
+            let are_both_frozen = is_frozen(&scope_setting) && is_frozen(self.in_force);
+            !are_both_frozen
+                && self.changed_members().iter().any(|member| scope_setting[member] != self.in_force[member])
         };
-        let if_missed = async |scope: Subject| {
-            let own = read_in_force(self.client, self.setting, &scope).await?;
-            Ok(own.is_some_and(differs).then_some(scope))
+        let scope_if_differing = async |scope: Subject| {
+            let scope_setting = read_in_force(self.client, self.setting, &scope).await?;
+            Ok(scope_setting.is_some_and(differs).then_some(scope))
         };
 
-        let found = Workers { count: Workers::USUAL, reporter: &Silent }.each("settings", scopes, if_missed).await?;
-        let mut missed: Vec<_> = found.into_iter().flatten().collect();
+        let results =
+            Workers { count: Workers::USUAL, reporter: &Silent }.each("settings", scopes, scope_if_differing).await?;
+        let mut missed: Vec<_> = results.into_iter().flatten().collect();
         missed.sort();
         Ok(missed)
     }
@@ -200,13 +217,14 @@ impl ContextSetting<'_> {
         )
     }
 
-    /// The name `:.:` is easily overlooked in a list, although most subjects are usually there.
+    /// Returns a clause with the level that the default context keeps, if the new level misses it. The name `:.:` is
+    /// easily overlooked in a list, although most subjects are usually there.
     async fn default_context_clause(&self, missed: &[Subject]) -> Option<String> {
         let default = Subject::parse("");
-        if !missed.contains(&default) || !self.members().contains(&LEVEL) {
+        if !missed.contains(&default) || !self.changed_members().contains(&LEVEL) {
             return None;
         }
-        let own = read_in_force(self.client, Setting::Config, &default).await.ok()??;
-        Some(format!("the default context keeps the level {}; ", own[LEVEL].as_str()?))
+        let default_config = read_in_force(self.client, Setting::Config, &default).await.ok()??;
+        Some(format!("the default context keeps the level {}; ", default_config[LEVEL].as_str()?))
     }
 }

@@ -221,6 +221,11 @@ impl<'a> SubjectResolver<'a> {
         Ok((self.in_context(&given.0, given, intent).await?, flag))
     }
 
+    /// Decides in which context a subject name from the command line lies, and returns its full name. `name` is the
+    /// argument `given`, without any `@VERSION`.
+    ///
+    /// A name with a context of its own, such as `:.team:orders`, stays as it is. Otherwise the context comes from
+    /// `registrar.toml`, or is chosen with `--env` or the URL. What the command intends to do decides between them.
     async fn in_context(&self, name: &str, given: &SubjectArgument, intent: Intent) -> Result<SubjectName, Failure> {
         if !is_qualified(name) {
             self.check_target(intent)?;
@@ -228,36 +233,42 @@ impl<'a> SubjectResolver<'a> {
             self.client.keep_to_default_context();
         }
 
-        let project = match self.of_project.as_ref() {
-            Some(project) if !is_qualified(name) => project,
+        let project_context = match self.of_project.as_ref() {
+            Some(project_context) if !is_qualified(name) => project_context,
             _ => return Ok(SubjectName(self.pattern(name))),
         };
-        let in_project = within(project, name);
+        let name_in_project = within(project_context, name);
 
         Ok(SubjectName(match (intent, self.chosen()) {
+            // The files of a project are always registered in its context.
             (Intent::SendFile, _) | (Intent::CompareFile | Intent::PredictWrite, None) => {
                 self.warn_of_other_url_context();
-                in_project
+                name_in_project
             }
-            (Intent::CompareFile | Intent::PredictWrite, Some(chosen)) if chosen != project => {
-                let in_url = self.pattern(name);
+            (Intent::CompareFile | Intent::PredictWrite, Some(chosen_context)) if chosen_context != project_context => {
+                let name_in_url = self.pattern(name);
                 note(&format!(
-                    "warning: this compares with {in_url} of the URL, but push and register write to {in_project}"
+                    "warning: this compares with {name_in_url} of the URL, but push and register write to {name_in_project}"
                 ));
-                in_url
+                name_in_url
             }
+            // For any other command, a chosen context takes precedence.
             (_, Some(_)) => self.pattern(name),
+            // Without a choice, the project's context counts only if it has the subject.
             (_, None) if self.find_in_project(name).await?.is_none() => {
-                note(&format!("the project's context has no {in_project}, so {name} is taken as outside a project"));
+                note(&format!(
+                    "the project's context has no {name_in_project}, so {name} is taken as outside a project"
+                ));
                 name.to_owned()
             }
-            (Intent::Read, None) => in_project,
+            (Intent::Read, None) => name_in_project,
             (Intent::Change, None) => {
                 // Without its `@VERSION`, the advised name would mean the whole subject.
-                let (name, in_project) = (&given.0, within(project, &given.0));
+                let name = &given.0;
+                let name_in_project = within(project_context, name);
                 return Err(Exit::Usage.because(format!(
-                    "nothing is changed, because {name} is ambiguous here; write {in_project} for the subject of this \
-                     project, or :.:{name} for that of the default context"
+                    "nothing is changed, because {name} is ambiguous here; write {name_in_project} for the subject of \
+                     this project, or :.:{name} for that of the default context"
                 )));
             }
         }))

@@ -102,35 +102,19 @@ impl Cursor<'_> {
         Err(unfit(format_args!("a count or length in the container file is more than {MAX_HELD_BYTES}")))
     }
 
-    fn sized(&mut self) -> Result<Vec<u8>, Failure> {
+    fn length_prefixed_bytes(&mut self) -> Result<Vec<u8>, Failure> {
         self.size().and_then(|(length, _)| self.take(length))
     }
 
+    /// Reads the header of the file: its magic bytes, the metadata with the schema and compression, and the sync
+    /// marker.
     fn header(&mut self) -> Result<Header, Failure> {
         if self.take(MAGIC.len())? != MAGIC {
             return Err(unfit("this is not an Avro container file; see --format"));
         }
 
-        let mut entries = HashMap::new();
-        let mut seen = 0;
-        while let (count @ 1.., has_length) = self.size()? {
-            seen += count;
-            if seen > MAX_ENTRIES {
-                return Err(unfit(format_args!("the header has more than {MAX_ENTRIES} entries")));
-            }
-            if has_length {
-                self.size()?;
-            }
-            for _ in 0..count {
-                let name = self.sized()?;
-                let value = self.sized()?;
-                if matches!(&name[..], b"avro.schema" | b"avro.codec") {
-                    entries.insert(name, value);
-                }
-            }
-        }
-
-        let text = |name: &str| entries.get(name.as_bytes()).map(|value| String::from_utf8_lossy(value));
+        let metadata = self.read_metadata()?;
+        let text = |name: &str| metadata.get(name.as_bytes()).map(|value| String::from_utf8_lossy(value));
         let schema = text("avro.schema").ok_or_else(|| unfit("the container file has no schema"))?;
         let codec = Codec::new(SchemaType::Avro, &schema, &[]).map_err(unfit)?;
         let decompress = decompressor(text("avro.codec").as_deref().unwrap_or("null"))?;
@@ -141,8 +125,32 @@ impl Cursor<'_> {
         })
     }
 
+    /// Reads the header's Avro map, and returns its entries `avro.schema` and `avro.codec`. A map is a series of blocks
+    /// that ends with an empty one. A block with a negative count also has its length in bytes, which is skipped.
+    fn read_metadata(&mut self) -> Result<HashMap<Vec<u8>, Vec<u8>>, Failure> {
+        let mut entries = HashMap::new();
+        let mut total_count = 0;
+        while let (count @ 1.., has_length) = self.size()? {
+            total_count += count;
+            if total_count > MAX_ENTRIES {
+                return Err(unfit(format_args!("the header has more than {MAX_ENTRIES} entries")));
+            }
+            if has_length {
+                self.size()?;
+            }
+            for _ in 0..count {
+                let name = self.length_prefixed_bytes()?;
+                let value = self.length_prefixed_bytes()?;
+                if matches!(&name[..], b"avro.schema" | b"avro.codec") {
+                    entries.insert(name, value);
+                }
+            }
+        }
+        Ok(entries)
+    }
+
     fn block(&mut self, header: &Header) -> Result<(usize, Vec<u8>), Failure> {
-        let block = (self.size()?.0, self.sized()?);
+        let block = (self.size()?.0, self.length_prefixed_bytes()?);
         if self.take(SYNC_BYTES)? == header.sync {
             Ok(block)
         } else {

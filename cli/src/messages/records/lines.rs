@@ -11,47 +11,54 @@ use base64::engine::general_purpose::STANDARD;
 use registrar_codecs::{Extent, Guess, hex};
 
 /// The widths at which `od`, `xxd -p`, `openssl`, `basenc`, `base64` and `fold` wrap.
-const WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
+const WRAP_WIDTHS: [usize; 6] = [32, 47, 60, 64, 76, 80];
 /// Most lines of one message that begin like another message.
-const MAX_DOUBTS: usize = 1000;
+const MAX_AMBIGUOUS_LINES: usize = 1000;
 
+/// Hands each record of a hex or base64 input to the decoder. A record is one line, or several if a tool such as
+/// `base64` has wrapped it.
 pub(super) fn read(input: &mut InputBuffer, format: WrittenAs, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let has_keys = decoder.flags.keys;
     let lack_prefix = decoder.flags.lack_prefix();
-    let mut number = 0_usize;
+    let mut lines_read = 0_usize;
     loop {
-        let mut end = input.line_end(0, &mut decoder.out)?;
+        let mut record_end = input.line_end(0, &mut decoder.out)?;
         if input.bytes().starts_with(BYTE_ORDER_MARK) {
             input.consume(BYTE_ORDER_MARK.len());
             continue;
         }
-        if end == 0 {
+        if record_end == 0 {
             return Ok(());
         }
 
-        let width = input.bytes()[..end].trim_ascii().len();
-        let mut lines = 1;
-        if WIDTHS.contains(&width) && !has_keys && !lack_prefix {
-            (end, lines) = wrapped(input, end, format, decoder)?;
+        let width = input.bytes()[..record_end].trim_ascii().len();
+        let mut line_count = 1;
+        if WRAP_WIDTHS.contains(&width) && !has_keys && !lack_prefix {
+            (record_end, line_count) = find_wrapped_end(input, record_end, format, decoder)?;
         }
 
-        let text = &input.bytes()[..end];
-        let place = format_args!("{}, line {}", input.name, number + 1);
-        if width > 0 || lack_prefix || has_keys && text.contains(&b' ') {
-            match parts(text, format, has_keys) {
+        let text = &input.bytes()[..record_end];
+        let place = format_args!("{}, line {}", input.name, lines_read + 1);
+        // A blank line is skipped, unless it can be an empty message without a prefix, or a null key and value.
+        let is_record = width > 0 || lack_prefix || (has_keys && text.contains(&b' '));
+        if is_record {
+            match parse_key_and_value(text, format, has_keys) {
                 Ok([key, value]) => decoder.take(Record::of(key.as_deref(), value.as_deref()), place)?,
-                Err(failure) => decoder.refuse(explained(failure, text, input.bytes(), &decoder.origin), place)?,
+                Err(failure) => {
+                    decoder.refuse(explain_unreadable_line(failure, text, input.bytes(), &decoder.origin), place)?;
+                }
             }
         }
 
-        // After a byte order mark, the line of the file goes on.
-        number += lines - usize::from(!matches!(text.last(), Some(b'\n' | b'\r')));
-        input.consume(end);
+        // The text may end at a byte order mark, after which the same line of the file goes on.
+        let ends_with_line_break = matches!(text.last(), Some(b'\n' | b'\r'));
+        lines_read += if ends_with_line_break { line_count } else { line_count - 1 };
+        input.consume(record_end);
     }
 }
 
 /// Returns the key and the value of a line. Beside a key, an empty word is null.
-fn parts(text: &[u8], format: WrittenAs, has_keys: bool) -> Result<[Option<Vec<u8>>; 2], Failure> {
+fn parse_key_and_value(text: &[u8], format: WrittenAs, has_keys: bool) -> Result<[Option<Vec<u8>>; 2], Failure> {
     let word = |text: &[u8]| match text.trim_ascii() {
         b"null" | b"NULL" if format == WrittenAs::Hex || has_keys => Ok(None),
         b"" if has_keys => Ok(None),
@@ -87,8 +94,8 @@ fn bytes(text: &[u8], format: WrittenAs) -> Result<Vec<u8>, Failure> {
     Ok(read.map_err(|why| format!("{why}; see --format"))?)
 }
 
-/// Names the cause if a line cannot be read . `rest` is the input from that line on.
-fn explained(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Failure {
+/// Names the cause if a line cannot be read. `rest` is the input from that line on.
+fn explain_unreadable_line(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Failure {
     match text {
         [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => {
             "a text in UTF-16 begins here; name each file instead of joining them".into()
@@ -105,41 +112,50 @@ fn explained(failure: Failure, text: &[u8], rest: &[u8], origin: &Origin) -> Fai
     }
 }
 
-/// Returns where the message ends whose first line ends at `end` and is as wide as tools wrap, and the number of its
-/// lines.
-fn wrapped(
+/// Finds the lines that continue a wrapped message, whose first line ends at the offset `end`. All its lines have the
+/// same width, but the last may be shorter. Returns the offset at which the message ends, and its number of lines.
+fn find_wrapped_end(
     input: &mut InputBuffer,
     mut end: usize,
     format: WrittenAs,
     decoder: &mut Decoder<'_>,
 ) -> Result<(usize, usize), Failure> {
     let width = input.bytes()[..end].trim_ascii().len();
-    let mut lines = 1;
-    let mut doubts = 0;
-    let extent = |text: &[u8], decoder: &mut Decoder<'_>| decoder.extent(&bytes(text, format)?, false);
+    let mut line_count = 1;
+    let mut ambiguous_lines = 0;
+    let measure_message = |text: &[u8], decoder: &mut Decoder<'_>| decoder.extent(&bytes(text, format)?, false);
 
     // A message that ends by itself is printed without waiting for the next line.
-    if matches!(extent(&input.bytes()[..end], decoder), Ok(Some(Extent::Ends { .. }))) {
-        return Ok((end, lines));
+    if matches!(measure_message(&input.bytes()[..end], decoder), Ok(Some(Extent::Ends { .. }))) {
+        return Ok((end, line_count));
     }
 
     loop {
         let next_end = input.line_end(end, &mut decoder.out)?;
-        let next = input.bytes()[end..next_end].trim_ascii();
-        let Ok(start) = bytes(next, format) else { break };
-        if !(1..=width).contains(&next.len()) {
+        let next_line = input.bytes()[end..next_end].trim_ascii();
+        let Ok(next_bytes) = bytes(next_line, format) else { break };
+        if !(1..=width).contains(&next_line.len()) {
             break;
         }
-        if matches!(start[..], [0, 0, _, _, _, ..] | [glue::MAGIC, 0 | 5, ..]) {
-            doubts += 1;
-            if doubts > MAX_DOUBTS || !matches!(extent(&input.bytes()[..end], decoder), Ok(None)) {
+
+        // A line that looks like Confluent's or Glue's prefix begins a new message, unless this one is incomplete.
+        let looks_like_prefix = matches!(next_bytes[..], [0, 0, _, _, _, ..] | [glue::MAGIC, 0 | 5, ..]);
+        if looks_like_prefix {
+            ambiguous_lines += 1;
+            if ambiguous_lines > MAX_AMBIGUOUS_LINES {
+                break;
+            }
+            let needs_more_bytes = matches!(measure_message(&input.bytes()[..end], decoder), Ok(None));
+            if !needs_more_bytes {
                 break;
             }
         }
-        (end, lines) = (next_end, lines + 1);
-        if next.len() < width {
+
+        end = next_end;
+        line_count += 1;
+        if next_line.len() < width {
             break;
         }
     }
-    Ok((end, lines))
+    Ok((end, line_count))
 }

@@ -47,16 +47,18 @@ impl WrittenAs {
     }
 }
 
-/// Decodes all records of a file.
+/// Decodes all records of a file. Without a `format`, it detects one from the first bytes.
 pub(crate) fn read(path: &Path, format: Option<WrittenAs>, decoder: &mut Decoder<'_>) -> Result<(), Failure> {
     let is_binary = matches!(format, Some(WrittenAs::Raw | WrittenAs::Length | WrittenAs::Container));
     let input = &mut InputBuffer::open(path, !is_binary)?;
-    input.has(if format.is_none() { 4 } else { 1 }, &mut decoder.out)?;
+    let bytes_to_buffer = if format.is_none() { 4 } else { 1 };
+    input.has(bytes_to_buffer, &mut decoder.out)?;
 
     let may_be_raw = format.is_none_or(|format| format == WrittenAs::Raw);
     let format = format.unwrap_or_else(|| WrittenAs::detect(input.bytes()));
     decoder.origin = Origin { file: path.display().to_string(), format };
 
+    // Protobuf without a prefix can begin with a line feed, which must not be taken for an empty record.
     if may_be_raw && !decoder.flags.lack_prefix() && is_protobuf_after_line_feed(input.bytes()) {
         let failure =
             decoder.origin.read_as(WrittenAs::Raw).guessed(super::unfit("the message names no schema"), input.bytes());
@@ -81,6 +83,7 @@ pub(crate) fn read(path: &Path, format: Option<WrittenAs>, decoder: &mut Decoder
         WrittenAs::Json => tool_json::read(input, decoder),
         WrittenAs::Container => container::read(input, decoder),
         WrittenAs::Dump => {
+            // A dump is one message, so buffer the whole input.
             input.until(&mut decoder.out, |_| None)?;
             match hex::parse_dump(&String::from_utf8_lossy(input.bytes())) {
                 Ok(message) => decoder.take(Record::of(None, Some(&message)), &input.name),
