@@ -13,7 +13,7 @@ use registrar_model::{Level, Metadata};
 use std::collections::HashMap;
 
 /// Most versions that one comparison reads. Each is a call, and a schema to parse.
-const MOST_READ: usize = 100;
+const MAX_READ_VERSIONS: usize = 100;
 /// Most obstacles that are described in one direction. A page repeats them for each level.
 const MOST_DESCRIBED: usize = 100;
 
@@ -83,11 +83,15 @@ pub(crate) struct Comparison {
     /// The first version that was compared.
     latest: Option<Schema>,
     /// Why the comparison ended before it had a verdict.
-    cut: Option<String>,
+    stop_reason: Option<String>,
 }
 
 impl Comparison {
-    /// Compares the versions that `level` regards. The result serves all levels that are as transitive as `level`.
+    /// Compares a schema with the earlier versions that `level` regards, the newest first. It checks both directions,
+    /// so the result serves all levels that are as transitive as `level`.
+    ///
+    /// A direction is decided by its first incompatible version, and the loop ends once both are decided. The result
+    /// also has the values that a compatible change loses.
     pub(crate) async fn of(page: &Page<'_>, request: ComparisonRequest<'_>, level: Level) -> Result<Self, PageError> {
         let ComparisonRequest { schema, metadata, summary, previous_version, rules } = request;
         let api = page.api;
@@ -97,10 +101,10 @@ impl Comparison {
         comparison.explainer.set_policy(rules.config.policy);
 
         let mut budget = Budget::new(api.ui_request.settings().max_check_steps);
-        let mut read = 0;
+        let mut read_count = 0;
         let mut newest_metadata = None;
         let mut selector = VersionSelector::new(level, rules.config.group_of(metadata), Reach::Verdict);
-        let mut review = ChangeReview::new(
+        let mut loss_review = ChangeReview::new(
             schema.parts(),
             Level::FullTransitive,
             rules.config.policy,
@@ -110,19 +114,19 @@ impl Comparison {
 
         let withdrawn = withdrawn_versions(summary);
         let availability = |version| withdrawn.get(&version).copied().unwrap_or(Availability::Live);
-        let below = summary.versions.iter().rev().copied().filter(|other| *other < previous_version);
-        let versions: Vec<u32> = std::iter::once(previous_version).chain(below).collect();
-        let wanted = versions
+        let older_versions = summary.versions.iter().rev().copied().filter(|version| *version < previous_version);
+        let versions: Vec<u32> = std::iter::once(previous_version).chain(older_versions).collect();
+        let versions_to_read = versions
             .iter()
             .copied()
             .filter(|&version| selector.skips(availability(version)).is_none())
-            .take(MOST_READ)
+            .take(MAX_READ_VERSIONS)
             .collect();
-        let mut reader = ReadAhead::new(api, &summary.subject, wanted);
+        let mut reader = ReadAhead::new(api, &summary.subject, versions_to_read);
 
         for version in versions {
-            let open = comparison.open_directions();
-            if open.is_empty() || selector.is_done() {
+            let directions = comparison.undecided_directions();
+            if directions.is_empty() || selector.is_done() {
                 break;
             }
             if let Some(skip) = selector.skips(availability(version)) {
@@ -130,8 +134,8 @@ impl Comparison {
                 continue;
             }
 
-            if read == MOST_READ {
-                comparison.cut =
+            if read_count == MAX_READ_VERSIONS {
+                comparison.stop_reason =
                     Some("Only the newest hundred versions were read. The Check page compares all versions.".into());
                 break;
             }
@@ -141,18 +145,26 @@ impl Comparison {
             if let Role::Skipped(reason) = selector.select(availability(version), old_metadata.as_ref()) {
                 comparison.skipped.push((version, reason));
             } else {
-                let found =
-                    incompatibilities(api, &mut budget, request, &old, &open, &mut comparison, &mut review).await;
-                comparison.add(version, found)?;
+                let result = compare_with_version(
+                    api,
+                    &mut budget,
+                    request,
+                    &old,
+                    &directions,
+                    &mut comparison,
+                    &mut loss_review,
+                )
+                .await;
+                comparison.add(version, result)?;
             }
 
-            if read == 0 {
+            if read_count == 0 {
                 newest_metadata = old_metadata;
             }
-            read += 1;
+            read_count += 1;
         }
 
-        comparison.add_drift(review.finish());
+        comparison.add_losses_against_older_versions(loss_review.finish());
         if rules.validates_fields {
             comparison.reserved = reserved_fields(&schema.schema, metadata, newest_metadata.as_ref());
         }
@@ -160,10 +172,11 @@ impl Comparison {
     }
 
     /// Returns the directions in which one more version could change the verdict.
-    fn open_directions(&self) -> Vec<Direction> {
-        let goes_on = self.cut.is_none();
-        let is_open =
-            |direction: &Direction| goes_on && self.incompatibilities.iter().all(|one| one.direction != *direction);
+    fn undecided_directions(&self) -> Vec<Direction> {
+        if self.stop_reason.is_some() {
+            return Vec::new();
+        }
+        let is_open = |direction: &Direction| self.incompatibilities.iter().all(|known| known.direction != *direction);
         [Direction::Backward, Direction::Forward].into_iter().filter(is_open).collect()
     }
 
@@ -173,13 +186,13 @@ impl Comparison {
                 self.incompatibilities.extend(found);
                 self.compared.push(version);
             }
-            Err(error) if error.status.is_client_error() => self.cut = Some(error.message),
+            Err(error) if error.status.is_client_error() => self.stop_reason = Some(error.message),
             Err(error) => return Err(error),
         }
         Ok(())
     }
 
-    fn add_drift(&mut self, findings: ChangeFindings) {
+    fn add_losses_against_older_versions(&mut self, findings: ChangeFindings) {
         self.is_drift_incomplete = findings.left_over.is_some();
         for loss in findings.found.into_iter().filter_map(|finding| finding.loss) {
             self.explainer.safety.regard_loss(&loss.cause, loss.direction);
@@ -215,7 +228,7 @@ impl Comparison {
 
     /// `None` unless all versions that count were compared.
     pub(crate) fn order(&self) -> Option<UpgradeOrder> {
-        if self.cut.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
+        if self.stop_reason.is_some() || self.is_drift_incomplete || self.compared.is_empty() {
             None
         } else {
             self.explainer.safety.order()
@@ -225,7 +238,7 @@ impl Comparison {
     pub(crate) fn verdict(&self, level: Level) -> LevelResult<'_> {
         let counts = |incompatibility: &&Incompatibilities| incompatibility.direction.is_checked_by(level);
         let counted: Vec<_> = self.incompatibilities.iter().filter(counts).collect();
-        match &self.cut {
+        match &self.stop_reason {
             _ if !counted.is_empty() || !self.reserved.is_empty() => LevelResult::Incompatible(counted),
             Some(why) if level != Level::None => LevelResult::Undecided(why),
             _ => LevelResult::Compatible,
@@ -238,72 +251,79 @@ fn withdrawn_versions(summary: &Summary) -> HashMap<u32, Availability> {
     disabled.chain(summary.deleted_versions.iter().map(|&version| (version, Availability::Deleted))).collect()
 }
 
-async fn incompatibilities(
+/// Compares the new schema with one stored version, and returns an entry for each of the `directions` in which they are
+/// incompatible. It also records lost values and the safe upgrade order in `comparison`, and adds the version to
+/// `loss_review`.
+async fn compare_with_version(
     api: Api<'_>,
     budget: &mut Budget,
     ComparisonRequest { schema: new, rules, .. }: ComparisonRequest<'_>,
     stored: &StoredVersion,
     directions: &[Direction],
     comparison: &mut Comparison,
-    review: &mut ChangeReview<'_>,
+    loss_review: &mut ChangeReview<'_>,
 ) -> Result<Vec<Incompatibilities>, PageError> {
     let against = stored.version;
     if stored.content.schema_type != new.schema.schema_type() {
         for &direction in directions {
             comparison.explainer.safety.harm(direction);
         }
-        let other_language = || Incompatibility {
-            kind: "SCHEMA_TYPE_CHANGED",
-            place: "/".to_owned(),
-            description: vec!["The versions have different languages".to_owned()],
-            remedy: Some("Use a new subject for the other language.".to_owned()),
-            cause: None,
-        };
-        let only = |&direction| Incompatibilities {
-            against,
-            direction,
-            first: vec![other_language()],
-            count: 1,
-            may_be_more: false,
-        };
-        return Ok(directions.iter().map(only).collect());
+        return Ok(directions.iter().map(|&direction| schema_type_changed(against, direction)).collect());
     }
+
     let old = api.parsed_within(budget, stored).await?;
-    let mut found = Vec::new();
+    let mut incompatibilities = Vec::new();
     for &direction in directions {
         let (reader, writer) = direction.arrange(&new.schema, &old.schema);
         let differences =
             compatibility_within(budget, rules.config.policy, api.ui_request.settings().protobuf_rules, reader, writer);
         let differences = differences.map_err(PageError::unfit)?;
+
         let mut explained =
             comparison.explainer.explain(new, &old, comparison.latest.as_ref(), direction, &differences);
         comparison.explainer.safety.regard(direction, &explained);
+
+        // All breaks are counted, but only the first ones get an example and a description.
         let count = explained.breaks.len();
-        for shown in [&mut explained.breaks, &mut explained.losses] {
-            shown.truncate(MOST_DESCRIBED);
-            comparison.explainer.examples.illustrate(new, &old, shown);
+        for explanations in [&mut explained.breaks, &mut explained.losses] {
+            explanations.truncate(MOST_DESCRIBED);
+            comparison.explainer.examples.illustrate(new, &old, explanations);
         }
         comparison.losses.append(&mut explained.losses);
-        found.extend((!differences.is_empty()).then(|| Incompatibilities {
-            against,
-            direction,
-            first: explained.breaks.iter().map(described).collect(),
-            count,
-            may_be_more: explained.is_cut,
-        }));
+        if !differences.is_empty() {
+            incompatibilities.push(Incompatibilities {
+                against,
+                direction,
+                first: explained.breaks.iter().map(describe_break).collect(),
+                count,
+                may_be_more: explained.is_cut,
+            });
+        }
     }
-    review.add(against as usize, &old.schema);
+
+    loss_review.add(against as usize, &old.schema);
     comparison.latest.get_or_insert(old.schema);
-    Ok(found)
+    Ok(incompatibilities)
 }
 
-fn described(one: &Explanation) -> Incompatibility {
-    let path = one.cause.difference.as_ref().map_or("", |difference| &difference.path);
+fn schema_type_changed(against: u32, direction: Direction) -> Incompatibilities {
+    let incompatibility = Incompatibility {
+        kind: "SCHEMA_TYPE_CHANGED",
+        place: "/".to_owned(),
+        description: vec!["The versions have different languages".to_owned()],
+        remedy: Some("Use a new subject for the other language.".to_owned()),
+        cause: None,
+    };
+    Incompatibilities { against, direction, first: vec![incompatibility], count: 1, may_be_more: false }
+}
+
+fn describe_break(explanation: &Explanation) -> Incompatibility {
+    let path = explanation.cause.difference.as_ref().map_or("", |difference| &difference.path);
     Incompatibility {
-        kind: one.cause.kind,
-        place: cut::line(one.cause.field.as_deref().unwrap_or(path)).into(),
-        description: one.lines(),
+        kind: explanation.cause.kind,
+        place: cut::line(explanation.cause.field.as_deref().unwrap_or(path)).into(),
+        description: explanation.lines(),
         remedy: None,
-        cause: Some(one.cause.clone()),
+        cause: Some(explanation.cause.clone()),
     }
 }

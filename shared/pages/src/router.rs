@@ -17,7 +17,7 @@ use registrar_explain::ExampleSearch;
 use registrar_http::{UiRequest, UiUser};
 
 pub(crate) async fn respond(ui_request: UiRequest<'_>, body: Bytes) -> Response<Bytes> {
-    routed(&ui_request, body).await.and_then(within_limit).unwrap_or_else(|error| refusal(&ui_request, &error))
+    route_request(&ui_request, body).await.and_then(within_limit).unwrap_or_else(|error| refusal(&ui_request, &error))
 }
 
 /// The last guard, for a page whose parts have not kept to its room.
@@ -50,7 +50,9 @@ pub(crate) fn refusal(ui_request: &UiRequest<'_>, error: &PageError) -> Response
     response
 }
 
-async fn routed(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
+/// Responds with an asset, a redirect to the start page, or the page that the path names. A POST must have the site's
+/// origin, a session cookie and that session's CSRF token. A GET without a session begins an anonymous one.
+async fn route_request(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
     let request = ui_request.request();
     let site = Site::of(ui_request)?;
     if !matches!(request.method, Method::GET | Method::HEAD | Method::POST) {
@@ -81,17 +83,17 @@ async fn routed(ui_request: &UiRequest<'_>, body: Bytes) -> PageResult {
                 "The form belongs to another session. Reload the page, and send the form again.",
             ));
         }
-        return in_session(name, ui_request, &site, &signer, &session, fields).await;
+        return respond_in_session(name, ui_request, &site, &signer, &session, fields).await;
     }
 
     let fields = FormFields::of_query(request.uri.query().unwrap_or_default().as_bytes())?;
     if let Some(session) = session {
-        return in_session(name, ui_request, &site, &signer, &session, fields).await;
+        return respond_in_session(name, ui_request, &site, &signer, &session, fields).await;
     }
 
     // Only GET begins a session. A POST of another site arrives without the cookie, and must not replace it.
     let session = Session::new(UiUser::Anonymous)?;
-    let mut response = in_session(name, ui_request, &site, &signer, &session, fields).await?;
+    let mut response = respond_in_session(name, ui_request, &site, &signer, &session, fields).await?;
     if name != PageName::Callback {
         response.headers_mut().append(SET_COOKIE, signer.write(Cookie::Session, &session)?);
     }
@@ -112,7 +114,9 @@ fn check_origin(ui_request: &UiRequest<'_>, site: &Site) -> Result<(), PageError
     )))
 }
 
-async fn in_session(
+/// Loads the permissions of the session's user, and runs the handler of the page. A visitor who must sign in first is
+/// sent to the sign-in page, or gets an error for a POST. The handler's other errors are shown as a page.
+async fn respond_in_session(
     name: PageName,
     ui_request: &UiRequest<'_>,
     site: &Site,
@@ -158,6 +162,7 @@ async fn in_session(
     }
 }
 
+/// Returns the future that responds to a GET or POST of a page, or `None` if the page does not take that method.
 fn handler<'a>(page: &'a Page<'_>, is_post: bool) -> Option<BoxFuture<'a, PageResult>> {
     Some(match (page.name, is_post) {
         (PageName::Subjects, false) => pages::subjects::show(page).boxed(),

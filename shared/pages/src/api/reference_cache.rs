@@ -75,32 +75,33 @@ impl Api<'_> {
         Ok(target)
     }
 
-    /// Reads all that these references lead to, several versions at a time, up to the registry's limits for one schema.
+    /// Fills the page's cache with all versions that these references lead to, breadth first and several at a time. It
+    /// stops at the registry's limits for one schema.
     pub(crate) async fn prefetch_references(
         self,
         context: &ContextName,
         references: &[Reference],
     ) -> Result<(), PageError> {
         let settings = self.ui_request.settings();
-        let mut seen = HashSet::new();
-        let mut queue = VecDeque::from(unseen_targets(context, references, &mut seen));
+        let mut seen_targets = HashSet::new();
+        let mut queue = VecDeque::from(unseen_targets(context, references, &mut seen_targets));
         let mut bytes = 0;
         while !queue.is_empty()
-            && seen.len() <= settings.max_reference_closure
+            && seen_targets.len() <= settings.max_reference_closure
             && bytes <= settings.max_referenced_bytes
         {
-            let group: Vec<_> = queue.drain(..SIDE_BY_SIDE.min(queue.len())).collect();
+            let batch: Vec<_> = queue.drain(..SIDE_BY_SIDE.min(queue.len())).collect();
             let reads: Vec<_> =
-                group.iter().map(|(subject, version)| self.referenced_version(subject, *version)).collect();
-            for (read, (subject, _)) in join_all(reads).await.into_iter().zip(&group) {
-                match read {
+                batch.iter().map(|(subject, version)| self.referenced_version(subject, *version)).collect();
+            for (result, (subject, _)) in join_all(reads).await.into_iter().zip(&batch) {
+                match result {
                     Ok(Some(target)) => {
                         bytes += target.bytes();
-                        queue.extend(unseen_targets(subject.context(), &target.references, &mut seen));
+                        queue.extend(unseen_targets(subject.context(), &target.references, &mut seen_targets));
                     }
                     Err(error) if !error.status.is_client_error() => return Err(error),
-                    // Only the first reference of a name counts, so `Api::closure` decides whether this one is an
-                    // error.
+                    // Only the first reference of a name counts, so `Api::transitive_references` decides whether
+                    // this one is an error.
                     Ok(None) | Err(_) => {}
                 }
             }

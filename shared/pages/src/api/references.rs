@@ -31,52 +31,65 @@ pub(crate) struct TransitiveReferences {
     texts: Vec<NamedText>,
 }
 
+/// An entry on the stack of the depth-first walk through references.
 enum Step {
-    Enter(ContextName, Reference, Option<usize>),
+    /// Reads the target of a reference. `context` and `referrer` belong to the schema that has the reference.
+    Enter { context: ContextName, reference: Reference, referrer: Option<usize> },
+    /// Records the text of a target, after those of its own references.
     Leave(NamedText),
 }
 
+/// Returns a step for each reference, in reverse, so that a stack yields the first reference first.
+fn steps_into(context: &ContextName, references: &[Reference], referrer: Option<usize>) -> Vec<Step> {
+    let enter =
+        |reference: &Reference| Step::Enter { context: context.clone(), reference: reference.clone(), referrer };
+    references.iter().rev().map(enter).collect()
+}
+
 impl Api<'_> {
-    /// As in the registry, the first reference of a name counts, and its limits hold (rest-api.md §6.9).
-    pub(crate) async fn closure(
+    /// Returns all versions that a schema refers to, directly or not, in a depth-first walk. A version that the user
+    /// may not read is listed without its text and its own references.
+    ///
+    /// As in the registry, only the first reference of a name counts, and the limits on their number and size apply
+    /// (rest-api.md §6.9).
+    pub(crate) async fn transitive_references(
         self,
         context: &ContextName,
         content: &Content,
     ) -> Result<TransitiveReferences, PageError> {
-        let steps_into = |context: &ContextName, references: &[Reference], referrer| -> Vec<Step> {
-            references.iter().rev().map(|one| Step::Enter(context.clone(), one.clone(), referrer)).collect()
-        };
-
         Box::pin(self.prefetch_references(context, &content.references)).await?;
         let settings = self.ui_request.settings();
 
         let mut closure = TransitiveReferences::default();
-        let mut seen = HashSet::new();
-        let mut bytes = 0;
-        let mut waiting = steps_into(context, &content.references, None);
-        while let Some(step) = waiting.pop() {
-            let (subject, Reference { name, version, .. }, referrer) = match step {
-                Step::Enter(_, reference, _) if !seen.insert(reference.name.clone()) => continue,
-                Step::Enter(context, reference, referrer) => (reference.target(&context), reference, referrer),
+        let mut seen_names = HashSet::new();
+        let mut text_bytes = 0;
+        let mut stack = steps_into(context, &content.references, None);
+        while let Some(step) = stack.pop() {
+            let (subject, reference, referrer) = match step {
+                Step::Enter { context, reference, referrer } => (reference.target(&context), reference, referrer),
                 Step::Leave(text) => {
                     closure.texts.push(text);
                     continue;
                 }
             };
-
-            let found = self.referenced_version(&subject, version).await?;
-            let version = found.as_ref().map_or(version.unsigned_abs(), |found| found.version);
-            if let Some(target) = &found {
-                bytes += target.text.len();
-                waiting.push(Step::Leave(NamedText { name: name.clone(), text: target.text.clone() }));
-                waiting.extend(steps_into(subject.context(), &target.references, Some(closure.targets.len())));
+            let Reference { name, version, .. } = reference;
+            if !seen_names.insert(name.clone()) {
+                continue;
             }
-            closure.targets.push(Target { name, subject, version, referrer, is_readable: found.is_some() });
 
-            if closure.targets.len() > settings.max_reference_closure || bytes > settings.max_referenced_bytes {
+            let readable_target = self.referenced_version(&subject, version).await?;
+            let version = readable_target.as_ref().map_or(version.unsigned_abs(), |target| target.version);
+            if let Some(target) = &readable_target {
+                text_bytes += target.text.len();
+                stack.push(Step::Leave(NamedText { name: name.clone(), text: target.text.clone() }));
+                stack.extend(steps_into(subject.context(), &target.references, Some(closure.targets.len())));
+            }
+            closure.targets.push(Target { name, subject, version, referrer, is_readable: readable_target.is_some() });
+
+            if closure.targets.len() > settings.max_reference_closure || text_bytes > settings.max_referenced_bytes {
                 return Err(PageError::unfit("The references reach more schemas or bytes than the registry allows."));
             }
-            self.ui_request.admit(bytes + content.schema.len()).await;
+            self.ui_request.admit(text_bytes + content.schema.len()).await;
         }
         Ok(closure)
     }
@@ -125,7 +138,7 @@ impl Api<'_> {
 
     /// The texts of the references, if the schema may be parsed with them.
     pub(crate) async fn texts(self, context: &ContextName, content: &Content) -> Result<Vec<NamedText>, PageError> {
-        let TransitiveReferences { targets, texts } = self.closure(context, content).await?;
+        let TransitiveReferences { targets, texts } = self.transitive_references(context, content).await?;
         if let Some(hidden) = targets.iter().find(|target| !target.is_readable) {
             let message = format!("The schema refers to subject '{}', which you may not read.", hidden.subject);
             return Err(PageError::forbidden(message));

@@ -10,40 +10,8 @@ use maud::{Markup, html};
 use registrar_formats::review::{Change, Direction, FirstChanges};
 use registrar_model::Subject;
 
+/// Renders the table of the types and fields that differ between two schemas.
 pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstChanges) -> Markup {
-    let row = |Change { path, aspect, old, new }: &Change| {
-        let kind = match (aspect, old) {
-            (Some(_), _) => "changed",
-            (None, Some(_)) => "removed",
-            (None, None) => "added",
-        };
-        [
-            html! {
-                code { (cut::line(path)) }
-            },
-            html! {
-                (badge(kind))
-                @if let Some(aspect) = aspect {
-                    " "
-                    bdi { (cut::line(aspect)) }
-                }
-            },
-            html! {
-                @if let Some(old) = old {
-                    del {
-                        code { (cut::line(old)) }
-                    }
-                }
-            },
-            html! {
-                @if let Some(new) = new {
-                    ins {
-                        code { (cut::line(new)) }
-                    }
-                }
-            },
-        ]
-    };
     html! {
         @if changes.is_empty() {
             p { "No type or field differs." }
@@ -52,11 +20,45 @@ pub(crate) fn by_field(page: &Page<'_>, FirstChanges { changes, count }: &FirstC
                 page,
                 "Changes by field",
                 ["Field", "Change", "Before", "After"],
-                *count, changes.iter().map(row),
+                *count,
+                changes.iter().map(change_row),
                 "The command registrar diff lists all changes.",
             )
         }) }
     }
+}
+
+/// An `aspect` is the attribute of a field that has changed. Without one, the whole field is added or removed.
+fn change_row(Change { path, aspect, old, new }: &Change) -> [Markup; 4] {
+    let kind = match (aspect, old) {
+        (Some(_), _) => "changed",
+        (None, Some(_)) => "removed",
+        (None, None) => "added",
+    };
+    [
+        html! { code { (cut::line(path)) } },
+        html! {
+            (badge(kind))
+            @if let Some(aspect) = aspect {
+                " "
+                bdi { (cut::line(aspect)) }
+            }
+        },
+        html! {
+            @if let Some(old) = old {
+                del {
+                    code { (cut::line(old)) }
+                }
+            }
+        },
+        html! {
+            @if let Some(new) = new {
+                ins {
+                    code { (cut::line(new)) }
+                }
+            }
+        },
+    ]
 }
 
 pub(crate) fn incompatibilities(page: &Page<'_>, subject: &Subject, found: &[&Incompatibilities]) -> Markup {

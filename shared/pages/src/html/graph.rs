@@ -7,6 +7,7 @@ use maud::{Markup, html};
 const LETTER: usize = 8;
 const LINE: usize = 18;
 const PADDING: usize = 10;
+const MARGIN: usize = 2;
 const GAP_X: usize = 48;
 const GAP_Y: usize = 12;
 /// A column is as wide as its longest line, within these numbers of letters.
@@ -40,44 +41,79 @@ fn column_width(nodes: &[Node], column: usize) -> usize {
     lines.map(|line| line.chars().count()).fold(MIN_LETTERS, usize::max) * LETTER + 2 * PADDING
 }
 
-/// `arrows` are positions in `nodes`.
+fn count_in_column(nodes: &[Node], column: usize) -> usize {
+    nodes.iter().filter(|node| node.column == column).count()
+}
+
+/// Where the boxes lie, in pixels. All boxes have one height, and each column is centred vertically.
+struct GraphLayout<'a> {
+    nodes: &'a [Node],
+    column_widths: Vec<usize>,
+    /// The number of boxes in the fullest column.
+    row_count: usize,
+    box_height: usize,
+}
+
+impl<'a> GraphLayout<'a> {
+    fn new(nodes: &'a [Node]) -> Self {
+        let column_count = nodes.iter().map(|node| node.column + 1).max().unwrap_or(1);
+        let row_count = (0..column_count).map(|column| count_in_column(nodes, column)).max().unwrap_or(1);
+        let column_widths = (0..column_count).map(|column| column_width(nodes, column)).collect();
+
+        // A box has the lines of its name, and one more for its version.
+        let name_lines = nodes.iter().map(|node| node.lines().len()).fold(1, usize::max);
+        let box_height = (name_lines + 1) * LINE + PADDING + 2;
+        Self { nodes, column_widths, row_count, box_height }
+    }
+
+    fn column_start(&self, column: usize) -> usize {
+        self.column_widths[..column].iter().sum::<usize>() + column * GAP_X
+    }
+
+    fn width(&self) -> usize {
+        self.column_start(self.column_widths.len()) - GAP_X + 2 * MARGIN
+    }
+
+    fn height(&self) -> usize {
+        (self.row_count - 1) * (self.box_height + GAP_Y) + self.box_height + 2 * MARGIN
+    }
+
+    /// Returns the x and y of the top left corner of the node with this index.
+    fn corner(&self, index: usize) -> (usize, usize) {
+        let column = self.nodes[index].column;
+        let row = count_in_column(&self.nodes[..index], column);
+        let empty_rows = self.row_count - count_in_column(self.nodes, column);
+        let row_height = self.box_height + GAP_Y;
+        (MARGIN + self.column_start(column), MARGIN + row * row_height + empty_rows * row_height / 2)
+    }
+
+    /// Returns the SVG path of a curved arrow from the right edge of one node to the left edge of another.
+    fn arrow_path(&self, from: usize, to: usize) -> String {
+        let (from_left, from_top) = self.corner(from);
+        let start_x = from_left + self.column_widths[self.nodes[from].column];
+        let start_y = from_top + self.box_height / 2;
+
+        let (to_left, to_top) = self.corner(to);
+        let end_x = to_left - 2;
+        let end_y = to_top + self.box_height / 2;
+
+        let middle_x = start_x.midpoint(end_x);
+        format!("M{start_x} {start_y}C{middle_x} {start_y} {middle_x} {end_y} {end_x} {end_y}m-7 -5l7 5l-7 5")
+    }
+}
+
+/// Draws the nodes as an SVG picture. Each arrow has the indexes in `nodes` of its start and its end.
 pub(crate) fn of(nodes: &[Node], arrows: &[(usize, usize)]) -> Markup {
-    let count = |nodes: &[Node], column| nodes.iter().filter(|node| node.column == column).count();
-    let columns = nodes.iter().map(|node| node.column + 1).max().unwrap_or(1);
-    let rows = (0..columns).map(|column| count(nodes, column)).max().unwrap_or(1);
-    let widths: Vec<_> = (0..columns).map(|column| column_width(nodes, column)).collect();
-    let height = (nodes.iter().map(|node| node.lines().len()).fold(1, usize::max) + 1) * LINE + PADDING + 2;
-
-    let start = |column| widths[..column].iter().sum::<usize>() + column * GAP_X;
-    let step = height + GAP_Y;
-    let corner = |at: usize| {
-        let column = nodes[at].column;
-        (2 + start(column), 2 + count(&nodes[..at], column) * step + (rows - count(nodes, column)) * step / 2)
-    };
-
-    let arrow = |&(from, to): &(usize, usize)| {
-        let (left, top) = corner(from);
-        let (x, y) = corner(to);
-        let left = left + widths[nodes[from].column];
-        let top = top + height / 2;
-        let x = x - 2;
-        let y = y + height / 2;
-        let middle = left.midpoint(x);
-        format!("M{left} {top}C{middle} {top} {middle} {y} {x} {y}m-7 -5l7 5l-7 5")
-    };
-
+    let layout = GraphLayout::new(nodes);
     html! {
         div.graph role="region" aria-label="Picture of referrers and references" tabindex="0" {
-            svg width=(start(columns) - GAP_X + 4) height=((rows - 1) * step + height + 4) {
-                @for one in arrows {
-                    path d=(arrow(one)) {}
+            svg width=(layout.width()) height=(layout.height()) {
+                @for &(from, to) in arrows {
+                    path d=(layout.arrow_path(from, to)) {}
                 }
-                @for (at, node) in nodes.iter().enumerate() {
-                    @if let Some(address) = &node.address {
-                        a href=(address) {
-                            (boxed(node, corner(at), widths[node.column], height))
-                        }
-                    } @else { (boxed(node, corner(at), widths[node.column], height)) }
+                @for (index, node) in nodes.iter().enumerate() {
+                    @let shape = boxed(node, layout.corner(index), layout.column_widths[node.column], layout.box_height);
+                    @if let Some(address) = &node.address { a href=(address) { (shape) } } @else { (shape) }
                 }
             }
         }

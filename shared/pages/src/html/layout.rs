@@ -15,6 +15,8 @@ use registrar_access::{Action, Resource};
 use registrar_http::UiPermissions;
 use registrar_model::Subject;
 
+/// Renders a whole page around its content. Above the content stands the error, or else the notice of success that the
+/// query parameter `done` names.
 pub(crate) fn of_page(page: &Page<'_>, title: &str, error: Option<&PageError>, content: &Markup) -> Markup {
     let context = page.fields.context();
     let header = html! {
@@ -125,15 +127,7 @@ fn account(page: &Page<'_>) -> Markup {
         div.account {
             @if let Some(principal) = page.principal() {
                 bdi.principal { (principal) }
-                ({
-                    post(
-                        page,
-                        PageName::SignOut,
-                        &html! {
-                            button.quiet { "Sign out" }
-                        },
-                    )
-                })
+                (post(page, PageName::SignOut, &html! { button.quiet { "Sign out" } }))
             } @else if page.ui_request.options().auth.is_open() {
                 span.muted { "No authentication" }
             } @else if page.ui_permissions.is_some() && page.name != PageName::SignIn {
@@ -143,20 +137,21 @@ fn account(page: &Page<'_>) -> Markup {
     }
 }
 
+/// Renders the main menu. Each entry has a page, its label, and whether this visitor is offered it.
 fn navigation(page: &Page<'_>) -> Markup {
     let context = page.fields.context();
     let reads_ids = page.may(Action::ReadById, Resource::Context(&context));
     let scope = Subject::new(context, "");
     let has_destinations = !page.ui_request.settings().exporter_destinations.is_empty();
 
-    let daily = [
+    let main_entries = [
         (PageName::Subjects, "Subjects", true),
         (PageName::Check, "Check", true),
         (PageName::Drafts, "Drafts", true),
         (PageName::Lookup, "Look up", reads_ids || page.ui_request.settings().ids_by_subject),
         (PageName::Decode, "Decode", true),
     ];
-    let others = [
+    let minor_entries = [
         (PageName::Contexts, "Contexts", true),
         (PageName::Settings, "Settings", page.may(Action::ReadConfig, Resource::of_scope(&scope))),
         (PageName::Webhooks, "Webhooks", page.may(Action::ReadAudit, Resource::Registry)),
@@ -170,12 +165,19 @@ fn navigation(page: &Page<'_>) -> Markup {
     let links = |entries: &[(PageName, &str, bool)]| {
         html! {
             @for &(name, label, _) in entries.iter().filter(|(.., is_offered)| *is_offered) {
-                @let current = (name == section_of(page.name)).then_some(if name == page.name { "page" } else { "true" });
-                a href=(page.to_here(name)) aria-current=[current] { (label) }
+                a href=(page.to_here(name)) aria-current=[aria_current(name, page.name)] { (label) }
             }
         }
     };
-    html! { nav aria-label="Main" { (links(&daily)) div.minor { (links(&others)) } } }
+    html! { nav aria-label="Main" { (links(&main_entries)) div.minor { (links(&minor_entries)) } } }
+}
+
+/// Marks the menu entry of the page that is shown, or of the section to which that page belongs.
+fn aria_current(entry: PageName, shown_page: PageName) -> Option<&'static str> {
+    if entry != section_of(shown_page) {
+        return None;
+    }
+    Some(if entry == shown_page { "page" } else { "true" })
 }
 
 /// The entry of the navigation under which a page is found.

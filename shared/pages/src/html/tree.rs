@@ -92,22 +92,13 @@ fn linked_kind(row: &TreeRow<'_>, types: &TypeNames<'_>) -> Markup {
     }
 }
 
-/// One line for each schema that uses a type.
+/// Renders links to the fields that use a type, with one line for each schema. A long list is folded.
 fn used_by(page: &Page<'_>, mut uses: Vec<&TypeUse>) -> Markup {
-    uses.sort_by(|a, b| a.version.cmp(&b.version));
+    uses.sort_by(|first, second| first.version.cmp(&second.version));
+    let shown_uses = &uses[..uses.len().min(MAX_USES)];
     let lines = html! {
-        @for same in uses[..uses.len().min(MAX_USES)].chunk_by(|a, b| a.version == b.version) {
-            @let version = same[0].version.as_ref();
-            @let address = version.map(|(subject, number)| page.to_version(subject, *number).to_string());
-            p.uses {
-                @for (at, one) in same.iter().enumerate() {
-                    (if at == 0 { "Used by " } else { ", " })
-                    a href={ (address.as_deref().unwrap_or_default()) "#field-" (one.row) } {
-                        bdi { (visible(&one.label)) }
-                    }
-                }
-                @if let Some((subject, number)) = version { " in " bdi { (subject.to_string()) "@" (number) } }
-            }
+        @for uses_in_schema in shown_uses.chunk_by(|first, second| first.version == second.version) {
+            (line_of_uses(page, uses_in_schema))
         }
         @if uses.len() > MAX_USES { p.uses { "The other uses are left out." } }
     };
@@ -122,7 +113,38 @@ fn used_by(page: &Page<'_>, mut uses: Vec<&TypeUse>) -> Markup {
     }
 }
 
-/// `metadata` is that of the version, whose tags count for the paths that they name. `uses` are those in other schemas.
+/// Renders "Used by …" for one or more uses, which all lie in the same schema.
+fn line_of_uses(page: &Page<'_>, uses: &[&TypeUse]) -> Markup {
+    let version = uses[0].version.as_ref();
+    let address = version.map(|(subject, number)| page.to_version(subject, *number).to_string());
+    html! {
+        p.uses {
+            @for (index, type_use) in uses.iter().enumerate() {
+                (if index == 0 { "Used by " } else { ", " })
+                a href={ (address.as_deref().unwrap_or_default()) "#field-" (type_use.row) } {
+                    bdi { (visible(&type_use.label)) }
+                }
+            }
+            @if let Some((subject, number)) = version { " in " bdi { (subject.to_string()) "@" (number) } }
+        }
+    }
+}
+
+/// Returns the tags in the metadata of a version, as pairs of a path and a tag.
+fn metadata_tags(metadata: Option<&Value>) -> Vec<(&str, &str)> {
+    let Some(tags_by_path) = metadata.and_then(|metadata| metadata["tags"].as_object()) else { return Vec::new() };
+    let mut pairs = Vec::new();
+    for (path, tags) in tags_by_path {
+        for tag in tags.as_array().into_iter().flatten().filter_map(Value::as_str) {
+            pairs.push((path.as_str(), tag));
+        }
+    }
+    pairs
+}
+
+/// Renders the types and fields of a schema as a tree, with as many rows as fit on the page. The version's `metadata`
+/// adds tags to fields. `imported` has the pages of referenced types, and `uses` the fields of other schemas that use
+/// this schema's types.
 pub(crate) fn of(
     page: &Page<'_>,
     outline: &Outline,
@@ -131,31 +153,27 @@ pub(crate) fn of(
     mut uses: Uses,
     encryption: &EncryptionMarks,
 ) -> Result<Markup, PageError> {
-    let paths = metadata.and_then(|metadata| metadata["tags"].as_object()).into_iter().flatten();
-    let tags: Vec<_> = paths
-        .flat_map(|(path, tags)| tags.as_array().into_iter().flatten().filter_map(|tag| Some((&**path, tag.as_str()?))))
-        .collect();
+    let tags = metadata_tags(metadata);
     let rows = field_tree(outline, &tags).map_err(PageError::unfit)?;
     let types = TypeNames::of(outline, &rows, imported);
 
+    // Add the uses within this schema. The definition of one of its own types has no other page.
     for (at, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
-        for used in types.used_by(row).into_iter().filter(|used| used.page.is_none()) {
-            uses.entry(used.key).or_default().push(TypeUse { version: None, row: at, label: label.to_owned() });
+        for definition in types.used_by(row).into_iter().filter(|definition| definition.page.is_none()) {
+            uses.entry(definition.key).or_default().push(TypeUse { version: None, row: at, label: label.to_owned() });
         }
     }
 
-    let each = rows.iter().enumerate().map(|(at, one)| row(page, at, one, &types, &uses, encryption));
-    let shown = TruncatedList::framed(page, rows.len(), large_tree::FRAME_BYTES, each);
-    let entries: Vec<_> = rows
-        .iter()
-        .zip(shown.items())
-        .enumerate()
-        .map(|(at, (row, markup))| Entry { at, row, markup, is_type: types.is_defined_by(row) })
-        .collect();
+    let rendered_rows = rows.iter().enumerate().map(|(at, row)| render_row(page, at, row, &types, &uses, encryption));
+    let fitting_rows = TruncatedList::framed(page, rows.len(), large_tree::FRAME_BYTES, rendered_rows);
+    let mut entries = Vec::new();
+    for (at, (row, markup)) in rows.iter().zip(fitting_rows.items()).enumerate() {
+        entries.push(Entry { at, row, markup, is_type: types.is_defined_by(row) });
+    }
 
     Ok(html! {
         (encryption.remarks(&rows))
-        (shown.note("types and fields", "The schema text shows everything."))
+        (fitting_rows.note("types and fields", "The schema text shows everything."))
         @if entries.len() > UNFOLDED_ROWS { (large_tree::of(page, &entries)) } @else {
             ul.tree aria-label="Types and fields" {
                 @for entry in &entries { (entry.item(&Markup::default())) }
@@ -183,32 +201,36 @@ fn is_deprecated(declared: &Declaration) -> bool {
         || declared.attributes.get("options").is_some_and(has_option)
 }
 
-fn row(
+/// Renders one type or field of the tree: its name, type, constraints, tags and documentation, and the fields that use
+/// it.
+fn render_row(
     page: &Page<'_>,
-    at: usize,
+    row_index: usize,
     row: &TreeRow<'_>,
     types: &TypeNames<'_>,
     uses: &Uses,
     encryption: &EncryptionMarks,
 ) -> Markup {
-    let keys = types.keys(row);
-    let uses: Vec<_> = keys.iter().filter_map(|key| uses.get(key)).flatten().collect();
-    // A named type stands right below the field of its first use.
-    let is_evident = !types.is_json() && matches!(uses[..], [only] if only.version.is_none() && only.row + 1 == at);
+    let type_keys = types.keys(row);
+    let uses: Vec<_> = type_keys.iter().filter_map(|key| uses.get(key)).flatten().collect();
+    // A named type stands right below the field of its first use. If that is its only use, no link is needed.
+    let is_only_used_above =
+        !types.is_json() && matches!(uses[..], [only] if only.version.is_none() && only.row + 1 == row_index);
 
     let declared = row.declaration;
     let title = if types.is_json() { title_of_part(row) } else { None };
-    let search = |tag: &str| page.to_here(PageName::Subjects).with("q", format!("tag:\"{}\"", tag.replace('"', "")));
+    let tag_search =
+        |tag: &str| page.to_here(PageName::Subjects).with("q", format!("tag:\"{}\"", tag.replace('"', "")));
 
     html! {
-        a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (at) } {
+        a.name id=[row.path.as_deref().map(anchor)] href={ "#field-" (row_index) } {
             @if let Some(title) = title { bdi { (cut::line(&title)) } " " }
             bdi { (visible(&row.name)) }
         }
         " "
         div {
             @if types.is_json() {
-                @for key in &keys { span id=(anchor(key)) {} }
+                @for key in &type_keys { span id=(anchor(key)) {} }
             }
             code.kind { (linked_kind(row, types)) }
             @for name in SHOWN_ATTRIBUTES {
@@ -228,7 +250,7 @@ fn row(
             @if is_deprecated(declared) { " " (badge("deprecated")) }
             @for tag in &row.tags {
                 " "
-                a.badge.tag href=(search(tag)) {
+                a.badge.tag href=(tag_search(tag)) {
                     "#"
                     bdi { (tag) }
                 }
@@ -239,7 +261,7 @@ fn row(
                     bdi { (cut::line(doc.trim())) }
                 }
             }
-            @if !is_evident { (used_by(page, uses)) }
+            @if !is_only_used_above { (used_by(page, uses)) }
         }
         @if let Some(number) = declared.number { code.muted { " = " (number) } }
     }

@@ -18,7 +18,8 @@ const SKIPS: [(SkipReason, &str); 3] = [
 const MOST_NAMED: usize = 5;
 const MOST_MESSAGES: usize = 1_000;
 
-/// Returns the cells of a level: its name, its verdict, the reasons.
+/// Returns the three table cells of a compatibility level: its name, its verdict, and the reasons. The reasons are
+/// unfolded for the level that is in force.
 pub(crate) fn row(
     page: &Page<'_>,
     subject: &Subject,
@@ -26,14 +27,9 @@ pub(crate) fn row(
     level: Level,
     is_in_force: bool,
 ) -> [Markup; 3] {
-    let (verdict, why) = match comparison.verdict(level) {
+    let (verdict, reasons) = match comparison.verdict(level) {
         LevelResult::Compatible => ("compatible", promise(page, subject, comparison, level)),
-        LevelResult::Undecided(why) => (
-            "undecided",
-            html! {
-                samp { (cut::line(why)) }
-            },
-        ),
+        LevelResult::Undecided(reasons) => ("undecided", html! { samp { (cut::line(reasons)) } }),
         LevelResult::Incompatible(incompatibilities) => (
             "incompatible",
             html! {
@@ -53,7 +49,7 @@ pub(crate) fn row(
         },
         badge(verdict),
         html! {
-            (why)
+            (reasons)
             @if level != Level::None { (skipped(page, subject, comparison)) }
         },
     ]
@@ -91,9 +87,7 @@ fn promise(page: &Page<'_>, subject: &Subject, comparison: &Comparison, level: L
         (true, false) => "The new schema reads old data.",
         (false, true) => "Old readers read new data.",
         (false, false) => {
-            return html! {
-                "Nothing is compared."
-            };
+            return html! { "Nothing is compared." };
         }
     };
     html! {

@@ -33,42 +33,42 @@ fn items(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-fn resolved<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
+fn follow_ref<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
     text(value, "$ref").strip_prefix('#').and_then(|pointer| document.pointer(pointer)).unwrap_or(value)
 }
 
+/// Shows the API reference: the operation, type or error code that the query names, or else the list of all operations.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let document: Value = page.api.fetch(calls::openapi()).await?;
-    let by_path = entries(&document["paths"]).flat_map(|(path, calls)| entries(calls).map(move |call| (path, call)));
-    let operations: Vec<_> =
-        by_path.map(|(path, (method, about))| Operation { method: method.to_uppercase(), path, about }).collect();
+    let operations = list_operations(&document);
 
-    let unknown = || PageError::new(StatusCode::NOT_FOUND, "The API has no such operation, type or error code.");
-    let back = html! {
+    let not_found = || PageError::new(StatusCode::NOT_FOUND, "The API has no such operation, type or error code.");
+    let back_link = html! {
         p {
             a href=(page.to_here(PageName::Api)) { "All operations" }
         }
     };
 
     if let Some(id) = page.fields.given("operation") {
-        let operation = operations.iter().find(|one| one.about["operationId"] == id).ok_or_else(unknown)?;
+        let operation =
+            operations.iter().find(|operation| operation.about["operationId"] == id).ok_or_else(not_found)?;
         return Ok(page.show(
             text(operation.about, "summary"),
             &html! {
-                (call(page, &document, operation))
-                (back)
+                (describe_operation(page, &document, operation))
+                (back_link)
             },
         ));
     }
 
     if let Some(name) = page.fields.given("type") {
-        let schema = document["components"]["schemas"].get(name).ok_or_else(unknown)?;
+        let schema = document["components"]["schemas"].get(name).ok_or_else(not_found)?;
         return Ok(page.show(
             name,
             &html! {
                 (prose(text(schema, "description")))
                 (members(page, schema))
-                (back)
+                (back_link)
             },
         ));
     }
@@ -77,13 +77,23 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
         return Ok(page.show(
             "An error code",
             &html! {
-                (error(page, &document, &operations, code).ok_or_else(unknown)?)
-                (back)
+                (error(page, &document, &operations, code).ok_or_else(not_found)?)
+                (back_link)
             },
         ));
     }
 
     Ok(page.show("API", &index(page, &document, &operations)))
+}
+
+fn list_operations(document: &Value) -> Vec<Operation<'_>> {
+    let mut operations = Vec::new();
+    for (path, methods) in entries(&document["paths"]) {
+        for (method, about) in entries(methods) {
+            operations.push(Operation { method: method.to_uppercase(), path, about });
+        }
+    }
+    operations
 }
 
 fn index(page: &Page<'_>, document: &Value, operations: &[Operation<'_>]) -> Markup {
@@ -99,13 +109,7 @@ fn index(page: &Page<'_>, document: &Value, operations: &[Operation<'_>]) -> Mar
         }
         @for group in groups {
             h2 id=(anchor(group)) { (group) }
-            ({
-                calls(
-                    page,
-                    group,
-                    operations.iter().filter(|one| one.about["tags"][0] == group),
-                )
-            })
+            (calls(page, group, operations.iter().filter(|one| one.about["tags"][0] == group)))
         }
     }
 }
@@ -114,9 +118,7 @@ fn calls<'a>(page: &Page<'_>, label: &str, operations: impl Iterator<Item = &'a 
     let row = |one: &Operation<'_>| {
         let address = page.to_here(PageName::Api).with("operation", text(one.about, "operationId"));
         [
-            html! {
-                a href=(address) { (text(one.about, "summary")) }
-            },
+            html! { a href=(address) { (text(one.about, "summary")) } },
             html! {
                 (badge(&one.method))
                 " "
@@ -129,38 +131,14 @@ fn calls<'a>(page: &Page<'_>, label: &str, operations: impl Iterator<Item = &'a 
     }
 }
 
-fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup {
+/// Renders one operation of the OpenAPI document, with a `curl` example, its parameters, body and responses.
+fn describe_operation(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup {
     let Operation { method, path, about } = operation;
-    let parameters: Vec<_> = items(&about["parameters"]).map(|one| resolved(document, one)).collect();
-    let parameter = |one: &&Value| {
-        [
-            html! {
-                code { (text(one, "name")) }
-            },
-            html! {
-                (text(one, "in"))
-            },
-            shape(page, &one["schema"]),
-            prose(text(one, "description")),
-        ]
-    };
-
-    let response = |(status, one): (&String, &Value)| {
-        let one = resolved(document, one);
-        let body = one["content"][JSON].get("schema").map(|schema| shape(page, schema));
-        [
-            html! {
-                a id={ "status-" (status) } href={ "#status-" (status) } { (status) }
-            },
-            body.unwrap_or_default(),
-            prose(text(one, "description")),
-        ]
-    };
-
-    let example = parameters.iter().fold((*path).to_owned(), |path, one| {
-        let example = one.get("example").map(|value| value.as_str().map_or_else(|| value.to_string(), str::to_owned));
-        example.map_or(path.clone(), |example| path.replace(&format!("{{{}}}", text(one, "name")), &example))
-    });
+    let parameters: Vec<_> = items(&about["parameters"]).map(|parameter| follow_ref(document, parameter)).collect();
+    let parameter_rows = parameters.iter().map(|parameter| parameter_row(page, parameter));
+    let response_rows = entries(&about["responses"])
+        .map(|(status, response)| response_row(page, status, follow_ref(document, response)));
+    let example_path = with_example_values(path, &parameters);
     let body = about["requestBody"]["content"].get(JSON);
 
     html! {
@@ -177,30 +155,46 @@ fn call(page: &Page<'_>, document: &Value, operation: &Operation<'_>) -> Markup 
                 "."
             }
         }
-        ({
-            command::curl_of(page, method, &example, body.map(|body| &body["example"]))
-        })
+        (command::curl_of(page, method, &example_path, body.map(|body| &body["example"])))
         h2 { "Parameters" }
-        ({
-            table(
-                "Parameters",
-                ["Name", "In", "Type", "Meaning"],
-                parameters.iter().map(parameter),
-            )
-        })
+        (table("Parameters", ["Name", "In", "Type", "Meaning"], parameter_rows))
         @if let Some(body) = body {
             h2 { "Body: " (shape(page, &body["schema"])) }
-            (members(page, resolved(document, &body["schema"])))
+            (members(page, follow_ref(document, &body["schema"])))
         }
         h2 { "Answers" }
-        ({
-            table(
-                "Answers",
-                ["Status", "Body", "Meaning"],
-                entries(&about["responses"]).map(response),
-            )
-        })
+        (table("Answers", ["Status", "Body", "Meaning"], response_rows))
     }
+}
+
+fn parameter_row(page: &Page<'_>, parameter: &Value) -> [Markup; 4] {
+    [
+        html! { code { (text(parameter, "name")) } },
+        html! { (text(parameter, "in")) },
+        shape(page, &parameter["schema"]),
+        prose(text(parameter, "description")),
+    ]
+}
+
+fn response_row(page: &Page<'_>, status: &str, response: &Value) -> [Markup; 3] {
+    let body = response["content"][JSON].get("schema").map(|schema| shape(page, schema));
+    [
+        html! { a id={ "status-" (status) } href={ "#status-" (status) } { (status) } },
+        body.unwrap_or_default(),
+        prose(text(response, "description")),
+    ]
+}
+
+/// Replaces each placeholder of a path, such as `{subject}`, with the example of that parameter.
+fn with_example_values(path: &str, parameters: &[&Value]) -> String {
+    let mut example_path = path.to_owned();
+    for parameter in parameters {
+        let Some(example) = parameter.get("example") else { continue };
+        let value = example.as_str().map_or_else(|| example.to_string(), str::to_owned);
+        let placeholder = format!("{{{}}}", text(parameter, "name"));
+        example_path = example_path.replace(&placeholder, &value);
+    }
+    example_path
 }
 
 /// `None` if no call answers this code.
@@ -210,7 +204,7 @@ fn error(page: &Page<'_>, document: &Value, operations: &[Operation<'_>], code: 
             .any(|one| *one == code)
     };
     let answer = |one: &Operation<'_>| {
-        let mut answers = entries(&one.about["responses"]).map(|(_, answer)| resolved(document, answer));
+        let mut answers = entries(&one.about["responses"]).map(|(_, answer)| follow_ref(document, answer));
         answers.find(names_code).map(|answer| text(answer, "description").to_owned())
     };
     let meaning = operations.iter().filter_map(answer).min_by_key(String::len)?;
@@ -220,12 +214,6 @@ fn error(page: &Page<'_>, document: &Value, operations: &[Operation<'_>], code: 
             "Operations that can return "
             a href=(page.to_here(PageName::Api).with("error", code)) { (code) }
         }
-        ({
-            calls(
-                page,
-                "Operations with this error",
-                operations.iter().filter(|one| answer(one).is_some()),
-            )
-        })
+        (calls(page, "Operations with this error", operations.iter().filter(|one| answer(one).is_some())))
     })
 }

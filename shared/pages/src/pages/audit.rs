@@ -23,16 +23,18 @@ const MAX_PAUSE_MILLIS: u64 = 10_000;
 const LOOKED_AT: usize = 1_000;
 const FILTERS: [&str; 6] = ["subject", "principal", "outcome", "since", "until", "context"];
 
-/// `since` and `until` are milliseconds, and both are included.
+/// Shows one page of the audit trail below its filters. The query parameters `since` and `until` are milliseconds, and
+/// both are included.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let ListPage { items, next } = events(page).await?;
 
-    let first = FILTERS.iter().fold(page.to(PageName::Audit), |address, name| address.with(name, fields.text(name)));
+    let first_page =
+        FILTERS.iter().fold(page.to(PageName::Audit), |address, name| address.with(name, fields.text(name)));
     let groups = groups(page, &items);
-    let has_times = fields.given("since").or(fields.given("until")).is_some();
+    let has_time_span = fields.given("since").or(fields.given("until")).is_some();
 
-    let why = if page.ui_request.options().audit.days == 0 {
+    let why_empty = if page.ui_request.options().audit.days == 0 {
         "The audit is off: REGISTRAR_AUDIT_DAYS is zero."
     } else {
         "There are no such events."
@@ -50,10 +52,10 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 (hidden_context(page))
                 button { "Filter" }
             }
-            @if has_times {
+            @if has_time_span {
                 p {
                     "These are the events of a span of time. "
-                    a href=(first.clone().with("since", "").with("until", "")) { "Show all times" }
+                    a href=(first_page.clone().with("since", "").with("until", "")) { "Show all times" }
                 }
             }
             @if !items.is_empty() {
@@ -62,7 +64,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                         page,
                         "Events",
                         ["Time", "Who", "What", "Where", "Detail"],
-                        groups.len(), groups.iter().map(|events| row(page, events)),
+                        groups.len(),
+                        groups.iter().map(|events| row(page, events)),
                         "Follow the time in the last row to see the other events.",
                     )
                 })
@@ -71,15 +74,13 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             } @else {
                 ({
                     command::empty(
-                        why,
-                        &html! {
-                            "Each change leaves an event, such as this one:"
-                        },
+                        why_empty,
+                        &html! { "Each change leaves an event, such as this one:" },
                         &command::register_first(page),
                     )
                 })
             }
-            (cursor_pager(page, first, next))
+            (cursor_pager(page, first_page, next))
         },
     ))
 }

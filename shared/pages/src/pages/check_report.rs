@@ -23,7 +23,11 @@ use registrar_formats::Strictness;
 use registrar_http::ErrorCode;
 use registrar_model::Subject;
 
-/// After a refused registration it has no verdict, because the refusal stands above it.
+/// Validates the posted schema with the registry, and renders the verdict, its causes, the steps of the check and the
+/// changed fields. Without a subject, it only parses the schema.
+///
+/// `is_refused` means that a registration has just failed. Its error is on the page already, so the verdict is left
+/// out.
 pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -> Result<Markup, PageError> {
     let Ok(subject) = page.fields.subject() else { return only_parsed(page, posted).await };
     let call =
@@ -31,9 +35,10 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
     let (validation, loss) = page.api.through_alias().fetch_with_loss(call).await?;
     let summary = permitted(found(page.api.through_alias().summary(&subject).await))?.flatten();
 
-    let mut unshown = validation.violations.clone();
+    // `details` removes the violations that it explains as lost values. The table of steps lists the rest.
+    let mut unexplained_violations = validation.violations.clone();
     let Details { causes, changes } = match &summary {
-        _ if is_unparsed(&validation) => {
+        _ if failed_to_parse(&validation) => {
             let cause = cause_first(validation.message.clone().unwrap_or_default()).message;
             let excerpt = invalid::excerpt(page, posted).await?;
             let causes = html! {
@@ -42,20 +47,22 @@ pub(crate) async fn of(page: &Page<'_>, posted: &SchemaForm, is_refused: bool) -
             };
             Details { causes, ..Details::default() }
         }
-        Some(summary) => match details(page, posted, summary, &validation, &mut unshown).await {
+        Some(summary) => match details(page, posted, summary, &validation, &mut unexplained_violations).await {
             Ok(details) => details,
             Err(error) => {
-                unshown.clone_from(&validation.violations);
+                unexplained_violations.clone_from(&validation.violations);
                 Details { changes: part(Err(error))?, ..Details::default() }
             }
         },
         None => Details::default(),
     };
 
+    // If the name is an alias, the summary has its target.
+    let target_subject = summary.as_ref().map_or(&subject, |summary| &summary.subject);
     Ok(html! {
-        @if !is_refused { (verdict(page, summary.as_ref().map_or(&subject, |summary| &summary.subject), &validation, loss.as_deref())) }
+        @if !is_refused { (verdict(page, target_subject, &validation, loss.as_deref())) }
         @if !causes.0.is_empty() { (causes) h2 { "Steps of the check" } }
-        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation, &unshown)))
+        (table("Steps of the check", ["Step", "Result", "Details"], steps(page, &validation, &unexplained_violations)))
         (changes)
     })
 }
@@ -80,10 +87,11 @@ async fn only_parsed(page: &Page<'_>, posted: &SchemaForm) -> Result<Markup, Pag
     })
 }
 
-fn is_unparsed(validation: &Validation) -> bool {
+fn failed_to_parse(validation: &Validation) -> bool {
     validation.error_code == Some(ErrorCode::InvalidSchema.number())
 }
 
+/// Renders the notice that says whether the registry would accept the schema. `loss` is its warning of lost data.
 fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Option<&str>) -> Markup {
     html! {
         p.notice.(if validation.is_valid { verdicts::tone_of_acceptance(loss) } else { "bad" }) role="status" {
@@ -112,56 +120,68 @@ fn verdict(page: &Page<'_>, subject: &Subject, validation: &Validation, loss: Op
     }
 }
 
-/// `unshown` has the violations that do not stand above the steps as losses.
-fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec<[Markup; 3]> {
-    let Validation { violations, is_compatible, .. } = validation;
-    let message = html! {
-        samp { (cut::line(validation.message.as_deref().unwrap_or_default())) }
-    };
-    let step = |name, result, details| {
-        [
-            html! {
-                (name)
-            },
-            badge(result),
-            details,
-        ]
-    };
+/// Returns the table rows for the steps of a check: parsing, content rules and compatibility. `unexplained_violations`
+/// are those that the page has not already shown as lost values.
+fn steps(page: &Page<'_>, validation: &Validation, unexplained_violations: &[Violation]) -> Vec<[Markup; 3]> {
+    if failed_to_parse(validation) {
+        let skipped = |name| step_row(name, "not checked", Markup::default());
+        return vec![step_row("Parse", "failed", Markup::default()), skipped("Rules"), skipped("Compatibility")];
+    }
 
+    // The mode, a limit or a missing approval may refuse the schema before any step.
     let breaks_rule = refusing(validation).next().is_some();
-    if is_unparsed(validation) {
-        let skipped = |name| step(name, "not checked", Markup::default());
-        return vec![step("Parse", "failed", Markup::default()), skipped("Rules"), skipped("Compatibility")];
-    }
-    // The mode, a limit or a missing approval may refuse it before any step.
-    if !validation.is_valid && !breaks_rule && *is_compatible != Some(false) {
-        return vec![step("Registration", "failed", message)];
+    if !validation.is_valid && !breaks_rule && validation.is_compatible != Some(false) {
+        let message = html! { samp { (cut::line(validation.message.as_deref().unwrap_or_default())) } };
+        return vec![step_row("Registration", "failed", message)];
     }
 
-    let violation = |one: &Violation| {
-        html! {
-            p {
-                (badge(&one.level))
-                " "
-                code { (one.rule) }
-                " "
-                samp { (cut::line(split_way_forward(&one.message).0)) }
-                @if let Some(path) = &one.path {
-                    " at "
-                    code { (cut::line(path)) }
-                }
+    let rules_result = if breaks_rule {
+        "failed"
+    } else if validation.violations.is_empty() {
+        "passed"
+    } else {
+        "warning"
+    };
+    vec![
+        step_row("Parse", "passed", Markup::default()),
+        step_row("Rules", rules_result, list_violations(page, &validation.violations, unexplained_violations)),
+        compatibility_row(page, validation),
+    ]
+}
+
+fn step_row(name: &str, result: &str, details: Markup) -> [Markup; 3] {
+    [html! { (name) }, badge(result), details]
+}
+
+/// Lists the `unexplained` violations, followed by the registry's advice on how to let an intended change through.
+fn list_violations(page: &Page<'_>, violations: &[Violation], unexplained: &[Violation]) -> Markup {
+    let list = TruncatedList::of(page, unexplained.len(), unexplained.iter().map(violation_paragraph));
+    let way_forward = violations.iter().find_map(|violation| split_way_forward(&violation.message).1);
+    html! {
+        @if unexplained.len() < violations.len() { p { "See the lost values above." } }
+        (list)
+        (list.note("violations", "Use the API for the full list."))
+        @if let Some(way) = way_forward { p { "If this is intended, " samp { (cut::line(way)) } } }
+    }
+}
+
+fn violation_paragraph(violation: &Violation) -> Markup {
+    html! {
+        p {
+            (badge(&violation.level))
+            " "
+            code { (violation.rule) }
+            " "
+            samp { (cut::line(split_way_forward(&violation.message).0)) }
+            @if let Some(path) = &violation.path {
+                " at "
+                code { (cut::line(path)) }
             }
         }
-    };
-    let rules = TruncatedList::of(page, unshown.len(), unshown.iter().map(violation));
-    let way_forward = violations.iter().find_map(|one| split_way_forward(&one.message).1);
-    let rules = html! {
-        @if unshown.len() < violations.len() { p { "See the lost values above." } }
-        (rules)
-        (rules.note("violations", "Use the API for the full list."))
-        @if let Some(way) = way_forward { p { "If this is intended, " samp { (cut::line(way)) } } }
-    };
+    }
+}
 
+fn compatibility_row(page: &Page<'_>, validation: &Validation) -> [Markup; 3] {
     let mut errors = other_errors(validation).to_vec();
     errors.retain(|error| !registrar_client::quotes_old_schema(error));
     let messages = html! {
@@ -171,40 +191,27 @@ fn steps(page: &Page<'_>, validation: &Validation, unshown: &[Violation]) -> Vec
         }
     };
 
-    vec![
-        step("Parse", "passed", Markup::default()),
-        step(
-            "Rules",
-            if breaks_rule {
-                "failed"
-            } else if violations.is_empty() {
-                "passed"
-            } else {
-                "warning"
-            },
-            rules,
-        ),
-        match is_compatible {
-            Some(true) => step("Compatibility", "passed", Markup::default()),
-            Some(false) => step("Compatibility", "failed", messages),
-            None => step("Compatibility", "not checked", Markup::default()),
-        },
-    ]
+    match validation.is_compatible {
+        Some(true) => step_row("Compatibility", "passed", Markup::default()),
+        Some(false) => step_row("Compatibility", "failed", messages),
+        None => step_row("Compatibility", "not checked", Markup::default()),
+    }
 }
 
+/// Explains how the schema differs from the latest version. It removes the violations that it shows as lost values.
 async fn details(
     page: &Page<'_>,
     posted: &SchemaForm,
     summary: &Summary,
     validation: &Validation,
-    unshown: &mut Vec<Violation>,
+    unexplained_violations: &mut Vec<Violation>,
 ) -> Result<Details, PageError> {
     let (subject, Some(latest)) = (&summary.subject, summary.latest_version) else { return Ok(Details::default()) };
     let content = posted.content(page)?;
     let schema = page.api.comparable(subject.context(), &content).await?;
     let (causes, affected) = if validation.is_compatible.is_some() && validation.is_new != Some(false) {
         (
-            explained::changes(page, summary, &content, &schema, unshown).await?,
+            explained::changes(page, summary, &content, &schema, unexplained_violations).await?,
             part(explained::affected(page, subject, &schema).await)?,
         )
     } else {

@@ -15,14 +15,15 @@ use serde_json::{Value, json};
 
 const ROWS: usize = 50;
 
+/// Shows one page of contexts, and the form that creates one. `error` says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let offset = page.fields.number::<u32>("offset")?.unwrap_or_default() as usize;
     let names: Vec<String> = page.api.fetch(calls::contexts().with("offset", offset).with("limit", ROWS + 1)).await?;
     let contexts: Vec<_> = names.iter().take(ROWS).filter_map(|name| ContextName::parse(name)).collect();
     let rows = side_by_side(contexts.iter().map(|context| row(page, context)).collect()).await?;
 
-    let first = page.to_here(PageName::Contexts);
-    let next = (names.len() > ROWS).then(|| first.clone().with("offset", offset + ROWS));
+    let first_page = page.to_here(PageName::Contexts);
+    let next_page = (names.len() > ROWS).then(|| first_page.clone().with("offset", offset + ROWS));
 
     let may_change = |context: &ContextName| page.may_change(Action::ChangeContext, Resource::Context(context));
     let form = html! {
@@ -32,7 +33,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             button { "Save the context" }
         }
     };
-    let create = command::curl(page, &calls::create_context(json!({"name": "staging"})));
+    let create_command = command::curl(page, &calls::create_context(json!({"name": "staging"})));
 
     Ok(page.show_with(
         error.as_ref(),
@@ -40,15 +41,13 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         &html! {
             p.muted { "A context has its own subjects, ids and settings." }
             @if !rows.is_empty() { (table("Contexts", ["Context", "Description", "More"], rows)) }
-            (pager((offset > 0).then_some(first), next))
+            (pager((offset > 0).then_some(first_page), next_page))
             @if offset == 0 && contexts.iter().all(ContextName::is_default) {
                 ({
                     command::empty(
                         "There is no context besides the default one.",
-                        &html! {
-                            "This creates one:"
-                        },
-                        &create,
+                        &html! { "This creates one:" },
+                        &create_command,
                     )
                 })
             }
@@ -60,23 +59,25 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     ))
 }
 
+/// Returns the table cells of a context: its name, its description and its actions. Only a context without subjects,
+/// even soft-deleted ones, gets a Delete button.
 async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], PageError> {
     let name = context.as_str();
     let scope = Subject::new(context.clone(), "");
 
     let mut description = Value::from("For subjects that name no context.");
-    let mut is_deletable = false;
     if !context.is_default() {
         let described: Option<Value> = found(page.api.fetch(calls::context(name)).await)?;
         description = described.unwrap_or_default()["description"].take();
     }
 
+    let mut is_deletable = false;
     if !context.is_default() && page.may_change(Action::ChangeContext, Resource::Context(context)) {
         let subjects = calls::subjects().with("subjectPrefix", &scope).flag("deleted", true).with("limit", 1);
         is_deletable = page.api.fetch::<Vec<String>>(subjects).await?.is_empty();
     }
 
-    let delete = html! {
+    let delete_form = html! {
         (hidden("name", &name))
         button.danger name="delete" value="true" aria-label={ "Delete " (name) } { "Delete" }
     };
@@ -88,15 +89,13 @@ async fn row(page: &Page<'_>, context: &ContextName) -> Result<[Markup; 3], Page
                 }
             }
         },
-        html! {
-            bdi { (cut::line(description.as_str().unwrap_or_default())) }
-        },
+        html! { bdi { (cut::line(description.as_str().unwrap_or_default())) } },
         html! {
             div.actions {
                 @if page.may(Action::ReadConfig, Resource::of_scope(&scope)) {
                     a href=(page.to(PageName::Settings).with("scope", &scope)) { "Settings" }
                 }
-                @if is_deletable { (post(page, PageName::Contexts, &delete)) }
+                @if is_deletable { (post(page, PageName::Contexts, &delete_form)) }
             }
         },
     ])

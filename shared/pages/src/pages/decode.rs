@@ -4,6 +4,7 @@ use super::lookup::in_context;
 use crate::address::PageName;
 use crate::api::answers::{Content, ContextId};
 use crate::error::PageError;
+use crate::fields::FormFields;
 use crate::html::controls::{long_text_area, post, select, share, text_field};
 use crate::html::{code, command, links};
 use crate::page::{Page, PageResult};
@@ -21,20 +22,19 @@ const ZEROS: [(&str, &str); 2] = [("", "Left out"), ("shown", "Shown")];
 const FORMATS: [(&str, &str); 3] = [("", "Recognize it"), ("hex", "Hex"), ("base64", "Base64")];
 const CONSUME: &str = "kcat -b BROKER -t TOPIC -C -c 1 -f '%s' | base64";
 
+/// Shows the decoder's form, and below it the decoded message if one was entered.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
-    let (error, result) =
-        if fields.text("message").trim().is_empty() && fields.given("header").or(fields.given("id")).is_none() {
-            let next = html! {
-                "Paste the key or value of a record. This prints one from a topic:"
-            };
-            (None, command::empty("There is no message yet.", &next, &code::plain("Command", CONSUME)))
-        } else {
-            match decoded(page).await {
-                Ok(result) => (None, result),
-                Err(error) => (Some(error.for_form()?), Markup::default()),
-            }
-        };
+    let has_header_or_id = fields.given("header").is_some() || fields.given("id").is_some();
+    let (error, result) = if fields.text("message").trim().is_empty() && !has_header_or_id {
+        let instruction = html! { "Paste the key or value of a record. This prints one from a topic:" };
+        (None, command::empty("There is no message yet.", &instruction, &code::plain("Command", CONSUME)))
+    } else {
+        match decode_message(page).await {
+            Ok(result) => (None, result),
+            Err(error) => (Some(error.for_form()?), Markup::default()),
+        }
+    };
 
     let form = html! {
         (long_text_area(page, "Message, as hex or base64", "message", fields.text("message"), 5))
@@ -45,16 +45,10 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             (select("Avro times", "times", fields.text("times"), TIMES))
             (select("Protobuf zero values", "zeros", fields.text("zeros"), ZEROS))
         }
-        details open[fields.given("header").or(fields.given("id")).is_some()] {
+        details open[has_header_or_id] {
             summary { "The message has no prefix with an id" }
             div.filters {
-                div.grow { ({
-                    text_field(
-                        "Value of the header with the guid",
-                        "header",
-                        fields.text("header"),
-                    )
-                }) }
+                div.grow { (text_field("Value of the header with the guid", "header", fields.text("header"))) }
                 (text_field("Or the id of its schema", "id", fields.text("id")))
             }
         }
@@ -75,7 +69,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
 /// A text of hex digits is also base64. It counts as hex unless the visitor says otherwise, or only base64 gives a
 /// prefix.
-fn bytes(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
+fn parse_hex_or_base64(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
     let letters = text.split_whitespace().collect::<String>().replace('-', "+").replace('_', "/");
     let base64 = STANDARD_NO_PAD.decode(letters.trim_end_matches('=')).map_err(|error| error.to_string());
     let hex = hex::parse_dump(text).map_err(|error| error.to_string());
@@ -92,14 +86,17 @@ fn bytes(text: &str, format: &str) -> Result<Vec<u8>, PageError> {
     read.map_err(|why| PageError::invalid(format!("The bytes cannot be read: {why}{}", guess())))
 }
 
-async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
+/// Decodes the form's message, and renders it as JSON. Its schema is named by the field `id`, or else by the Kafka
+/// header, or else by the message's prefix.
+async fn decode_message(page: &Page<'_>) -> Result<Markup, PageError> {
     let fields = &page.fields;
     page.ui_request.admit(usize::MAX).await;
-    let message = bytes(fields.text("message"), fields.text("format"))?;
-    let header = fields.given("header").map(|text| bytes(text, fields.text("format"))).transpose()?;
+    let message = parse_hex_or_base64(fields.text("message"), fields.text("format"))?;
+    let header = fields.given("header").map(|text| parse_hex_or_base64(text, fields.text("format"))).transpose()?;
 
+    // If the bytes look like something other than a message with a prefix, the errors say what they probably are.
     let guess = if header.is_none() && fields.given("id").is_none() { registrar_codecs::guess(&message) } else { None };
-    let guessed = |error: PageError| match &guess {
+    let with_guess = |error: PageError| match &guess {
         Some(guess) => PageError { message: format!("{}; {guess}", error.message), ..error },
         None => error,
     };
@@ -108,8 +105,8 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         (fields.context(), id, Frame::bare(&message, None))
     } else {
         let (key, frame) =
-            Frame::read(&message, header.as_deref()).map_err(|error| guessed(PageError::unfit(error)))?;
-        let (context, id) = place_of(page, key).await?;
+            Frame::read(&message, header.as_deref()).map_err(|error| with_guess(PageError::unfit(error)))?;
+        let (context, id) = find_context_and_id(page, key).await?;
         (context, id, frame)
     };
 
@@ -118,17 +115,12 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
             let hint = registrar_explain::missing::unknown_id(&page.api, &context, id).await?;
             return Err(PageError { message: format!("{}. {hint}", error.message), ..error });
         }
-        found => found.map_err(guessed)?,
+        result => result.map_err(with_guess)?,
     };
     let codec = page.api.codec(&context, &content).await?;
 
-    let mut options = JsonOptions::default();
     let mut json = Vec::new();
-    options.avro_json = (fields.text("avro") == "standard").then_some(AvroJson::Standard);
-    options.iso_times = fields.text("times") == "iso";
-    options.zero_values = fields.text("zeros") == "shown";
-
-    let decoded = codec.decode_text(frame, None, options, &mut json).map_err(|error| {
+    let decoded = codec.decode_text(frame, None, json_options(fields), &mut json).map_err(|error| {
         let cause = if registrar_codecs::has_replaced_bytes(&message) {
             "; the message was probably damaged by a conversion to UTF-8 text"
         } else {
@@ -137,7 +129,8 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
         PageError::unfit(format!("{error}{cause}"))
     })?;
 
-    let address = FIELDS.iter().fold(page.to(PageName::Decode), |address, name| address.with(name, fields.text(name)));
+    let share_address =
+        FIELDS.iter().fold(page.to(PageName::Decode), |address, name| address.with(name, fields.text(name)));
     Ok(html! {
         h2 { "Content" }
         p {
@@ -154,12 +147,20 @@ async fn decoded(page: &Page<'_>) -> Result<Markup, PageError> {
             p.notice { "Fields that the schema does not have are left out: " (decoded.unknown_fields) "." }
         }
         (code::json_text(page, "Content", &json))
-        (share(&address))
+        (share(&share_address))
     })
 }
 
+fn json_options(fields: &FormFields) -> JsonOptions {
+    let mut options = JsonOptions::default();
+    options.avro_json = (fields.text("avro") == "standard").then_some(AvroJson::Standard);
+    options.iso_times = fields.text("times") == "iso";
+    options.zero_values = fields.text("zeros") == "shown";
+    options
+}
+
 /// A guid is the same in every context, so any of its ids will do.
-async fn place_of(page: &Page<'_>, key: SchemaKey) -> Result<(ContextName, u32), PageError> {
+async fn find_context_and_id(page: &Page<'_>, key: SchemaKey) -> Result<(ContextName, u32), PageError> {
     let guid = match key {
         SchemaKey::Id(id) => return Ok((page.fields.context(), id.get())),
         SchemaKey::Guid(guid) => guid,
@@ -185,7 +186,7 @@ mod tests {
             ("2a00", "base64", Some(&[0xd9, 0xad, 0x34])),
             ("<b>", "", None),
         ] {
-            assert_eq!(bytes(text, format).ok().as_deref(), expected, "{text}");
+            assert_eq!(parse_hex_or_base64(text, format).ok().as_deref(), expected, "{text}");
         }
     }
 }

@@ -14,6 +14,8 @@ use registrar_client::calls;
 use registrar_explain::hazards::LatestChange;
 use registrar_model::Subject;
 
+/// Asks the visitor to confirm the delete of a subject or version, and warns of its effects. The delete is permanent if
+/// its target is soft-deleted already. `error` says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let subject = &summary.subject;
@@ -29,7 +31,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     }
 
     let title = if is_permanent { "Delete permanently" } else { "Soft-delete" };
-    let back = page.to_subject(subject);
+    let subject_page = page.to_subject(subject);
     let recent_use = super::usage::warning(page, subject, version).await?;
     let encryption = if is_permanent { Markup::default() } else { encryption_warning(page, subject, version).await? };
     let referrers = registrar_explain::affected::referrers(
@@ -43,7 +45,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     let form = html! {
         (hidden("subject", subject))
         @if let Some(version) = version { (hidden("version", &version)) }
-        // A form that is sent twice must not take the second step.
+        // If the form of a soft delete is sent twice, it must not delete permanently.
         (hidden("permanent", &is_permanent))
         p {
             "To confirm, type "
@@ -52,7 +54,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         (text_field("Name of the subject", "confirmation", ""))
         div.actions {
             button.danger { (title) }
-            a.button.quiet href=(back) { "Cancel" }
+            a.button.quiet href=(subject_page) { "Cancel" }
         }
     };
 

@@ -26,46 +26,39 @@ const CHANGE_BYTES: usize = 600_000;
 const OFFERED: usize = 500;
 const OPENED_REFERENCES: usize = 3;
 
-/// Without the fields `old` and `new`, the two highest versions are compared.
+/// Shows how two versions of a subject differ: by field, by compatibility and as text. Without the fields `old` and
+/// `new`, the two highest versions are compared.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let subject = &summary.subject;
-    let all = summary.all_versions();
+    let all_versions = summary.all_versions();
     let title = format!("Difference in {subject}");
 
-    let new: u32 = page.fields.number("new")?.or(all.last().copied()).unwrap_or_default();
-    let Some(old) = page.fields.number("old")?.or(all.iter().copied().rfind(|other| *other < new)) else {
-        let next = html! {
-            "A comparison needs two versions. "
-            a href=(page.to(PageName::Check).with("subject", subject).with("from", new)) { "Check a change" }
-            ", or register its TEXT:"
-        };
-        // A made-up schema would be refused, or become a version of a real subject.
-        let language = page.api.version(subject, new).await?.content.schema_type.name();
-        let body = json!({ "schemaType": language, "schema": "TEXT" });
-        let register = command::curl(page, &calls::register(name_of(subject), body));
-        return Ok(page.show(&title, &command::empty("There is no earlier version.", &next, &register)));
+    let new_number: u32 = page.fields.number("new")?.or(all_versions.last().copied()).unwrap_or_default();
+    let previous_number = all_versions.iter().copied().rfind(|number| *number < new_number);
+    let Some(old_number) = page.fields.number("old")?.or(previous_number) else {
+        return Ok(page.show(&title, &no_earlier_version(page, subject, new_number).await?));
     };
 
-    let old = page.api.version(subject, old).await?;
-    let new = page.api.version(subject, new).await?;
-    let choice = |label, name, chosen: u32| {
-        let at = all.partition_point(|other| *other < chosen);
-        let near = &all[at.saturating_sub(OFFERED)..all.len().min(at + OFFERED + 1)];
-        select(label, name, &chosen.to_string(), near.iter().rev().map(|number| (number.to_string(), *number)))
+    let old = page.api.version(subject, old_number).await?;
+    let new = page.api.version(subject, new_number).await?;
+    let version_menu = |label, name, chosen: u32| {
+        let position = all_versions.partition_point(|number| *number < chosen);
+        let nearby = &all_versions[position.saturating_sub(OFFERED)..all_versions.len().min(position + OFFERED + 1)];
+        select(label, name, &chosen.to_string(), nearby.iter().rev().map(|number| (number.to_string(), *number)))
     };
 
-    let judged = part(compatibility_report(page, &summary, &old, &new).await)?;
+    let report = part(compatibility_report(page, &summary, &old, &new).await)?;
     Ok(page.show(
         &title,
         &html! {
             form.filters action=(page.to(PageName::Difference)) {
                 (hidden("subject", subject))
-                (choice("Old version", "old", old.version))
-                (choice("New version", "new", new.version))
+                (version_menu("Old version", "old", old.version))
+                (version_menu("New version", "new", new.version))
                 button { "Compare" }
             }
-            @if all.len() > OFFERED + 1 {
+            @if all_versions.len() > OFFERED + 1 {
                 p.muted { "The menus list only nearby versions. To compare any other version, edit the URL." }
             }
             p {
@@ -77,11 +70,25 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 (links::subject(page, subject))
                 "."
             }
-            (judged)
+            (report)
             h2 { "Text" }
             (diff::of(page, &code::pretty(&old.content), &code::pretty(&new.content)))
         },
     ))
+}
+
+/// Renders the advice for a version that has no earlier one to be compared with.
+async fn no_earlier_version(page: &Page<'_>, subject: &Subject, version: u32) -> Result<Markup, PageError> {
+    let next = html! {
+        "A comparison needs two versions. "
+        a href=(page.to(PageName::Check).with("subject", subject).with("from", version)) { "Check a change" }
+        ", or register its TEXT:"
+    };
+    // A made-up schema would be refused, or become a version of a real subject.
+    let language = page.api.version(subject, version).await?.content.schema_type.name();
+    let body = json!({ "schemaType": language, "schema": "TEXT" });
+    let register = command::curl(page, &calls::register(name_of(subject), body));
+    Ok(command::empty("There is no earlier version.", &next, &register))
 }
 
 /// The configuration in force; `None` if the visitor may not read it.
@@ -116,6 +123,7 @@ pub(crate) async fn by_field(page: &Page<'_>, old: &StoredVersion, new: &Schema)
     Ok(changes::by_field(page, &review::first_changes(&old, &new, CHANGE_BYTES)))
 }
 
+/// Renders the changed fields and references of two versions, and the verdict of each compatibility level.
 async fn compatibility_report(
     page: &Page<'_>,
     summary: &Summary,
@@ -127,65 +135,71 @@ async fn compatibility_report(
         let metadata = new.content.properties();
         let rules = rules(page, &config);
         let metadata = metadata.as_ref();
-        by_level(page, ComparisonRequest { schema: &schema, metadata, summary, previous_version: old.version, rules })
-            .await?
+        verdicts_by_level(
+            page,
+            ComparisonRequest { schema: &schema, metadata, summary, previous_version: old.version, rules },
+        )
+        .await?
     } else {
         html! {
             p.notice { "The verdicts depend on the configuration of the subject, which you may not read." }
         }
     };
+
     Ok(html! {
         h2 { "By field" }
         (part(by_field(page, old, &schema.schema).await)?)
-        (part(references(page, old, new).await)?)
-        @for (what, differs) in {
-            [
-
-                ("metadata", old.content.metadata != new.content.metadata),
-                ("rule sets", old.content.rule_set != new.content.rule_set),
-            ]
-        } {
-            @if differs {
-                p { "The " (what) " differ, too." }
-            }
-        }
+        (part(changed_references(page, old, new).await)?)
+        @if old.content.metadata != new.content.metadata { p { "The metadata differ, too." } }
+        @if old.content.rule_set != new.content.rule_set { p { "The rule sets differ, too." } }
         h2 { "Verdict" }
         (verdicts)
     })
 }
 
-/// Names the references that differ, and shows the changes within the first ones.
-async fn references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -> Result<Markup, PageError> {
-    let before = &old.content.references;
-    let after = &new.content.references;
+/// Names the references that differ between two versions. For the first few that keep their name but have another
+/// target, it also shows the changed fields of that target, if the visitor may read both sides.
+async fn changed_references(page: &Page<'_>, old: &StoredVersion, new: &StoredVersion) -> Result<Markup, PageError> {
+    let old_references = &old.content.references;
+    let new_references = &new.content.references;
     let context = new.subject.context();
-    let lines: Vec<_> = review::reference_changes(before, after)
+    let lines: Vec<_> = review::reference_changes(old_references, new_references)
         .iter()
         .map(|change| format!("In version {}, {change}.", new.version))
         .collect();
 
-    let moved = after
-        .iter()
-        .filter_map(|one| Some((before.iter().find(|other| other.name == one.name && *other != one)?, one)));
-    let mut inner = Vec::new();
-    for (from, to) in moved.take(OPENED_REFERENCES).collect::<Vec<_>>() {
-        let read = |one: &Reference| {
+    let mut retargeted = Vec::new();
+    for to in new_references {
+        if let Some(from) = old_references.iter().find(|from| from.name == to.name && *from != to) {
+            retargeted.push((from, to));
+        }
+    }
+    retargeted.truncate(OPENED_REFERENCES);
+
+    let mut sections = Vec::new();
+    for (from, to) in retargeted {
+        let read_target = |reference: &Reference| {
             page.api.fetch::<StoredVersion>(
-                calls::version(name_of(&one.target(context)), one.version).flag("deleted", one.version > 0),
+                calls::version(name_of(&reference.target(context)), reference.version)
+                    .flag("deleted", reference.version > 0),
             )
         };
-        if let (Some(old), Some(new)) = (permitted(read(from).await)?, permitted(read(to).await)?) {
-            let schema = page.api.parsed(new.subject.context(), &new.content, Strictness::Existing).await?;
-            inner.push(
-                html! { h3 { "Within " (links::subject(page, &new.subject)) } (by_field(page, &old, &schema).await?) },
-            );
+        let old_target = permitted(read_target(from).await)?;
+        let new_target = permitted(read_target(to).await)?;
+        if let (Some(old_target), Some(new_target)) = (old_target, new_target) {
+            let schema =
+                page.api.parsed(new_target.subject.context(), &new_target.content, Strictness::Existing).await?;
+            sections.push(html! {
+                h3 { "Within " (links::subject(page, &new_target.subject)) }
+                (by_field(page, &old_target, &schema).await?)
+            });
         }
     }
 
-    Ok(html! { (verdicts::messages(page, &lines)) @for one in inner { (one) } })
+    Ok(html! { (verdicts::messages(page, &lines)) @for section in sections { (section) } })
 }
 
-async fn by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Markup, PageError> {
+async fn verdicts_by_level(page: &Page<'_>, question: ComparisonRequest<'_>) -> Result<Markup, PageError> {
     let with_one = Comparison::of(page, question, Level::Full).await?;
     let with_all = Comparison::of(page, question, Level::FullTransitive).await?;
     let of_level = |level: Level| if level.is_transitive() { &with_all } else { &with_one };

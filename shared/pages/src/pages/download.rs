@@ -30,47 +30,64 @@ pub(super) fn buttons(page: &Page<'_>, stored: &StoredVersion) -> Markup {
     }
 }
 
+/// Sends a version as a file to download. With the field `imports`, an Avro schema has its references inlined, and the
+/// other languages come as a tar archive with the referenced files.
 pub(crate) async fn send(page: &Page<'_>) -> PageResult {
     let stored = page.api.version(&page.fields.subject()?, page.fields.needed("version")?).await?;
     let context = stored.subject.context();
     let content = &stored.content;
     page.ui_request.admit(content.schema.len()).await;
 
-    let extension = match content.schema_type {
-        SchemaType::Avro => ".avsc",
-        SchemaType::Json => ".json",
-        SchemaType::Protobuf => ".proto",
-    };
-    let stem = stored.subject.name().trim_end_matches(extension).replace(|letter| !is_plain(letter), "_");
-    let name = format!("{}{extension}", &stem[stem.len().saturating_sub(MAX_NAME - extension.len())..]);
-
-    let text = compilable(content.schema_type, &content.schema)?;
+    let name = file_name(&stored);
+    let text = compilable_text(content.schema_type, &content.schema)?;
     let (name, body) = if !page.fields.flag("imports") {
         (name, text)
     } else if content.schema_type == SchemaType::Avro {
         (name, page.api.parsed(context, content, Strictness::Existing).await?.formatted("resolved"))
     } else if content.schema_type == SchemaType::Json {
-        let own = format!("{}{extension}", stored.subject.name().trim_end_matches(extension));
-        let archive =
-            documents(if is_safe(&own) { &own } else { &name }, &text, &page.api.texts(context, content).await?)?;
-        (name + ".tar", archive + &"\0".repeat(2 * BLOCK))
+        // Relative references start from the schema's own path, so keep the folders in the subject's name if possible.
+        let extension = file_extension(content.schema_type);
+        let subject_path = format!("{}{extension}", stored.subject.name().trim_end_matches(extension));
+        let root_path = if is_safe(&subject_path) { &subject_path } else { &name };
+        let archive = json_schema_entries(root_path, &text, &page.api.texts(context, content).await?)?;
+        (name + ".tar", finish_tar(archive))
     } else {
-        let mut archive = entry(&name, &text)?;
+        let mut archive = tar_entry(&name, &text)?;
         for import in page.api.texts(context, content).await? {
-            archive += &entry(&import.name, &compilable(content.schema_type, &import.text)?)?;
+            archive += &tar_entry(&import.name, &compilable_text(content.schema_type, &import.text)?)?;
         }
-        (name + ".tar", archive + &"\0".repeat(2 * BLOCK))
+        (name + ".tar", finish_tar(archive))
     };
 
-    // All of it is text, so a gateway needs no binary media type.
+    // Even an archive is text, so a gateway needs no binary media type.
     let mut response = response::protected(StatusCode::OK, "text/plain; charset=utf-8", "no-store", body.into());
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\"")).map_err(PageError::unfit)?;
     response.headers_mut().insert(CONTENT_DISPOSITION, disposition);
     Ok(response)
 }
 
+fn file_extension(schema_type: SchemaType) -> &'static str {
+    match schema_type {
+        SchemaType::Avro => ".avsc",
+        SchemaType::Json => ".json",
+        SchemaType::Protobuf => ".proto",
+    }
+}
+
+/// Makes a safe file name from the subject's name. A long name loses its start.
+fn file_name(stored: &StoredVersion) -> String {
+    let extension = file_extension(stored.content.schema_type);
+    let stem = stored.subject.name().trim_end_matches(extension).replace(|letter| !is_plain(letter), "_");
+    format!("{}{extension}", &stem[stem.len().saturating_sub(MAX_NAME - extension.len())..])
+}
+
+/// Appends the two empty blocks that end a tar archive.
+fn finish_tar(entries: String) -> String {
+    entries + &"\0".repeat(2 * BLOCK)
+}
+
 /// Returns the entries of a JSON Schema and of its references, each where its `$ref` looks for it.
-fn documents(path: &str, text: &str, references: &[NamedText]) -> Result<String, PageError> {
+fn json_schema_entries(path: &str, text: &str, references: &[NamedText]) -> Result<String, PageError> {
     let mut files = BTreeMap::new();
     for one in document_paths(path, text, references).map_err(PageError::unfit)? {
         let own = one.reference.map_or(text, |at| &references[at].text);
@@ -78,10 +95,10 @@ fn documents(path: &str, text: &str, references: &[NamedText]) -> Result<String,
             return Err(PageError::unfit(format!("Two different schemas belong at {}.", one.path)));
         }
     }
-    files.iter().map(|(path, text)| entry(path, text)).collect()
+    files.iter().map(|(path, text)| tar_entry(path, text)).collect()
 }
 
-fn compilable(schema_type: SchemaType, text: &str) -> Result<String, PageError> {
+fn compilable_text(schema_type: SchemaType, text: &str) -> Result<String, PageError> {
     if schema_type == SchemaType::Protobuf
         && let Ok(Schema::Protobuf(file)) = parse(schema_type, text, &[], Strictness::Existing)
     {
@@ -105,7 +122,7 @@ fn is_safe(name: &str) -> bool {
 }
 
 /// Returns a file of a tar archive.
-fn entry(name: &str, text: &str) -> Result<String, PageError> {
+fn tar_entry(name: &str, text: &str) -> Result<String, PageError> {
     if !is_safe(name) {
         return Err(PageError::unfit(format!(
             "An archive cannot have the name {name}. Use the command registrar pull."

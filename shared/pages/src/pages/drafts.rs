@@ -25,7 +25,7 @@ fn address(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Address {
     page.to(PageName::Draft).with("subject", subject).with("draft", draft.draft)
 }
 
-fn line(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
+fn byline(page: &Page<'_>, subject: &Subject, draft: &Draft) -> Markup {
     html! {
         a href=(address(page, subject, draft)) {
             "Draft "
@@ -42,7 +42,7 @@ pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, P
     let drafts: Vec<Draft> = found(page.api.fetch(calls::drafts::list(name_of(subject))).await)?.unwrap_or_default();
     let paragraph = |draft| {
         html! {
-            p { (line(page, subject, draft)) }
+            p { (byline(page, subject, draft)) }
         }
     };
     let shown = TruncatedList::of(page, drafts.len(), drafts.iter().map(paragraph));
@@ -55,8 +55,8 @@ pub(crate) async fn list(page: &Page<'_>, subject: &Subject) -> Result<Markup, P
     })
 }
 
-/// The drafts of the visitor's context. The default context lists those of all contexts, so that a reviewer overlooks
-/// none.
+/// Shows the drafts of the visitor's context, each with its verdict and changed fields. The default context lists the
+/// drafts of all contexts, so that a reviewer overlooks none.
 pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
     let context = page.fields.context();
     let call = calls::drafts::all()
@@ -74,7 +74,7 @@ pub(crate) async fn show_all(page: &Page<'_>) -> PageResult {
         @for draft in &items {
             section.card.review {
                 h2 { bdi { (draft.subject.to_string()) } }
-                p { (line(page, &draft.subject, draft)) }
+                p { (byline(page, &draft.subject, draft)) }
                 (part(permitted(preview(page, draft).await).map(Option::unwrap_or_default))?)
                 div.actions {
                     a.button href=(address(page, &draft.subject, draft)) { "Review" }
@@ -118,51 +118,42 @@ fn content_of(draft: &Draft) -> Result<&Content, PageError> {
     draft.content.as_ref().ok_or_else(|| PageError::unfit("The draft has no schema."))
 }
 
+/// Shows a draft with its verdict and changes, and the buttons that approve or discard it. `error` says why a posted
+/// form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let subject = page.fields.subject()?;
     let number = page.fields.needed("draft")?;
     let draft: Draft = page.api.fetch(calls::drafts::get(name_of(&subject), number)).await?;
     let content = content_of(&draft)?;
 
-    let offers = |action| page.may_change(action, Resource::Subject(&subject));
-    let is_own = draft.created_by.is_some() && draft.created_by.as_deref() == page.principal();
-    let approves = offers(Action::ApproveDraft)
-        && offers(Action::RegisterSchema)
-        && (!is_own || page.ui_request.settings().self_approval);
+    let is_allowed = |action| page.may_change(action, Resource::Subject(&subject));
+    let is_author = draft.created_by.is_some() && draft.created_by.as_deref() == page.principal();
+    let may_approve = is_allowed(Action::ApproveDraft)
+        && is_allowed(Action::RegisterSchema)
+        && (!is_author || page.ui_request.settings().self_approval);
 
     let changes = part(changes(page, &subject, content).await)?;
     let verdict = part(verdict(page, &subject, content).await)?;
+    let buttons = html! {
+        (hidden("subject", &subject))
+        (hidden("draft", &number))
+        @if may_approve { button name="approve" value="true" { "Approve" } }
+        @if is_allowed(Action::ChangeDrafts) { button.danger { "Discard" } }
+    };
     let references = content.references_json();
+    let json_sections = [("References", &references), ("Metadata", &content.metadata), ("Rule set", &content.rule_set)];
+
     Ok(page.show_with(
         error.as_ref(),
         &format!("Draft for {subject}"),
         &html! {
-            p { (line(page, &subject, &draft)) ", for " (links::subject(page, &subject)) "." }
+            p { (byline(page, &subject, &draft)) ", for " (links::subject(page, &subject)) "." }
             (verdict)
             (changes)
-            div.actions {
-                ({
-                    post(
-                        page,
-                        PageName::Draft,
-                        &html! {
-                            (hidden("subject", &subject))
-                            (hidden("draft", &number))
-                            @if approves { button name="approve" value="true" { "Approve" } }
-                            @if offers(Action::ChangeDrafts) { button.danger { "Discard" } }
-                        },
-                    )
-                })
-            }
+            div.actions { (post(page, PageName::Draft, &buttons)) }
             h2 { "Text" }
             (code::schema(page, content))
-            @for (label, value) in {
-                [
-                    ("References", &references),
-                    ("Metadata", &content.metadata),
-                    ("Rule set", &content.rule_set),
-                ]
-            } {
+            @for (label, value) in json_sections {
                 @if let Some(value) = value {
                     h2 { (label) }
                     (code::json(page, label, value))
@@ -172,6 +163,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     ))
 }
 
+/// Renders the notice that says whether the registry would accept a draft, from a dry run of its registration.
 async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {
     let body = json!({
         "schemaType": content.schema_type.name(),
@@ -184,13 +176,7 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
     let (result, loss) = page.api.fetch_with_loss(calls::rules::validate(name_of(subject), body)).await?;
 
     // The registry treats a reference that the visitor may not read as missing.
-    if !result.is_valid
-        && page
-            .api
-            .texts(subject.context(), content)
-            .await
-            .is_err_and(|error| error.status == http::StatusCode::FORBIDDEN)
-    {
+    if !result.is_valid && has_unreadable_reference(page, subject, content).await {
         return Ok(
             html! { p.notice.warn { "This draft cannot be judged, because you may not read all its references." } },
         );
@@ -211,6 +197,11 @@ async fn verdict(page: &Page<'_>, subject: &Subject, content: &Content) -> Resul
             }
         }
     })
+}
+
+async fn has_unreadable_reference(page: &Page<'_>, subject: &Subject, content: &Content) -> bool {
+    let referenced_texts = page.api.texts(subject.context(), content).await;
+    referenced_texts.is_err_and(|error| error.status == http::StatusCode::FORBIDDEN)
 }
 
 async fn changes(page: &Page<'_>, subject: &Subject, content: &Content) -> Result<Markup, PageError> {

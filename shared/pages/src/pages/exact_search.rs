@@ -17,33 +17,38 @@ const MAX_CONTEXTS: usize = 20;
 /// The page of an id lists all its versions.
 const USERS_PER_ID: usize = 5;
 
-/// `contexts` are those in which an id is looked up. Returns `None` if the text names no version.
+/// Renders the versions that the search text names exactly, as an id, a guid or `SUBJECT@VERSION`. An id is looked up
+/// in each of `contexts`. Returns `None` if the text names no version.
 pub(super) async fn results(page: &Page<'_>, contexts: &[ContextName]) -> Result<Option<Markup>, PageError> {
-    let asked = page.fields.text("q").trim();
-    let mut ids = Vec::new();
+    let query = page.fields.text("q").trim();
+    let mut context_ids = Vec::new();
     let mut rows = Vec::new();
-    if let Ok(id) = asked.parse::<u32>() {
-        ids.extend(contexts.iter().map(|context| (context.clone(), id)));
-    } else if let Some(guid) = Guid::parse(asked) {
-        let found: Vec<ContextId> = unless_refused(page.api.fetch(calls::ids_of_guid(guid)).await)?.unwrap_or_default();
-        ids.extend(found.iter().filter_map(|one| Some((ContextName::parse_lenient(&one.context)?, one.id))));
-    } else if asked.contains('@')
-        && let Some(stored) = named_version(page, asked).await?
+    if let Ok(id) = query.parse::<u32>() {
+        context_ids.extend(contexts.iter().map(|context| (context.clone(), id)));
+    } else if let Some(guid) = Guid::parse(query) {
+        let ids_of_guid: Vec<ContextId> =
+            unless_refused(page.api.fetch(calls::ids_of_guid(guid)).await)?.unwrap_or_default();
+        context_ids.extend(
+            ids_of_guid.iter().filter_map(|entry| Some((ContextName::parse_lenient(&entry.context)?, entry.id))),
+        );
+    } else if query.contains('@')
+        && let Some(stored) = named_version(page, query).await?
     {
         rows.push(row(page, &stored.subject, stored.version, stored.id));
     }
 
-    let lookups = ids.iter().take(MAX_CONTEXTS).map(|(context, id)| rows_of_id(page, context, *id));
-    let by_id = side_by_side(lookups.collect()).await?;
-    let has_more = by_id.iter().any(|rows| rows.len() > USERS_PER_ID);
-    rows.extend(by_id.into_iter().flat_map(|rows| rows.into_iter().take(USERS_PER_ID)));
-    if rows.is_empty() && ids.len() <= MAX_CONTEXTS {
+    let lookups = context_ids.iter().take(MAX_CONTEXTS).map(|(context, id)| rows_of_id(page, context, *id));
+    let rows_by_id = side_by_side(lookups.collect()).await?;
+    let has_more = rows_by_id.iter().any(|rows| rows.len() > USERS_PER_ID);
+    rows.extend(rows_by_id.into_iter().flat_map(|rows| rows.into_iter().take(USERS_PER_ID)));
+
+    if rows.is_empty() && context_ids.len() <= MAX_CONTEXTS {
         return Ok(None);
     }
     Ok(Some(html! {
         @if !rows.is_empty() { (table("Exact matches", ["Subject", "Version", "Schema"], rows)) }
         @if has_more { p.muted { "More subjects have this schema. Its id leads to all." } }
-        @if ids.len() > MAX_CONTEXTS { p.muted { "Only the first contexts were asked. Choose one to look there." } }
+        @if context_ids.len() > MAX_CONTEXTS { p.muted { "Only the first contexts were asked. Choose one to look there." } }
     }))
 }
 

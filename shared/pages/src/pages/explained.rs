@@ -31,8 +31,9 @@ use serde_json::{Value, json};
 const ADVICE_STEPS: u64 = 500_000;
 const MAX_VERSIONS: usize = 100;
 
-/// Explains the verdict on a new version. Reserved fields are left to the registry's messages. It takes the
-/// `violations` that it shows as losses.
+/// Renders why the subject's level refuses a new schema, which values it loses, other warnings, and a suggested fix.
+/// The violations of content rules that it shows as lost values are removed from `violations`. Reserved fields are left
+/// to the registry's messages.
 pub(super) async fn changes(
     page: &Page<'_>,
     summary: &Summary,
@@ -47,18 +48,19 @@ pub(super) async fn changes(
         return Ok(hazards);
     };
 
-    // A version inherits its group unless it names one.
+    // Only versions of one compatibility group are compared. The new one inherits its group unless it names one.
     let mut metadata = None;
     if rules.config.group_property.is_some() {
         let latest = page.api.version(&summary.subject, summary.latest_version.unwrap_or(previous_version)).await?;
         metadata = rules_after(&latest.content, content, &config)?.metadata;
     }
 
-    let question = ComparisonRequest { schema, metadata: metadata.as_ref(), summary, previous_version, rules };
-    let mut comparison = Comparison::of(page, question, level).await?;
-    let advice = advice(page, question, level, content, &comparison).await?;
+    let request = ComparisonRequest { schema, metadata: metadata.as_ref(), summary, previous_version, rules };
+    let mut comparison = Comparison::of(page, request, level).await?;
+    let advice = find_advice(page, request, level, content, &comparison).await?;
     comparison.name_remedies(&advice);
-    let others = advice.alternatives();
+    let alternatives = advice.alternatives();
+
     Ok(html! {
         @if let LevelResult::Incompatible(incompatibilities) = comparison.verdict(level) {
             h2 { "Why " (level.name()) " refuses it" }
@@ -68,9 +70,9 @@ pub(super) async fn changes(
         (losses(page, &comparison, level, violations))
         (hazards)
         @if let Some(fix) = advice.fix() { (suggested(page, content, fix)) }
-        @if !others.is_empty() {
+        @if !alternatives.is_empty() {
             h2 { "What else you can do" }
-            (code::plain("What else you can do", &others.join("\n")))
+            (code::plain("What else you can do", &alternatives.join("\n")))
         }
     })
 }
@@ -179,9 +181,10 @@ fn section(page: &Page<'_>, title: &str, lines: &[String]) -> Markup {
     html! { @if !lines.is_empty() { h2 { (title) } (verdicts::messages(page, lines)) } }
 }
 
-async fn advice(
+/// Looks for edits of the schema, and for other ways out, if the comparison has found breaks or lost values.
+async fn find_advice(
     page: &Page<'_>,
-    question: ComparisonRequest<'_>,
+    request: ComparisonRequest<'_>,
     level: Level,
     content: &Content,
     comparison: &Comparison,
@@ -190,29 +193,12 @@ async fn advice(
         return Ok(Suggestions::default());
     }
 
-    let subject = &question.summary.subject;
-    let mut budget = Budget::new(ADVICE_STEPS);
-    let mut earlier = Vec::new();
-    let regarded = if level.is_transitive() { &question.summary.versions } else { &comparison.compared };
-    let metadata = question.metadata;
-    let mut selector = VersionSelector::new(level, question.rules.config.group_of(metadata), Reach::Verdict);
-    for &version in regarded.iter().rev() {
-        let stored = page.api.version(subject, version).await?;
-        if regarded.len() <= MAX_VERSIONS
-            && selector.select(Availability::Live, stored.content.properties().as_ref()) != Role::Decides
-        {
-            continue;
-        }
-        match page.api.parsed_within(&mut budget, &stored).await {
-            Ok(old) if regarded.len() <= MAX_VERSIONS => earlier.push(old),
-            _ => {
-                let note =
-                    Advice::Note("This page cannot read all versions; registrar check looks for a fix.".to_owned());
-                return Ok(Suggestions { ways_out: vec![note], ..Suggestions::default() });
-            }
-        }
-    }
+    let Some(earlier_versions) = read_deciding_versions(page, request, level, comparison).await? else {
+        let note = Advice::Note("This page cannot read all versions; registrar check looks for a fix.".to_owned());
+        return Ok(Suggestions { ways_out: vec![note], ..Suggestions::default() });
+    };
 
+    let subject = &request.summary.subject;
     let place = SettingPlace::Subject(subject.to_string());
     let situation = SettingSources {
         level: place.clone(),
@@ -221,22 +207,58 @@ async fn advice(
         file: "FILE".to_owned(),
         flags: Vec::new(),
     };
-    let asked = registrar_explain::AdviceRequest {
-        new: question.schema,
+    let advice_request = registrar_explain::AdviceRequest {
+        new: request.schema,
         text: &content.schema,
         is_as_written: true,
-        earlier: &earlier,
+        earlier: &earlier_versions,
         level,
-        policy: question.rules.config.policy,
+        policy: request.rules.config.policy,
         protobuf: page.ui_request.settings().protobuf_rules,
         renames: &[],
         approved: &registrar_explain::ApprovedCauses::default(),
         situation: &situation,
     };
-    let mut advice = asked.advice();
+    let mut advice = advice_request.advice();
+
+    // Keep only the edits that the registry's dry run accepts, and mark the commands that the visitor may not run.
     let references: Vec<_> = content.references.iter().map(SchemaReference::from).collect();
-    let body = json!({"schemaType": content.schema_type.name(), "references": references, "metadata": content.metadata, "ruleSet": content.rule_set, "pending": {"permittedWriter": true}});
+    let body = json!({
+        "schemaType": content.schema_type.name(),
+        "references": references,
+        "metadata": content.metadata,
+        "ruleSet": content.rule_set,
+        "pending": {"permittedWriter": true},
+    });
     advice.confirm(&page.api, &calls::rules::validate(name_of(subject), body)).await?;
     for_caller(&page.api, &[], &mut advice.ways_out).await?;
     Ok(advice)
+}
+
+/// Reads and parses the earlier versions against which a fix must pass. Returns `None` if they are too many or too
+/// large for a page, or if one cannot be parsed.
+async fn read_deciding_versions(
+    page: &Page<'_>,
+    request: ComparisonRequest<'_>,
+    level: Level,
+    comparison: &Comparison,
+) -> Result<Option<Vec<Version>>, PageError> {
+    let numbers = if level.is_transitive() { &request.summary.versions } else { &comparison.compared };
+    let is_within_limit = numbers.len() <= MAX_VERSIONS;
+    let mut selector = VersionSelector::new(level, request.rules.config.group_of(request.metadata), Reach::Verdict);
+    let mut budget = Budget::new(ADVICE_STEPS);
+
+    let mut versions = Vec::new();
+    for &number in numbers.iter().rev() {
+        let stored = page.api.version(&request.summary.subject, number).await?;
+        if is_within_limit && selector.select(Availability::Live, stored.content.properties().as_ref()) != Role::Decides
+        {
+            continue;
+        }
+        match page.api.parsed_within(&mut budget, &stored).await {
+            Ok(version) if is_within_limit => versions.push(version),
+            _ => return Ok(None),
+        }
+    }
+    Ok(Some(versions))
 }

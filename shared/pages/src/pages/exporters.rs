@@ -43,15 +43,16 @@ async fn row(page: &Page<'_>, name: &str, counts: &PatternCounts) -> Result<Opti
     Ok(exporter.zip(status).map(|(exporter, status)| cells(page, &exporter, &status, counts)))
 }
 
+/// Returns the table cells of an exporter: its name, what it copies, its state, its lag, and the time of its last step.
 fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, counts: &PatternCounts) -> [Markup; 5] {
     let is_paused = status.state == "PAUSED";
-    let switch = html! {
+    let pause_form = html! {
         (hidden("name", &exporter.name))
         button.quiet name="resume" value=(is_paused) { @if is_paused { "Resume" } @else { "Pause" } }
     };
 
     let destination = exporter.config.get("schema.registry.url").map_or("", AsRef::as_ref);
-    let matches = if exporter.subjects.is_empty() {
+    let match_counts = if exporter.subjects.is_empty() {
         counts.describe(&[ExporterPattern::DEFAULT])
     } else {
         counts.describe(&exporter.subjects)
@@ -61,13 +62,15 @@ fn cells(page: &Page<'_>, exporter: &Exporter<'_>, status: &ExporterStatus<'_>, 
         html! { bdi { (exporter.name) } },
         html! {
             samp { (cut::line(&exporter.subjects.join(", "))) } " to " samp { (cut::line(destination)) }
-            p.muted { (cut::line(&matches)) }
+            p.muted { (cut::line(&match_counts)) }
         },
         html! {
             (badge(&status.state))
             @if let Some(trace) = &status.trace { p { samp { (cut::line(trace)) } } }
             @if let Some(warning) = &status.warning { p { "Warning: " (warning) "." } }
-            @if page.may_change(Action::ManageExporters, Resource::Registry) { (post(page, PageName::Exporters, &switch)) }
+            @if page.may_change(Action::ManageExporters, Resource::Registry) {
+                (post(page, PageName::Exporters, &pause_form))
+            }
         },
         html! {
             @match status.lag {

@@ -53,44 +53,19 @@ async fn trace(page: &Page<'_>, setting: Setting, scope: &Subject) -> Result<Set
     SettingInForce::trace(&page.api, setting, scope, values).await
 }
 
+/// Renders the table of the mode and the options that apply to a scope, each with the scope that it comes from.
 pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageError> {
     let SettingInForce { values: config, sources } = trace(page, Setting::Config, scope).await?;
     let mode = trace(page, Setting::Mode, scope).await?;
 
-    let source = |level: Option<&Subject>| {
-        html! {
-            @if let Some(level) = level { (links::scope(page, level)) } @else {
-                span.muted { "the server's default" }
-            }
+    let mode_value = render_value(page, "Mode", mode.values.get("mode").unwrap_or(&Value::Null));
+    let mut rows = vec![[html! { "Mode" }, mode_value, source_link(page, mode.sources.get("mode"))]];
+    for (name, label, _) in MEMBERS {
+        let default = server_default(page, name);
+        if let Some(value) = config.get(name).or(default.as_ref()) {
+            rows.push([html! { (label) }, render_value(page, label, value), source_link(page, sources.get(name))]);
         }
-    };
-
-    let settings = page.ui_request.settings();
-    let row = |&(name, label, _): &(&str, &str, MemberKind)| {
-        let default = match name {
-            "compatibilityPolicy" => Some(Value::from("STRICT")),
-            "normalize" => Some(false.into()),
-            "validateFields" => Some(settings.validate_fields.into()),
-            "validateNewSchemas" => Some(settings.validate_new_schemas.into()),
-            _ => None,
-        };
-        Some([
-            html! {
-                (label)
-            },
-            shown(page, label, config.get(name).or(default.as_ref())?),
-            source(sources.get(name)),
-        ])
-    };
-
-    let mode = [
-        html! {
-            "Mode"
-        },
-        shown(page, "Mode", mode.values.get("mode").unwrap_or(&Value::Null)),
-        source(mode.sources.get("mode")),
-    ];
-    let rows = std::iter::once(mode).chain(MEMBERS.iter().filter_map(row));
+    }
 
     let is_logical = config.get("compatibilityPolicy").is_some_and(|policy| policy == Policy::Logical.name());
     Ok(html! {
@@ -101,19 +76,33 @@ pub(crate) async fn of(page: &Page<'_>, scope: &Subject) -> Result<Markup, PageE
     })
 }
 
-fn shown(page: &Page<'_>, label: &str, value: &Value) -> Markup {
+/// Returns the value to show for an option that no scope sets, or `None` if the option then gets no row.
+fn server_default(page: &Page<'_>, option: &str) -> Option<Value> {
+    let settings = page.ui_request.settings();
+    match option {
+        "compatibilityPolicy" => Some(Value::from("STRICT")),
+        "normalize" => Some(false.into()),
+        "validateFields" => Some(settings.validate_fields.into()),
+        "validateNewSchemas" => Some(settings.validate_new_schemas.into()),
+        _ => None,
+    }
+}
+
+fn source_link(page: &Page<'_>, source: Option<&Subject>) -> Markup {
+    html! {
+        @if let Some(scope) = source { (links::scope(page, scope)) } @else { span.muted { "the server's default" } }
+    }
+}
+
+fn render_value(page: &Page<'_>, label: &str, value: &Value) -> Markup {
     match value {
-        Value::String(text) => html! {
-            code { (cut::line(text)) }
-        },
+        Value::String(text) => html! { code { (cut::line(text)) } },
         Value::Object(_) => html! {
             details {
                 summary { "Show" }
                 (code::json(page, label, value))
             }
         },
-        other => html! {
-            code { (other.to_string()) }
-        },
+        other => html! { code { (other.to_string()) } },
     }
 }

@@ -10,12 +10,14 @@ use maud::html;
 use registrar_api::Key;
 use registrar_client::calls;
 
+/// Shows one page of the API keys as a table.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let ListPage { items, next } =
         page.api.list::<Key<'_>>(calls::keys().with_each("cursor", page.fields.given("cursor"))).await?;
 
     let text = |text: &str| html! { samp { (cut::line(text)) } };
-    let time = |millis: Option<u64>| millis.map_or_else(|| html! { "never" }, |at| html! { samp { (instant(at)) } });
+    let time_or_never =
+        |millis: Option<u64>| millis.map_or_else(|| html! { "never" }, |at| html! { samp { (instant(at)) } });
     let row = |key: &Key<'_>| {
         [
             text(&key.principal),
@@ -23,8 +25,8 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
             text(&key.roles.join(", ")),
             text(&key.description),
             // Only the day of a use is recorded.
-            key.last_used.map_or_else(|| time(None), |at| html! { time { (day(at)) } }),
-            time(key.expires),
+            key.last_used.map_or_else(|| time_or_never(None), |at| html! { time { (day(at)) } }),
+            time_or_never(key.expires),
         ]
     };
 

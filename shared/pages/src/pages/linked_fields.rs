@@ -26,7 +26,7 @@ pub(super) async fn of(page: &Page<'_>, stored: &StoredVersion) -> Result<Markup
     let own = outline::readable(page, &schema).await?;
     let encryption = EncryptionMarks::of(&schema, &stored.content);
     let imported = imported(page, stored).await?;
-    let mut search = UseSearch { page, stored, own: &own, uses: Uses::new(), bytes: 0 };
+    let mut search = UseSearch { page, stored, outline: &own, uses: Uses::new(), bytes: 0 };
     let is_whole = search.read_referrers().await?;
     Ok(html! {
         (tree::of(page, &own, stored.content.metadata.as_ref(), &imported, search.uses, &encryption)?)
@@ -69,7 +69,7 @@ fn avro_names(text: &str) -> Result<Vec<String>, PageError> {
 struct UseSearch<'a> {
     page: &'a Page<'a>,
     stored: &'a StoredVersion,
-    own: &'a Outline,
+    outline: &'a Outline,
     uses: Uses,
     bytes: usize,
 }
@@ -84,7 +84,7 @@ impl UseSearch<'_> {
             if self.bytes > REFERRER_BYTES {
                 return Ok(false);
             }
-            match self.read(user).await {
+            match self.collect_uses(user).await {
                 // The visitor may lack the permission for another of its references.
                 Err(error) if error.status.is_client_error() => is_whole = false,
                 read => read?,
@@ -93,49 +93,61 @@ impl UseSearch<'_> {
         Ok(is_whole)
     }
 
-    async fn read(&mut self, user: &NamedVersion) -> Result<(), PageError> {
+    /// Reads a version that refers to the shown one, and adds each of its fields that uses a type of the shown version
+    /// to `self.uses`.
+    async fn collect_uses(&mut self, referrer: &NamedVersion) -> Result<(), PageError> {
         let Self { page, stored, .. } = *self;
-        let content = page.api.version(&user.subject, user.version).await?.content;
+        let content = page.api.version(&referrer.subject, referrer.version).await?.content;
         self.bytes += CALL_BYTES + content.schema.len();
 
         // Protobuf parses without its imports, which are often many.
         let texts = match content.schema_type {
             SchemaType::Protobuf => Vec::new(),
-            _ => page.api.texts(user.subject.context(), &content).await?,
+            _ => page.api.texts(referrer.subject.context(), &content).await?,
         };
-        self.bytes += texts.iter().map(|other| CALL_BYTES + other.text.len()).sum::<usize>();
+        self.bytes += texts.iter().map(|import| CALL_BYTES + import.text.len()).sum::<usize>();
         let schema = parse(content.schema_type, &content.schema, &texts, Strictness::Existing);
         let outline = outline::readable(page, &schema.map_err(PageError::unfit)?).await?;
 
-        let names = if content.schema_type == SchemaType::Json {
-            let here = content.references.iter().filter(|one| relations::leads_to(one, user.subject.context(), stored));
-            here.map(|reference| reference.name.clone()).collect()
+        // Find the names by which the referrer can use the shown version's types.
+        let type_names = if content.schema_type == SchemaType::Json {
+            let references = content
+                .references
+                .iter()
+                .filter(|reference| relations::leads_to(reference, referrer.subject.context(), stored));
+            references.map(|reference| reference.name.clone()).collect()
         } else if stored.content.schema_type == SchemaType::Avro {
             avro_names(&stored.content.schema)?
         } else {
-            full_names(self.own)
+            full_names(self.outline)
         };
 
-        let mut foreign = HashSet::new();
+        // An Avro outline also has the types that it imports. Their fields are not the referrer's, so they are skipped.
+        let mut inlined_types = HashSet::new();
         if content.schema_type == SchemaType::Avro {
-            for other in &texts {
-                foreign.extend(avro_names(&other.text)?);
+            for import in &texts {
+                inlined_types.extend(avro_names(&import.text)?);
             }
         }
 
-        let here = page.to_version(&stored.subject, stored.version);
-        let imported = names.into_iter().map(|name| (name, here.clone())).collect();
+        let shown_page = page.to_version(&stored.subject, stored.version);
+        let imported = type_names.into_iter().map(|name| (name, shown_page.clone())).collect();
         let rows = field_tree(&outline, &[]).map_err(PageError::unfit)?;
         let types = TypeNames::of(&outline, &rows, &imported);
 
-        for (at, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
+        for (row_index, (row, label)) in rows.iter().zip(labels(&rows)).enumerate() {
             let owner = row.path.as_deref().and_then(|path| path.rsplit_once('.'));
-            if owner.is_some_and(|(owner, _)| foreign.contains(owner)) {
+            if owner.is_some_and(|(owner, _)| inlined_types.contains(owner)) {
                 continue;
             }
-            for used in types.used_by(row).into_iter().filter(|used| used.page.is_some()) {
-                let version = Some((user.subject.clone(), user.version));
-                self.uses.entry(used.key).or_default().push(TypeUse { version, row: at, label: label.to_owned() });
+            // Only the shown version's types are given as imported, so only their definitions have a page.
+            for definition in types.used_by(row).into_iter().filter(|definition| definition.page.is_some()) {
+                let version = Some((referrer.subject.clone(), referrer.version));
+                self.uses.entry(definition.key).or_default().push(TypeUse {
+                    version,
+                    row: row_index,
+                    label: label.to_owned(),
+                });
             }
         }
         Ok(())

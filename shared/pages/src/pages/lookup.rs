@@ -14,27 +14,47 @@ use registrar_model::{ContextName, Guid, Subject};
 
 const USERS: usize = 50;
 
+/// Shows the form that looks up an id or guid, and below it the schema that was found.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
-    let asked = page.fields.text("q").trim();
-    let result = match (asked.parse(), Guid::parse(asked)) {
-        _ if asked.is_empty() => Ok(None),
+    let query = page.fields.text("q").trim();
+    let lookup = match (query.parse(), Guid::parse(query)) {
+        _ if query.is_empty() => Ok(None),
         (Ok(id), _) => found(by_id(page, id).await),
         (_, Some(guid)) => found(by_guid(page, guid).await),
         _ => Err(PageError::invalid("Enter the number of an id, or a guid with its hyphens.")),
     };
 
-    let what = if asked.is_empty() {
+    let result = match lookup {
+        Ok(Some(schema)) => schema,
+        Ok(None) => nothing_found(page, query).await?,
+        Err(error) => part(Err(error))?,
+    };
+
+    Ok(page.show(
+        "Look up an id or guid",
+        &html! {
+            form.filters role="search" action=(page.to(PageName::Lookup)) {
+                div.grow { (text_field("Id or guid", "q", query)) }
+                (text_field("Context of the id", "context", page.fields.text("context")))
+                button { "Look up" }
+            }
+            (result)
+        },
+    ))
+}
+
+/// Renders the advice for a query that is empty or finds no schema.
+async fn nothing_found(page: &Page<'_>, query: &str) -> Result<Markup, PageError> {
+    let message = if query.is_empty() {
         "Every record names its schema by an id or a guid."
     } else {
         "No schema has this id or guid here."
     };
-    let hint = match (&result, asked.parse()) {
-        (Ok(None), Ok(id)) => {
-            Some(registrar_explain::missing::unknown_id(&page.api, &page.fields.context(), id).await?)
-        }
-        _ => None,
+    let hint = match query.parse() {
+        Ok(id) => Some(registrar_explain::missing::unknown_id(&page.api, &page.fields.context(), id).await?),
+        Err(_) => None,
     };
-    let next = html! {
+    let advice = html! {
         @if let Some(hint) = hint { samp { (hint) } " " }
         "Ids are counted in each "
         a href=(page.to(PageName::Contexts)) { "context" }
@@ -43,26 +63,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
 
     let list =
         calls::schemas().with("subjectPrefix", name_of(&Subject::new(page.fields.context(), ""))).with("limit", 10);
-    let result =
-        part(result.map(|found| found.unwrap_or_else(|| command::empty(what, &next, &command::curl(page, &list)))))?;
-
-    Ok(page.show(
-        "Look up an id or guid",
-        &html! {
-            form.filters role="search" action=(page.to(PageName::Lookup)) {
-                div.grow { (text_field("Id or guid", "q", asked)) }
-                ({
-                    text_field(
-                        "Context of the id",
-                        "context",
-                        page.fields.text("context"),
-                    )
-                })
-                button { "Look up" }
-            }
-            (result)
-        },
-    ))
+    Ok(command::empty(message, &advice, &command::curl(page, &list)))
 }
 
 /// Makes a call about an id look in one context.
@@ -82,13 +83,7 @@ async fn by_id(page: &Page<'_>, id: u32) -> Result<Markup, PageError> {
         h2 { "Versions with " (links::id(page, &context, id)) }
         @if items.is_empty() {
             p { "No subject that you may read uses it." }
-        } @else { ({
-            table(
-                "Versions with this id",
-                ["Subject", "Highest version"],
-                items.iter().map(row),
-            )
-        }) }
+        } @else { (table("Versions with this id", ["Subject", "Highest version"], items.iter().map(row))) }
         (cursor_pager(page, page.to_here(PageName::Lookup).with("q", id), next))
         (text(page, &content).await)
     })

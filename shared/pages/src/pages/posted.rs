@@ -62,13 +62,14 @@ async fn type_of_subject(page: &Page<'_>) -> Result<Option<SchemaType>, PageErro
 }
 
 impl SchemaForm {
-    /// A file replaces the text area. With the field `from`, the form begins as that version.
+    /// Reads the form from the fields of the request. An uploaded file takes precedence over the text area. If the
+    /// field `from` names a version, the form is filled with that version instead.
     pub(crate) async fn read(page: &Page<'_>) -> Result<Self, PageError> {
         let fields = &page.fields;
         if let Some(version) = fields.number("from")? {
             let content = page.api.version(&fields.subject()?, version).await?.content;
             let references = content.references_json().map(|list| indented(&list.to_string()));
-            // A new version takes over metadata and rules by itself.
+            // Metadata and rules stay empty, because a new version inherits them.
             let members = [references.unwrap_or_default(), String::new(), String::new()];
             let is_type_chosen = recognize_language(&content.schema) != Some(content.schema_type);
             return Ok(Self {
@@ -234,8 +235,10 @@ impl SchemaForm {
         select("Type", "language", chosen, std::iter::once(("", "Automatic")).chain(languages))
     }
 
-    /// `buttons` follow that of the check, which is the first, so that Enter changes nothing.
+    /// Renders the form in which a schema is entered. The further `buttons` come after Check, because Enter presses the
+    /// first button and must not change anything.
     pub(crate) fn form(&self, page: &Page<'_>, imports: &Markup, buttons: &Markup) -> Markup {
+        let has_details = self.normalizes || self.members.iter().any(|text| !text.is_empty());
         html! {
             form method="post" action=(page.to(PageName::Check)) enctype="multipart/form-data" data-drop {
                 (hidden("token", &page.token))
@@ -257,10 +260,7 @@ impl SchemaForm {
                     input #file type="file" name="file";
                     (hidden("loaded", &file_name(page)))
                 }
-                details open[
-                        self.normalizes
-                            || self.members.iter().any(|text| !text.is_empty())
-                    ] {
+                details open[has_details] {
                     summary { "References, metadata and rules" }
                     p.muted {
                         "A check offers the references that a schema needs. These fields are JSON, as in the API, such as "

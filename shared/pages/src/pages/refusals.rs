@@ -43,13 +43,16 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     }))
 }
 
+/// Renders one refused request with its causes and its schema. It first looks for the reason of a failed lookup, or for
+/// a client that uses the wrong subject or setting. If it finds none, it compares the schema with the subject's
+/// versions.
 async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -> Result<Markup, PageError> {
-    let head = html! { h2 { "Request " code { (refused.id) } } p { samp { (refused.message) } } };
+    let heading = html! { h2 { "Request " code { (refused.id) } } p { samp { (refused.message) } } };
     let Some(lookup) = FailedLookup::of(subject, refused) else {
-        return Ok(html! { (head) p { "Its schema is not kept." } });
+        return Ok(html! { (heading) p { "Its schema is not kept." } });
     };
     let Ok(content) = Content::try_from(lookup.schema.clone()) else {
-        return Ok(html! { (head) p { "Its schema type is unknown." } });
+        return Ok(html! { (heading) p { "Its schema type is unknown." } });
     };
 
     let causes = async {
@@ -63,13 +66,14 @@ async fn details(page: &Page<'_>, subject: &Subject, refused: &RefusedRequest) -
             for_caller(&api, &[], &mut advice).await?;
             return Ok(verdicts::messages(page, &advice.iter().map(Advice::line).collect::<Vec<_>>()));
         }
+
         let schema = page.api.comparable(subject.context(), &content).await?;
         explained::changes(page, &page.api.through_alias().summary(subject).await?, &content, &schema, &mut Vec::new())
             .await
     };
 
     Ok(html! {
-        (head)
+        (heading)
         @if refused.had_metadata { p.notice { "The request also had metadata or rules. They are not kept, so a fix lacks them." } }
         (part(causes.await)?)
         h2 { "Text" } (code::schema(page, &content))

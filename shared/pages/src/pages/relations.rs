@@ -31,10 +31,12 @@ struct Referrer {
     users: ListPage<NamedVersion>,
 }
 
+/// Renders what a version refers to, and which schemas refer to it, as a picture and two tables. A section on the users
+/// of its earlier versions follows.
 pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Result<Markup, PageError> {
     let subject = &stored.subject;
     let number = stored.version;
-    let targets = page.api.closure(subject.context(), &stored.content).await?.targets;
+    let targets = page.api.transitive_references(subject.context(), &stored.content).await?.targets;
     let ListPage { items: referrers, next } = page_of_referrers(page, stored, page.fields.given("cursor")).await?;
     let earlier_users = earlier_users::section(page, summary, number).await?;
     let is_related = !targets.is_empty() || !referrers.is_empty() || next.is_some();
@@ -42,10 +44,10 @@ pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersio
         return Ok(unrelated(page, stored));
     }
 
-    let users: Vec<_> = referrers.iter().flat_map(|referrer| &referrer.users.items).collect();
+    let referring_versions: Vec<_> = referrers.iter().flat_map(|referrer| &referrer.users.items).collect();
     Ok(html! {
-        @if is_related { (picture(page, stored, &users, &targets)) }
-        @if users.len().max(targets.len()) > PICTURED {
+        @if is_related { (picture(page, stored, &referring_versions, &targets)) }
+        @if referring_versions.len().max(targets.len()) > PICTURED {
             p.muted { "The picture has only the first entries of these lists." }
         }
         h2 { "References" }
@@ -57,7 +59,8 @@ pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersio
                     page,
                     "References",
                     ["Name", "Target", "Used by"],
-                    targets.len(), targets.iter().map(|one| target_row(page, one, &targets)),
+                    targets.len(),
+                    targets.iter().map(|target| target_row(page, target, &targets)),
                     "The API has the references of each version.",
                 )
             })
@@ -69,16 +72,10 @@ pub(crate) async fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersio
             table(
                 "Referrers",
                 ["Schema", "Versions"],
-                referrers.iter().map(|one| referrer_row(page, one)),
+                referrers.iter().map(|referrer| referrer_row(page, referrer)),
             )
         }) }
-        ({
-            cursor_pager(
-                page,
-                page.to_version(subject, number).with("view", "references"),
-                next,
-            )
-        })
+        (cursor_pager(page, page.to_version(subject, number).with("view", "references"), next))
         (earlier_users.unwrap_or_default())
     })
 }
@@ -157,7 +154,9 @@ async fn referrer_in(
     Ok(refers.then_some(Referrer { id, context: Some(context), users }))
 }
 
-fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], targets: &[Target]) -> Markup {
+/// Draws a version with its referrers in the column to its left, and its references to its right, with one column for
+/// each level of depth.
+fn picture(page: &Page<'_>, stored: &StoredVersion, referrers: &[&NamedVersion], targets: &[Target]) -> Markup {
     let node = |subject: &Subject, version, column| Node {
         name: subject.to_string(),
         version,
@@ -166,20 +165,21 @@ fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], tar
         is_centre: false,
     };
 
-    let mut nodes =
-        vec![Node { is_centre: true, ..node(&stored.subject, stored.version, usize::from(!users.is_empty())) }];
+    // The version itself is node 0, so the node of a target has its index in `targets` plus one.
+    let centre_column = usize::from(!referrers.is_empty());
+    let mut nodes = vec![Node { is_centre: true, ..node(&stored.subject, stored.version, centre_column) }];
     let mut arrows = Vec::new();
     for target in targets.iter().take(PICTURED) {
-        let from = target.referrer.map_or(0, |at| at + 1);
-        let shown = node(&target.subject, target.version, nodes[from].column + 1);
-        arrows.push((from, nodes.len()));
-        let address = if target.is_readable { shown.address } else { None };
-        nodes.push(Node { address, ..shown });
+        let parent_index = target.referrer.map_or(0, |index| index + 1);
+        let target_node = node(&target.subject, target.version, nodes[parent_index].column + 1);
+        arrows.push((parent_index, nodes.len()));
+        let address = if target.is_readable { target_node.address } else { None };
+        nodes.push(Node { address, ..target_node });
     }
 
-    for user in users.iter().take(PICTURED) {
+    for referrer in referrers.iter().take(PICTURED) {
         arrows.push((nodes.len(), 0));
-        nodes.push(node(&user.subject, user.version, 0));
+        nodes.push(node(&referrer.subject, referrer.version, 0));
     }
 
     graph::of(&nodes, &arrows)
@@ -187,9 +187,7 @@ fn picture(page: &Page<'_>, stored: &StoredVersion, users: &[&NamedVersion], tar
 
 fn target_row(page: &Page<'_>, target: &Target, all: &[Target]) -> [Markup; 3] {
     [
-        html! {
-            code { (cut::line(&target.name)) }
-        },
+        html! { code { (cut::line(&target.name)) } },
         html! {
             @if target.is_readable {
                 (links::subject(page, &target.subject))
@@ -208,9 +206,7 @@ fn target_row(page: &Page<'_>, target: &Target, all: &[Target]) -> [Markup; 3] {
 
 fn referrer_row(page: &Page<'_>, referrer: &Referrer) -> [Markup; 2] {
     let Some(context) = &referrer.context else {
-        let why = html! {
-            span.muted { "It belongs to another context. Choose that context to look it up." }
-        };
+        let why = html! { span.muted { "It belongs to another context. Choose that context to look it up." } };
         return [links::id(page, &ContextName::default_context(), referrer.id), why];
     };
     let users = html! {

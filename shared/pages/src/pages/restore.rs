@@ -16,15 +16,18 @@ use std::collections::HashSet;
 /// Versions in one form, the newest first. Each is a change of its own.
 const AT_A_TIME: usize = 100;
 
+/// Shows the form that undeletes a subject's soft-deleted versions, or only the one in the field `version`. `error`
+/// says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let summary = page.api.shown_subject(&page.fields.subject()?).await?;
     let subject = &summary.subject;
-    let only = page.fields.number::<u32>("version")?;
+    let requested_version = page.fields.number::<u32>("version")?;
     page.require_permission(Action::UndeleteVersion, subject)?;
-    let mut deleted = summary.deleted_versions.clone();
-    deleted.retain(|version| only.is_none_or(|only| only == *version));
+
+    let mut deleted_versions = summary.deleted_versions.clone();
+    deleted_versions.retain(|version| requested_version.is_none_or(|requested| requested == *version));
     let title = format!("Undelete {subject}");
-    if deleted.is_empty() {
+    if deleted_versions.is_empty() {
         let list = command::curl(page, &calls::versions(name_of(subject)).flag("deletedOnly", true));
         let next = html! {
             "Go back to "
@@ -38,27 +41,30 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         ));
     }
 
-    let with_subject = page.api.call(deleted_with_subject(&name_of(subject))).await?.summary.deleted_versions;
-    let chosen: HashSet<_> = if deleted.len() == 1 { &deleted } else { &with_subject }.iter().copied().collect();
-    deleted.sort_by_key(|version| Reverse((chosen.contains(version), *version)));
+    // The versions that were deleted with the whole subject are ticked and come first. A single version is ticked too.
+    let deleted_together = page.api.call(deleted_with_subject(&name_of(subject))).await?.summary.deleted_versions;
+    let preselected = if deleted_versions.len() == 1 { &deleted_versions } else { &deleted_together };
+    let ticked_versions: HashSet<_> = preselected.iter().copied().collect();
+    deleted_versions.sort_by_key(|version| Reverse((ticked_versions.contains(version), *version)));
+
     let form = html! {
         (hidden("subject", subject))
         fieldset {
             legend { "Soft-deleted versions" }
-            @for version in deleted.iter().take(AT_A_TIME) {
+            @for version in deleted_versions.iter().take(AT_A_TIME) {
                 div.choice {
                     input
                         type="checkbox"
                         name="restored"
                         value=(version)
-                        checked[chosen.contains(version)]
+                        checked[ticked_versions.contains(version)]
                         aria-label={ "Undelete version " (version) };
                     (links::version(page, subject, *version))
-                    @if !chosen.contains(version) { span.muted { "not deleted with the subject" } }
+                    @if !ticked_versions.contains(version) { span.muted { "not deleted with the subject" } }
                 }
             }
         }
-        @if deleted.len() > AT_A_TIME {
+        @if deleted_versions.len() > AT_A_TIME {
             p.muted { "The other versions are offered once these are undeleted." }
         }
         div.actions {
@@ -66,6 +72,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             a.button.quiet href=(page.to_subject(subject)) { "Cancel" }
         }
     };
+
     Ok(page.show_with(error.as_ref(), &title, &html! {
         div.card.narrow {
             p {

@@ -34,16 +34,18 @@ pub(crate) fn saved(page: &Page<'_>, scope: &Subject) -> Response<Bytes> {
     SuccessNotice::Saved.at(page.to(PageName::Settings).with("scope", scope))
 }
 
+/// Shows the settings in force in a scope, a warning of where they have no effect, the forms that change them, and the
+/// content rules. `error` says why a posted form was refused.
 pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResult {
     let scope = scope(page);
     let in_force = in_force::of(page, &scope).await?;
-    let shown = ShownSetting::read(page, Setting::Config, &scope).await?;
+    let config = ShownSetting::read(page, Setting::Config, &scope).await?;
     let is_read_only = mode::is_read_only(page, &scope).await?;
 
-    let alias_target = missed::alias_target(&scope, &shown);
-    let missed = match &alias_target {
+    let alias_target = missed::alias_target(&scope, &config);
+    let coverage_warning = match &alias_target {
         Some(target) => missed::by_alias(page, target),
-        None if scope.is_context() => part(missed::within_context(page, &scope, &shown, is_read_only).await)?,
+        None if scope.is_context() => part(missed::within_context(page, &scope, &config, is_read_only).await)?,
         None => Markup::default(),
     };
 
@@ -56,7 +58,8 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
         None
     };
 
-    let is_repeated = error.is_some() && page.name == PageName::Settings && shown.is_posted(page);
+    // A refused form keeps the visitor's input, unless the stored configuration has changed in the meantime.
+    let keeps_input = error.is_some() && page.name == PageName::Settings && config.is_posted(page);
     let mut scopes = registrar_client::scopes_above(&scope);
     if !scopes.contains(&Subject::parse("")) {
         scopes.push(Subject::parse(""));
@@ -69,13 +72,13 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
             p {
                 @if !scope.is_context() { "Back to " (links::subject(page, &scope)) ". " }
                 "Other scopes: "
-                @for (at, other) in scopes.iter().skip(1).enumerate() {
-                    @if at > 0 { ", " }
-                    (links::scope(page, other))
+                @for (index, other_scope) in scopes.iter().skip(1).enumerate() {
+                    @if index > 0 { ", " }
+                    (links::scope(page, other_scope))
                 }
                 "."
             }
-            (missed)
+            (coverage_warning)
             h2 { "In force" }
             (in_force)
             (mode::form(page, &scope).await?)
@@ -83,7 +86,7 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
                 h2 { "Configuration of this scope" }
                 @if is_read_only {
                     p.notice { "The mode is read-only, so the configuration cannot be changed." }
-                } @else { (form(page, &scope, &shown, is_repeated)) }
+                } @else { (form(page, &scope, &config, keeps_input)) }
             }
             @if let Some(rules) = rules {
                 h2 { "Content rules" }
@@ -93,65 +96,70 @@ pub(crate) async fn show(page: &Page<'_>, error: Option<PageError>) -> PageResul
     ))
 }
 
-/// With `is_repeated` it has what the visitor has entered.
-fn form(page: &Page<'_>, scope: &Subject, shown: &ShownSetting, is_repeated: bool) -> Markup {
-    let text_of = |name: &str| match shown.stored.as_ref().and_then(|stored| stored.get(name)) {
-        _ if is_repeated => page.fields.text(name).to_owned(),
+/// Renders the form that edits the configuration of a scope. It has the stored values, or with `keeps_input` those that
+/// the visitor has just posted.
+fn form(page: &Page<'_>, scope: &Subject, config: &ShownSetting, keeps_input: bool) -> Markup {
+    let text_of = |name: &str| match config.stored.as_ref().and_then(|stored| stored.get(name)) {
+        _ if keeps_input => page.fields.text(name).to_owned(),
         Some(Value::String(text)) => text.clone(),
         Some(value) => indented(&value.to_string()).trim_end().to_owned(),
         None => String::new(),
     };
 
-    let fits = |&(name, _, kind): &(&str, &str, MemberKind)| {
+    let fits_on_page = |&(name, _, kind): &(&str, &str, MemberKind)| {
         let text = text_of(name);
         (kind == MemberKind::Json || text.len() <= MAX_LINE_FIELD_BYTES) && page.room.take(byte_budget::of_text(&text))
     };
     // Saving the form without a member would remove that member.
-    if !MEMBERS.iter().all(fits) {
+    if !MEMBERS.iter().all(fits_on_page) {
         return html! {
             p.notice { "The configuration is too long for a form on this page. Change it through the API." }
         };
     }
 
-    let control = |&(name, label, kind): &(&str, &str, MemberKind)| {
-        let text = text_of(name);
-        let choice = |names: Vec<&'static str>| {
-            select(label, name, &text, [("", "Not set")].into_iter().chain(names.into_iter().map(|name| (name, name))))
-        };
-        match kind {
-            MemberKind::Level => choice(Level::ALL.iter().map(|level| level.name()).collect()),
-            MemberKind::Policy => choice(Policy::ALL.iter().map(|policy| policy.name()).collect()),
-            MemberKind::Switch => choice(vec!["true", "false"]),
-            MemberKind::Alias if scope.is_context() => hidden(name, &text),
-            MemberKind::Group | MemberKind::Alias => text_field(label, name, &text),
-            MemberKind::Json => text_area(label, name, &text, 4),
-        }
-    };
+    let control =
+        |&(name, label, kind): &(&str, &str, MemberKind)| member_control(scope, name, label, kind, &text_of(name));
 
-    let (long, short): (Vec<_>, Vec<_>) = MEMBERS.iter().partition(|(.., kind)| *kind == MemberKind::Json);
+    let (json_members, simple_members): (Vec<_>, Vec<_>) =
+        MEMBERS.iter().partition(|(.., kind)| *kind == MemberKind::Json);
     post(
         page,
         PageName::Settings,
         &html! {
             (hidden("scope", scope))
-            (shown.field())
+            (config.field())
             p.muted {
                 "Once you save settings here, they replace the inherited ones and stop following them, unless the server inherits each option. "
                 "The first save therefore copies the inherited level, metadata and rules. "
                 "With nothing set, this scope has no configuration."
             }
             div.fields {
-                @for member in short { (control(member)) }
+                @for member in simple_members { (control(member)) }
             }
-            details open[is_repeated] {
+            details open[keeps_input] {
                 summary { "Metadata and rule sets, as JSON" }
-                @for member in long { (control(member)) }
+                @for member in json_members { (control(member)) }
             }
             div.actions {
                 button { "Save the configuration" }
             }
         },
     )
+}
+
+/// Renders the input for one member of the configuration, with `text` as its value.
+fn member_control(scope: &Subject, name: &str, label: &str, kind: MemberKind, text: &str) -> Markup {
+    let choice = |names: Vec<&'static str>| {
+        select(label, name, text, [("", "Not set")].into_iter().chain(names.into_iter().map(|name| (name, name))))
+    };
+    match kind {
+        MemberKind::Level => choice(Level::ALL.iter().map(|level| level.name()).collect()),
+        MemberKind::Policy => choice(Policy::ALL.iter().map(|policy| policy.name()).collect()),
+        MemberKind::Switch => choice(vec!["true", "false"]),
+        MemberKind::Alias if scope.is_context() => hidden(name, &text),
+        MemberKind::Group | MemberKind::Alias => text_field(label, name, text),
+        MemberKind::Json => text_area(label, name, text, 4),
+    }
 }
 
 pub(crate) async fn change(page: &Page<'_>) -> PageResult {
@@ -162,33 +170,38 @@ pub(crate) async fn change(page: &Page<'_>) -> PageResult {
     }
 }
 
-/// Sends only the members that differ: setting an alias needs a right on its target.
+/// Saves the posted configuration of a scope. It fails if the stored one has changed since the form was shown. Only the
+/// members that differ are sent, because setting an alias needs a permission on its target.
 async fn store(page: &Page<'_>, scope: &Subject) -> Result<(), PageError> {
-    let shown = ShownSetting::read(page, Setting::Config, scope).await?;
-    if !shown.is_posted(page) {
+    let config = ShownSetting::read(page, Setting::Config, scope).await?;
+    if !config.is_posted(page) {
         return Err(shown_setting::outdated());
     }
 
-    let stored = shown.stored;
+    let stored = config.stored;
     let mut update = Map::new();
-    let mut is_empty = true;
+    let mut is_form_empty = true;
     for (name, label, kind) in MEMBERS {
         let value = match (page.fields.text(name), kind) {
             (text, _) if text.trim().is_empty() => Value::Null,
             (text, MemberKind::Switch | MemberKind::Json) => page.json_member(name, label, text)?,
             (text, _) => text.into(),
         };
-        is_empty &= value.is_null();
-        if value != *stored.as_ref().map_or(&Value::Null, |stored| &stored[name]) {
-            update.insert(if kind == MemberKind::Level { "compatibility" } else { name }.to_owned(), value);
+        is_form_empty &= value.is_null();
+
+        let stored_value = stored.as_ref().map_or(&Value::Null, |stored| &stored[name]);
+        if value != *stored_value {
+            let name_in_request = if kind == MemberKind::Level { "compatibility" } else { name };
+            update.insert(name_in_request.to_owned(), value);
         }
     }
 
-    if !is_empty && stored.is_none() {
+    // A scope's first configuration can hide the inherited one, so it takes over the inherited values.
+    if !is_form_empty && stored.is_none() {
         registrar_client::carry_inherited(&page.api, &scope.to_string(), &mut update).await?;
     }
-    match (is_empty, stored) {
-        // An empty configuration would hide those above it.
+    match (is_form_empty, stored) {
+        // Remove the configuration, because an empty one would still hide the inherited one.
         (true, Some(_)) => shown_setting::save(page, calls::reset(Setting::Config, scope)).await,
         (true, None) => Ok(()),
         (false, _) => shown_setting::save(page, calls::set(Setting::Config, scope, update.into())).await,

@@ -38,6 +38,8 @@ pub(crate) fn destination(page: &Page<'_>, next: &str) -> String {
     }
 }
 
+/// Shows the sign-in page, with a button for each identity provider and a form for an API key. The field `next` names
+/// the page to open afterwards. A registry without authentication redirects there at once.
 pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes> {
     let auth = &page.ui_request.options().auth;
     let next = page.fields.text("next");
@@ -80,12 +82,7 @@ pub(crate) fn show(page: &Page<'_>, error: Option<&PageError>) -> Response<Bytes
                 (post(page, PageName::SignIn, &form))
             }
             p { "An administrator makes a key for you with this command:" }
-            ({
-                code::plain(
-                    "Command",
-                    "registrar keys create --principal NAME --role viewer",
-                )
-            })
+            (code::plain("Command", "registrar keys create --principal NAME --role viewer"))
         },
     )
 }

@@ -1,6 +1,6 @@
 //! The counts, and charts of the audit events of the last days (`docs/operate/monitoring.md`).
 
-use crate::address::PageName;
+use crate::address::{Address, PageName};
 use crate::api::ListPage;
 use crate::api::answers::Event;
 use crate::error::PageError;
@@ -22,21 +22,22 @@ const DAYS: u64 = 14;
 const EVENT_PAGES: usize = 5;
 const TOP: usize = 8;
 
+/// Shows the registry's counts, each linked to its list, and the charts of schema types and recent changes.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let table_counts = page.api.call(calls::stats()).await?;
-    let subjects = page.to(PageName::Subjects).with("context", "*");
-    let versions = page.to(PageName::Versions);
+    let subjects_page = page.to(PageName::Subjects).with("context", "*");
+    let versions_page = page.to(PageName::Versions);
     let numbers = [
-        ("subjects", table_counts.subjects, subjects.clone()),
-        ("soft-deleted subjects", table_counts.deleted_subjects, subjects.with("state", "deleted")),
-        ("versions", table_counts.versions, versions.clone()),
-        ("soft-deleted versions", table_counts.deleted_versions, versions.clone().with("state", "deleted")),
+        ("subjects", table_counts.subjects, subjects_page.clone()),
+        ("soft-deleted subjects", table_counts.deleted_subjects, subjects_page.with("state", "deleted")),
+        ("versions", table_counts.versions, versions_page.clone()),
+        ("soft-deleted versions", table_counts.deleted_versions, versions_page.clone().with("state", "deleted")),
     ];
 
-    let language = |one: &SchemaType| Bar {
-        label: links::language(*one).to_owned(),
-        count: table_counts.schemas.get(one.name()).copied().unwrap_or_default(),
-        address: versions.clone().with("language", one.name()).with("state", "all"),
+    let bar_of_type = |schema_type: &SchemaType| Bar {
+        label: links::language(*schema_type).to_owned(),
+        count: table_counts.schemas.get(schema_type.name()).copied().unwrap_or_default(),
+        address: versions_page.clone().with("language", schema_type.name()).with("state", "all"),
     };
 
     Ok(page.show(
@@ -64,12 +65,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 }
             }
             h2 { "Schemas by type" }
-            ({
-                chart::rows(
-                    "Schemas by type",
-                    &SchemaType::ALL.iter().map(language).collect::<Vec<_>>(),
-                )
-            })
+            (chart::rows("Schemas by type", &SchemaType::ALL.iter().map(bar_of_type).collect::<Vec<_>>()))
             (activity(page).await?)
             h2 { "Verdicts and latency" }
             (dashboard(page))
@@ -77,14 +73,14 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     ))
 }
 
+/// Renders charts of the last two weeks' audit events: the changes by day, and three rankings. Each bar links to its
+/// events in the audit trail. Days are counted from 1970.
 async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
     let today = page.ui_request.now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() * 1_000 / DAY_MILLIS;
     let first_day = today.saturating_sub(DAYS - 1);
-    let (events, is_whole) = events_since(page, first_day * DAY_MILLIS).await?;
+    let (events, has_all_events) = events_since(page, first_day * DAY_MILLIS).await?;
     let Some(oldest) = events.last() else {
-        let next = html! {
-            "The charts are made from audit events. Each change leaves one, such as this:"
-        };
+        let next = html! { "The charts are made from audit events. Each change leaves one, such as this:" };
         let empty = command::empty("Nothing has changed in the last two weeks.", &next, &command::register_first(page));
         return Ok(html! {
             h2 { "Changes" }
@@ -92,50 +88,29 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
         });
     };
 
-    let since = if is_whole { first_day * DAY_MILLIS } else { oldest.time };
-    let audit = page.to(PageName::Audit).with("since", since);
-    let of_day = |number: u64| Bar {
-        label: day(number * DAY_MILLIS).split_off("2000-".len()),
-        count: events.iter().filter(|event| event.time / DAY_MILLIS == number).count() as u64,
-        address: audit
+    let since = if has_all_events { first_day * DAY_MILLIS } else { oldest.time };
+    let audit_page = page.to(PageName::Audit).with("since", since);
+    let bar_of_day = |day_number: u64| Bar {
+        label: day(day_number * DAY_MILLIS).split_off("2000-".len()),
+        count: events.iter().filter(|event| event.time / DAY_MILLIS == day_number).count() as u64,
+        address: audit_page
             .clone()
-            .with("since", since.max(number * DAY_MILLIS))
-            .with("until", (number + 1) * DAY_MILLIS - 1),
+            .with("since", since.max(day_number * DAY_MILLIS))
+            .with("until", (day_number + 1) * DAY_MILLIS - 1),
     };
 
-    let top = |filter: &str, keys: Vec<String>, label: fn(&str) -> String| {
-        let bar =
-            |(key, count): (String, u64)| Bar { label: label(&key), count, address: audit.clone().with(filter, key) };
-        most_frequent(keys).into_iter().map(bar).collect::<Vec<_>>()
-    };
-    let subjects = events.iter().filter(|event| !event.subject.is_context()).map(|event| event.subject.to_string());
-    let charts = [
-        (
-            "Most frequent changes",
-            top("outcome", events.iter().map(|event| event.outcome.to_string()).collect(), in_words),
-        ),
-        ("Most changed subjects", top("subject", subjects.collect(), str::to_owned)),
-        (
-            "Most active principals",
-            top("principal", events.iter().map(|event| event.principal.to_string()).collect(), str::to_owned),
-        ),
-    ];
+    let charts = ranking_charts(&events, &audit_page);
 
     Ok(html! {
         h2 { "Changes by day" }
-        @if !is_whole {
+        @if !has_all_events {
             p.notice {
                 "There are more events than this page reads. The charts begin at "
-                a href=(audit) { (instant(since)) }
+                a href=(audit_page) { (instant(since)) }
                 "."
             }
         }
-        ({
-            chart::columns(
-                "Changes by day, in UTC",
-                &(since / DAY_MILLIS..=today).map(of_day).collect::<Vec<_>>(),
-            )
-        })
+        (chart::columns("Changes by day, in UTC", &(since / DAY_MILLIS..=today).map(bar_of_day).collect::<Vec<_>>()))
         div.split {
             @for (label, bars) in charts.iter().filter(|(_, bars)| !bars.is_empty()) {
                 section {
@@ -145,6 +120,27 @@ async fn activity(page: &Page<'_>) -> Result<Markup, PageError> {
             }
         }
     })
+}
+
+/// Returns the titles and bars of the charts of the most frequent outcomes, subjects and principals.
+fn ranking_charts(events: &[Event], audit_page: &Address) -> [(&'static str, Vec<Bar>); 3] {
+    let outcomes = events.iter().map(|event| event.outcome.to_string());
+    let subjects = events.iter().filter(|event| !event.subject.is_context()).map(|event| event.subject.to_string());
+    let principals = events.iter().map(|event| event.principal.to_string());
+    [
+        ("Most frequent changes", ranking_bars(audit_page, "outcome", outcomes.collect(), in_words)),
+        ("Most changed subjects", ranking_bars(audit_page, "subject", subjects.collect(), str::to_owned)),
+        ("Most active principals", ranking_bars(audit_page, "principal", principals.collect(), str::to_owned)),
+    ]
+}
+
+/// Returns a bar for each of the most frequent values. It links to the audit trail, with `filter` set to that value.
+fn ranking_bars(audit_page: &Address, filter: &str, values: Vec<String>, label: fn(&str) -> String) -> Vec<Bar> {
+    let mut bars = Vec::new();
+    for (value, count) in most_frequent(values) {
+        bars.push(Bar { label: label(&value), count, address: audit_page.clone().with(filter, value) });
+    }
+    bars
 }
 
 /// Returns events, newest first, and whether they are all since that time.

@@ -26,39 +26,47 @@ const VIEWS: [(&str, &str); 7] = [
     ("stored", "As stored"),
 ];
 
-/// Without the field `version`, the address is that of the latest version, whichever that is.
+/// Shows one version of a subject, with tabs for its views. Without the field `version` it shows the latest version, or
+/// the highest one if all are disabled or soft-deleted.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
-    let asked = page.fields.subject()?;
-    let Some(summary) = found(page.api.shown_subject(&asked).await)? else {
-        return without_versions(page, &asked).await;
+    let requested_subject = page.fields.subject()?;
+    let Some(summary) = found(page.api.shown_subject(&requested_subject).await)? else {
+        return without_versions(page, &requested_subject).await;
     };
 
     let subject = &summary.subject;
-    let number = page.fields.number("version")?;
+    let requested_version = page.fields.number("version")?;
     let latest = summary.latest_version.or(summary.versions.last().copied()).or_else(|| summary.all_versions().pop());
-    let stored = page.api.version(subject, number.or(latest).unwrap_or_default()).await?;
+    let stored = page.api.version(subject, requested_version.or(latest).unwrap_or_default()).await?;
     page.ui_request.admit(stored.content.schema.len()).await;
 
-    let chosen = chosen_view(page);
+    let view_name = chosen_view(page);
     let last_fetch = part(usage::last_fetch(page, subject, stored.version).await)?;
-    let view = part(view(page, &summary, &stored, chosen).await)?;
+    let view = part(view(page, &summary, &stored, view_name).await)?;
 
-    let here = page.to(page.name).with("subject", subject).with_some("version", number);
+    let this_page = page.to(page.name).with("subject", subject).with_some("version", requested_version);
     let is_offered =
         |(name, _): &(&str, _)| *name != "settings" || page.may(Action::ReadConfig, Resource::Subject(subject));
-    Ok(page.show(&subject.to_string(), &html! {
-        @if *subject != asked { p.notice { (links::scope(page, &asked)) " is an alias of this subject." } }
-        (toolbar::of(page, &summary, &stored, chosen))
-        (facts(page, &summary, &stored))
-        (last_fetch)
-        nav.tabs aria-label="Views" {
-            @for (name, label) in VIEWS.into_iter().filter(is_offered) {
-                a href=(here.clone().with("view", name)) aria-current=[(name == chosen).then_some("page")] { (label) }
+    Ok(page.show(
+        &subject.to_string(),
+        &html! {
+            @if *subject != requested_subject {
+                p.notice { (links::scope(page, &requested_subject)) " is an alias of this subject." }
             }
-        }
-        (view)
-        @if matches!(chosen, "" | "history") { (part(drafts::list(page, subject).await)?) }
-    }))
+            (toolbar::of(page, &summary, &stored, view_name))
+            (facts(page, &summary, &stored))
+            (last_fetch)
+            nav.tabs aria-label="Views" {
+                @for (name, label) in VIEWS.into_iter().filter(is_offered) {
+                    a href=(this_page.clone().with("view", name)) aria-current=[(name == view_name).then_some("page")] {
+                        (label)
+                    }
+                }
+            }
+            (view)
+            @if matches!(view_name, "" | "history") { (part(drafts::list(page, subject).await)?) }
+        },
+    ))
 }
 
 /// The field `before` names a page of the history.

@@ -27,19 +27,24 @@ const BY: [(&str, &str); 7] = [
     ("owner", "Owner"),
 ];
 
+/// Shows the search form, the versions that its text names exactly, and the matching subjects.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     let fields = &page.fields;
     let mut contexts: Vec<String> = page.api.fetch(calls::contexts().with("limit", CONTEXTS)).await?;
     let context = fields.context().as_str().to_owned();
-    contexts.extend((!contexts.contains(&context)).then(|| context.clone()));
-    let searched = contexts.iter().filter(|name| fields.means_all_contexts() || **name == context);
-    let searched: Vec<_> = searched.filter_map(|name| ContextName::parse_lenient(name)).collect();
-    let exact = exact_search::results(page, &searched).await?;
+    if !contexts.contains(&context) {
+        contexts.push(context.clone());
+    }
 
-    let contexts = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
-    let chosen = if fields.means_all_contexts() { "*" } else { &context };
-    let ways = BY.into_iter().filter(|(by, _)| page.ui_request.settings().search || *by == "name");
-    let results = part(results(page, exact.is_some()).await)?;
+    let searched_contexts = contexts.iter().filter(|name| fields.means_all_contexts() || **name == context);
+    let searched_contexts: Vec<_> = searched_contexts.filter_map(|name| ContextName::parse_lenient(name)).collect();
+    let exact_matches = exact_search::results(page, &searched_contexts).await?;
+
+    let context_options = contexts.iter().map(|name| (name.as_str(), if name == "." { "Default" } else { name }));
+    let chosen_context = if fields.means_all_contexts() { "*" } else { &context };
+    let search_kinds = BY.into_iter().filter(|(by, _)| page.ui_request.settings().search || *by == "name");
+    let results = part(results(page, exact_matches.is_some()).await)?;
+
     Ok(page.show(
         "Subjects",
         &html! {
@@ -56,48 +61,45 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                         autocapitalize="none"
                         spellcheck="false";
                 }
-                (select("In", "by", fields.text("by"), ways))
-                ({
-                    select(
-                        "Context",
-                        "context",
-                        chosen,
-                        contexts.chain([("*", "All contexts")]),
-                    )
-                })
+                (select("In", "by", fields.text("by"), search_kinds))
+                (select("Context", "context", chosen_context, context_options.chain([("*", "All contexts")])))
                 (state_filter(fields.text("state")))
                 @if page.ui_request.settings().search { (check_box("Older versions, too", "older", fields.flag("older"))) }
                 button { "Search" }
             }
             p #announcement.unseen role="status" {}
-            div #results { (exact.unwrap_or_default()) (results) }
+            div #results { (exact_matches.unwrap_or_default()) (results) }
         },
     ))
 }
 
+/// Renders the subjects that match the search, with their count, or says why there are none. If an exact match is on
+/// the page already, an empty result renders nothing.
 async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageError> {
     let fields = &page.fields;
     let mut hits = subject_search::hits(page).await?;
-    let all = hits.items.len();
-    if all == 0 && hits.next.is_none() && has_exact_match {
+    let hit_count = hits.items.len();
+    if hit_count == 0 && hits.next.is_none() && has_exact_match {
         return Ok(Markup::default());
     }
 
-    let is_close = |hit: &Hit| !matches!(hit.reason, Reason::Scattered);
-    if !fields.flag("scattered") && hits.items.iter().any(is_close) {
-        hits.items.retain(is_close);
+    // A scattered hit has the words only in a namespace or in separate places. Better hits hide it, unless asked for.
+    let is_close_match = |hit: &Hit| !matches!(hit.reason, Reason::Scattered);
+    if !fields.flag("scattered") && hits.items.iter().any(is_close_match) {
+        hits.items.retain(is_close_match);
     }
 
-    let kept = ["q", "by", "context", "state", "older", "scattered"].into_iter();
-    let first = kept.fold(page.to(PageName::Subjects), |address, name| address.with(name, fields.text(name)));
+    let search_fields = ["q", "by", "context", "state", "older", "scattered"].into_iter();
+    let first_page =
+        search_fields.fold(page.to(PageName::Subjects), |address, name| address.with(name, fields.text(name)));
     Ok(html! {
         div.actions.total {
             p {
                 (total(page, &hits).await?)
-                @if hits.items.len() < all {
+                @if hits.items.len() < hit_count {
                     " · "
-                    a href=(first.clone().flag("scattered", true).with("cursor", fields.text("cursor"))) {
-                        (all - hits.items.len()) " more with the words in a namespace or in separate places"
+                    a href=(first_page.clone().flag("scattered", true).with("cursor", fields.text("cursor"))) {
+                        (hit_count - hits.items.len()) " more with the words in a namespace or in separate places"
                     }
                 }
             }
@@ -108,14 +110,14 @@ async fn results(page: &Page<'_>, has_exact_match: bool) -> Result<Markup, PageE
         @if subject_search::is_too_short(page) {
             p.muted { "Only the starts of names were searched. To search the schemas, type a third letter or add a star." }
         }
-        @if all == 0 && hits.next.is_some() {
+        @if hit_count == 0 && hits.next.is_some() {
             p.notice { "Nothing was found in this part of the registry. Continue on the next page." }
-        } @else if all == 0 && has_no_role(page).await? {
+        } @else if hit_count == 0 && has_no_role(page).await? {
             p.notice.warn {
                 "You have no role, so you may not read any subject. Ask an administrator to grant one to you or your group."
             }
-        } @else if all == 0 { (nothing(page, &first)) }
-        (subject_list::of(page, &hits, &first).await?)
+        } @else if hit_count == 0 { (no_subjects_notice(page, &first_page)) }
+        (subject_list::of(page, &hits, &first_page).await?)
     })
 }
 
@@ -169,7 +171,7 @@ async fn total(page: &Page<'_>, hits: &ListPage<Hit>) -> Result<Markup, PageErro
     })
 }
 
-fn nothing(page: &Page<'_>, first: &Address) -> Markup {
+fn no_subjects_notice(page: &Page<'_>, first: &Address) -> Markup {
     let is_filtered = page.fields.given("q").or(page.fields.given("state")).is_some();
     let everywhere = first.clone().with("context", "*").with("state", "all").flag("older", true);
     let next = html! {

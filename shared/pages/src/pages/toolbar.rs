@@ -14,35 +14,40 @@ const NEARBY: usize = 10;
 /// Each with the word on its button.
 const STATES: [(&str, &str); 2] = [("ENABLED", "Enable"), ("DEPRECATED", "Deprecate")];
 
+/// Renders the menu of versions, and the buttons for what the visitor may do with the shown version and its subject.
 pub(super) fn of(page: &Page<'_>, summary: &Summary, stored: &StoredVersion, view: &str) -> Markup {
     let subject = &summary.subject;
     let number = stored.version;
-    let to = |name| page.to(name).with("subject", subject);
-    let older = summary.all_versions().into_iter().rfind(|other| *other < number);
-    let restores = offers(page, summary, Action::UndeleteVersion) && page.may_skip_approval(subject);
-    let is_one_restored = stored.is_deleted() && page.fields.given("version").is_some();
+    let link_to = |name| page.to(name).with("subject", subject);
+    let previous_version = summary.all_versions().into_iter().rfind(|version| *version < number);
+    let may_undelete = offers(page, summary, Action::UndeleteVersion) && page.may_skip_approval(subject);
+    let undeletes_only_this = stored.is_deleted() && page.fields.given("version").is_some();
 
     html! {
         div.actions.toolbar {
             (version_menu(page, summary, number, view))
-            @if let Some(older) = older { a.button.quiet href=(page.to_difference(subject, older, number)) { "What changed" } }
+            @if let Some(previous_version) = previous_version {
+                a.button.quiet href=(page.to_difference(subject, previous_version, number)) { "What changed" }
+            }
             @if !summary.is_read_only() && page.may_register(subject) {
-                a.button href=(to(PageName::Register).with("from", number)) { "Register a version" }
+                a.button href=(link_to(PageName::Register).with("from", number)) { "Register a version" }
             }
             @if page.may(Action::CheckCompatibility, Resource::Subject(subject)) {
-                a.button.quiet href=(to(PageName::Check).with("from", number)) { "Check a schema" }
+                a.button.quiet href=(link_to(PageName::Check).with("from", number)) { "Check a schema" }
             }
-            @if restores && !summary.deleted_versions.is_empty() {
-                a.button.quiet href=(to(PageName::Restore).with_some("version", is_one_restored.then_some(number))) { "Undelete" }
+            @if may_undelete && !summary.deleted_versions.is_empty() {
+                a.button.quiet href=(link_to(PageName::Restore).with_some("version", undeletes_only_this.then_some(number))) {
+                    "Undelete"
+                }
             }
             details.menu name="menu" {
                 summary.button.quiet { "More" }
                 div {
                     p { "This version" }
                     (download::buttons(page, stored))
-                    (of_version(page, summary, stored))
-                    @let others = of_subject(page, summary);
-                    @if !others.0.is_empty() { p { "The subject" } (others) }
+                    (version_actions(page, summary, stored))
+                    @let subject_links = subject_actions(page, summary);
+                    @if !subject_links.0.is_empty() { p { "The subject" } (subject_links) }
                 }
             }
         }
@@ -69,13 +74,15 @@ fn version_menu(page: &Page<'_>, summary: &Summary, shown: u32, view: &str) -> M
                         @if summary.state_of(number) != "enabled" { " " (badge(summary.state_of(number))) }
                     }
                 }
-                @if nearby.len() < all.len() { a href=(page.to_subject(&summary.subject).with("view", "history")) { "All versions" } }
+                @if nearby.len() < all.len() {
+                    a href=(page.to_subject(&summary.subject).with("view", "history")) { "All versions" }
+                }
             }
         }
     }
 }
 
-fn of_version(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
+fn version_actions(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Markup {
     let subject = &stored.subject;
     let number = stored.version;
     let offers = |action| offers(page, summary, action);
@@ -99,7 +106,7 @@ fn of_version(page: &Page<'_>, summary: &Summary, stored: &StoredVersion) -> Mar
     }
 }
 
-fn of_subject(page: &Page<'_>, summary: &Summary) -> Markup {
+fn subject_actions(page: &Page<'_>, summary: &Summary) -> Markup {
     let to = |name| page.to(name).with("subject", &summary.subject);
     html! {
         @if page.may(Action::ReadAudit, Resource::Subject(&summary.subject)) {

@@ -17,9 +17,10 @@ use registrar_codecs::{SchemaId, SchemaKey, hex};
 /// A longer example would not fit into the address of the decoder.
 const MAX_LINKED_BYTES: usize = 2_000;
 
-pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, chosen: &str) -> Result<Markup, PageError> {
+/// Renders the chosen tab of a version. The default is the tree of its fields.
+pub(super) async fn view(page: &Page<'_>, stored: &StoredVersion, view_name: &str) -> Result<Markup, PageError> {
     let content = &stored.content;
-    Ok(match chosen {
+    Ok(match view_name {
         "text" => html! {
             (code::schema(page, content))
             @for (label, value) in [("Metadata", &content.metadata), ("Rule set", &content.rule_set)] {

@@ -8,7 +8,7 @@ use crate::html::controls::{cursor_pager, select, state_filter, table};
 use crate::html::notice::badge;
 use crate::html::{command, links};
 use crate::page::{Page, PageResult};
-use maud::html;
+use maud::{Markup, html};
 use registrar_client::{Call, calls};
 use registrar_http::ErrorCode;
 use registrar_model::SchemaType;
@@ -16,46 +16,29 @@ use registrar_model::SchemaType;
 /// The route has no filter for language or state, so a page shows those of so many versions that pass.
 const LOOKED_AT: usize = 100;
 
+/// Shows one page of the versions of all subjects. The API cannot filter by language or list only deleted versions, so
+/// each page is filtered here, and may be empty although more follow.
 pub(crate) async fn show(page: &Page<'_>) -> PageResult {
-    let names: Vec<_> = SchemaType::ALL.iter().map(|one| one.name()).collect();
-    let language = page.fields.one_of("language", &names)?.unwrap_or_default();
+    let language_names: Vec<_> = SchemaType::ALL.iter().map(|schema_type| schema_type.name()).collect();
+    let language = page.fields.one_of("language", &language_names)?.unwrap_or_default();
     let state = page.fields.text("state");
 
     let list = calls::schemas().with("subjectPrefix", ":*:").flag("deleted", !state.is_empty());
     let ListPage { mut items, next } =
-        within_limit(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;
-    items.retain(|one| {
-        (one.is_deleted() || state != "deleted") && [one.content.schema_type.name(), ""].contains(&language)
+        read_page_that_fits(page, &list.with_each("cursor", page.fields.given("cursor"))).await?;
+    items.retain(|version| {
+        let matches_state = state != "deleted" || version.is_deleted();
+        let matches_language = language.is_empty() || language == version.content.schema_type.name();
+        matches_state && matches_language
     });
 
-    let row = |one: &StoredVersion| {
-        [
-            links::subject(page, &one.subject),
-            html! {
-                (links::version(page, &one.subject, one.version))
-                @if one.is_deleted() { " " (badge("deleted")) }
-            },
-            links::id(page, one.subject.context(), one.id),
-            html! {
-                (links::language(one.content.schema_type))
-            },
-            links::written(page, one),
-        ]
-    };
-
-    let languages = SchemaType::ALL.iter().map(|one| (one.name(), links::language(*one)));
+    let first_page = page.to(PageName::Versions).with("language", language).with("state", state);
+    let languages = SchemaType::ALL.iter().map(|schema_type| (schema_type.name(), links::language(*schema_type)));
     Ok(page.show(
         "Versions in all contexts",
         &html! {
             form.filters action=(page.to(PageName::Versions)) {
-                ({
-                    select(
-                        "Type",
-                        "language",
-                        language,
-                        [("", "All")].into_iter().chain(languages),
-                    )
-                })
+                (select("Type", "language", language, [("", "All")].into_iter().chain(languages)))
                 (state_filter(state))
                 button { "Show" }
             }
@@ -64,7 +47,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                     table(
                         "Versions",
                         ["Subject", "Version", "Schema", "Type", "Written"],
-                        items.iter().map(row),
+                        items.iter().map(|version| version_row(page, version)),
                     )
                 })
             } @else if next.is_some() {
@@ -73,29 +56,34 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
                 ({
                     command::empty(
                         "There is no such version.",
-                        &html! {
-                            "Choose another filter, or register a schema:"
-                        },
+                        &html! { "Choose another filter, or register a schema:" },
                         &command::register_first(page),
                     )
                 })
             }
-            ({
-                cursor_pager(
-                    page,
-                    page
-                        .to(PageName::Versions)
-                        .with("language", language)
-                        .with("state", state),
-                    next,
-                )
-            })
+            (cursor_pager(page, first_page, next))
         },
     ))
 }
 
+fn version_row(page: &Page<'_>, stored: &StoredVersion) -> [Markup; 5] {
+    [
+        links::subject(page, &stored.subject),
+        html! {
+            (links::version(page, &stored.subject, stored.version))
+            @if stored.is_deleted() { " " (badge("deleted")) }
+        },
+        links::id(page, stored.subject.context(), stored.id),
+        html! { (links::language(stored.content.schema_type)) },
+        links::written(page, stored),
+    ]
+}
+
 /// The route refuses a page whose texts are too long together. It is then asked for fewer.
-async fn within_limit(page: &Page<'_>, list: &Call<Vec<impl Sized>>) -> Result<ListPage<StoredVersion>, PageError> {
+async fn read_page_that_fits(
+    page: &Page<'_>,
+    list: &Call<Vec<impl Sized>>,
+) -> Result<ListPage<StoredVersion>, PageError> {
     let mut limit = LOOKED_AT;
     loop {
         match page.api.list(list.clone().with("limit", limit)).await {

@@ -36,6 +36,7 @@ pub(crate) async fn show(page: &Page<'_>) -> PageResult {
     Ok(page.show("Webhooks", &content))
 }
 
+/// Returns the table cells of a webhook: its name, state, lag, last success, last failure and dead letters.
 fn row(page: &Page<'_>, webhook: &Webhook) -> [Markup; 6] {
     let has_failures = matches!(webhook.state.as_str(), "RETRYING" | "STOPPED") || webhook.dead_letters > 0;
     [
@@ -50,9 +51,7 @@ fn row(page: &Page<'_>, webhook: &Webhook) -> [Markup; 6] {
             }
         },
         html! { (webhook.lag) },
-        html! {
-            @if let Some(time) = webhook.last_success { (instant(time)) }
-        },
+        html! { @if let Some(time) = webhook.last_success { (instant(time)) } },
         html! {
             @if let Some((time, error)) = webhook.last_failure.zip(webhook.last_error.as_ref()) {
                 (instant(time))
@@ -101,9 +100,7 @@ fn letter_row(page: &Page<'_>, DeadLetter { change, error, failed }: &DeadLetter
             @if subject.is_context() { (links::scope(page, &subject)) } @else { (links::subject(page, &subject)) }
             @if let Some(version) = change.data.version { ", " (links::version(page, &subject, version)) }
         },
-        html! {
-            samp { (cut::line(error)) }
-        },
+        html! { samp { (cut::line(error)) } },
     ]
 }
 

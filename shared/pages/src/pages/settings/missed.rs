@@ -33,6 +33,8 @@ pub(super) fn by_alias(page: &Page<'_>, target: &Subject) -> Markup {
     }
 }
 
+/// Renders warnings that name the scopes within a context whose own settings override the context's. `is_frozen` means
+/// that the context is read-only; the scopes that stay writable then get a warning of their own.
 pub(super) async fn within_context(
     page: &Page<'_>,
     scope: &Subject,
@@ -43,24 +45,24 @@ pub(super) async fn within_context(
     let has_saved = page.fields.given("done").is_some();
     let mut coverage = SettingCoverage::default();
     if has_saved {
-        let read = SettingCoverage::read(&page.api, scope.context(), MAX_INVENTORY_PAGES).await;
-        coverage = permitted(read)?.unwrap_or_default();
+        let inventory = SettingCoverage::read(&page.api, scope.context(), MAX_INVENTORY_PAGES).await;
+        coverage = permitted(inventory)?.unwrap_or_default();
     }
 
     let stored = config.stored.as_ref().and_then(Value::as_object);
-    let mut members: Vec<&str> = stored.into_iter().flatten().map(|(name, _)| name.as_str()).collect();
+    let mut set_options: Vec<&str> = stored.into_iter().flatten().map(|(name, _)| name.as_str()).collect();
     if has_saved && !is_frozen && in_force::stored(page, Setting::Mode, scope).await?.is_some() {
-        members.push("mode");
+        set_options.push("mode");
     }
-    let missed = coverage.missed(&members);
+    let missed_scopes = coverage.missed(&set_options);
 
     Ok(html! {
         @if is_frozen { (by_freeze(page, scope.context(), &coverage).await?) }
-        @if !missed.is_empty() {
+        @if !missed_scopes.is_empty() {
             p.notice.warn {
-                "These settings miss " (missed.len())
-                @if missed.len() == 1 { " scope that has its own: " } @else { " scopes that have their own: " }
-                (link_some(page, &missed, MAX_MISSED)) "."
+                "These settings miss " (missed_scopes.len())
+                @if missed_scopes.len() == 1 { " scope that has its own: " } @else { " scopes that have their own: " }
+                (link_some(page, &missed_scopes, MAX_MISSED)) "."
             }
         }
         @if (is_frozen || has_saved) && (!coverage.is_complete || coverage.has_hidden) {
