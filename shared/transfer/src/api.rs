@@ -186,7 +186,7 @@ impl Api {
     pub(crate) async fn list<T: DeserializeOwned>(&self, call: Call<Vec<T>>) -> Result<Option<Vec<T>>, Error> {
         let path = &call.path;
         let mut entries = Vec::new();
-        match self.pages(path, is_unsupported, &mut |entry| entries.push(entry)).await? {
+        match self.read_pages(path, is_unsupported, &mut |entry| entries.push(entry)).await? {
             Listing::OnePage if entries.len() == USUAL_LIMIT => Err(self.fault(&format!(
                 "{path} has exactly {USUAL_LIMIT} entries and no pagination, so it may be truncated; raise that registry's limit"
             ))),
@@ -205,7 +205,7 @@ impl Api {
         } else {
             is_not_found
         };
-        match self.pages(&call.path, is_absent, &mut |entry| entries.push(entry)).await? {
+        match self.read_pages(&call.path, is_absent, &mut |entry| entries.push(entry)).await? {
             Listing::TooLarge(failure) => Err(failure),
             _ => self.decode(&call.path, entries),
         }
@@ -216,7 +216,7 @@ impl Api {
     pub(crate) async fn each_schema<T>(&self, call: Call<T>, mut take: impl FnMut(Value)) -> Result<(), Error> {
         let mut limit = USUAL_LIMIT;
         loop {
-            match self.pages(&call.clone().with("limit", limit).path, is_unsupported, &mut take).await? {
+            match self.read_pages(&call.clone().with("limit", limit).path, is_unsupported, &mut take).await? {
                 Listing::TooLarge(failure) if limit == 1 => return Err(failure),
                 Listing::TooLarge(_) => limit /= 10,
                 _ => return Ok(()),
@@ -224,32 +224,35 @@ impl Api {
         }
     }
 
-    /// Follows `Link` if the registry sends it, and else `offset`. A short page may be the registry's limit, so it ends
-    /// nothing.
-    async fn pages(
+    /// Reads a list page by page, passes each entry to `on_entry`, and returns how the list has ended. `is_absent`
+    /// recognizes the response of a registry that has no such list.
+    ///
+    /// It follows the `Link` header if the registry sends one, and otherwise raises `offset` until a page is empty. A
+    /// short page does not end the list, because the registry may have a limit of its own.
+    async fn read_pages(
         &self,
         path: &str,
         is_absent: fn(&Response<Bytes>) -> bool,
-        take: &mut impl FnMut(Value),
+        on_entry: &mut impl FnMut(Value),
     ) -> Result<Listing, Error> {
         let (route, separator) = match path.split_once('?') {
             Some((route, _)) => (route, '&'),
             None => (path, '?'),
         };
-        let mut count = 0;
-        let mut next = path.to_owned();
+        let mut entry_count = 0;
+        let mut next_path = path.to_owned();
         let mut has_links = false;
         let hasher = RandomState::new();
-        let mut seen = HashSet::new();
+        let mut entry_hashes = HashSet::new();
         let mut reader = PageReader::new(path);
 
         loop {
-            let call = Call::<Vec<Value>>::new(Method::GET, &next, None);
+            let call = Call::<Vec<Value>>::new(Method::GET, &next_path, None);
             // Apicurio has no cursors, so it gets only the requests whose responses we have recorded.
             let response =
-                if self.is_apicurio() { self.respond(&call).await? } else { reader.fetch(self, &next).await? };
+                if self.is_apicurio() { self.respond(&call).await? } else { reader.fetch(self, &next_path).await? };
             if is_absent(&response) && !has_links {
-                return Ok(if count == 0 { Listing::Unsupported } else { Listing::OnePage });
+                return Ok(if entry_count == 0 { Listing::Unsupported } else { Listing::OnePage });
             }
             let page = match self.read(&call, &response) {
                 Err(failure) if response.status() == StatusCode::UNPROCESSABLE_ENTITY => {
@@ -259,21 +262,21 @@ impl Api {
             };
 
             // A registry that ignores the offset sends the same entries again.
-            let known = seen.len();
-            seen.extend(page.iter().map(|entry| hasher.hash_one(entry)));
-            if !page.is_empty() && seen.len() == known {
+            let distinct_before = entry_hashes.len();
+            entry_hashes.extend(page.iter().map(|entry| hasher.hash_one(entry)));
+            if !page.is_empty() && entry_hashes.len() == distinct_before {
                 return Ok(Listing::OnePage);
             }
 
             let is_empty = page.is_empty();
             let link = next_query(response.headers());
-            count += page.len();
-            page.into_iter().for_each(&mut *take);
+            entry_count += page.len();
+            page.into_iter().for_each(&mut *on_entry);
 
-            next = match link {
+            next_path = match link {
                 Some(query) => format!("{route}?{query}"),
                 None if is_empty || has_links => return Ok(Listing::Complete),
-                None => format!("{path}{separator}offset={count}"),
+                None => format!("{path}{separator}offset={entry_count}"),
             };
             has_links = link.is_some();
         }

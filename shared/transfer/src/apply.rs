@@ -32,11 +32,6 @@ impl SchemaFolder {
     }
 }
 
-/// The kinds of the lines of a plan. Only the first two are changes, and every other line is a refusal.
-const CONFIGURE: FindingKind = FindingKind::Configure;
-const REGISTER: FindingKind = FindingKind::Register;
-const INCOMPATIBLE: FindingKind = FindingKind::Incompatible;
-
 /// A registration under an alias would go to another subject.
 fn is_applied(folder: &Inventory, key: &VersionKey) -> bool {
     folder.versions.get(key).is_some_and(StoredVersion::is_usable) && !folder.is_alias(&key.subject)
@@ -99,12 +94,13 @@ impl<'a> FolderApply<'a> {
 
     /// Returns how many lines of a plan are refusals, and not changes.
     pub fn refusals(plan: &[Finding]) -> usize {
-        plan.iter().filter(|step| ![CONFIGURE, REGISTER].contains(&step.kind)).count()
+        plan.iter().filter(|step| ![FindingKind::Configure, FindingKind::Register].contains(&step.kind)).count()
     }
 
     /// Returns whether the folder itself is sound, so that its versions can be reviewed.
     pub fn can_review(plan: &[Finding]) -> bool {
-        plan.iter().all(|step| [CONFIGURE, REGISTER, INCOMPATIBLE].contains(&step.kind))
+        plan.iter()
+            .all(|step| [FindingKind::Configure, FindingKind::Register, FindingKind::Incompatible].contains(&step.kind))
     }
 
     /// Returns the subjects and contexts that the folder has.
@@ -129,7 +125,8 @@ impl<'a> FolderApply<'a> {
         Ok(plan)
     }
 
-    /// Returns a line for each subject whose last file equals a version before the latest, as after a revert. Call it after `plan`.
+    /// Returns a line for each subject whose last file equals a version before the latest, as after a revert. Call it
+    /// after `plan`.
     pub async fn older(&self) -> Result<Vec<Finding>, Error> {
         let applied = self.folder.versions.keys().filter(|key| is_applied(self.folder, key));
         let last: BTreeMap<_, _> = applied.map(|key| (&key.subject, key)).collect();
@@ -147,7 +144,8 @@ impl<'a> FolderApply<'a> {
         Ok(older)
     }
 
-    /// Returns what `review` makes of each subject that gets versions, in any order. Call it after a `plan` that can be reviewed.
+    /// Returns what `review` makes of each subject that gets versions, in any order. Call it after a `plan` that can be
+    /// reviewed.
     pub async fn review<R>(
         &self,
         review: impl AsyncFn(&RegistryClient, PlannedSubject<'_>) -> R,
@@ -211,47 +209,56 @@ impl<'a> FolderApply<'a> {
         Ok(())
     }
 
+    /// Returns the plan's line for the configuration of a scope, which is a change or a refusal. Returns `None` if
+    /// nothing changes.
     async fn plan_config(&self, scope: &Subject) -> Result<Option<Finding>, Error> {
-        let found = config::tidy(&self.api.find(calls::setting(Setting::Config, scope)).await?.unwrap_or_default());
-        if found["alias"].is_string() && self.folder.versions_of(scope).any(|(key, _)| is_applied(self.folder, key)) {
+        let current_config =
+            config::tidy(&self.api.find(calls::setting(Setting::Config, scope)).await?.unwrap_or_default());
+        if current_config["alias"].is_string()
+            && self.folder.versions_of(scope).any(|(key, _)| is_applied(self.folder, key))
+        {
             return Ok(Some(Finding::new(FindingKind::Alias, scope, "it is an alias in the registry")));
         }
-        let Some(wanted) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
-        let differences = config::differences(wanted, &found);
+        let Some(new_config) = self.folder.setting(SettingKind::Config, scope) else { return Ok(None) };
+        let differences = config::differences(new_config, &current_config);
         if !differences.is_empty()
-            && let Some(refusal) = self.find_ended_encryption(scope, &found, wanted).await?
+            && let Some(refusal) = self.find_ended_encryption(scope, &current_config, new_config).await?
         {
             return Ok(Some(refusal));
         }
 
-        if found.as_object().is_none_or(serde_json::Map::is_empty) {
-            self.warn_of_lost_options(scope, wanted).await?;
+        if current_config.as_object().is_none_or(serde_json::Map::is_empty) {
+            self.warn_of_lost_options(scope, new_config).await?;
         }
-        self.warn_of_weaker_level(scope, wanted).await?;
+        self.warn_of_weaker_level(scope, new_config).await?;
 
         // Metadata may be sensitive.
-        let change =
-            |name: &str| if wanted[name].is_object() { name.to_owned() } else { format!("{name} = {}", wanted[name]) };
+        let change = |name: &str| {
+            if new_config[name].is_object() { name.to_owned() } else { format!("{name} = {}", new_config[name]) }
+        };
         let changes: Vec<_> = differences.into_iter().map(change).collect();
-        Ok((!changes.is_empty()).then(|| Finding::new(CONFIGURE, scope, changes.join(", "))))
+        Ok((!changes.is_empty()).then(|| Finding::new(FindingKind::Configure, scope, changes.join(", "))))
     }
 
-    /// `changing` has the scopes whose configuration the plan changes.
-    async fn plan_version(&self, key: &VersionKey, changing: &BTreeSet<&Subject>) -> Result<Option<Finding>, Error> {
-        let step = |kind, detail: &str| Ok(Some(Finding::new(kind, &key.subject, format!("v{}{detail}", key.number))));
-        let body = self.body(key);
+    /// Returns the plan's line for one version of the folder: it will be registered, or it is incompatible. Returns
+    /// `None` if the registry has it already.
+    async fn plan_version(
+        &self,
+        key: &VersionKey,
+        reconfigured_scopes: &BTreeSet<&Subject>,
+    ) -> Result<Option<Finding>, Error> {
+        let plan_line =
+            |kind, detail: &str| Ok(Some(Finding::new(kind, &key.subject, format!("v{}{detail}", key.number))));
+        let body = self.registration_body(key);
         if let Some(body) = &body
             && (self.look_up(key, body).await?.is_some() || self.find_in_history(key, body).await?)
         {
             return Ok(None);
         }
 
-        let mut earlier = self.folder.versions_of(&key.subject).map(|(one, _)| one).take_while(|one| *one != key);
-        let waits = earlier.any(|one| is_applied(self.folder, one) && !self.numbers.borrow().contains_key(one))
-            || changing.iter().any(|scope| scope.is_context() || **scope == key.subject);
         let body = match body {
-            Some(body) if !waits => body,
-            _ => return step(REGISTER, ", checked after the changes before it"),
+            Some(body) if !self.awaits_other_changes(key, reconfigured_scopes) => body,
+            _ => return plan_line(FindingKind::Register, ", checked after the changes before it"),
         };
 
         match self.api.find(calls::check_compatibility(shown(&key.subject), body)).await? {
@@ -259,14 +266,28 @@ impl<'a> FolderApply<'a> {
                 let causes =
                     verdict.messages.iter().flatten().filter(|message| !registrar_client::quotes_old_schema(message));
                 let causes: Vec<_> = causes.map(|message| without_quoted_schema(message)).collect();
-                step(INCOMPATIBLE, &format!(": {}", plain(&json!(causes))))
+                plan_line(FindingKind::Incompatible, &format!(": {}", plain(&json!(causes))))
             }
-            _ => step(REGISTER, ""),
+            _ => plan_line(FindingKind::Register, ""),
         }
     }
 
+    /// Returns whether the compatibility of a version cannot be checked yet, because the plan first registers an
+    /// earlier version, or changes a configuration that may apply to the subject.
+    fn awaits_other_changes(&self, key: &VersionKey, reconfigured_scopes: &BTreeSet<&Subject>) -> bool {
+        for (earlier_key, _) in self.folder.versions_of(&key.subject) {
+            if earlier_key == key {
+                break;
+            }
+            if is_applied(self.folder, earlier_key) && !self.numbers.borrow().contains_key(earlier_key) {
+                return true;
+            }
+        }
+        reconfigured_scopes.iter().any(|scope| scope.is_context() || **scope == key.subject)
+    }
+
     /// Returns the content with the registry's numbers in its references; `None` if the registry lacks a target.
-    fn body(&self, key: &VersionKey) -> Option<Value> {
+    fn registration_body(&self, key: &VersionKey) -> Option<Value> {
         let mut content = self.folder.versions[key].content.clone();
         for reference in &mut content.references {
             reference.version = (*self.numbers.borrow().get(&reference.target(key.subject.context()))?).into();
@@ -274,7 +295,8 @@ impl<'a> FolderApply<'a> {
         Some(json!(content))
     }
 
-    /// Returns the subject's version with this content, and notes its number. A subject of another context does not count.
+    /// Returns the subject's version with this content, and notes its number. A subject of another context does not
+    /// count.
     async fn look_up(&self, key: &VersionKey, body: &Value) -> Result<Option<StoredVersion>, Error> {
         let found = self.api.look_up(&key.subject, body).await?;
         let Some(found) = found.filter(|found| found.key().subject == key.subject) else { return Ok(None) };
@@ -282,8 +304,9 @@ impl<'a> FolderApply<'a> {
         Ok(Some(found.stored))
     }
 
-    /// Finds a version that has a successor in the folder, by text and references alone. A lookup adds today's inherited metadata
-    /// and rules, so it can miss such a version, and a second registration would make it the latest.
+    /// Returns whether the registry has a version that has a successor in the folder, judged by text and references
+    /// alone. A lookup adds today's inherited metadata and rules, so it can miss such a version, and a second
+    /// registration would make it the latest.
     async fn find_in_history(&self, key: &VersionKey, body: &Value) -> Result<bool, Error> {
         let siblings = || self.folder.versions_of(&key.subject).map(|(one, _)| one);
         if !siblings().any(|one| one > key && is_applied(self.folder, one)) {
@@ -313,13 +336,13 @@ impl<'a> FolderApply<'a> {
 
     /// Returns the scopes that a plan configures, each with its new configuration.
     pub fn planned_configs<'p>(&'p self, plan: &'p [Finding]) -> Vec<(&'p Subject, &'p Value)> {
-        let scopes = plan.iter().filter(|step| step.kind == CONFIGURE).map(|step| &step.subject);
+        let scopes = plan.iter().filter(|step| step.kind == FindingKind::Configure).map(|step| &step.subject);
         scopes.filter_map(|scope| Some((scope, self.folder.setting(SettingKind::Config, scope)?))).collect()
     }
 
     async fn register(&self, key: &VersionKey) -> Result<(), Error> {
         let body = self
-            .body(key)
+            .registration_body(key)
             .ok_or_else(|| self.api.fault(&format!("a target of {key} is not found after its registration")))?;
         self.api.change(calls::register(shown(&key.subject), body.clone())).await?;
         // Most registries answer a registration with the id alone.
@@ -329,8 +352,8 @@ impl<'a> FolderApply<'a> {
         Ok(())
     }
 
-    /// Returns the stored metadata and rules of each version that `write` has registered in a subject, the oldest first.
-    /// A version that a lookup has not found is `null`.
+    /// Returns the stored metadata and rules of each version that `write` has registered in a subject, the oldest
+    /// first. A version that a lookup has not found is `null`.
     pub fn registered(&self, subject: &str) -> Vec<Value> {
         self.registered.borrow().get(subject).cloned().unwrap_or_default()
     }

@@ -58,23 +58,21 @@ impl Export {
     /// Reads the registry, and writes the files.
     pub async fn run(&self, api: &Api, note: Note) -> Result<Exported, Error> {
         api.require_whole()?;
-        let key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
+        let signing_key = self.signing_key.as_deref().map(SigningKey::read).transpose()?;
 
-        let access = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
+        let access_entries = if self.complete { server_entries::read_access(api).await? } else { Vec::new() };
         let mut inventory = self.read(api).await?;
-        inventory.entries.extend(access);
+        inventory.entries.extend(access_entries);
         crate::import::selection::limit(&mut inventory, &self.only)?;
         inventory.leave_out_unknown_members();
         inventory.leave_out("damaged subjects", inventory.damaged.len());
 
-        let damaged = |(subject, why)| {
-            Finding::new(
-                FindingKind::Damaged,
-                subject,
-                format!("it is not exported; see `registrar verify --repair`: {why}"),
-            )
-        };
-        let findings = inventory.damaged.iter().map(damaged).chain(soundness::check(&inventory)).collect();
+        let mut findings = Vec::new();
+        for (subject, reason) in &inventory.damaged {
+            let message = format!("it is not exported; see `registrar verify --repair`: {reason}");
+            findings.push(Finding::new(FindingKind::Damaged, subject, message));
+        }
+        findings.extend(soundness::check(&inventory));
 
         if let Some(path) = &self.folder {
             let only: Vec<_> = self.only.iter().cloned().map(SubjectGlob).collect();
@@ -83,16 +81,20 @@ impl Export {
             }
         }
         if let Some(path) = &self.bundle {
-            write_bundle(path, &bundle::write(&inventory, key.as_ref()))?;
+            write_bundle(path, &bundle::write(&inventory, signing_key.as_ref()))?;
         }
 
-        inventory.notes.iter().cloned().chain(inventory.not_copied()).for_each(|text| note(&text));
+        for text in inventory.notes.iter().cloned().chain(inventory.not_copied()) {
+            note(&text);
+        }
         for secret in secrets(&inventory) {
             note(&format!("warning: the export has {secret}, and is not encrypted"));
         }
 
         let mut entries = BTreeMap::new();
-        inventory.entries.keys().for_each(|key| *entries.entry(key.kind.plural()).or_default() += 1);
+        for key in inventory.entries.keys() {
+            *entries.entry(key.kind.plural()).or_default() += 1;
+        }
         Ok(Exported {
             subjects: inventory.subjects().len(),
             versions: inventory.versions.len(),

@@ -10,30 +10,33 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 /// The end of the finding about a reference to the latest version. A registry stores a number instead, and a copy
 /// cannot know which.
-const UNFIXED: &str = "which means the latest; write the number of a version instead";
+const LATEST_REFERENCE_ADVICE: &str = "which means the latest; write the number of a version instead";
 const LATEST: i64 = -1;
 
-/// Returns what is wrong with ids, numbers and references.
+/// Returns a finding for each id with two different schemas, each id or version number that is out of range, and each
+/// reference that is missing or circular.
 pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
-    let ordered: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();
+    // The waves sort versions by their references, and omit those that depend on a cycle.
+    let acyclic_keys: BTreeSet<_> = waves(inventory).into_iter().flatten().collect();
     let mut findings = Vec::new();
-    let mut first_use = HashMap::new();
+    let mut first_use_of_id = HashMap::new();
 
     for (key, version) in &inventory.versions {
-        let about = |what: &str| format!("version {} {what}", key.number);
-        let (other, content) = *first_use.entry((key.subject.context(), version.id)).or_insert((key, &version.content));
-        if *content != version.content {
+        let about_version = |what: &str| format!("version {} {what}", key.number);
+        let (first_key, first_content) =
+            *first_use_of_id.entry((key.subject.context(), version.id)).or_insert((key, &version.content));
+        if *first_content != version.content {
             findings.push(Finding::new(
                 FindingKind::Id,
                 &key.subject,
-                about(&format!("has id {}, which is another schema in {other}", version.id)),
+                about_version(&format!("has id {}, which is another schema in {first_key}", version.id)),
             ));
         }
         if SchemaId::new(version.id.into()).is_none() || Version::new(key.number.into()).is_none() {
             findings.push(Finding::new(
                 FindingKind::Id,
                 &key.subject,
-                about(&format!("or its id {} is out of range", version.id)),
+                about_version(&format!("or its id {} is out of range", version.id)),
             ));
         }
 
@@ -41,13 +44,14 @@ pub(crate) fn check(inventory: &Inventory) -> Vec<Finding> {
             let target = reference.target(key.subject.context());
             if !inventory.versions.contains_key(&target) {
                 // The target has 0 for a number that no version can have.
-                let end = if reference.version == LATEST { UNFIXED } else { "which is missing" };
-                let what = format!("refers to {} version {}, {end}", shown(&target.subject), reference.version);
-                findings.push(Finding::unresolved(&key.subject, about(&what)));
+                let explanation =
+                    if reference.version == LATEST { LATEST_REFERENCE_ADVICE } else { "which is missing" };
+                let what = format!("refers to {} version {}, {explanation}", shown(&target.subject), reference.version);
+                findings.push(Finding::unresolved(&key.subject, about_version(&what)));
             }
         }
-        if !ordered.contains(key) {
-            findings.push(Finding::unresolved(&key.subject, about("has circular references")));
+        if !acyclic_keys.contains(key) {
+            findings.push(Finding::unresolved(&key.subject, about_version("has circular references")));
         }
     }
     findings

@@ -31,37 +31,38 @@ pub fn encrypting_rule_names(config: &Value) -> Vec<&str> {
 }
 
 impl FolderApply<'_> {
-    /// `own` is the configuration that the scope has, and `wanted` replaces it.
+    /// Returns a refusal if replacing the scope's `current_config` with `new_config` would remove an ENCRYPT rule that
+    /// is in force there, whether the scope has that rule itself or inherits it.
     pub(super) async fn find_ended_encryption(
         &self,
         scope: &Subject,
-        own: &Value,
-        wanted: &Value,
+        current_config: &Value,
+        new_config: &Value,
     ) -> Result<Option<Finding>, Error> {
         let in_force = self.api.find(calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await?;
-        let in_force = config::tidy(in_force.as_ref().unwrap_or(own));
-        let kept = encrypting_rule_names(wanted);
+        let in_force = config::tidy(in_force.as_ref().unwrap_or(current_config));
+        let new_rule_names = encrypting_rule_names(new_config);
 
-        let mut ended = Vec::new();
-        let mut command = Command::new("config", &[&shown(scope)]);
+        let mut removals = Vec::new();
+        let mut remedy_command = Command::new("config", &[&shown(scope)]);
         for option in RULE_SETS {
-            let mut lacking = encrypting_rules(&in_force[option]);
-            lacking.retain(|name| !kept.contains(name));
-            let is_replaced = !own[option].is_null() || !wanted[option].is_null();
-            if !lacking.is_empty() && (is_replaced || self.stops_inheriting(scope, option).await?) {
-                ended.push(format!("{} of {option}", lacking.join(", ")));
-                command = command.flag("--set", &format!("{option}={{}}"));
+            let mut missing_rule_names = encrypting_rules(&in_force[option]);
+            missing_rule_names.retain(|name| !new_rule_names.contains(name));
+            let is_replaced = !current_config[option].is_null() || !new_config[option].is_null();
+            if !missing_rule_names.is_empty() && (is_replaced || self.stops_inheriting(scope, option).await?) {
+                removals.push(format!("{} of {option}", missing_rule_names.join(", ")));
+                remedy_command = remedy_command.flag("--set", &format!("{option}={{}}"));
             }
         }
-        if ended.is_empty() {
+        if removals.is_empty() {
             return Ok(None);
         }
 
         let message = format!(
             "the folder's configuration would remove the ENCRYPT rule {}; add the rule to the folder, or first empty that \
              rule set on purpose with `{}`",
-            ended.join(" and "),
-            command.flags(&self.registry_flags)
+            removals.join(" and "),
+            remedy_command.flags(&self.registry_flags)
         );
         Ok(Some(Finding::new(FindingKind::Encryption, scope, message)))
     }

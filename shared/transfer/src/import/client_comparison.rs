@@ -47,20 +47,24 @@ struct SubjectResult {
     /// The name on the source.
     subject: Subject,
     is_live: bool,
-    other_versions: Option<Finding>,
-    other_level: Option<Finding>,
+    version_difference: Option<Finding>,
+    level_difference: Option<Finding>,
     /// What has ended the comparison of this subject early.
     failure: Option<Error>,
 }
 
 impl SubjectResult {
     fn differs(&self) -> bool {
-        self.other_versions.is_some() || self.other_level.is_some()
+        self.version_difference.is_some() || self.level_difference.is_some()
     }
 }
 
 impl ClientComparison<'_> {
-    /// `second_read` runs only if something differs, to tell whether the source has changed during the import.
+    /// Compares each subject as clients see it on the source and on the target. Whatever cannot be compared becomes a
+    /// reservation, which is a warning that qualifies the report.
+    ///
+    /// `second_read` reads the source again. It runs only if something differs, to tell whether the source has changed
+    /// during the import.
     pub(super) async fn run(&self, second_read: impl Future<Output = Result<SourceOutline, Error>>) -> ClientReport {
         let mut report = ClientReport::default();
         let mut results = match self.compare_all(&mut report.reservations).await {
@@ -77,13 +81,15 @@ impl ClientComparison<'_> {
         }
 
         let failures: Vec<_> = results.iter().filter_map(|result| result.failure.as_ref()).collect();
-        if let Some(first) = failures.first() {
-            report.reservations.push(not_compared(&format!("{} of the subjects", failures.len()), first));
+        if let Some(first_failure) = failures.first() {
+            report.reservations.push(not_compared(&format!("{} of the subjects", failures.len()), first_failure));
         }
 
         if results.iter().any(SubjectResult::differs) {
             match second_read.await {
-                Ok(later) => report.reservations.extend(self.excuse_changes(&later, &mut results)),
+                Ok(later_source) => {
+                    report.reservations.extend(self.drop_differences_from_source_changes(&later_source, &mut results));
+                }
                 Err(failure) => report.reservations.push(Reservation {
                     summary: "the source could not be read again",
                     warning: format!("the source may have changed, but it could not be read again: {failure}"),
@@ -92,7 +98,7 @@ impl ClientComparison<'_> {
         }
 
         for result in results {
-            report.differences.extend(result.other_versions.into_iter().chain(result.other_level));
+            report.differences.extend(result.version_difference.into_iter().chain(result.level_difference));
         }
         report
     }
@@ -109,8 +115,13 @@ impl ClientComparison<'_> {
 
         let transient_failures = Cell::new(0);
         let compare = async |subject: Subject| {
-            let mut result =
-                SubjectResult { subject, is_live: false, other_versions: None, other_level: None, failure: None };
+            let mut result = SubjectResult {
+                subject,
+                is_live: false,
+                version_difference: None,
+                level_difference: None,
+                failure: None,
+            };
             if transient_failures.get() >= MAX_TRANSIENT_FAILURES {
                 result.failure = Some("too many requests have failed".into());
             } else if let Err(failure) = Box::pin(self.compare_subject(&source, &target, &mut result)).await {
@@ -160,7 +171,7 @@ impl ClientComparison<'_> {
         }
 
         let found = target.versions(&copy).await?;
-        result.other_versions = self.compare_versions(&copy, &wanted, &found);
+        result.version_difference = self.compare_versions(&copy, &wanted, &found);
         if !result.is_live || found.latest.is_none() || self.may_have_other_level(&result.subject, &copy) {
             return Ok(());
         }
@@ -169,7 +180,7 @@ impl ClientComparison<'_> {
         let found = target.level(&copy).await?;
         if wanted != found {
             let message = format!("{wanted} is in force on the source, and {found} on the target");
-            result.other_level = Some(Finding::new(FindingKind::Level, &copy, message));
+            result.level_difference = Some(Finding::new(FindingKind::Level, &copy, message));
         }
         Ok(())
     }
@@ -210,15 +221,19 @@ impl ClientComparison<'_> {
     }
 
     /// Drops each difference for which the two reads of the source differ too.
-    fn excuse_changes(&self, later: &SourceOutline, results: &mut [SubjectResult]) -> Option<Reservation> {
+    fn drop_differences_from_source_changes(
+        &self,
+        later: &SourceOutline,
+        results: &mut [SubjectResult],
+    ) -> Option<Reservation> {
         let mut changed = BTreeSet::new();
-        for SubjectResult { subject, other_versions, other_level, .. } in results {
-            if other_versions.is_some() && self.first_read.differs_in_versions(later, subject) {
-                *other_versions = None;
+        for SubjectResult { subject, version_difference, level_difference, .. } in results {
+            if version_difference.is_some() && self.first_read.differs_in_versions(later, subject) {
+                *version_difference = None;
                 changed.insert(subject.to_string());
             }
-            if other_level.is_some() && self.first_read.differs_in_config(later, subject) {
-                *other_level = None;
+            if level_difference.is_some() && self.first_read.differs_in_config(later, subject) {
+                *level_difference = None;
                 changed.insert(subject.to_string());
             }
         }

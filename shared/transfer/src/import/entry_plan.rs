@@ -37,7 +37,7 @@ impl EntryPlan {
     pub(super) fn new(source: &Inventory, target: &Inventory, follows: bool) -> Self {
         let mut plan = Self::default();
         for (key, wanted) in source.entries.iter().filter(|(key, _)| key.kind != EntryKind::History) {
-            match step(key, wanted, source, target) {
+            match plan_entry(key, wanted, source, target) {
                 Ok(Some(Step::SoftDelete)) if !follows => {}
                 Ok(step) => plan.steps.extend(step.map(|step| (key.clone(), step))),
                 Err(why) => plan.conflicts.push(finding(key, why)),
@@ -92,7 +92,7 @@ impl EntryPlan {
             steps.sort_by_key(|(key, _)| key.name.parse::<u64>().ok());
             let mut refused = Vec::new();
             for (key, step) in steps {
-                let why = api.attempt(call(key, &source.entries[key], step), is_refusal).await?;
+                let why = api.attempt(request_for_step(key, &source.entries[key], step), is_refusal).await?;
                 refused.extend(why.map(|why| finding(key, &why)));
             }
             Ok(refused)
@@ -106,40 +106,52 @@ pub(super) fn finding(key: &EntryKey, why: &str) -> Finding {
     Finding::new(FindingKind::Entry(key.kind), &key.scope, format!("{}: {why}", key.name))
 }
 
-fn step(key: &EntryKey, wanted: &Value, source: &Inventory, target: &Inventory) -> Result<Option<Step>, &'static str> {
-    let is_other_kek = |kek: &EntryKey| {
-        let both = source.entries.get(kek).zip(target.entries.get(kek));
-        both.is_some_and(|(wanted, found)| ["kmsType", "kmsKeyId"].iter().any(|&name| wanted[name] != found[name]))
+/// Decides which write gives the target one entry of the source, such as a KEK, a DEK or the policy. Returns `None` if
+/// it needs no write, and the reason as an error if the entry is in conflict.
+fn plan_entry(
+    key: &EntryKey,
+    source_entry: &Value,
+    source: &Inventory,
+    target: &Inventory,
+) -> Result<Option<Step>, &'static str> {
+    let has_other_kms_key = |kek: &EntryKey| {
+        let Some(source_kek) = source.entries.get(kek) else { return false };
+        let Some(target_kek) = target.entries.get(kek) else { return false };
+        source_kek["kmsType"] != target_kek["kmsType"] || source_kek["kmsKeyId"] != target_kek["kmsKeyId"]
     };
-    let is_empty = |policy: &Value| policy["grants"] == json!({}) && policy["cedar"] == "";
+    let is_empty_policy = |policy: &Value| policy["grants"] == json!({}) && policy["cedar"] == "";
 
     match (key.kind, counterpart(key, source, target)) {
-        (EntryKind::Kek, _) if is_other_kek(key) => Err("it names another KMS key on the target"),
-        (EntryKind::Dek, _) if is_other_kek(&EntryKey::kek_of(wanted)) => Err("its KEK is in conflict"),
-        (EntryKind::Dek, Some(found)) if found["encryptedKeyMaterial"] != wanted["encryptedKeyMaterial"] => {
+        (EntryKind::Kek, _) if has_other_kms_key(key) => Err("it names another KMS key on the target"),
+        (EntryKind::Dek, _) if has_other_kms_key(&EntryKey::kek_of(source_entry)) => Err("its KEK is in conflict"),
+        (EntryKind::Dek, Some(target_entry))
+            if target_entry["encryptedKeyMaterial"] != source_entry["encryptedKeyMaterial"] =>
+        {
             Err("the target has another wrapped key")
         }
-        (EntryKind::Kek | EntryKind::Dek, Some(found)) => {
-            Ok(match (wanted["deleted"] == true, found["deleted"] == true) {
+        (EntryKind::Kek | EntryKind::Dek, Some(target_entry)) => {
+            Ok(match (source_entry["deleted"] == true, target_entry["deleted"] == true) {
                 (false, true) => Some(Step::Undelete),
                 (true, false) => Some(Step::SoftDelete),
                 _ => None,
             })
         }
-        (EntryKind::Policy, Some(found)) if is_empty(found) || agrees(wanted, found) => {
-            let is_behind = found["epoch"].as_u64() < wanted["epoch"].as_u64();
-            Ok((is_behind || !agrees(wanted, found)).then_some(Step::Create))
+        (EntryKind::Policy, Some(target_entry))
+            if is_empty_policy(target_entry) || agrees(source_entry, target_entry) =>
+        {
+            let is_behind = target_entry["epoch"].as_u64() < source_entry["epoch"].as_u64();
+            Ok((is_behind || !agrees(source_entry, target_entry)).then_some(Step::Create))
         }
-        (_, Some(found)) if agrees(wanted, found) => Ok(None),
+        (_, Some(target_entry)) if agrees(source_entry, target_entry) => Ok(None),
         (_, Some(_)) => Err("the target has another one"),
-        (EntryKind::Rule, None) if holds_for_others(wanted, source, target) => {
+        (EntryKind::Rule, None) if applies_to_target_only_subjects(source_entry, source, target) => {
             Err("it would hold for subjects that only the target has; `--keep-config :.:` leaves the rules out")
         }
         (_, None) => Ok(Some(Step::Create)),
     }
 }
 
-fn holds_for_others(rule: &Value, source: &Inventory, target: &Inventory) -> bool {
+fn applies_to_target_only_subjects(rule: &Value, source: &Inventory, target: &Inventory) -> bool {
     let globs: Vec<_> =
         rule["subjects"].as_array().into_iter().flatten().map(|glob| SubjectGlob(text(glob).to_owned())).collect();
     let is_held = |subject: &Subject| globs.is_empty() || globs.iter().any(|glob| glob.matches(subject));
@@ -167,9 +179,13 @@ pub(super) fn counterpart<'a>(key: &EntryKey, source: &Inventory, target: &'a In
     named.filter(|found| is_copy_of(key, found)).or(renumbered.map(|(_, found)| found))
 }
 
-fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
+/// Builds the request that creates, undeletes or soft-deletes one entry on the target.
+///
+/// Content rules use their ordinary route, and so do KEKs and DEKs without a history, which is their original time and
+/// author. All other entries are created through registrar's restore route.
+fn request_for_step(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
     let subject = shown(&key.scope);
-    let kek = text(&entry["kekName"]);
+    let kek_name = text(&entry["kekName"]);
     let value = without(entry, &[HISTORY, "kekName", "draft", "epoch"]);
     let history = entry.get(HISTORY);
     // Without a version, the call would change all of them.
@@ -181,17 +197,17 @@ fn call(key: &EntryKey, entry: &Value, step: Step) -> Call<IgnoredAny> {
         EntryKind::Kek if step == Step::SoftDelete => key_registry::delete_kek(&key.name),
         EntryKind::Kek if history.is_none() => key_registry::create_kek(value).read_as(),
         EntryKind::Dek if step == Step::Undelete => {
-            key_registry::undelete_dek(kek, subject, version).with("algorithm", algorithm)
+            key_registry::undelete_dek(kek_name, subject, version).with("algorithm", algorithm)
         }
         EntryKind::Dek if step == Step::SoftDelete => {
-            key_registry::delete_dek(kek, subject, version).with("algorithm", algorithm)
+            key_registry::delete_dek(kek_name, subject, version).with("algorithm", algorithm)
         }
-        EntryKind::Dek if history.is_none() => key_registry::create_dek(kek, subject, value).read_as(),
+        EntryKind::Dek if history.is_none() => key_registry::create_dek(kek_name, subject, value).read_as(),
         EntryKind::Rule => rules::add(value).read_as(),
         kind => {
             let number = entry.get("draft").or(entry.get("epoch"));
             calls::restore(
-                json!({ "part": kind, "subject": subject, "kek": kek, "number": number, "history": history, "value": value }),
+                json!({ "part": kind, "subject": subject, "kek": kek_name, "number": number, "history": history, "value": value }),
             )
         }
     }

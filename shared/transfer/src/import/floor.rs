@@ -62,22 +62,31 @@ impl GivenIds {
         vec![ids, versions]
     }
 
-    /// Stores the floor, and for a restore the counters. `replaces` says that the target takes the place of the source.
+    /// Keeps the target from giving new schemas the ids that the source has used. It stores the floor, which is the
+    /// lowest new id in every context. If the target replaces the source of an export, it also raises each context's id
+    /// counter.
+    ///
+    /// If the target refuses, that is only a warning, unless the user has asked for the floor with `--first-id`.
     pub(super) async fn reserve(
         &self,
         api: &Api,
         options: &ImportOptions,
         target: &mut Inventory,
-        replaces: bool,
+        replaces_source: bool,
     ) -> Result<(), Error> {
-        // A part that joins other schemas brings no floor for all their contexts.
+        // The floor applies to all contexts, so a partial import into a registry in use does not copy it.
         let is_whole = options.only.is_empty() && options.mapping.map_context.is_empty();
-        let floor = options.first_id.max(if replaces || is_whole { self.floor } else { None });
-        if let Some(first_id) = floor.filter(|&floor| Some(floor) > target.first_id) {
+        let source_floor = if replaces_source || is_whole { self.floor } else { None };
+        let floor = options.first_id.max(source_floor);
+        if let Some(first_id) = floor
+            && floor > target.first_id
+        {
             if self.floor.is_some() {
                 (options.note)("warning: version numbers that a restore of the source has lost may be used again");
             }
-            match send(api, target, ReservedIds { first_id: floor, ..ReservedIds::default() }).await? {
+            let refusal =
+                send_reservation(api, target, ReservedIds { first_id: floor, ..ReservedIds::default() }).await?;
+            match refusal {
                 None => self.highest.keys().for_each(|context| target.raise(context, first_id.saturating_sub(1))),
                 Some(why) if options.first_id.is_some() => {
                     return Err(format!("the target does not take --first-id, so nothing is written: {why}").into());
@@ -88,15 +97,19 @@ impl GivenIds {
             }
         }
 
-        if !replaces || !options.is_of_export {
-            return Ok(());
+        if replaces_source && options.is_of_export {
+            self.raise_counters(api, options, target).await?;
         }
+        Ok(())
+    }
 
+    /// Raises each id counter of the target that is below the source's highest id in that context.
+    async fn raise_counters(&self, api: &Api, options: &ImportOptions, target: &mut Inventory) -> Result<(), Error> {
         let behind: Vec<_> =
             self.highest.iter().filter(|&(context, id)| target.highest_ids.get(context) < Some(id)).collect();
         for group in behind.chunks(MAX_RESERVED_CONTEXTS) {
             let highest_ids = group.iter().map(|&(context, &id)| (context.as_str().to_owned(), id)).collect();
-            if let Some(why) = send(api, target, ReservedIds { first_id: None, highest_ids }).await? {
+            if let Some(why) = send_reservation(api, target, ReservedIds { first_id: None, highest_ids }).await? {
                 (options.note)(&format!(
                     "warning: the target may give out any id of the export that it has not imported: {why}"
                 ));
@@ -111,7 +124,7 @@ impl GivenIds {
 }
 
 /// Returns the reason if the target refuses.
-async fn send(api: &Api, target: &Inventory, ids: ReservedIds) -> Result<Option<String>, Error> {
+async fn send_reservation(api: &Api, target: &Inventory, ids: ReservedIds) -> Result<Option<String>, Error> {
     if target.catalog.is_none() {
         return Ok(Some("only a registrar can reserve ids".to_owned()));
     }

@@ -77,7 +77,7 @@ impl IdTableFile {
                 rows.push((uuid.clone(), key));
             }
         }
-        let mut notes = Vec::from_iter(keep_earlier(&mut rows, self.earlier_rows()?, target));
+        let mut notes = Vec::from_iter(add_earlier_rows(&mut rows, self.earlier_rows()?, target));
 
         let mut table = HEADER.to_owned();
         for (uuid, key) in &rows {
@@ -106,33 +106,44 @@ fn quoted(cell: &str) -> String {
     format!("\"{}\"", cell.replace('"', "\"\""))
 }
 
-/// Adds the rows of an earlier table that still hold on the target, and returns a note if others are lost. Records keep
-/// their UUID when this import leaves their schema out, or Glue has deleted it.
-fn keep_earlier(rows: &mut Vec<(String, VersionKey)>, earlier: Vec<IdRow>, target: &Inventory) -> Option<String> {
+/// Adds to `rows`, which pair Glue's UUIDs with versions, each row of an earlier id table whose version the target
+/// still has. Returns a warning that names the other rows, if there are any.
+///
+/// Kafka records keep their UUID even if this import leaves their schema out, or Glue has deleted it.
+fn add_earlier_rows(
+    rows: &mut Vec<(String, VersionKey)>,
+    earlier_rows: Vec<IdRow>,
+    target: &Inventory,
+) -> Option<String> {
     // A spreadsheet may drop the apostrophe.
-    let bare = |subject: &str| subject.trim_start_matches('\'').trim().to_owned();
-    let mut versions = HashMap::<_, Vec<_>>::new();
-    for (key, found) in &target.versions {
-        versions.entry((bare(&key.subject.to_string()), found.id)).or_default().push(key);
+    let without_apostrophe = |subject: &str| subject.trim_start_matches('\'').trim().to_owned();
+    let mut keys_by_subject_and_id = HashMap::<_, Vec<_>>::new();
+    for (key, version) in &target.versions {
+        keys_by_subject_and_id.entry((without_apostrophe(&key.subject.to_string()), version.id)).or_default().push(key);
     }
 
-    let mut present: HashSet<_> = rows.iter().map(|(uuid, _)| uuid.to_ascii_lowercase()).collect();
-    let mut lost = Vec::new();
-    for row in earlier.into_iter().filter(|row| present.insert(row.uuid.to_ascii_lowercase())) {
-        let keys = versions.get(&(bare(&row.subject), row.id)).into_iter().flatten();
+    let mut listed_uuids: HashSet<_> = rows.iter().map(|(uuid, _)| uuid.to_ascii_lowercase()).collect();
+    let mut lost_rows = Vec::new();
+    for row in earlier_rows {
+        if !listed_uuids.insert(row.uuid.to_ascii_lowercase()) {
+            continue;
+        }
+
+        // Several versions of a subject can have one id. Prefer the version that the row names.
+        let keys = keys_by_subject_and_id.get(&(without_apostrophe(&row.subject), row.id)).into_iter().flatten();
         match keys.max_by_key(|key| Some(key.number) == row.version) {
             Some(&key) => rows.push((row.uuid, key.clone())),
-            None => lost.push(format!("{} (id {} of {})", row.uuid, row.id, row.subject)),
+            None => lost_rows.push(format!("{} (id {} of {})", row.uuid, row.id, row.subject)),
         }
     }
 
-    if lost.is_empty() {
+    if lost_rows.is_empty() {
         return None;
     }
     Some(format!(
         "warning: {} rows leave the id table, since the target lacks their versions: {}",
-        lost.len(),
-        lost.join(", ")
+        lost_rows.len(),
+        lost_rows.join(", ")
     ))
 }
 

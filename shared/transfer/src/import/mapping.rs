@@ -168,26 +168,30 @@ impl Mapping {
         mapped.highest_ids
     }
 
-    /// `used` has the KEKs that the remaining rules name. Their producers need them even before the first DEK.
+    /// Adds the source's entries, such as KEKs, DEKs, drafts and content rules, to `mapped` under their names on the
+    /// target. It leaves out the entries of skipped subjects, and the KEKs that only those subjects use.
+    ///
+    /// `needed_keks` has the KEKs that the copied schemas and settings name. Producers need them even before the first
+    /// DEK exists.
     fn map_entries(
         &self,
         entries: BTreeMap<EntryKey, Value>,
-        mut used: BTreeSet<EntryKey>,
+        mut needed_keks: BTreeSet<EntryKey>,
         mapped: &mut Inventory,
     ) -> Result<(), String> {
         let renames = !self.rename.is_empty() || !self.map_context.is_empty();
-        let keeps_rules =
-            renames || self.keeps(SettingKind::Config, &Subject::parse("")) || self.skips(&Subject::parse(""));
+        let top_level = Subject::parse("");
+        let leaves_out_rules = renames || self.keeps(SettingKind::Config, &top_level) || self.skips(&top_level);
 
-        let mut unused = BTreeSet::new();
+        let mut keks_of_skipped_deks = BTreeSet::new();
         for (key, mut value) in entries {
-            if key.kind == EntryKind::Rule && keeps_rules {
+            if key.kind == EntryKind::Rule && leaves_out_rules {
                 mapped.leave_out("content rules, since names change or the top level is kept", 1);
             } else if !key.kind.is_of_subject() {
                 mapped.entries.insert(key, value);
             } else if self.skips(&key.scope) {
                 if key.kind == EntryKind::Dek {
-                    unused.insert(EntryKey::kek_of(&value));
+                    keks_of_skipped_deks.insert(EntryKey::kek_of(&value));
                 }
             } else {
                 if renames && key.kind == EntryKind::Draft {
@@ -200,9 +204,10 @@ impl Mapping {
             }
         }
 
-        used.extend(mapped.entries_of(EntryKind::Dek).map(|(_, dek)| EntryKey::kek_of(dek)));
-        let dropped = unused.difference(&used).filter_map(|kek| mapped.entries.remove(kek)).count();
-        mapped.leave_out("KEKs that only skipped subjects use", dropped);
+        needed_keks.extend(mapped.entries_of(EntryKind::Dek).map(|(_, dek)| EntryKey::kek_of(dek)));
+        let dropped_count =
+            keks_of_skipped_deks.difference(&needed_keks).filter_map(|kek| mapped.entries.remove(kek)).count();
+        mapped.leave_out("KEKs that only skipped subjects use", dropped_count);
         Ok(())
     }
 
@@ -251,42 +256,61 @@ impl Mapping {
         Ok(())
     }
 
+    /// Adds one setting of the source to `mapped`, under its scope's name on the target, unless the target keeps its
+    /// own setting there. Fails if the scope must not be renamed, or if two scopes bring different values to one name.
     fn map_setting(
         &self,
         kind: SettingKind,
-        old: &Subject,
+        source_scope: &Subject,
         mut value: Value,
         mapped: &mut Inventory,
     ) -> Result<(), String> {
         // A subject without a name may be renamed. The settings under that name are those of its context.
-        let is_wide = old.is_context() && kind != SettingKind::Associations;
-        let scope = if is_wide { scope_of(self.context(old.context())) } else { self.subject(old) };
-        if self.keeps(kind, &scope) || (kind == SettingKind::Context && scope.context().is_default()) {
+        let is_context_setting = source_scope.is_context() && kind != SettingKind::Associations;
+        let target_scope = if is_context_setting {
+            scope_of(self.context(source_scope.context()))
+        } else {
+            self.subject(source_scope)
+        };
+        if self.keeps(kind, &target_scope) || (kind == SettingKind::Context && target_scope.context().is_default()) {
             return Ok(());
         }
-        if scope != *old && value.as_array().is_some_and(|list| list.iter().any(|one| one["lifecycle"] == "STRONG")) {
+
+        let is_strong = |association: &Value| association["lifecycle"] == "STRONG";
+        if target_scope != *source_scope && value.as_array().is_some_and(|list| list.iter().any(is_strong)) {
             return Err(format!(
-                "{old} has a STRONG association, which prescribes its name; keep the name, or skip it"
+                "{source_scope} has a STRONG association, which prescribes its name; keep the name, or skip it"
             ));
         }
 
-        for member in ALIASES {
-            let Some(Value::String(alias)) = value.get_mut(member) else { continue };
-            let target = self.subject(&alias_target(old, alias));
-            if alias_target(&scope, alias) != target {
-                let is_near = target.context() == scope.context();
-                *alias = if is_near {
-                    target.name().to_owned()
-                } else {
-                    format!(":{}:{}", target.context().as_str(), target.name())
-                };
-            }
-        }
+        self.map_aliases(source_scope, &target_scope, &mut value);
 
-        if mapped.setting(kind, &scope).is_some_and(|other| *other != value) {
-            return Err(format!("{} would get a {} from two scopes; skip {}", shown(&scope), kind.name(), shown(old)));
+        if mapped.setting(kind, &target_scope).is_some_and(|earlier_value| *earlier_value != value) {
+            return Err(format!(
+                "{} would get a {} from two scopes; skip {}",
+                shown(&target_scope),
+                kind.name(),
+                shown(source_scope)
+            ));
         }
-        mapped.set(kind, scope, value)
+        mapped.set(kind, target_scope, value)
+    }
+
+    /// Rewrites the aliases in a configuration, so that they lead to the same subjects after the renaming.
+    fn map_aliases(&self, source_scope: &Subject, target_scope: &Subject, config: &mut Value) {
+        for member in ALIASES {
+            let Some(Value::String(alias)) = config.get_mut(member) else { continue };
+            let aliased_subject = self.subject(&alias_target(source_scope, alias));
+            if alias_target(target_scope, alias) == aliased_subject {
+                continue;
+            }
+
+            *alias = if aliased_subject.context() == target_scope.context() {
+                aliased_subject.name().to_owned()
+            } else {
+                format!(":{}:{}", aliased_subject.context().as_str(), aliased_subject.name())
+            };
+        }
     }
 }
 

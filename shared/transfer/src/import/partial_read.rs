@@ -13,7 +13,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// Only a scan of the whole table would find these.
-const UNLISTED: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
+const UNLISTED_SUBJECTS_NOTE: &str = "a pattern with `*` may miss subjects that have only settings, and those that you may not read; --also names the former";
 
 /// Reads the subjects that match, with all that belongs to them. `None` if the whole registry must be read instead:
 /// because it is another product, whose responses can only be interpreted together, because a subject is damaged, or
@@ -40,6 +40,9 @@ async fn lists_all_drafts(api: &Api) -> Result<bool, Error> {
     Ok(api.read(&call, &response).is_ok() && drafts::warning(response.headers()).is_none())
 }
 
+/// Reads the subjects that match `globs`, with their settings, keys and drafts, and all that they refer to. Returns
+/// `None` if the whole registry should be read instead, because most of it matches, or a wildcard seems to match
+/// nothing.
 async fn read_part(
     api: &Api,
     globs: &[SubjectGlob],
@@ -48,52 +51,64 @@ async fn read_part(
     let matches = |subject: &Subject| !subject.is_context() && globs.iter().any(|glob| glob.matches(subject));
     let drafts = api.list(drafts::all()).await?.unwrap_or_default();
     let drafted: BTreeSet<_> = drafts.iter().map(|draft| Subject::parse(&draft.subject)).collect();
-    let mut chosen = extra_scopes | &drafted;
+    let mut chosen_subjects = extra_scopes | &drafted;
     for glob in globs {
         let Some(subjects) = list_candidates(api, glob).await? else { return Ok(None) };
-        chosen.extend(subjects);
+        chosen_subjects.extend(subjects);
     }
 
+    // The catalog also names the subjects that have only settings, but it costs a scan of the table.
     let wildcards: Vec<_> = globs.iter().filter(|glob| glob.0.contains('*')).collect();
     let catalog = match wildcards.first() {
         Some(glob) if is_scan_cheap(api, glob).await? => Catalog::read(api, false).await?,
         _ => None,
     };
-    chosen.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().cloned()));
-    chosen.retain(|subject| matches(subject) && subject.check().is_ok());
+    chosen_subjects.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().cloned()));
+    chosen_subjects.retain(|subject| matches(subject) && subject.check().is_ok());
 
     let mut inventory = Inventory { catalog: Some(Catalog { drafted, ..Catalog::default() }), ..Inventory::default() };
-    one_subject::read_into(api, &chosen, &mut inventory).await?;
-    let mut aliased: BTreeSet<_> = chosen.iter().flat_map(|subject| alias_targets(&inventory, subject)).collect();
-    aliased.retain(|subject| !subject.is_context() && !chosen.contains(subject));
-    one_subject::read_into(api, &aliased, &mut inventory).await?;
-    chosen.extend(aliased);
+    one_subject::read_into(api, &chosen_subjects, &mut inventory).await?;
+    let aliased_subjects = read_aliased_subjects(api, &chosen_subjects, &mut inventory).await?;
+    chosen_subjects.extend(aliased_subjects);
 
-    read_associations(api, &chosen, &mut inventory).await?;
-    read_referenced_subjects(api, &chosen, &mut inventory).await?;
-    let contexts = contexts_of(&inventory, &chosen);
+    read_associations(api, &chosen_subjects, &mut inventory).await?;
+    read_referenced_subjects(api, &chosen_subjects, &mut inventory).await?;
+    let contexts = contexts_of(&inventory, &chosen_subjects);
     server::read_some_contexts(api, &contexts, &mut inventory).await?;
 
-    let skips = |subject: &Subject| !matches(subject) && !chosen.contains(subject);
+    let skips = |subject: &Subject| !matches(subject) && !chosen_subjects.contains(subject);
     server_entries::read_source(api, &mut inventory, &skips, false).await?;
     inventory.left_out.remove(server_entries::SKIPPED_DEKS);
 
     // Drafts have references, too.
-    read_referenced_subjects(api, &chosen, &mut inventory).await?;
-    let further_contexts = &contexts_of(&inventory, &chosen) - &contexts;
+    read_referenced_subjects(api, &chosen_subjects, &mut inventory).await?;
+    let further_contexts = &contexts_of(&inventory, &chosen_subjects) - &contexts;
     if !further_contexts.is_empty() {
         server::read_some_contexts(api, &further_contexts, &mut inventory).await?;
     }
 
-    // A pattern without a match fails the export, so that verdict is worth a scan.
+    // A pattern without a match fails the export, so a read of the whole registry must confirm that first.
     let subjects = matching_subjects(&inventory, globs);
-    if catalog.is_none() && wildcards.iter().any(|glob| !subjects.iter().any(|subject| glob.matches(subject))) {
+    let has_match = |glob: &SubjectGlob| subjects.iter().any(|subject| glob.matches(subject));
+    if catalog.is_none() && !wildcards.iter().copied().all(has_match) {
         return Ok(None);
     }
     if !wildcards.is_empty() && catalog.is_none_or(|catalog| catalog.hidden_subjects > 0) {
-        inventory.notes.insert(UNLISTED.to_owned());
+        inventory.notes.insert(UNLISTED_SUBJECTS_NOTE.to_owned());
     }
     Ok(Some(inventory))
+}
+
+/// Reads and returns the further subjects that the aliases of the chosen ones lead to.
+async fn read_aliased_subjects(
+    api: &Api,
+    chosen: &BTreeSet<Subject>,
+    inventory: &mut Inventory,
+) -> Result<BTreeSet<Subject>, Error> {
+    let mut subjects: BTreeSet<_> = chosen.iter().flat_map(|subject| alias_targets(inventory, subject)).collect();
+    subjects.retain(|subject| !subject.is_context() && !chosen.contains(subject));
+    one_subject::read_into(api, &subjects, inventory).await?;
+    Ok(subjects)
 }
 
 /// Whether the server has its data in a folder or in memory, where a scan is fast and is not billed. Only its list of

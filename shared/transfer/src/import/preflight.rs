@@ -15,7 +15,7 @@ use registrar_model::{ContextName, Subject};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-const CHANGED: &str = "another writer has changed it on the target";
+const CHANGED_BY_OTHER_WRITER: &str = "another writer has changed it on the target";
 const ONLY_ON_TARGET: &str = "only the target has it, so it was registered there or permanently deleted in the source";
 pub(super) const TAKEN_OVER: &str = "it differs, and the subject is not in IMPORT on the target";
 
@@ -59,6 +59,19 @@ impl ImportPlan {
         self.writes.insert(key.clone());
         self.states.extend((!wanted.state.is_enabled()).then(|| key.clone()));
         self.soft_deletes.extend(wanted.deleted.then(|| key.clone()));
+    }
+
+    /// Plans the writes that give a copy the state of its original, including whether it is soft-deleted.
+    fn align_state(&mut self, key: &VersionKey, original: &StoredVersion, copy: &StoredVersion) {
+        if copy.deleted {
+            self.undeletes.insert(key.clone());
+        }
+        if original.state != copy.state {
+            self.states.insert(key.clone());
+        }
+        if original.deleted {
+            self.soft_deletes.insert(key.clone());
+        }
     }
 
     /// Returns the number of changes before the end.
@@ -110,22 +123,22 @@ pub(super) struct Preflight<'a> {
 }
 
 impl Preflight<'_> {
-    /// Returns the plan, and notes in the journal what its writes may leave. `faults` are those of the source alone.
-    pub(super) fn plan(mut self, faults: &[Finding]) -> ImportPlan {
-        let mut plan = ImportPlan { conflicts: faults.to_vec(), ..ImportPlan::default() };
+    /// Compares source and target, and returns the writes that make them agree, and the conflicts. It records in the
+    /// journal which values those writes may leave on the target. `source_faults` were found in the source alone, and
+    /// count as conflicts.
+    pub(super) fn plan(mut self, source_faults: &[Finding]) -> ImportPlan {
+        let mut plan = ImportPlan { conflicts: source_faults.to_vec(), ..ImportPlan::default() };
         if self.copies_permanent_deletes {
             self.journal.keep_claims_in(self.target);
             plan.taken_over = &self.source.scopes() | &self.target.scopes();
             plan.taken_over.retain(|subject| self.is_taken_over(subject));
         }
 
-        for key in self.source.versions.keys().chain(self.target.versions.keys()).collect::<BTreeSet<_>>() {
-            if let Err(why) = self.plan_version(key, &mut plan) {
-                plan.conflicts.push(Finding::new(
-                    FindingKind::Version,
-                    &key.subject,
-                    format!("version {}: {why}", key.number),
-                ));
+        let version_keys: BTreeSet<_> = self.source.versions.keys().chain(self.target.versions.keys()).collect();
+        for key in version_keys {
+            if let Err(reason) = self.plan_version(key, &mut plan) {
+                let message = format!("version {}: {reason}", key.number);
+                plan.conflicts.push(Finding::new(FindingKind::Version, &key.subject, message));
             }
         }
         if self.copies_permanent_deletes {
@@ -138,64 +151,74 @@ impl Preflight<'_> {
         self.check_configured_deletes(&mut plan);
         self.check_associations(&mut plan);
         self.check_changed_subjects(&mut plan);
-        let blocked = self.leave_out_conflicts(&mut plan);
+        let blocked_subjects = self.leave_out_conflicts(&mut plan);
 
-        let opened = plan.changed_versions().filter(|key| self.source.is_part || plan.writes.contains(key));
-        plan.switches = opened.map(|key| &key.subject).filter(|one| self.target.mode(one) != IMPORT).cloned().collect();
-        if self.existing == ExistingSubjects::Adopt {
-            let adopted =
-                self.source.subjects().into_iter().filter(|one| !blocked.contains(one) && self.may_adopt(one));
-            plan.switches.extend(adopted.cloned());
-        }
-        plan.forced = plan.switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
-
-        self.plan_settings(&blocked, &mut plan);
+        self.plan_switches_to_import(&blocked_subjects, &mut plan);
+        self.plan_settings(&blocked_subjects, &mut plan);
         if self.copies_permanent_deletes {
             self.claim_writes(&plan);
         }
-        self.note_writes(&plan);
+        self.record_writes_in_journal(&plan);
         plan.conflicts.sort();
         plan
     }
 
+    /// Chooses the subjects that are switched to IMPORT mode, and those among them that need force.
+    fn plan_switches_to_import(&self, blocked_subjects: &BTreeSet<Subject>, plan: &mut ImportPlan) {
+        let mut switches = BTreeSet::new();
+        for key in plan.changed_versions() {
+            let needs_import_mode = self.source.is_part || plan.writes.contains(key);
+            if needs_import_mode && self.target.mode(&key.subject) != IMPORT {
+                switches.insert(key.subject.clone());
+            }
+        }
+        if self.existing == ExistingSubjects::Adopt {
+            for subject in self.source.subjects() {
+                if !blocked_subjects.contains(subject) && self.may_adopt(subject) {
+                    switches.insert(subject.clone());
+                }
+            }
+        }
+
+        plan.forced = switches.iter().filter(|subject| self.target.has_versions(subject)).cloned().collect();
+        plan.switches = switches;
+    }
+
+    /// Adds the writes for one version to the plan, or returns the reason why the version is in conflict.
+    ///
+    /// A watch, which copies continuously, must tell its own writes from those of other writers. So its journal has a
+    /// mark, which is a checksum, of each value that it expects on the target. Other imports skip the cost of marks.
     fn plan_version(&mut self, key: &VersionKey, plan: &mut ImportPlan) -> Result<(), String> {
-        let wanted = self.source.versions.get(key);
-        let found = self.target.versions.get(key);
+        let original = self.source.versions.get(key);
+        let copy = self.target.versions.get(key);
 
-        // Only a watch has to tell its own writes from those of others, and a mark costs a checksum.
-        let mark = self.copies_permanent_deletes.then(|| Mark::version(key, found));
-        let is_known = mark.as_ref().is_some_and(|mark| self.journal.knows(mark));
-        let is_expected = mark.as_ref().is_some_and(|mark| self.journal.expects(mark));
-        let may_undelete = (is_expected || self.source.is_part) && self.can_undelete;
+        let mark = self.copies_permanent_deletes.then(|| Mark::version(key, copy));
+        let is_in_journal = mark.as_ref().is_some_and(|mark| self.journal.knows(mark));
+        let is_copy_as_expected = mark.as_ref().is_some_and(|mark| self.journal.expects(mark));
+        let may_undelete = (is_copy_as_expected || self.source.is_part) && self.can_undelete;
 
-        match (wanted, found) {
-            (Some(wanted), Some(found)) if wanted.agrees_with(found) => {
+        match (original, copy) {
+            (Some(original), Some(copy)) if original.agrees_with(copy) => {
                 if let Some(mark) = mark {
                     self.journal.settle(mark);
                 }
             }
-            _ if self.copies_permanent_deletes && is_known && !is_expected => return Err(CHANGED.to_owned()),
-            (Some(wanted), Some(found)) if wanted.is_same_schema(found) && (!found.deleted || may_undelete) => {
-                if found.deleted {
-                    plan.undeletes.insert(key.clone());
-                }
-                if wanted.state != found.state {
-                    plan.states.insert(key.clone());
-                }
-                if wanted.deleted {
-                    plan.soft_deletes.insert(key.clone());
-                }
+            _ if self.copies_permanent_deletes && is_in_journal && !is_copy_as_expected => {
+                return Err(CHANGED_BY_OTHER_WRITER.to_owned());
             }
-            (Some(wanted), None) => plan.write(key, wanted),
-            (Some(wanted), Some(found)) if is_expected && wanted.is_same_schema(found) => {
+            (Some(original), Some(copy)) if original.is_same_schema(copy) && (!copy.deleted || may_undelete) => {
+                plan.align_state(key, original, copy);
+            }
+            (Some(original), None) => plan.write(key, original),
+            (Some(original), Some(copy)) if is_copy_as_expected && original.is_same_schema(copy) => {
                 // This target cannot undelete, so the version would have to be removed and written again.
                 if !self.journal.owns(&Mark::version(key, None)) {
-                    return Err(difference(wanted, found));
+                    return Err(difference(original, copy));
                 }
                 plan.removals.insert(key.clone());
             }
-            (_, Some(found)) if is_expected => return self.plan_ended(key, found, plan),
-            (Some(wanted), Some(found)) => return Err(difference(wanted, found)),
+            (_, Some(copy)) if is_copy_as_expected => return self.plan_outdated_copy(key, copy, plan),
+            (Some(original), Some(copy)) => return Err(difference(original, copy)),
             (None, _) if self.source.has_versions(&key.subject) && !self.source.is_part => {
                 return Err(ONLY_ON_TARGET.to_owned());
             }
@@ -205,22 +228,29 @@ impl Preflight<'_> {
     }
 
     /// Plans a copy of this import that the source lacks, or has another schema for.
-    fn plan_ended(&mut self, key: &VersionKey, found: &StoredVersion, plan: &mut ImportPlan) -> Result<(), String> {
-        let is_reused = || {
-            self.source.versions.iter().any(|(other, one)| {
-                one.id == found.id && other.subject.context() == key.subject.context() && one.content != found.content
+    fn plan_outdated_copy(
+        &mut self,
+        key: &VersionKey,
+        copy: &StoredVersion,
+        plan: &mut ImportPlan,
+    ) -> Result<(), String> {
+        let is_id_reused = || {
+            self.source.versions.iter().any(|(source_key, version)| {
+                version.id == copy.id
+                    && source_key.subject.context() == key.subject.context()
+                    && version.content != copy.content
             })
         };
 
-        let part = Part::Version { number: key.number, id: found.id };
+        let part = Part::Version { number: key.number, id: copy.id };
         match (self.decide_on_copy(&key.subject, part.clone()), self.source.versions.get(key)) {
             // Writing over it keeps its referrers. An id that is to get another schema must be freed first.
-            (CopyDecision::Delete, Some(wanted)) if !is_reused() => plan.write(key, wanted),
+            (CopyDecision::Delete, Some(original)) if !is_id_reused() => plan.write(key, original),
             (CopyDecision::Delete, _) => plan.removals.extend([key.clone()]),
             (CopyDecision::Wait, _) => plan.deferred_removals.extend([key.clone()]),
-            (CopyDecision::Keep, wanted) => {
+            (CopyDecision::Keep, original) => {
                 self.report_missing(&key.subject, part, Mark::version(key, None), plan);
-                return wanted.map_or(Ok(()), |wanted| Err(difference(wanted, found)));
+                return original.map_or(Ok(()), |original| Err(difference(original, copy)));
             }
         }
         Ok(())
@@ -301,11 +331,11 @@ impl Preflight<'_> {
     /// An associated subject must keep a live version. Removals come before new versions, and soft deletes after them.
     fn check_associated_deletes(&self, plan: &mut ImportPlan) {
         for (subject, _) in self.target.settings_of(SettingKind::Associations) {
-            let stays_live = self.source.versions_of(subject).any(|(_, wanted)| !wanted.deleted);
-            let goes =
+            let stays_live = self.source.versions_of(subject).any(|(_, original)| !original.deleted);
+            let will_be_deleted =
                 |key: &VersionKey| plan.removals.contains(key) || (!stays_live && plan.soft_deletes.contains(key));
-            let mut live = self.target.versions_of(subject).filter(|(_, found)| !found.deleted).peekable();
-            if live.peek().is_some() && live.all(|(key, _)| goes(key)) {
+            let mut live = self.target.versions_of(subject).filter(|(_, copy)| !copy.deleted).peekable();
+            if live.peek().is_some() && live.all(|(key, _)| will_be_deleted(key)) {
                 let why = "it is deleted on the source, and has an association on the target; delete that association";
                 plan.conflicts.push(Finding::new(FindingKind::Setting(SettingKind::Associations), subject, why));
             }
@@ -383,39 +413,47 @@ impl Preflight<'_> {
         self.target.is_alias(subject).then(|| Finding::new(FindingKind::Alias, subject, "it is an alias on the target"))
     }
 
-    /// Returns the subjects in conflict, and drops their changes. A version is dropped, too, if a reference would mean
-    /// another schema.
+    /// Drops the planned changes of each subject that has a conflict, and returns those subjects. It also drops each
+    /// new version that refers to a schema which the target will then lack.
     fn leave_out_conflicts(&self, plan: &mut ImportPlan) -> BTreeSet<Subject> {
-        let blocked: BTreeSet<_> = plan.conflicts.iter().map(|conflict| conflict.subject.clone()).collect();
+        let blocked_subjects: BTreeSet<_> = plan.conflicts.iter().map(|conflict| conflict.subject.clone()).collect();
         for changes in
             [&mut plan.writes, &mut plan.undeletes, &mut plan.states, &mut plan.soft_deletes, &mut plan.removals]
         {
-            changes.retain(|key| !blocked.contains(&key.subject));
+            changes.retain(|key| !blocked_subjects.contains(&key.subject));
         }
 
-        let mut sound = BTreeSet::new();
-        for key in waves(self.source).into_iter().flatten() {
-            let wanted = &self.source.versions[key];
-            let is_planned = plan.writes.contains(key) || plan.removals.contains(key);
-            let is_there =
-                is_planned || self.target.versions.get(key).is_some_and(|found| found.is_same_schema(wanted));
-            match wanted.content.targets(key).find(|target| !sound.contains(target)) {
-                None if is_there => {
-                    sound.insert(key);
-                }
-                Some(target) if plan.writes.remove(key) => {
-                    plan.states.remove(key);
-                    plan.soft_deletes.remove(key);
-                    let message = format!("version {} refers to {target}, which is in conflict", key.number);
-                    plan.conflicts.push(Finding::unresolved(&key.subject, message));
-                }
-                _ => {}
-            }
-        }
-        blocked
+        self.leave_out_unresolved_writes(plan);
+        blocked_subjects
     }
 
-    fn note_writes(&mut self, plan: &ImportPlan) {
+    /// Turns the write of a version into a conflict if one of its references would not lead to the source's schema.
+    fn leave_out_unresolved_writes(&self, plan: &mut ImportPlan) {
+        // The waves put each version after those that it refers to.
+        let mut resolvable_keys = BTreeSet::new();
+        for key in waves(self.source).into_iter().flatten() {
+            let original = &self.source.versions[key];
+            let is_planned = plan.writes.contains(key) || plan.removals.contains(key);
+            let will_exist =
+                is_planned || self.target.versions.get(key).is_some_and(|copy| copy.is_same_schema(original));
+
+            let Some(unresolved) = original.content.targets(key).find(|target| !resolvable_keys.contains(target))
+            else {
+                if will_exist {
+                    resolvable_keys.insert(key);
+                }
+                continue;
+            };
+            if plan.writes.remove(key) {
+                plan.states.remove(key);
+                plan.soft_deletes.remove(key);
+                let message = format!("version {} refers to {unresolved}, which is in conflict", key.number);
+                plan.conflicts.push(Finding::unresolved(&key.subject, message));
+            }
+        }
+    }
+
+    fn record_writes_in_journal(&mut self, plan: &ImportPlan) {
         if self.copies_permanent_deletes {
             for key in plan.changed_versions().chain(&plan.removals) {
                 let found = if plan.writes.contains(key) { None } else { self.target.versions.get(key) };

@@ -51,30 +51,12 @@ impl Comparison {
         }
 
         comparison.compare_versions(source, target);
-        for subject in source.subjects() {
-            let [wanted, found] = [source, target].map(|inventory| inventory.versions_of(subject).count());
-            if !comparison.count("subjects", wanted == found || (source.is_part && wanted < found)) {
-                comparison.differences.push(Finding::new(
-                    FindingKind::Count,
-                    subject,
-                    format!("{wanted} versions on the source, {found} on the target"),
-                ));
-            }
-        }
+        comparison.compare_version_counts(source, target);
+        comparison.compare_settings(source, target);
 
-        for (key, wanted) in &source.settings {
-            if !comparison.count("settings", agrees(key, wanted, target.settings.get(key))) {
-                comparison.differences.push(Finding::new(
-                    FindingKind::Setting(key.0),
-                    &key.1,
-                    "it differs on the target",
-                ));
-            }
-        }
-
-        for finding in
-            api.workers.each("fetching ids", ids(source), async |(key, _)| check_id(api, source, key).await).await?
-        {
+        let id_findings =
+            api.workers.each("fetching ids", ids(source), async |(key, _)| check_id(api, source, key).await).await?;
+        for finding in id_findings {
             comparison.count("ids", finding.is_none());
             comparison.differences.extend(finding);
         }
@@ -111,20 +93,45 @@ impl Comparison {
     }
 
     fn compare_versions(&mut self, source: &Inventory, target: &Inventory) {
-        for (key, wanted) in &source.versions {
-            let found = target.versions.get(key);
-            self.count("texts", found.is_some_and(|found| found.content.schema == wanted.content.schema));
+        for (key, original) in &source.versions {
+            let copy = target.versions.get(key);
+            self.count("texts", copy.is_some_and(|copy| copy.content.schema == original.content.schema));
             // An older registry as the target has no guids.
-            let has_guid = found.is_some_and(|found| found.guid.is_none())
-                || self.count("guids", found.is_some_and(|found| found.guid == wanted.guid));
-            let is_equal = has_guid && found.is_some_and(|found| found.agrees_with(wanted));
+            let has_guid = copy.is_some_and(|copy| copy.guid.is_none())
+                || self.count("guids", copy.is_some_and(|copy| copy.guid == original.guid));
+            let is_equal = has_guid && copy.is_some_and(|copy| copy.agrees_with(original));
             if !self.count("versions", is_equal) {
-                let why = found.map_or_else(|| "the target lacks it".to_owned(), |found| difference(wanted, found));
+                let why = copy.map_or_else(|| "the target lacks it".to_owned(), |copy| difference(original, copy));
                 self.differences.push(Finding::new(
                     FindingKind::Version,
                     &key.subject,
                     format!("version {}: {why}", key.number),
                 ));
+            }
+        }
+    }
+
+    /// After an import of a part of the source, a subject may have more versions on the target.
+    fn compare_version_counts(&mut self, source: &Inventory, target: &Inventory) {
+        for subject in source.subjects() {
+            let source_count = source.versions_of(subject).count();
+            let target_count = target.versions_of(subject).count();
+            let is_equal = source_count == target_count || (source.is_part && source_count < target_count);
+            self.count("subjects", is_equal);
+            if !is_equal {
+                let message = format!("{source_count} versions on the source, {target_count} on the target");
+                self.differences.push(Finding::new(FindingKind::Count, subject, message));
+            }
+        }
+    }
+
+    fn compare_settings(&mut self, source: &Inventory, target: &Inventory) {
+        for (key, source_value) in &source.settings {
+            let is_equal = agrees(key, source_value, target.settings.get(key));
+            self.count("settings", is_equal);
+            if !is_equal {
+                let (kind, scope) = key;
+                self.differences.push(Finding::new(FindingKind::Setting(*kind), scope, "it differs on the target"));
             }
         }
     }

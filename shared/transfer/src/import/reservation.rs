@@ -10,37 +10,42 @@ use std::collections::BTreeSet;
 
 pub(super) const SUBJECT: &str = "registrar-import-highest-id";
 
-/// Raises the counters of the target to the highest ids of the source, which may be skipped, permanently deleted, or of
-/// a subject that has `failed`. The API has one way: a schema is imported with that id, and deleted. No record is valid
-/// under that schema.
+/// Raises the id counter of each context on the target to the source's highest id. The import may not have written that
+/// id, because its schema was skipped, was permanently deleted, or is in one of the `failed_subjects`.
+///
+/// The API has only one way to do so: a placeholder schema is imported with that id, and then deleted. No record is
+/// valid under that schema.
 pub(super) async fn raise_counters(
     api: &Api,
     source: &Inventory,
     target: &Inventory,
-    failed: &BTreeSet<&Subject>,
+    failed_subjects: &BTreeSet<&Subject>,
 ) -> Result<(), Error> {
-    for (context, id) in &source.highest_ids {
-        let subject = Subject::new(context.clone(), SUBJECT);
-        if target.has_versions(&subject) {
-            remove(api, &subject).await?;
+    for (context, highest_id) in &source.highest_ids {
+        let placeholder = Subject::new(context.clone(), SUBJECT);
+        if target.has_versions(&placeholder) {
+            remove(api, &placeholder).await?;
         }
 
-        let mut is_reached = target.highest_ids.get(context).is_some_and(|reached| reached >= id);
-        for (key, one) in source.versions.iter().filter(|(key, one)| key.subject.context() == context && one.id >= *id)
-        {
-            // A subject may have failed in a DEK or in another version, and have this one. Its id is then taken.
-            is_reached = is_reached
-                || !failed.contains(&key.subject)
-                || api.version(key).await?.is_some_and(|found| found.stored.id == one.id);
+        let mut is_reached = target.highest_ids.get(context).is_some_and(|target_id| target_id >= highest_id);
+        for (key, version) in &source.versions {
+            if is_reached {
+                break;
+            }
+            if key.subject.context() == context && version.id >= *highest_id {
+                // A subject may have failed in a DEK or in another version, so ask whether it has this version.
+                is_reached = !failed_subjects.contains(&key.subject)
+                    || api.version(key).await?.is_some_and(|copy| copy.stored.id == version.id);
+            }
         }
 
         if !is_reached {
-            modes::switch(api, &subject).await?;
+            modes::switch(api, &placeholder).await?;
             let schema = json!({ "title": SUBJECT, "not": {} }).to_string();
-            let body = json!({ "id": id, "version": 1, "schemaType": "JSON", "schema": schema });
-            let imported = api.change(calls::register(&subject, body)).await;
-            remove(api, &subject).await?;
-            imported?;
+            let body = json!({ "id": highest_id, "version": 1, "schemaType": "JSON", "schema": schema });
+            let import_result = api.change(calls::register(&placeholder, body)).await;
+            remove(api, &placeholder).await?;
+            import_result?;
         }
     }
     Ok(())

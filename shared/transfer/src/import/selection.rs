@@ -10,40 +10,56 @@ use registrar_model::{ContextName, Subject, SubjectGlob};
 use serde::Deserialize;
 use std::collections::BTreeSet;
 
-/// Keeps the chosen subjects with all that belongs to them, the subjects of their aliases, and the versions that they
-/// refer to. Returns the subjects that are only referred to.
+/// Reduces `source` to the subjects that match `only`, with their settings and keys, the subjects that their aliases
+/// lead to, and the versions that they refer to. Returns the subjects that stay only because they are referred to.
 pub(super) fn select(source: &mut Inventory, only: &[SubjectGlob]) -> Result<BTreeSet<Subject>, String> {
-    let mut chosen = matching_subjects(source, only);
-    if let Some(SubjectGlob(glob)) = only.iter().find(|glob| !chosen.iter().any(|subject| glob.matches(subject))) {
-        return Err(format!("--only {glob} matches no subject of the source; the prefix `:*:` means every context"));
+    let mut chosen_subjects = matching_subjects(source, only);
+    for glob in only {
+        if !chosen_subjects.iter().any(|subject| glob.matches(subject)) {
+            let pattern = &glob.0;
+            return Err(format!(
+                "--only {pattern} matches no subject of the source; the prefix `:*:` means every context"
+            ));
+        }
     }
-    let aliased: Vec<_> = chosen.iter().flat_map(|subject| alias_targets(source, subject)).collect();
-    chosen.extend(aliased.into_iter().filter(|subject| !subject.is_context()));
-    count_inherited(source, &chosen);
 
-    let mut needed = needed_versions(source, &chosen);
-    needed.retain(|key| source.versions.contains_key(key));
-    source.versions.retain(|key, _| needed.contains(key));
+    let aliased_subjects: Vec<_> = chosen_subjects.iter().flat_map(|subject| alias_targets(source, subject)).collect();
+    chosen_subjects.extend(aliased_subjects.into_iter().filter(|subject| !subject.is_context()));
+    count_inherited(source, &chosen_subjects);
 
-    let contexts: BTreeSet<_> =
-        needed.iter().map(|key| &key.subject).chain(&chosen).map(|one| scope_of(one.context())).collect();
-    source.settings.retain(|(kind, scope), _| match kind {
-        SettingKind::Context => contexts.contains(scope),
-        _ => chosen.contains(scope),
-    });
-    source.unknown_members.retain(|scope, _| chosen.contains(scope));
+    let mut version_keys = needed_versions(source, &chosen_subjects);
+    version_keys.retain(|key| source.versions.contains_key(key));
+    source.versions.retain(|key, _| version_keys.contains(key));
 
-    let deks = source.entries_of(EntryKind::Dek).filter(|(key, _)| chosen.contains(&key.scope));
-    let mut kept: BTreeSet<_> = deks.map(|(_, dek)| EntryKey::kek_of(dek)).collect();
-    kept.extend(named_keks(source).into_iter().map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)));
-    kept.extend(needed.iter().map(EntryKey::history_of_version));
-    source.entries.retain(|key, _| chosen.contains(&key.scope) || kept.contains(key));
+    retain_settings(source, &chosen_subjects, &version_keys);
+    retain_entries(source, &chosen_subjects, &version_keys);
 
+    // These describe the whole registry, and do not apply to a part of it.
     source.left_out.retain(|what, _| !OF_WHOLE_REGISTRY.contains(&what.as_str()));
     source.highest_ids.clear();
     source.first_id = None;
     source.is_part = true;
-    Ok(needed.into_iter().map(|key| key.subject).filter(|subject| !chosen.contains(subject)).collect())
+    Ok(version_keys.into_iter().map(|key| key.subject).filter(|subject| !chosen_subjects.contains(subject)).collect())
+}
+
+/// Keeps the settings of the subjects, and the records of the contexts that they or the versions are in.
+fn retain_settings(source: &mut Inventory, subjects: &BTreeSet<Subject>, version_keys: &BTreeSet<VersionKey>) {
+    let all_subjects = version_keys.iter().map(|key| &key.subject).chain(subjects);
+    let contexts: BTreeSet<_> = all_subjects.map(|subject| scope_of(subject.context())).collect();
+    source.settings.retain(|(kind, scope), _| match kind {
+        SettingKind::Context => contexts.contains(scope),
+        _ => subjects.contains(scope),
+    });
+    source.unknown_members.retain(|scope, _| subjects.contains(scope));
+}
+
+/// Keeps the entries of the subjects, the KEKs that are still in use, and the times and authors of the versions.
+fn retain_entries(source: &mut Inventory, subjects: &BTreeSet<Subject>, version_keys: &BTreeSet<VersionKey>) {
+    let deks = source.entries_of(EntryKind::Dek).filter(|(key, _)| subjects.contains(&key.scope));
+    let mut needed_keys: BTreeSet<_> = deks.map(|(_, dek)| EntryKey::kek_of(dek)).collect();
+    needed_keys.extend(named_keks(source).into_iter().map(|(_, name)| EntryKey::of_registry(EntryKind::Kek, name)));
+    needed_keys.extend(version_keys.iter().map(EntryKey::history_of_version));
+    source.entries.retain(|key, _| subjects.contains(&key.scope) || needed_keys.contains(key));
 }
 
 /// The subjects of which the source has anything, and which match one of the patterns.

@@ -24,7 +24,7 @@ use std::collections::BTreeSet;
 
 /// The source at one time, the target as last read, and what is left to write.
 pub(super) struct Round {
-    wanted: DesiredState,
+    desired: DesiredState,
     target: Inventory,
     pub(super) plan: ImportPlan,
     entries: EntryPlan,
@@ -115,19 +115,19 @@ impl<'a> Session<'a> {
 
     pub(super) async fn read(&mut self, with_entries: bool) -> Result<Round, Error> {
         self.is_intermediate_round = !with_entries;
-        let wanted =
+        let desired =
             Box::pin(self.source.read(self.options, with_entries, &mut self.following, &mut self.journal.source))
                 .await?;
-        self.say_once(wanted.inventory.notes.iter().cloned());
-        self.scopes.extend(wanted.inventory.scopes());
-        let keys = wanted.inventory.entries.keys().filter(|key| matches!(key.kind, EntryKind::Kek | EntryKind::Dek));
+        self.print_once(desired.inventory.notes.iter().cloned());
+        self.scopes.extend(desired.inventory.scopes());
+        let keys = desired.inventory.entries.keys().filter(|key| matches!(key.kind, EntryKind::Kek | EntryKind::Dek));
         self.keys.extend(keys.cloned());
         let mut round =
-            Round { wanted, target: Inventory::default(), plan: ImportPlan::default(), entries: EntryPlan::default() };
+            Round { desired, target: Inventory::default(), plan: ImportPlan::default(), entries: EntryPlan::default() };
         self.plan(&mut round).await?;
-        if round.wanted.inventory.is_part {
+        if round.desired.inventory.is_part {
             let live = round.plan.soft_deletes.iter().filter(|key| round.target.versions.contains_key(key));
-            self.say_once(
+            self.print_once(
                 live.map(|key| {
                     format!("warning: {key} is live on the target, and becomes soft-deleted as in the source")
                 }),
@@ -158,53 +158,44 @@ impl<'a> Session<'a> {
         Ok(target)
     }
 
-    async fn plan(&mut self, Round { wanted, target, plan, entries }: &mut Round) -> Result<(), Error> {
+    /// Reads the target, and replaces the round's plans with the writes that are still needed to reach the desired
+    /// state. `plan` covers versions and settings, and `entries` covers the rest, such as KEKs, DEKs and drafts.
+    async fn plan(&mut self, Round { desired, target, plan, entries }: &mut Round) -> Result<(), Error> {
         *target = match self.following.target(&self.api).await? {
-            Some(kept) => kept,
-            None => self.read_target(&wanted.inventory).await?,
+            Some(cached_target) => cached_target,
+            None => self.read_target(&desired.inventory).await?,
         };
+
+        // Adapt the desired state to this target. Only a registrar has a catalog, and only Glue has UUIDs for ids.
         if target.catalog.is_none() {
-            wanted.give_up_verbatim_texts();
+            desired.give_up_verbatim_texts();
         }
-        selection::keep_states(&mut wanted.inventory, &wanted.referred, target);
-        if wanted.uuids.is_some() {
-            glue::assign_ids(&mut wanted.inventory, target, reservation::range(&self.api).await?.first().get());
+        selection::keep_states(&mut desired.inventory, &desired.referred, target);
+        if desired.uuids.is_some() {
+            let lowest_id = reservation::range(&self.api).await?.first().get();
+            glue::assign_ids(&mut desired.inventory, target, lowest_id);
         }
 
-        let source = &wanted.inventory;
+        let source = &desired.inventory;
         if self.options.watch.is_some() || !self.journal.watch.is_empty() {
             self.journal.watch.observe(source, target);
         }
 
-        let mapping = &self.options.mapping;
-        let copies_permanent_deletes = self.options.follows();
-        let existing = self.existing;
-        let evidence = &wanted.evidence;
-        let faults = [wanted.faults.clone(), soundness::check(source)].concat();
-        let mut preflight = |can_undelete| {
-            Preflight {
-                source,
-                target,
-                mapping,
-                journal: &mut self.journal,
-                copies_permanent_deletes,
-                existing,
-                evidence,
-                can_undelete,
-            }
-            .plan(&faults)
-        };
-        *plan = preflight(true);
+        // The target is asked whether it can undelete only if the plan needs that.
+        let faults = [desired.faults.clone(), soundness::check(source)].concat();
+        *plan = self.preflight(desired, target).plan(&faults);
         if let Some(key) = plan.undeletes.first()
             && !writer::can_undelete(&self.api, key).await?
         {
-            *plan = preflight(false);
+            *plan = Preflight { can_undelete: false, ..self.preflight(desired, target) }.plan(&faults);
         }
 
-        *entries = EntryPlan::new(source, target, copies_permanent_deletes);
+        *entries = EntryPlan::new(source, target, self.options.follows());
         entries.spare(&plan.taken_over);
         plan.conflicts.append(&mut entries.conflicts);
-        // `--skip` would make the journal forget its copies, so it is no way for an order to get past a takeover.
+
+        // With `--delete-missing`, a subject that another writer has taken over must not block the whole import.
+        // The user cannot `--skip` it instead, because the journal would then forget its copies.
         if self.options.deletes_missing {
             for conflict in plan.conflicts.iter_mut().filter(|conflict| plan.taken_over.contains(&conflict.subject)) {
                 conflict.reach = ConflictScope::Subject;
@@ -215,17 +206,31 @@ impl<'a> Session<'a> {
         Ok(())
     }
 
+    /// Returns a planner which assumes that the target can undelete versions.
+    fn preflight<'p>(&'p mut self, desired: &'p DesiredState, target: &'p Inventory) -> Preflight<'p> {
+        Preflight {
+            source: &desired.inventory,
+            target,
+            mapping: &self.options.mapping,
+            journal: &mut self.journal,
+            copies_permanent_deletes: self.options.follows(),
+            existing: self.existing,
+            evidence: &desired.evidence,
+            can_undelete: true,
+        }
+    }
+
     /// Refuses a target that has no IMPORT mode, unless nothing needs it.
     pub(super) async fn check_target(&self, Round { target, plan, .. }: &Round) -> Result<(), Error> {
         let needs_import = !plan.switches.is_empty() || plan.is_blocked();
         if needs_import && target.catalog.is_none() { modes::check_support(&self.api).await } else { Ok(()) }
     }
 
-    pub(super) fn summary(&mut self, Round { wanted, mut target, plan, entries }: Round) -> PlanSummary {
-        self.say_once(wanted.inventory.not_copied());
-        self.say_once(plan.missing.iter().map(|one| format!("not deleted: {one}")));
+    pub(super) fn summary(&mut self, Round { desired, mut target, plan, entries }: Round) -> PlanSummary {
+        self.print_once(desired.inventory.not_copied());
+        self.print_once(plan.missing.iter().map(|one| format!("not deleted: {one}")));
         self.note_unfollowed();
-        let remedies = remedies::find(&plan, &wanted.inventory, &target);
+        let remedies = remedies::find(&plan, &desired.inventory, &target);
 
         target.versions.retain(|key, _| !plan.removals.contains(key));
         // An unfinished import will give these their old modes back.
@@ -238,56 +243,81 @@ impl<'a> Session<'a> {
 
         PlanSummary {
             remedies,
-            cutover: Cutover::of(&wanted, &target, &plan.modes, self.options),
+            cutover: Cutover::of(&desired, &target, &plan.modes, self.options),
             versions: plan.writes.len() + plan.undeletes.len(),
             deletes: plan.soft_deletes.len() + plan.removals.len(),
             settings: plan.settings.len() + plan.modes.len() + entries.len(),
-            not_copied: wanted.inventory.left_out,
+            not_copied: desired.inventory.left_out,
             conflicts: plan.conflicts,
         }
     }
 
     /// Refuses a watch while source and target can give out the same id.
     pub(super) async fn check_range(&self, round: &Round) -> Result<(), Error> {
-        if self.options.watch.is_none() || round.wanted.uuids.is_some() {
+        if self.options.watch.is_none() || round.desired.uuids.is_some() {
             return Ok(());
         }
-        reservation::check_range(reservation::range(&self.api).await?, &round.wanted.inventory)
+        reservation::check_range(reservation::range(&self.api).await?, &round.desired.inventory)
             .map_err(|why| ErrorKind::Usage.because(why))
     }
 
     /// Keeps the target from giving out the ids of the source, or only checks that it can, unless it `writes`.
     pub(super) async fn reserve_ids(
         &mut self,
-        Round { wanted, target, .. }: &mut Round,
+        Round { desired, target, .. }: &mut Round,
         writes: bool,
     ) -> Result<(), Error> {
-        wanted.given.check(&self.api, self.options, target).await?;
+        desired.given.check(&self.api, self.options, target).await?;
         let is_resumed =
-            self.held() > 0 && target.versions.keys().all(|key| wanted.inventory.versions.contains_key(key));
+            self.held() > 0 && target.versions.keys().all(|key| desired.inventory.versions.contains_key(key));
         let replaces = target.versions.is_empty() || is_resumed || self.options.first_id.is_some();
         if replaces && self.options.is_of_export {
-            self.say_once(wanted.given.warnings(self.options.first_id));
+            self.print_once(desired.given.warnings(self.options.first_id));
         }
-        if writes { wanted.given.reserve(&self.api, self.options, target, replaces).await } else { Ok(()) }
+        if writes { desired.given.reserve(&self.api, self.options, target, replaces).await } else { Ok(()) }
     }
 
-    /// Returns how many changes of the plan the target has refused.
+    /// Makes the writes of one round on the target: removals first, then KEKs and DEKs, then versions and settings.
+    /// Returns how many versions and settings the target has refused.
     pub(super) async fn write(&mut self, round: &mut Round) -> Result<usize, Error> {
         if !round.plan.dissociations.is_empty() {
             writer::dissociate(&self.api, &round.plan, &round.target).await?;
-            for (subject, one) in &round.plan.dissociations {
-                self.journal.disallow(Mark::association(subject, one));
+            for (subject, association) in &round.plan.dissociations {
+                self.journal.disallow(Mark::association(subject, association));
             }
             self.plan(round).await?;
         }
-        self.remove(round).await?;
+        self.write_removals(round).await?;
 
+        self.prepare_mode_switches(round).await?;
+
+        // DEKs precede versions, because a consumer that finds a schema must find its DEK. They precede settings,
+        // because an alias would redirect a DEK to another subject.
+        let source = &round.desired.inventory;
+        self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
+        let writer::RejectedWrites { versions: refused_versions, settings: refused_settings } =
+            Box::pin(writer::write(&self.api, &round.plan, source, &round.target)).await?;
+
+        self.written += round.plan.writes.len() + round.plan.undeletes.len() - refused_versions.len();
+        self.scopes_with_refused_setting =
+            scopes_around(refused_settings.iter().map(|finding| &finding.subject).collect());
+        let refused_count = refused_versions.len() + refused_settings.len();
+        self.refused.extend(refused_versions.into_iter().chain(refused_settings));
+
+        if self.options.follows() {
+            self.end_round(round).await?;
+        }
+        Ok(refused_count)
+    }
+
+    /// Saves the present mode of each scope that will be switched to IMPORT, so that it can be given back later.
+    async fn prepare_mode_switches(&mut self, round: &mut Round) -> Result<(), Error> {
         if self.options.watch.is_none() {
             modes::widen(&self.api, &mut round.plan, &round.target).await?;
         } else {
             self.existing = ExistingSubjects::Stay;
         }
+
         for subject in &round.plan.switches {
             self.journal.hold(subject, round.target.own_mode(subject));
             if self.options.watch.is_some() {
@@ -295,25 +325,10 @@ impl<'a> Session<'a> {
             }
         }
         self.file.save(&self.journal)?;
-
-        // A consumer that finds a schema must find its DEK, and an alias of the settings would lead a DEK elsewhere.
-        let source = &round.wanted.inventory;
-        self.refused = Box::pin(round.entries.write(&self.api, source, &[EntryKind::Kek, EntryKind::Dek])).await?;
-        let writer::RejectedWrites { versions, settings } =
-            Box::pin(writer::write(&self.api, &round.plan, source, &round.target)).await?;
-
-        self.written += round.plan.writes.len() + round.plan.undeletes.len() - versions.len();
-        self.scopes_with_refused_setting = scopes_around(settings.iter().map(|finding| &finding.subject).collect());
-        let count = versions.len() + settings.len();
-        self.refused.extend(versions.into_iter().chain(settings));
-
-        if self.options.follows() {
-            self.end_round(round).await?;
-        }
-        Ok(count)
+        Ok(())
     }
 
-    async fn remove(&mut self, round: &mut Round) -> Result<(), Error> {
+    async fn write_removals(&mut self, round: &mut Round) -> Result<(), Error> {
         if round.plan.removals.is_empty() {
             return Ok(());
         }
@@ -326,16 +341,16 @@ impl<'a> Session<'a> {
     async fn end_round(&mut self, round: &mut Round) -> Result<(), Error> {
         if round.plan.changes() > 0 {
             self.plan(round).await?;
-            self.remove(round).await?;
+            self.write_removals(round).await?;
             self.file.save(&self.journal)?;
         }
 
         self.note_unfollowed();
         let lines: Vec<_> =
             round.plan.conflicts.iter().chain(&self.refused).map(|one| format!("not copied: {one}")).collect();
-        self.say_once(lines);
-        self.say_once(round.plan.missing.iter().map(|one| format!("not deleted: {one}")));
-        self.write_id_table(&round.wanted, &round.target)
+        self.print_once(lines);
+        self.print_once(round.plan.missing.iter().map(|one| format!("not deleted: {one}")));
+        self.write_id_table(&round.desired, &round.target)
     }
 
     /// Says which subjects a watch leaves alone, and how to change that.
@@ -346,25 +361,25 @@ impl<'a> Session<'a> {
 
         if let Some(names) = first_and_count(self.journal.watch.names_in(Custody::Released)) {
             let file = self.options.state.display();
-            self.say_once([format!(
+            self.print_once([format!(
                 "not followed, because an earlier watch has finished: {names}; if no client has switched yet, end this watch, remove {file}, and start again"
             )]);
         }
         if let Some(names) = first_and_count(self.journal.watch.names_in(Custody::TakenOver)) {
-            self.say_once([format!(
+            self.print_once([format!(
                 "taken over on the target, and left alone: {names}; `mode SUBJECT --set IMPORT --force` hands a subject back to the watch"
             )]);
         }
     }
 
-    fn write_id_table(&mut self, wanted: &DesiredState, target: &Inventory) -> Result<(), Error> {
-        let (Some(file), Some(uuids)) = (&self.source.id_table, &wanted.uuids) else { return Ok(()) };
-        let notes = file.write(uuids, &self.options.mapping, &wanted.inventory, target)?;
-        self.say_once(notes);
+    fn write_id_table(&mut self, desired: &DesiredState, target: &Inventory) -> Result<(), Error> {
+        let (Some(file), Some(uuids)) = (&self.source.id_table, &desired.uuids) else { return Ok(()) };
+        let notes = file.write(uuids, &self.options.mapping, &desired.inventory, target)?;
+        self.print_once(notes);
         Ok(())
     }
 
-    fn say_once(&mut self, notes: impl IntoIterator<Item = String>) {
+    fn print_once(&mut self, notes: impl IntoIterator<Item = String>) {
         notes
             .into_iter()
             .filter(|text| self.printed_notes.insert(text.clone()))

@@ -93,49 +93,64 @@ struct CopiedSubject {
 }
 
 impl<M: MarkStore> SubjectCopy<'_, M> {
-    /// Copies versions, states, deletes and configurations of the subjects and of all that they refer to. A conflict
-    /// stops only its subject.
+    /// Copies the versions, states, deletes and configurations of the subjects and of all that they refer to. It plans
+    /// and writes in rounds until nothing is left to change, and returns where the target still differs. A conflict
+    /// stops only its own subject.
+    ///
+    /// A subject's marks are the stored checksums of the values that this copy may have left on the target.
     pub async fn run(&self, subjects: &BTreeSet<Subject>) -> Result<NotCopied, Error> {
         self.target.require_given_ids()?;
 
         let (source, subjects) = self.read_source(subjects).await?;
-        let load = async |subject: Subject| {
+        let load_marks = async |subject: Subject| {
             Ok(CopiedSubject {
                 marks: self.marks.load(&subject).await?,
                 target: (self.rename)(&subject),
                 source: subject,
             })
         };
-        let mut copied = self.source.workers.each("reading", subjects, load).await?;
-        // A subject that has neither versions nor copies is none of this copy's business, whatever the target has under
-        // its name.
-        copied.retain(|one| source.has_versions(&one.source) || !one.marks.is_empty());
-        let exactly = |subject: &Subject| NamePattern::Exactly(shown(subject));
-        // The subject that holds the DEKs of another is named like a copied one, whether or not this run copies it.
-        let holders = copied.iter().flat_map(|one| alias_targets(&source, &one.source));
-        let holders = holders.map(|one| (exactly(&one), exactly(&(self.rename)(&one))));
-        let rename = copied.iter().map(|one| (exactly(&one.source), exactly(&one.target))).chain(holders).collect();
-        let mapping = Mapping { rename, ..Mapping::default() };
+        let mut copies = self.source.workers.each("reading", subjects, load_marks).await?;
+        // Without versions or earlier copies, a subject is left alone, whatever the target has under its name.
+        copies.retain(|subject| source.has_versions(&subject.source) || !subject.marks.is_empty());
+        let mapping = self.name_mapping(&source, &copies);
         let mut source = mapping.apply(source)?;
-        let mut refused = Vec::new();
+
+        let mut refusals = Vec::new();
         for round in 0..=ROUNDS {
-            let target = self.read_target(&copied).await?;
-            let (plan, journal) = self.plan(&mut source, &target, &copied, &mapping, &refused).await?;
-            self.save_marks(&mut copied, &journal, [&source, &target]).await?;
+            let target = self.read_target(&copies).await?;
+            let (plan, journal) = self.plan(&mut source, &target, &copies, &mapping, &refusals).await?;
+            self.save_marks(&mut copies, &journal, [&source, &target]).await?;
             if plan.changes() == 0 {
-                let missing = first_of_each(&plan.missing, &copied).into_keys().collect();
-                return Ok(NotCopied { conflicts: first_of_each(&plan.conflicts, &copied), missing });
-            } else if round == ROUNDS {
+                let missing = first_finding_by_subject(&plan.missing, &copies).into_keys().collect();
+                return Ok(NotCopied { conflicts: first_finding_by_subject(&plan.conflicts, &copies), missing });
+            }
+            if round == ROUNDS {
                 break;
-            } else if plan.removals.is_empty() {
+            }
+
+            if plan.removals.is_empty() {
                 let writer::RejectedWrites { versions, settings } =
                     Box::pin(writer::write(self.target, &plan, &source, &target)).await?;
-                refused.extend(versions.into_iter().chain(settings));
+                refusals.extend(versions.into_iter().chain(settings));
             } else {
                 writer::remove(self.target, &plan, &target).await?;
             }
         }
         Err(self.target.fault("it does not keep what is written; it may lack states of versions, or rule sets"))
+    }
+
+    /// Returns the mapping that gives the copied subjects their names on the target.
+    fn name_mapping(&self, source: &Inventory, copies: &[CopiedSubject]) -> Mapping {
+        let exactly = |subject: &Subject| NamePattern::Exactly(shown(subject));
+        let mut rename: Vec<_> = copies.iter().map(|copy| (exactly(&copy.source), exactly(&copy.target))).collect();
+
+        // The subject that holds the DEKs of another is named like a copied one, whether or not this run copies it.
+        for copy in copies {
+            for dek_holder in alias_targets(source, &copy.source) {
+                rename.push((exactly(&dek_holder), exactly(&(self.rename)(&dek_holder))));
+            }
+        }
+        Mapping { rename, ..Mapping::default() }
     }
 
     /// Returns the subjects and all that they refer to. Of their settings only the configuration is copied, and no
@@ -173,21 +188,23 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
         Ok(target)
     }
 
+    /// Plans one round of the copy. Returns the plan, and a journal of the values that its writes may leave on the
+    /// target. The `earlier_refusals` of the target count as conflicts, so those writes are not tried again.
     async fn plan(
         &self,
         source: &mut Inventory,
         target: &Inventory,
-        copied: &[CopiedSubject],
+        copies: &[CopiedSubject],
         mapping: &Mapping,
-        refused: &[Finding],
+        earlier_refusals: &[Finding],
     ) -> Result<(ImportPlan, Journal), Error> {
-        let mut faults = [&soundness::check(source), refused].concat();
+        let mut faults = [&soundness::check(source), earlier_refusals].concat();
         faults.extend(self.settle_texts(source, target).await?);
 
         let source = &*source;
-        let evidence = &evidence(copied, target, self.deletes_missing);
+        let evidence = &evidence(copies, target, self.deletes_missing);
         let preflight = |can_undelete| {
-            let mut journal = restored(copied, target);
+            let mut journal = journal_from_marks(copies, target);
             let plan = Preflight {
                 source,
                 target,
@@ -202,11 +219,14 @@ impl<M: MarkStore> SubjectCopy<'_, M> {
             (plan, journal)
         };
 
-        let planned = preflight(true);
-        Ok(match planned.0.undeletes.first() {
-            Some(key) if !writer::can_undelete(self.target, key).await? => preflight(false),
-            _ => planned,
-        })
+        // The target is asked whether it can undelete only if the plan needs that.
+        let (plan, journal) = preflight(true);
+        if let Some(key) = plan.undeletes.first()
+            && !writer::can_undelete(self.target, key).await?
+        {
+            return Ok(preflight(false));
+        }
+        Ok((plan, journal))
     }
 
     /// Gives the texts that the target lacks the form in which it will store them. The others need no parser.
@@ -264,7 +284,7 @@ fn mark(subject: &Subject, number: u32) -> Mark {
 }
 
 /// What the target lacks has no mark, so it is written again: that overwrites nothing.
-fn restored(copied: &[CopiedSubject], target: &Inventory) -> Journal {
+fn journal_from_marks(copied: &[CopiedSubject], target: &Inventory) -> Journal {
     let mut journal = Journal::default();
     for CopiedSubject { target: subject, marks, .. } in copied {
         let is_there = |number| match number {
@@ -296,7 +316,7 @@ fn evidence(copied: &[CopiedSubject], target: &Inventory, deletes_missing: bool)
     DeleteEvidence { ended, is_ordered: false }
 }
 
-fn first_of_each(findings: &[Finding], copied: &[CopiedSubject]) -> BTreeMap<Subject, String> {
+fn first_finding_by_subject(findings: &[Finding], copied: &[CopiedSubject]) -> BTreeMap<Subject, String> {
     let first = |one: &CopiedSubject| {
         let conflict = findings.iter().find(|conflict| conflict.subject == one.target)?;
         Some((one.source.clone(), conflict.to_string()))

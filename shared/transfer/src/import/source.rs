@@ -50,6 +50,14 @@ enum SourceProduct {
     Person,
 }
 
+/// A source as it was read, before any selection or renaming.
+struct RawSource {
+    inventory: Inventory,
+    /// `None` unless the source is Glue.
+    uuids: Option<Uuids>,
+    author: SourceProduct,
+}
+
 impl Origin {
     /// A Confluent-compatible registry. The scopes of `extra_scopes` are read even if no list has them.
     pub fn server(api: Api, extra_scopes: &[String]) -> Self {
@@ -156,7 +164,10 @@ impl Source {
         Ok(SourceOutline::of(&Box::pin(server::read_without(api, extra_scopes, &skips, ReadOptions::default())).await?))
     }
 
-    /// A watch reads KEKs, DEKs, drafts and rules only in its first and last round, `with_entries`.
+    /// Reads the source, and returns the state that the target should get: the selected subjects, with their new names,
+    /// and with texts in the form that the target stores.
+    ///
+    /// `with_entries` includes KEKs, DEKs, drafts and rules. A watch reads those only in its first and last round.
     pub(super) async fn read(
         &mut self,
         options: &ImportOptions,
@@ -165,29 +176,8 @@ impl Source {
         history: &mut SourceHistory,
     ) -> Result<DesiredState, Error> {
         let ImportOptions { mapping, complete, only, .. } = options;
-        let (mut inventory, uuids, author) = match &mut self.origin.0 {
-            OriginKind::Server { api, extra_scopes, says_karapace } => {
-                if options.follows() {
-                    history.before_read(api).await?;
-                }
-                let whole = Box::pin(read_server(api, extra_scopes, options, with_entries));
-                let mut inventory = following.source(api, options, with_entries, whole).await?;
-                if options.follows() {
-                    check_history(api, &inventory, options, history).await?;
-                }
-
-                let is_karapace = *says_karapace.get_or_insert(inventory.is_karapace == Some(true));
-                inventory.is_karapace = is_karapace.then_some(true);
-                // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
-                extra_scopes.extend(inventory.scopes());
-                (inventory, None, SourceProduct::Registry)
-            }
-            OriginKind::File(_, inventory, author) => (std::mem::take(&mut **inventory), None, *author),
-            OriginKind::Glue { registry, suffix, reader, workers } => {
-                let (inventory, uuids) = glue::read(reader, registry, suffix, *workers).await?;
-                (inventory, Some(uuids), SourceProduct::Person)
-            }
-        };
+        let RawSource { mut inventory, uuids, author } =
+            self.read_raw(options, with_entries, following, history).await?;
         let outline = (with_entries && self.api().is_some()).then(|| SourceOutline::of(&inventory));
 
         if !complete {
@@ -206,8 +196,9 @@ impl Source {
             product_limits::note_karapaces_deleted_ids(&mut inventory);
         }
         let is_karapace = inventory.is_karapace == Some(true);
-        let is_doubtful = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
-        let top = inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
+        let may_sort_keys = uuids.is_none() && !sorts_keys && texts::may_sort_keys(&inventory);
+        let top_level_config =
+            inventory.setting(SettingKind::Config, &Subject::parse("")).cloned().unwrap_or_else(|| json!({}));
         let given = GivenIds { floor: inventory.first_id, highest: mapping.highest_ids(&inventory.highest_ids) };
         let left_out_contexts = cutover::left_out_contexts(&inventory, options);
 
@@ -217,11 +208,12 @@ impl Source {
         let mut inventory = mapping.apply(inventory)?;
         drop_wide_import_modes(&mut inventory);
 
+        // Karapace sorts the keys of schemas, so its producers may send other texts than it has stored.
         if sorts_keys {
             super::descriptors::note_failing_producers(&mut inventory);
             texts::note_respelled_numbers(&mut inventory);
-            texts::normalize_json_subjects(&mut inventory, &top, mapping, is_karapace)?;
-        } else if is_doubtful {
+            texts::normalize_json_subjects(&mut inventory, &top_level_config, mapping, is_karapace)?;
+        } else if may_sort_keys {
             texts::note_doubt(&mut inventory);
         }
 
@@ -232,6 +224,42 @@ impl Source {
         let referred = referred.iter().map(|subject| mapping.subject(subject)).collect();
         let evidence = history.evidence(mapping, options.deletes_missing && !inventory.versions.is_empty());
         Ok(DesiredState { inventory, faults, uuids, referred, left_out_contexts, evidence, given, outline, texts })
+    }
+
+    /// Reads the running registry, the file or Glue, whichever the source is. For a watch, it also checks against
+    /// `history` that the registry was not wiped or restored since the last round.
+    async fn read_raw(
+        &mut self,
+        options: &ImportOptions,
+        with_entries: bool,
+        following: &mut WatchState,
+        history: &mut SourceHistory,
+    ) -> Result<RawSource, Error> {
+        match &mut self.origin.0 {
+            OriginKind::Server { api, extra_scopes, says_karapace } => {
+                if options.follows() {
+                    history.before_read(api).await?;
+                }
+                let full_read = Box::pin(read_server(api, extra_scopes, options, with_entries));
+                let mut inventory = following.source(api, options, with_entries, full_read).await?;
+                if options.follows() {
+                    check_history(api, &inventory, options, history).await?;
+                }
+
+                let is_karapace = *says_karapace.get_or_insert(inventory.is_karapace == Some(true));
+                inventory.is_karapace = is_karapace.then_some(true);
+                // A list that changes between its pages can miss a subject, which a watch must not take for a delete.
+                extra_scopes.extend(inventory.scopes());
+                Ok(RawSource { inventory, uuids: None, author: SourceProduct::Registry })
+            }
+            OriginKind::File(_, inventory, author) => {
+                Ok(RawSource { inventory: std::mem::take(&mut **inventory), uuids: None, author: *author })
+            }
+            OriginKind::Glue { registry, suffix, reader, workers } => {
+                let (inventory, uuids) = glue::read(reader, registry, suffix, *workers).await?;
+                Ok(RawSource { inventory, uuids: Some(uuids), author: SourceProduct::Person })
+            }
+        }
     }
 }
 

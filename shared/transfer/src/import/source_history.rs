@@ -127,50 +127,64 @@ impl SourceHistory {
         Ok(())
     }
 
-    /// Without a feed, the source speaks only through what it shows.
-    async fn infer_endings(&mut self, api: &Api, source: &Inventory, shown: &BTreeSet<Observed>) -> Result<(), Error> {
-        let absent: Vec<_> = self.observed.difference(shown).cloned().collect();
-        if absent.is_empty() && self.first_id.is_some() {
+    /// Decides, for a source without a feed of changes, what became of each version or setting that it showed earlier
+    /// and that is not among the `current_parts`.
+    ///
+    /// A part moves to `ended` if there is evidence that it was deleted or replaced on purpose, which allows deleting
+    /// its copy. Otherwise it moves to `lost`, and its copy stays.
+    async fn infer_endings(
+        &mut self,
+        api: &Api,
+        source: &Inventory,
+        current_parts: &BTreeSet<Observed>,
+    ) -> Result<(), Error> {
+        let absent_parts: Vec<_> = self.observed.difference(current_parts).cloned().collect();
+        if absent_parts.is_empty() && self.first_id.is_some() {
             return Ok(());
         }
 
+        // A restore raises the first id of the source's range.
         let first_id = match super::reservation::range(api).await {
             Ok(range) => Some(range.first().get()),
             // Without the range a restore cannot be told from a delete.
             Err(error) if error.is_denied() => return Ok(()),
             Err(error) => return Err(error),
         };
-        let is_restored = std::mem::replace(&mut self.first_id, first_id) != first_id;
+        let is_restored = self.first_id != first_id;
+        self.first_id = first_id;
 
-        let scopes = scopes_around(source.subjects());
-        let mut is_complete = None;
-        // No import gives an id in use another schema. So such a source has lost data, whatever its modes are now.
-        let has_kept_ids = self.reused_id(shown).is_none();
-        for one in absent {
-            let subject = Subject::parse(&one.subject);
-            let has_ended = match one.part {
+        let visible_scopes = scopes_around(source.subjects());
+        let mut shows_all_subjects = None;
+        // An import never gives a used id to another schema, so a reused id means that the source has lost data.
+        let no_id_is_reused = self.reused_id(current_parts).is_none();
+        for absent in absent_parts {
+            let subject = Subject::parse(&absent.subject);
+            let has_ended = match absent.part {
                 _ if is_restored => false,
+                // Another schema has taken the version's number.
                 Part::Version { number, .. } if source.versions.contains_key(&VersionKey::new(&subject, number)) => {
-                    self.soft_deleted.contains(&one) || (has_kept_ids && source.mode(&subject) == IMPORT)
+                    self.soft_deleted.contains(&absent) || (no_id_is_reused && source.mode(&subject) == IMPORT)
                 }
-                Part::Version { number, .. } if self.soft_deleted.contains(&one) => {
-                    if is_complete.is_none() {
-                        is_complete = Some(hides_nothing(api).await && !source.versions.is_empty());
+                // The version is gone. A permanent delete is plausible only after a soft delete.
+                Part::Version { number, .. } if self.soft_deleted.contains(&absent) => {
+                    if shows_all_subjects.is_none() {
+                        shows_all_subjects = Some(hides_nothing(api).await && !source.versions.is_empty());
                     }
+                    let is_subject_visible = visible_scopes.contains(&subject)
+                        || (shows_all_subjects == Some(true) && has_context(source, subject.context()));
                     // A list may have been cut short, so the version is asked for by itself.
-                    (scopes.contains(&subject) || (is_complete == Some(true) && has_context(source, subject.context())))
-                        && api.version(&VersionKey::new(&subject, number)).await?.is_none()
+                    is_subject_visible && api.version(&VersionKey::new(&subject, number)).await?.is_none()
                 }
                 // The source shows the scope, and has responded that it has no configuration.
-                Part::Config => scopes.contains(&subject),
+                Part::Config => visible_scopes.contains(&subject),
                 _ => false,
             };
 
-            self.observed.remove(&one);
+            self.observed.remove(&absent);
             if has_ended {
-                self.ended.insert(one);
+                self.ended.insert(absent);
             } else {
-                self.lost.insert(one);
+                self.lost.insert(absent);
             }
         }
         Ok(())

@@ -108,7 +108,7 @@ pub(super) fn sorts_keys(source: &Inventory) -> bool {
     source.is_karapace == Some(true)
         || of_type("AVRO").any(|(_, one)| is_sorted_record(&one.content.schema))
         || (of_type("JSON").all(|(key, _)| is_normal(source, key) || parsed(source, key).is_err())
-            && of_type("JSON").any(|(key, one)| has_order(&one.content) && is_normal(source, key)))
+            && of_type("JSON").any(|(key, one)| has_key_order(&one.content) && is_normal(source, key)))
 }
 
 /// Returns whether nothing speaks against Karapace, which has no guids and answers no Avro record with its type first.
@@ -122,7 +122,7 @@ pub(super) fn may_sort_keys(source: &Inventory) -> bool {
 
 /// Warns if some JSON Schemas have sorted keys, of a source that may be Karapace.
 pub(super) fn note_doubt(source: &mut Inventory) {
-    let sorted = source.versions.iter().find(|(key, one)| has_order(&one.content) && is_normal(source, key));
+    let sorted = source.versions.iter().find(|(key, one)| has_key_order(&one.content) && is_normal(source, key));
     let note = sorted.map(|(key, _)| format!(
         "warning: only some JSON Schemas have sorted keys, such as {key}, so no subject gets `normalize`; if the source is Karapace, set it on the subjects with sorted keys, or their producers will not find them"
     ));
@@ -135,7 +135,7 @@ fn is_sorted_record(text: &str) -> bool {
     text.starts_with('{') && r#","type":"record"}"#.chars().rev().all(|one| backwards.next() == Some(one))
 }
 
-fn has_order(content: &Content) -> bool {
+fn has_key_order(content: &Content) -> bool {
     content.schema_type == "JSON" && content.schema.contains(',')
 }
 
@@ -171,51 +171,52 @@ fn some_float(text: &str) -> Option<String> {
     None
 }
 
-/// Sets `normalize` for the subjects of JSON Schemas, so that they are found in any order of keys. At the top level it
-/// would break the lookups of Protobuf schemas.
+/// Sets `normalize` in the configuration of subjects with JSON Schemas, so that producers find them with any order of
+/// keys. It is not set at the top level, where it would break the lookups of Protobuf schemas.
 ///
-/// A subject with a configuration of its own inherits nothing, so it starts from `inherited`, that of the source's top
-/// level. Karapace also sorts the texts that it has taken over unsorted, so with `is_karapace` these are sorted here.
+/// A subject with its own configuration inherits nothing, so a new one starts as a copy of `top_level_config`. Karapace
+/// also sorts the texts that it has taken over unsorted, so with `is_karapace` these are sorted here.
 pub(super) fn normalize_json_subjects(
     source: &mut Inventory,
-    inherited: &Value,
+    top_level_config: &Value,
     mapping: &Mapping,
     is_karapace: bool,
 ) -> Result<(), String> {
-    let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, one)| has_order(&one.content));
-    let subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
+    let is_json = |subject: &&Subject| source.versions_of(subject).any(|(_, version)| has_key_order(&version.content));
+    let json_subjects: Vec<_> = source.subjects().into_iter().filter(is_json).cloned().collect();
 
-    let mut chosen = BTreeSet::new();
-    let mut changes = BTreeMap::new();
-    for subject in subjects.iter().filter(|subject| !mapping.keeps(SettingKind::Config, subject)) {
-        let mut is_found = true;
+    // A subject qualifies only if a normalized lookup would find each of its live versions.
+    let mut normalized_subjects = BTreeSet::new();
+    let mut new_contents = BTreeMap::new();
+    for subject in json_subjects.iter().filter(|subject| !mapping.keeps(SettingKind::Config, subject)) {
+        let mut finds_live_versions = true;
         for (key, version) in source.versions_of(subject) {
             match normal_content(source, key, is_karapace) {
                 Some(content) if content != version.content => {
-                    changes.insert(key.clone(), content);
+                    new_contents.insert(key.clone(), content);
                 }
-                Some(_) => {}
-                None => is_found &= version.deleted,
+                None if !version.deleted => finds_live_versions = false,
+                _ => {}
             }
         }
-        if is_found {
-            chosen.insert(subject);
+        if finds_live_versions {
+            normalized_subjects.insert(subject);
         }
     }
 
-    keep_shared_ids(source, &mut chosen, &changes);
-    for (key, content) in changes.into_iter().filter(|(key, _)| chosen.contains(&key.subject)) {
+    exclude_subjects_with_shared_ids(source, &mut normalized_subjects, &new_contents);
+    for (key, content) in new_contents.into_iter().filter(|(key, _)| normalized_subjects.contains(&key.subject)) {
         source.versions.entry(key).and_modify(|version| version.content = content);
     }
 
-    for subject in &subjects {
-        if !chosen.contains(subject) {
+    for subject in &json_subjects {
+        if !normalized_subjects.contains(subject) {
             source.notes.insert(format!(
                 "{subject} does not get `normalize`, so it finds its JSON Schemas only as they are stored"
             ));
             continue;
         }
-        let mut config = source.setting(SettingKind::Config, subject).unwrap_or(inherited).clone();
+        let mut config = source.setting(SettingKind::Config, subject).unwrap_or(top_level_config).clone();
         config["normalize"] = true.into();
         source.set(SettingKind::Config, subject.clone(), config)?;
         source
@@ -243,7 +244,11 @@ fn normal_content(source: &Inventory, key: &VersionKey, is_karapace: bool) -> Op
 }
 
 /// An id has one content, so a subject drops out if it would change an id that a subject without `normalize` has too.
-fn keep_shared_ids(source: &Inventory, chosen: &mut BTreeSet<&Subject>, changes: &BTreeMap<VersionKey, Content>) {
+fn exclude_subjects_with_shared_ids(
+    source: &Inventory,
+    chosen: &mut BTreeSet<&Subject>,
+    changes: &BTreeMap<VersionKey, Content>,
+) {
     loop {
         let others = source.versions.iter().filter(|(key, _)| !chosen.contains(&key.subject));
         let kept: BTreeSet<_> = others.map(|(key, version)| (key.subject.context(), version.id)).collect();

@@ -19,16 +19,16 @@ use std::collections::BTreeSet;
 
 /// Deletes the removals permanently, referrers first.
 pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
-    let to = Target { api, plan, read: target, is_switched: false };
+    let destination = Target { api, plan, read: target, is_switched: false };
     let remove = async |key: &VersionKey| {
         let id = Some(target.versions[key].id);
-        to.check_mode(&key.subject).await?;
-        to.check_version(key, &[id]).await?;
-        api.change_if_present(to.if_id(key, id, soft_delete(key))).await?;
-        api.change_if_present(to.if_id(key, id, soft_delete(key).flag("permanent", true))).await
+        destination.check_mode(&key.subject).await?;
+        destination.check_version(key, &[id]).await?;
+        api.change_if_present(destination.if_id(key, id, soft_delete(key))).await?;
+        api.change_if_present(destination.if_id(key, id, soft_delete(key).flag("permanent", true))).await
     };
     api.workers
-        .in_waves("removing", only(waves(target).iter().rev(), |key| plan.removals.contains(key)), remove)
+        .in_waves("removing", filter_waves(waves(target).iter().rev(), |key| plan.removals.contains(key)), remove)
         .await
         .map(drop)
 }
@@ -36,14 +36,14 @@ pub(super) async fn remove(api: &Api, plan: &ImportPlan, target: &Inventory) -> 
 /// Removes the associations that the source no longer has. A STRONG one needs the cascade, which deletes no subject in
 /// IMPORT.
 pub(super) async fn dissociate(api: &Api, plan: &ImportPlan, target: &Inventory) -> Result<(), Error> {
-    let to = Target { api, plan, read: target, is_switched: false };
+    let destination = Target { api, plan, read: target, is_switched: false };
     for (subject, one) in &plan.dissociations {
-        to.check_mode(subject).await?;
+        destination.check_mode(subject).await?;
         let call = calls::associations::delete(text(&one["resourceId"]))
             .with("resourceType", text(&one["resourceType"]))
             .with("associationType", text(&one["associationType"]))
             .flag("cascadeLifecycle", one["lifecycle"] == "STRONG");
-        api.change_if_present(to.while_importing(subject, call)).await?;
+        api.change_if_present(destination.while_importing(subject, call)).await?;
     }
     Ok(())
 }
@@ -60,12 +60,11 @@ pub(super) struct RejectedWrites {
     pub(super) settings: Vec<Finding>,
 }
 
-/// Writes versions and settings. A version that the target refuses for its text, or a setting that it refuses, does not
-/// stop the others.
+/// Writes the versions and settings of a plan, and returns those that the target refuses. A refused text or setting
+/// does not stop the others. Versions are written in waves, each after the versions that it refers to.
 ///
 /// Soft deletes follow all versions, because a new version drops a soft-deleted one with its id (rest-api.md §6.1 C15).
-/// But a version with a live referrer can only be deleted before that referrer is written. Settings come last: an alias
-/// hides its subject. A state follows its version at once, since only a live version takes one.
+/// Settings come last, because an alias hides its subject.
 pub(super) async fn write(
     api: &Api,
     plan: &ImportPlan,
@@ -73,59 +72,73 @@ pub(super) async fn write(
     target: &Inventory,
 ) -> Result<RejectedWrites, Error> {
     api.workers.each("switching", &plan.switches, async |scope| modes::open(api, plan, scope).await).await?;
-    let to = Target { api, plan, read: target, is_switched: true };
+    let destination = Target { api, plan, read: target, is_switched: true };
 
     // A version with a live referrer cannot be soft-deleted, so these are deleted before their referrers are written.
-    let live = source.versions.iter().filter(|(_, version)| !version.deleted);
-    let early: BTreeSet<_> = live
+    let live_versions = source.versions.iter().filter(|(_, version)| !version.deleted);
+    let early_deletes: BTreeSet<_> = live_versions
         .flat_map(|(key, version)| version.content.targets(key))
         .filter(|key| plan.soft_deletes.contains(key))
         .collect();
 
-    let copy = async |key: &VersionKey| {
+    let copy_version = async |key: &VersionKey| {
         let id = Some(source.versions[key].id);
         if plan.writes.contains(key)
-            && let Some(why) = write_version(to, source, key).await?
+            && let Some(why) = write_version(destination, source, key).await?
         {
             return Ok(Some(Finding::text(&key.subject, format!("version {}: {why}", key.number))));
         }
         if plan.undeletes.contains(key) {
-            api.change(to.if_id(key, id, calls::undelete(shown(&key.subject), key.number))).await?;
+            api.change(destination.if_id(key, id, calls::undelete(shown(&key.subject), key.number))).await?;
         }
+        // Only a live version takes a state, so this precedes its soft delete.
         if plan.states.contains(key) {
-            // A target without states answers 404. The comparison at the end then names the difference.
-            let state = source.versions[key].state.name();
-            let since = history(source, key).and_then(|history| history.get("since"));
-            let call = match since {
-                Some(since) => restore("state", key, Some(&json!({ "ts": since })), &json!({ "state": state })),
-                None => calls::set_state(shown(&key.subject), key.number, state).read_as(),
-            };
-            api.change_if_present(to.if_id(key, id, call)).await?;
+            write_state(destination, source, key).await?;
         }
-        if early.contains(key) {
-            write_deletion(to, source, key).await?;
+        if early_deletes.contains(key) {
+            write_deletion(destination, source, key).await?;
         }
         Ok(None)
     };
 
     let waves = waves(source);
-    let is_copied =
-        |key: &VersionKey| [&plan.writes, &plan.undeletes, &plan.states, &early].iter().any(|keys| keys.contains(key));
-    let refused = api.workers.in_waves("copying", only(waves.iter(), is_copied), copy).await?;
-
-    let late = only(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early.contains(key));
-    api.workers.in_waves("soft-deleting", late, async |key| write_deletion(to, source, key).await).await?;
-
-    let by_kind = plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
-    let configure = async |key: &SettingKey| {
-        Ok(write_setting(to, key, source).await?.map(|why| Finding::new(FindingKind::Setting(key.0), &key.1, why)))
+    let is_copied = |key: &VersionKey| {
+        [&plan.writes, &plan.undeletes, &plan.states, &early_deletes].iter().any(|keys| keys.contains(key))
     };
-    let settings = api.workers.in_waves("configuring", by_kind, configure).await?;
+    let version_refusals = api.workers.in_waves("copying", filter_waves(waves.iter(), is_copied), copy_version).await?;
+
+    let late_deletes =
+        filter_waves(waves.iter().rev(), |key| plan.soft_deletes.contains(key) && !early_deletes.contains(key));
+    api.workers
+        .in_waves("soft-deleting", late_deletes, async |key| write_deletion(destination, source, key).await)
+        .await?;
+
+    let settings_by_kind =
+        plan.settings.chunk_by(|left, right| left.0 == right.0).map(|keys| keys.iter().collect()).collect();
+    let configure = async |key: &SettingKey| {
+        let (kind, scope) = key;
+        let refusal = write_setting(destination, key, source).await?;
+        Ok(refusal.map(|reason| Finding::new(FindingKind::Setting(*kind), scope, reason)))
+    };
+    let setting_refusals = api.workers.in_waves("configuring", settings_by_kind, configure).await?;
 
     Ok(RejectedWrites {
-        versions: refused.into_iter().flatten().collect(),
-        settings: settings.into_iter().flatten().collect(),
+        versions: version_refusals.into_iter().flatten().collect(),
+        settings: setting_refusals.into_iter().flatten().collect(),
     })
+}
+
+/// Gives a version the state that it has on the source. A target without states responds with 404, which is ignored
+/// here, because the comparison at the end names the difference.
+async fn write_state(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Error> {
+    let version = &source.versions[key];
+    let state = version.state.name();
+    let since = history(source, key).and_then(|history| history.get("since"));
+    let call = match since {
+        Some(since) => restore("state", key, Some(&json!({ "ts": since })), &json!({ "state": state })),
+        None => calls::set_state(shown(&key.subject), key.number, state).read_as(),
+    };
+    destination.api.change_if_present(destination.if_id(key, Some(version.id), call)).await
 }
 
 fn history<'a>(source: &'a Inventory, key: &VersionKey) -> Option<&'a Value> {
@@ -139,18 +152,18 @@ fn restore(part: &str, key: &VersionKey, history: Option<&Value>, value: &Value)
     )
 }
 
-async fn write_deletion(to: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Error> {
+async fn write_deletion(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<(), Error> {
     let id = Some(source.versions[key].id);
-    to.check_mode(&key.subject).await?;
-    to.check_version(key, &[id]).await?;
+    destination.check_mode(&key.subject).await?;
+    destination.check_version(key, &[id]).await?;
     let call = match history(source, key) {
         Some(history) => restore("deletion", key, Some(history), &Value::Null),
         None => soft_delete(key).read_as(),
     };
-    to.api.change_if_present(to.if_id(key, id, call)).await
+    destination.api.change_if_present(destination.if_id(key, id, call)).await
 }
 
-fn only<'a>(
+fn filter_waves<'a>(
     waves: impl Iterator<Item = &'a Vec<&'a VersionKey>>,
     wanted: impl Fn(&VersionKey) -> bool,
 ) -> Vec<Vec<&'a VersionKey>> {
@@ -158,18 +171,20 @@ fn only<'a>(
 }
 
 /// Returns the reason if the target refuses the text.
-async fn write_version(to: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<Option<String>, Error> {
+async fn write_version(destination: Target<'_>, source: &Inventory, key: &VersionKey) -> Result<Option<String>, Error> {
     let version = &source.versions[key];
-    let api = to.api;
-    let replaced = to.read.versions.get(key).map(|found| found.id);
-    to.check_version(key, &[replaced, Some(version.id)]).await?;
+    let api = destination.api;
+    let replaced = destination.read.versions.get(key).map(|found| found.id);
+    destination.check_version(key, &[replaced, Some(version.id)]).await?;
     let mut body = json!(version.content);
     (body["id"], body["version"]) = (version.id.into(), key.number.into());
     let history = history(source, key);
     if history.is_some() || source.verbatim.contains(key) {
-        return api.attempt(to.if_id(key, replaced, restore("version", key, history, &body)), is_odd_schema).await;
+        return api
+            .attempt(destination.if_id(key, replaced, restore("version", key, history, &body)), is_odd_schema)
+            .await;
     }
-    let call = to.if_id(key, replaced, calls::register(shown(&key.subject), body)).read_as::<Registered>();
+    let call = destination.if_id(key, replaced, calls::register(shown(&key.subject), body)).read_as::<Registered>();
     let response = api.respond(&call).await?;
     if !response.status().is_success() && is_odd_schema(&response) {
         return Ok(Some(api.refused(&call.method, &call.path, &response).message));
@@ -186,17 +201,17 @@ struct Registered {
     id: u32,
 }
 
-/// Returns the reason if the target refuses the value. Modes are written elsewhere, and of the other settings a plan
-/// removes only configurations.
+/// Writes one context, list of associations or configuration, and returns the reason if the target refuses it. If the
+/// source lacks the setting, the target's configuration is removed; a plan removes no other kind of setting here.
 async fn write_setting(
-    to: Target<'_>,
+    destination: Target<'_>,
     (kind, scope): &SettingKey,
     source: &Inventory,
 ) -> Result<Option<String>, Error> {
-    let api = to.api;
+    let api = destination.api;
     match (kind, source.setting(*kind, scope)) {
         (_, None) => {
-            let reset = to.if_config_unchanged(scope, calls::reset(Setting::Config, scope)).await?;
+            let reset = destination.if_config_unchanged(scope, calls::reset(Setting::Config, scope)).await?;
             api.change_if_present(reset).await?;
             Ok(None)
         }
@@ -213,11 +228,9 @@ async fn write_setting(
         }
         (_, Some(Value::Array(associations))) => associate(api, scope, associations, source).await,
         (_, Some(config)) => {
-            api.attempt(
-                to.if_config_unchanged(scope, calls::set(Setting::Config, scope, config::request(config))).await?,
-                refuses_setting,
-            )
-            .await
+            let update = calls::set(Setting::Config, scope, config::request(config));
+            let conditional_update = destination.if_config_unchanged(scope, update).await?;
+            api.attempt(conditional_update, refuses_setting).await
         }
     }
 }

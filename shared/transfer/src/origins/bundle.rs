@@ -49,15 +49,15 @@ struct Trailer {
     ed25519: Option<String>,
 }
 
-/// Returns the bundle. Equal inventories give equal bytes.
-pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
+/// Returns the text of a bundle: a header, one line for each record with its checksum, and a trailer with the checksum
+/// and signature of all earlier lines. Equal inventories give equal bytes.
+pub(crate) fn write(inventory: &Inventory, signing_key: Option<&SigningKey>) -> String {
     let versions = inventory.versions.iter().map(|(key, stored)| {
         Record::Version(
             NamedVersion { subject: shown(&key.subject), version: key.number, stored: stored.clone() }.into(),
         )
     });
-    let settings = inventory.settings.iter();
-    let settings = settings.map(|((kind, scope), value)| Record::Setting {
+    let settings = inventory.settings.iter().map(|((kind, scope), value)| Record::Setting {
         kind: *kind,
         scope: shown(scope),
         value: value.clone(),
@@ -83,7 +83,7 @@ pub(crate) fn write(inventory: &Inventory, key: Option<&SigningKey>) -> String {
         records += 1;
     }
 
-    let trailer = Trailer { records, sha256: checksum(&text), ed25519: key.map(|key| key.sign(&text)) };
+    let trailer = Trailer { records, sha256: checksum(&text), ed25519: signing_key.map(|key| key.sign(&text)) };
     text + &json!(trailer).to_string() + "\n"
 }
 

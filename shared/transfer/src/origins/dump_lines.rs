@@ -20,7 +20,8 @@ const NOTICES: [&str; 9] = [
     "OpenJDK 64-Bit Server VM warning:",
 ];
 
-/// Returns each record with the number of its first line.
+/// Returns each record in the output of the console consumer, kcat or rpk, with the number of its first line. It skips
+/// the tool's own notices, and yields an error where the output shows that the dump is incomplete.
 pub(super) fn records(text: &str) -> impl Iterator<Item = Result<(Cow<'_, str>, usize), String>> {
     let mut lines = text.lines().zip(1..).peekable();
     std::iter::from_fn(move || {
@@ -34,29 +35,37 @@ pub(super) fn records(text: &str) -> impl Iterator<Item = Result<(Cow<'_, str>, 
                         quoted(reason)
                     )));
                 }
+                // A timeout is the normal end of the topic. Skip its stack trace.
                 while lines.next_if(|(frame, _)| frame.starts_with("\tat ")).is_some() {}
-            } else if let Some(start) = before_end_of_kcat(line) {
+            } else if let Some(start) = text_before_kcat_notice(line) {
                 // kcat buffers its stdout, so its stderr may cut a record in two.
                 if !start.is_empty() {
-                    return Some(Ok(([start, lines.next().map_or("", |(rest, _)| rest)].concat().into(), number)));
+                    let rest = lines.next().map_or("", |(rest, _)| rest);
+                    return Some(Ok(([start, rest].concat().into(), number)));
                 }
             } else if line == "{" {
                 // rpk indents each record unless it gets --pretty-print=false.
-                let mut record = line.to_owned();
-                let is_closed = lines.any(|(member, _)| {
-                    record.push_str(member);
-                    member == "}"
-                });
-                return Some(if is_closed {
-                    Ok((record.into(), number))
-                } else {
-                    Err(format!("line {number}: the record is cut off"))
-                });
+                let Some(record) = join_indented_record(&mut lines) else {
+                    return Some(Err(format!("line {number}: the record is cut off")));
+                };
+                return Some(Ok((record.into(), number)));
             } else if !is_notice(line) {
                 return Some(Ok((line.into(), number)));
             }
         }
     })
+}
+
+/// Joins the lines that follow an opening brace into one record. Returns `None` if the closing brace is missing.
+fn join_indented_record<'a>(lines: impl Iterator<Item = (&'a str, usize)>) -> Option<String> {
+    let mut record = "{".to_owned();
+    for (line, _) in lines {
+        record.push_str(line);
+        if line == "}" {
+            return Some(record);
+        }
+    }
+    None
 }
 
 /// Returns how many records the console consumer says that it has printed, or 0.
@@ -71,7 +80,7 @@ fn is_notice(line: &str) -> bool {
         || (["Option --", "Warning: --"].iter().any(|start| line.starts_with(start)) && line.contains(" is deprecated"))
 }
 
-fn before_end_of_kcat(line: &str) -> Option<&str> {
+fn text_before_kcat_notice(line: &str) -> Option<&str> {
     let (start, notice) = line.rsplit_once(KCAT_END)?;
     let (topic, offset) = notice.split_once("] at offset ")?;
     (!topic.contains('"') && offset.trim_end_matches(": exiting").parse::<u64>().is_ok()).then_some(start)

@@ -86,24 +86,25 @@ pub(crate) fn write(
     }
 
     fs::create_dir_all(root).map_err(files::unwritable(root))?;
-    let earlier = entries(root)?;
-    if !replaces && !earlier.is_empty() {
+    let existing_paths = visible_paths(root)?;
+    if !replaces && !existing_paths.is_empty() {
         return Err(at(root)("the folder is not empty; --replace writes over an earlier export"));
     }
-    refuse_links(&earlier)?;
+    refuse_links(&existing_paths)?;
 
     let mut notes = Vec::new();
-    for folder in earlier.iter().filter(|folder| folder.is_dir()) {
+    for folder in existing_paths.iter().filter(|folder| folder.is_dir()) {
         notes.extend(describe_replacement(folder, folders.get(folder))?);
     }
-    earlier.iter().filter(|folder| is_exported(folder)).try_for_each(|folder| clear(folder))?;
+    for folder in existing_paths.iter().filter(|folder| is_exported(folder)) {
+        remove_exported_files(folder)?;
+    }
 
     for (folder, ScopeFolder { texts, .. }) in folders {
         fs::create_dir_all(&folder).map_err(files::unwritable(&folder))?;
-        texts
-            .iter()
-            .try_for_each(|(name, text)| fs::write(folder.join(name), text))
-            .map_err(files::unwritable(&folder))?;
+        for (name, text) in &texts {
+            fs::write(folder.join(name), text).map_err(files::unwritable(&folder))?;
+        }
     }
     Ok(notes)
 }
@@ -121,14 +122,14 @@ fn is_exported(folder: &Path) -> bool {
 }
 
 fn is_exported_file(file: &Path) -> bool {
-    file.ends_with(MANIFEST) || (type_of(file).is_some() && number_of(file).is_some())
+    file.ends_with(MANIFEST) || (type_of(file).is_some() && version_number_of(file).is_some())
 }
 
 fn describe_replacement(folder: &Path, new: Option<&ScopeFolder>) -> Result<Vec<String>, String> {
     let is_selected = new.is_some_and(|new| new.is_selected);
     let mut removed = Vec::new();
     let mut changed = Vec::new();
-    for file in entries(folder)?.iter().filter(|file| is_exported_file(file)) {
+    for file in visible_paths(folder)?.iter().filter(|file| is_exported_file(file)) {
         let name = file.file_name().unwrap_or_default().display().to_string();
         match new.and_then(|new| new.texts.get(&name)) {
             None if is_exported(folder) => removed.push(file.display().to_string()),
@@ -147,13 +148,14 @@ fn describe_replacement(folder: &Path, new: Option<&ScopeFolder>) -> Result<Vec<
 /// A checkout may have links that lead out of the folder: to a file that an export would replace, or to a secret that
 /// an error would quote.
 fn refuse_links(top: &BTreeSet<PathBuf>) -> Result<(), String> {
-    let below = top.iter().filter(|path| path.is_dir()).map(|folder| entries(folder)).collect::<Result<Vec<_>, _>>()?;
+    let below =
+        top.iter().filter(|path| path.is_dir()).map(|folder| visible_paths(folder)).collect::<Result<Vec<_>, _>>()?;
     let link = top.iter().chain(below.iter().flatten()).find(|path| path.is_symlink());
     link.map_or(Ok(()), |link| Err(at(link)("a folder of schemas has no symbolic link")))
 }
 
-fn clear(folder: &Path) -> Result<(), String> {
-    for file in entries(folder)?.iter().filter(|file| is_exported_file(file)) {
+fn remove_exported_files(folder: &Path) -> Result<(), String> {
+    for file in visible_paths(folder)?.iter().filter(|file| is_exported_file(file)) {
         fs::remove_file(file).map_err(at(file))?;
     }
     if fs::read_dir(folder).map_err(at(folder))?.next().is_none() {
@@ -162,7 +164,8 @@ fn clear(folder: &Path) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the names and texts of the files of a scope.
+/// Returns the name and text of each file in the folder of a scope: one schema file for each version, and a manifest
+/// with everything else.
 fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, String)>, String> {
     let kinds = [SettingKind::Context, SettingKind::Associations, SettingKind::Config, SettingKind::Mode];
     let mut manifest = Manifest {
@@ -180,16 +183,14 @@ fn files_of(inventory: &Inventory, scope: &Subject) -> Result<Vec<(String, Strin
     for (key, version) in inventory.versions_of(scope) {
         let StoredVersion { id, guid, deleted, state, content } = version.clone();
         let Content { schema_type, references, metadata, rule_set, schema } = content;
-        let known = EXTENSIONS.into_iter().find(|(name, _)| *name == schema_type);
-        let (_, extension) = known.ok_or_else(|| format!("{key} has the unknown type {schema_type}"))?;
+        let known_type = EXTENSIONS.into_iter().find(|(name, _)| *name == schema_type);
+        let (_, extension) = known_type.ok_or_else(|| format!("{key} has the unknown type {schema_type}"))?;
         let is_json = serde_json::from_str::<serde::de::IgnoredAny>(&schema).is_ok();
-        texts.push((
-            format!("v{}.{extension}", key.number),
-            if is_json { indented(&schema) } else { schema.to_string() },
-        ));
-        manifest
-            .versions
-            .insert(key.number, VersionDetails { id: Some(id), guid, deleted, state, references, metadata, rule_set });
+        let text = if is_json { indented(&schema) } else { schema.to_string() };
+        texts.push((format!("v{}.{extension}", key.number), text));
+
+        let details = VersionDetails { id: Some(id), guid, deleted, state, references, metadata, rule_set };
+        manifest.versions.insert(key.number, details);
     }
 
     texts.push((MANIFEST.to_owned(), format!("{:#}\n", json!(manifest))));
@@ -207,7 +208,7 @@ fn folder_name(scope: &Subject) -> String {
 pub(crate) fn read(root: &Path, ids: FolderIds) -> Result<Inventory, String> {
     let mut inventory = Inventory::default();
     let mut seen = BTreeSet::new();
-    let top = entries(root)?;
+    let top = visible_paths(root)?;
     refuse_links(&top)?;
     for path in top {
         if path.is_dir() {
@@ -243,9 +244,12 @@ fn read_manifest(path: &Path) -> Result<Manifest, String> {
     Ok(manifest)
 }
 
+/// Adds the folder of one subject or context to the inventory, and returns its scope. Each file such as `v1.avsc` has
+/// the text of a version, and the manifest has everything else.
 fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Result<Subject, String> {
-    let path = folder.join(MANIFEST);
-    let Manifest { subject, highest_id, first_id, settings, mut versions, entries: listed } = read_manifest(&path)?;
+    let manifest_path = folder.join(MANIFEST);
+    let Manifest { subject, highest_id, first_id, settings, mut versions, entries: entries_by_kind } =
+        read_manifest(&manifest_path)?;
     let scope =
         Subject::parse(&subject.unwrap_or_else(|| folder.file_name().unwrap_or_default().display().to_string()));
 
@@ -253,30 +257,22 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
     if let Some(id) = highest_id {
         inventory.raise(scope.context(), id);
     }
-    settings.into_iter().try_for_each(|(kind, value)| inventory.set(kind, scope.clone(), value)).map_err(at(&path))?;
-    for (kind, of_kind) in listed {
-        for (name, value) in of_kind {
+    for (kind, value) in settings {
+        inventory.set(kind, scope.clone(), value).map_err(at(&manifest_path))?;
+    }
+    for (kind, entries_by_name) in entries_by_kind {
+        for (name, value) in entries_by_name {
             let key = EntryKey::new(kind, &scope, name);
-            inventory.entries.insert(key.clone(), entries::checked(&key, value).map_err(at(&path))?);
+            inventory.entries.insert(key.clone(), entries::checked(&key, value).map_err(at(&manifest_path))?);
         }
     }
 
-    for file in entries(folder)?.iter().filter(|file| **file != path) {
-        if file.is_dir() {
-            return Err(at(file)(format!("the folder of a subject has no folders; {OTHER_LAYOUT}")));
-        }
-        let number = match number_of(file) {
-            _ if file.as_os_str().as_encoded_bytes().ends_with(b"~") => continue,
-            Some(number) => number,
-            None if is_schema(file) => {
-                return Err(at(file)(format!("name the file by its version, as in v1.avsc; {OTHER_LAYOUT}")));
-            }
-            None => continue,
-        };
+    for file in visible_paths(folder)?.iter().filter(|file| **file != manifest_path) {
+        let Some(number) = check_version_file(file)? else { continue };
 
         let (schema_type, text) = match (ids, type_of(file)) {
-            (FolderIds::Unused(read), _) => read(file)?,
-            (FolderIds::Required, Some(known)) => (known, files::read(file)?),
+            (FolderIds::Unused(read_schema), _) => read_schema(file)?,
+            (FolderIds::Required, Some(schema_type)) => (schema_type, files::read(file)?),
             (FolderIds::Required, None) => return Err(at(file)("a version ends in .avsc, .proto or .json")),
         };
         let VersionDetails { id, guid, deleted, state, references, metadata, rule_set } =
@@ -284,7 +280,7 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
         let id = match (id, ids) {
             (Some(id), _) => id,
             (None, FolderIds::Unused(_)) => 0,
-            (None, FolderIds::Required) => return Err(at(&path)(format!("version {number} has no id"))),
+            (None, FolderIds::Required) => return Err(at(&manifest_path)(format!("version {number} has no id"))),
         };
 
         let content =
@@ -296,9 +292,26 @@ fn read_scope(inventory: &mut Inventory, folder: &Path, ids: FolderIds) -> Resul
     }
 
     if let Some(number) = versions.keys().next() {
-        return Err(at(&path)(format!("version {number} has no file")));
+        return Err(at(&manifest_path)(format!("version {number} has no file")));
     }
     Ok(scope)
+}
+
+/// Returns the number of the version that a file holds, or `None` if the file is to be ignored, like an editor's
+/// backup. Fails for a folder, and for a schema that is not named by its version.
+fn check_version_file(file: &Path) -> Result<Option<u32>, String> {
+    if file.is_dir() {
+        return Err(at(file)(format!("the folder of a subject has no folders; {OTHER_LAYOUT}")));
+    }
+    if file.as_os_str().as_encoded_bytes().ends_with(b"~") {
+        return Ok(None);
+    }
+
+    let number = version_number_of(file);
+    if number.is_none() && is_schema(file) {
+        return Err(at(file)(format!("name the file by its version, as in v1.avsc; {OTHER_LAYOUT}")));
+    }
+    Ok(number)
 }
 
 fn type_of(file: &Path) -> Option<&'static str> {
@@ -311,12 +324,12 @@ fn is_schema(file: &Path) -> bool {
     EXTENSIONS.iter().map(|(_, known)| known).chain(&["avdl", "avpr", "avro"]).any(is_known)
 }
 
-fn number_of(file: &Path) -> Option<u32> {
+fn version_number_of(file: &Path) -> Option<u32> {
     file.file_stem()?.to_str()?.strip_prefix('v')?.parse().ok()
 }
 
 /// Returns what a folder has, without hidden entries such as `.git`.
-fn entries(folder: &Path) -> Result<BTreeSet<PathBuf>, String> {
+fn visible_paths(folder: &Path) -> Result<BTreeSet<PathBuf>, String> {
     let all: Vec<_> = fs::read_dir(folder).and_then(Iterator::collect).map_err(at(folder))?;
     Ok(all
         .iter()

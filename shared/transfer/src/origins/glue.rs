@@ -32,24 +32,32 @@ pub(crate) async fn read(
     Ok((inventory, uuids))
 }
 
+/// Reads one schema of Glue as a subject, with its compatibility level and its available versions. Returns that subject
+/// as an inventory in which every id is still 0, and Glue's UUID of each version.
 async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str) -> Result<(Inventory, Uuids), Error> {
     let request = json!({ "SchemaId": { "RegistryName": registry, "SchemaName": name } });
     let schema = glue.call("AWSGlue.GetSchema", &request).await?;
     let subject = Subject::parse(&format!("{name}{suffix}"));
-    let mut part = Inventory::default();
+    let mut inventory = Inventory::default();
     let mut uuids = Uuids::new();
 
-    part.leave_out("descriptions", usize::from(schema["Description"].as_str().is_some_and(|text| !text.is_empty())));
+    let has_description = schema["Description"].as_str().is_some_and(|text| !text.is_empty());
+    inventory.leave_out("descriptions", usize::from(has_description));
     match member::<&str>(&schema, "Compatibility")? {
-        "DISABLED" => part.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,
+        "DISABLED" => inventory.set(SettingKind::Mode, subject.clone(), json!("READONLY"))?,
         level => {
-            part.set(SettingKind::Config, subject.clone(), json!({ LEVEL: level.replace("_ALL", "_TRANSITIVE") }))?;
-            if let Some(first) =
-                schema["SchemaCheckpoint"].as_u64().filter(|&first| first > 1 && level.ends_with("_ALL"))
+            inventory.set(
+                SettingKind::Config,
+                subject.clone(),
+                json!({ LEVEL: level.replace("_ALL", "_TRANSITIVE") }),
+            )?;
+            if let Some(checkpoint) = schema["SchemaCheckpoint"].as_u64()
+                && checkpoint > 1
+                && level.ends_with("_ALL")
             {
-                part.leave_out("checkpoints", 1);
-                part.notes.insert(format!(
-                    "{subject}: Glue compares new versions only with those from {first} on, and registrar with all of them"
+                inventory.leave_out("checkpoints", 1);
+                inventory.notes.insert(format!(
+                    "{subject}: Glue compares new versions only with those from {checkpoint} on, and registrar with all of them"
                 ));
             }
         }
@@ -58,8 +66,8 @@ async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str)
     for entry in list(glue, "AWSGlue.ListSchemaVersions", request).await? {
         let key = VersionKey::new(&subject, member(&entry, "VersionNumber")?);
         if entry["Status"] != "AVAILABLE" {
-            part.notes.insert(format!("{key} is left out: its status is {}", entry["Status"]));
-            part.leave_out("versions that are not AVAILABLE", 1);
+            inventory.notes.insert(format!("{key} is left out: its status is {}", entry["Status"]));
+            inventory.leave_out("versions that are not AVAILABLE", 1);
             continue;
         }
 
@@ -70,13 +78,13 @@ async fn read_schema(glue: &AwsReader, registry: &str, name: &str, suffix: &str)
             schema: member(&version, "SchemaDefinition")?,
             ..Content::default()
         };
-        part.insert(
+        inventory.insert(
             key.clone(),
             StoredVersion { id: 0, guid: None, deleted: false, state: StoredState::default(), content },
         );
         uuids.insert(key, uuid);
     }
-    Ok((part, uuids))
+    Ok((inventory, uuids))
 }
 
 async fn list(glue: &AwsReader, target: &str, mut request: Value) -> Result<Vec<Value>, Error> {

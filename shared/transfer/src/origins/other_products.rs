@@ -71,49 +71,58 @@ impl ContextsByPath {
     }
 }
 
-/// A registry may add `confluent:version` to each version that it shows, or give one id to texts that differ in `doc`.
-/// What it shows for the id is what consumers get, so the versions take that.
+/// Corrects each version to the content that the registry returns for its id, since that is what consumers get.
+///
+/// The two can differ in other products. A registry may add the property `confluent:version` to each version that it
+/// shows, or give one id to texts that differ in `doc`.
 pub(super) async fn take_contents_of_ids(api: &Api, inventory: &mut Inventory) -> Result<(), Error> {
-    let mut contents = BTreeMap::new();
-    let mut doubtful = BTreeSet::new();
-    for (key, version) in &inventory.versions {
-        let id = (key.subject.context().clone(), version.id);
-        let differs = *contents.entry(id.clone()).or_insert(&version.content) != &version.content;
-        // A guid covers the metadata, so it shows that the property was registered.
-        if differs || (has_version(&version.content) && version.content.guid().ok() != version.guid) {
-            doubtful.insert(id);
-        }
-    }
-
+    let doubtful_ids = ids_with_doubtful_content(inventory);
     let read = async |(context, id): (ContextName, u32)| {
-        let found = api.find(by_id(&context, id, false).whole()).await?;
+        let response = api.find(by_id(&context, id, false).whole()).await?;
         let content =
-            found.map(Content::answered).transpose().map_err(|error| api.fault(&format!("id {id}: {error}")))?;
+            response.map(Content::answered).transpose().map_err(|error| api.fault(&format!("id {id}: {error}")))?;
         Ok(content.map(|content| ((context, id), content)))
     };
-    let mut of_ids: BTreeMap<_, _> =
-        api.workers.each("reading ids", doubtful, read).await?.into_iter().flatten().collect();
-    of_ids.values_mut().for_each(Content::tidy);
+    let mut contents_by_id: BTreeMap<_, _> =
+        api.workers.each("reading ids", doubtful_ids, read).await?.into_iter().flatten().collect();
+    contents_by_id.values_mut().for_each(Content::tidy);
 
     for (key, version) in &mut inventory.versions {
-        let Some(of_id) = of_ids.get(&(key.subject.context().clone(), version.id)) else { continue };
-        let own = &mut version.content;
-        if has_version(own) && !has_version(of_id) {
-            remove_version(own);
+        let Some(id_content) = contents_by_id.get(&(key.subject.context().clone(), version.id)) else { continue };
+        let version_content = &mut version.content;
+        if has_version_property(version_content) && !has_version_property(id_content) {
+            remove_version_property(version_content);
         }
-        if own.schema != of_id.schema && without_docs(own).is_some_and(|text| Some(text) == without_docs(of_id)) {
-            own.schema.clone_from(&of_id.schema);
+        if version_content.schema != id_content.schema
+            && without_docs(version_content).is_some_and(|text| Some(text) == without_docs(id_content))
+        {
+            version_content.schema.clone_from(&id_content.schema);
             inventory.notes.insert(format!("{key} gets the `doc` that the source shows for its id {}", version.id));
         }
     }
     Ok(())
 }
 
-fn has_version(content: &Content) -> bool {
+/// Returns the ids whose versions differ in content, or have a `confluent:version` that the registry may have added.
+fn ids_with_doubtful_content(inventory: &Inventory) -> BTreeSet<(ContextName, u32)> {
+    let mut first_contents = BTreeMap::new();
+    let mut ids = BTreeSet::new();
+    for (key, version) in &inventory.versions {
+        let id = (key.subject.context().clone(), version.id);
+        let differs = *first_contents.entry(id.clone()).or_insert(&version.content) != &version.content;
+        // A guid covers the metadata, so a matching one shows that the property was registered.
+        if differs || (has_version_property(&version.content) && version.content.guid().ok() != version.guid) {
+            ids.insert(id);
+        }
+    }
+    ids
+}
+
+fn has_version_property(content: &Content) -> bool {
     content.metadata.as_ref().is_some_and(|metadata| metadata.pointer(VERSION_PROPERTY).is_some())
 }
 
-fn remove_version(content: &mut Content) {
+fn remove_version_property(content: &mut Content) {
     if let Some(properties) = content.metadata.as_mut().and_then(|metadata| metadata["properties"].as_object_mut()) {
         properties.remove("confluent:version");
     }

@@ -42,12 +42,16 @@ pub(crate) async fn read(api: &Api, extra_scopes: &BTreeSet<Subject>) -> Result<
     Box::pin(read_without(api, extra_scopes, &|_| false, ReadOptions::default())).await
 }
 
-/// Reads everything but the skipped scopes, which the registry may fail to answer.
+/// Reads all versions, settings and highest ids of a registry, except for the scopes that `skips` names.
+///
+/// It first collects the scopes, which are subjects and contexts, from the registry's lists, and then reads each scope.
+/// One of those lists is the catalog, which only a registrar has. Without it, the quirks of other products are
+/// corrected too.
 pub(crate) async fn read_without(
     api: &Api,
     extra_scopes: &BTreeSet<Subject>,
     skips: &dyn Fn(&Subject) -> bool,
-    reading: ReadOptions<'_>,
+    options: ReadOptions<'_>,
 ) -> Result<Inventory, Error> {
     let names = api.list(calls::subjects().flag("deleted", true)).await?;
     let names = names.ok_or_else(|| api.fault("GET /subjects is unknown; check the URL"))?;
@@ -55,17 +59,18 @@ pub(crate) async fn read_without(
 
     let mut inventory = Inventory::default();
     let catalog =
-        if reading.skips_catalog { None } else { read_catalog(api, reading.with_history, &mut inventory).await? };
-    let (mut listed, aliases) = match listed_schemas(api, catalog.is_none(), reading.share_texts_with).await {
+        if options.skips_catalog { None } else { read_catalog(api, options.with_history, &mut inventory).await? };
+    let tolerates_damage = options.goes_past_damage && catalog.is_some();
+    let (mut listed, aliases) = match listed_schemas(api, catalog.is_none(), options.share_texts_with).await {
         // The catalog has the aliases, and each subject is then read by itself.
-        Err(error) if reading.goes_past_damage && catalog.is_some() && is_damage(&error) => Default::default(),
+        Err(error) if tolerates_damage && is_damage(&error) => Default::default(),
         listed => listed?,
     };
     inventory.highest_ids.clone_from(&listed.inventory.highest_ids);
     inventory.notes.append(&mut listed.inventory.notes);
 
-    let has_contexts = !reading.is_one_context && read_contexts(api, &mut inventory).await?;
-    let by_path = match catalog {
+    let has_contexts = !options.is_one_context && read_contexts(api, &mut inventory).await?;
+    let contexts_by_path = match catalog {
         Some(_) => ContextsByPath::default(),
         None => ContextsByPath::find(api, &subjects, &inventory).await?,
     };
@@ -75,60 +80,70 @@ pub(crate) async fn read_without(
     scopes.extend(catalog.iter().flat_map(|catalog| catalog.configured.iter().chain(catalog.versions.keys()).cloned()));
     scopes.extend(scopes.iter().map(|scope| scope_of(scope.context())).collect::<BTreeSet<_>>());
     inventory.skipped = scopes.extract_if(.., |scope| skips(scope)).collect();
-    scopes.retain(|scope| !by_path.unqualified.contains(scope));
+    scopes.retain(|scope| !contexts_by_path.unqualified.contains(scope));
 
-    let known = ListedFacts {
+    let facts = ListedFacts {
         subjects: &subjects,
         listed: &listed,
         has_guids: listed.inventory.has_guids(),
         catalog: if scopes.len() > FEW_SCOPES { catalog.as_ref() } else { None },
     };
-    let read = async |scope| match read_scope(api, scope, &known).await {
-        Err(error) if reading.goes_past_damage && catalog.is_some() && is_damage(&error) => {
-            Ok(Err((scope.clone(), error.to_string())))
-        }
-        part => part.map(Ok),
-    };
-    for part in api.workers.each("reading", &scopes, read).await? {
-        let part = match part {
-            Ok(part) => part,
-            Err((subject, why)) => {
-                inventory.damaged.insert(subject, why);
-                continue;
-            }
-        };
-        inventory.settings.extend(part.settings);
-        inventory.notes.extend(part.note);
-        inventory.unknown_members.extend(part.unknown_members);
-        for (key, version) in part.versions {
-            inventory.insert(key, version);
-        }
-    }
+    read_scopes(api, &scopes, &facts, tolerates_damage, &mut inventory).await?;
     inventory.first_id = catalog.as_ref().and_then(|catalog| catalog.first_id);
     inventory.catalog = catalog;
 
     // Apicurio lists a context, but takes `:.__GLOBAL:` for the name of a subject.
     server_settings::read_top(api, &mut inventory, has_contexts && !api.is_apicurio()).await?;
-    server_settings::drop_inherited_modes(&mut inventory);
-    if api.is_apicurio() {
-        server_settings::drop_inherited_none(&mut inventory);
-    }
-    if !by_path.unqualified.is_empty() {
-        server_settings::drop_context_defaults(api, &mut inventory).await?;
-    }
+    drop_inherited_settings(api, &contexts_by_path, &mut inventory).await?;
 
-    if !reading.is_one_context {
-        read_associations(api, &mut inventory, reading.with_history).await?;
+    if !options.is_one_context {
+        read_associations(api, &mut inventory, options.with_history).await?;
     }
-    read_highest_ids(api, &by_path, &mut inventory).await?;
+    read_highest_ids(api, &contexts_by_path, &mut inventory).await?;
     if let Some(first_id @ 2..) = inventory.first_id {
         inventory.raise(&ContextName::default_context(), first_id - 1);
     }
     if inventory.catalog.is_none() {
         other_products::take_contents_of_ids(api, &mut inventory).await?;
-        by_path.read(api, skips, &mut inventory).await?;
+        contexts_by_path.read(api, skips, &mut inventory).await?;
     }
     Ok(inventory)
+}
+
+/// Adds the versions and settings of the scopes to the inventory. With `tolerates_damage`, a scope that the registry
+/// fails to show is recorded as damaged, and the read goes on.
+async fn read_scopes(
+    api: &Api,
+    scopes: &BTreeSet<Subject>,
+    facts: &ListedFacts<'_>,
+    tolerates_damage: bool,
+    inventory: &mut Inventory,
+) -> Result<(), Error> {
+    let read = async |scope| match read_scope(api, scope, facts).await {
+        Err(error) if tolerates_damage && is_damage(&error) => Ok(Err((scope.clone(), error.to_string()))),
+        result => result.map(Ok),
+    };
+    for outcome in api.workers.each("reading", scopes, read).await? {
+        match outcome {
+            Ok(contents) => contents.add_to(inventory),
+            Err((subject, reason)) => {
+                inventory.damaged.insert(subject, reason);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Drops the settings that a registry shows as a scope's own, although the scope only inherits them.
+async fn drop_inherited_settings(api: &Api, by_path: &ContextsByPath, inventory: &mut Inventory) -> Result<(), Error> {
+    server_settings::drop_inherited_modes(inventory);
+    if api.is_apicurio() {
+        server_settings::drop_inherited_none(inventory);
+    }
+    if !by_path.unqualified.is_empty() {
+        server_settings::drop_context_defaults(api, inventory).await?;
+    }
+    Ok(())
 }
 
 /// A registrar responds with 500 where the items of a subject contradict each other, or lists what it then does not
@@ -226,6 +241,17 @@ struct ScopeContents {
     unknown_members: BTreeMap<Subject, Vec<String>>,
 }
 
+impl ScopeContents {
+    fn add_to(self, inventory: &mut Inventory) {
+        inventory.settings.extend(self.settings);
+        inventory.notes.extend(self.note);
+        inventory.unknown_members.extend(self.unknown_members);
+        for (key, version) in self.versions {
+            inventory.insert(key, version);
+        }
+    }
+}
+
 /// Reads one subject, of which `listed` has what `GET /schemas` shows.
 pub(super) async fn read_subject(api: &Api, subject: &Subject, listed: &SchemaList) -> Result<Inventory, Error> {
     let known =
@@ -251,48 +277,53 @@ async fn read_scope(api: &Api, scope: &Subject, known: &ListedFacts<'_>) -> Resu
     Ok(ScopeContents { settings, versions, note: part.notes.pop_first(), unknown_members: part.unknown_members })
 }
 
+/// Sets `inventory.versions` to the versions of one scope. It uses those that `GET /schemas` has listed if the catalog
+/// or the subject's list of version numbers confirms them. Otherwise it reads each version by itself.
 async fn read_versions_of_scope(
     api: &Api,
     scope: &Subject,
-    known: &ListedFacts<'_>,
-    part: &mut Inventory,
+    facts: &ListedFacts<'_>,
+    inventory: &mut Inventory,
 ) -> Result<(), Error> {
-    let is_listed = known.subjects.contains(scope);
-    part.versions = known.listed.versions_of(scope);
-    if scope.is_context() || part.is_alias(scope) {
+    let is_in_subject_list = facts.subjects.contains(scope);
+    inventory.versions = facts.listed.versions_of(scope);
+
+    // The path of an alias or of an empty name leads elsewhere, so only the list of schemas shows its versions.
+    if scope.is_context() || inventory.is_alias(scope) {
         // A list without guids is of a registry that does not mark soft-deleted versions in it.
-        if is_listed && part.versions.values().all(|version| version.guid.is_none()) {
+        if is_in_subject_list && inventory.versions.values().all(|version| version.guid.is_none()) {
             return Err(api.inconsistency(&format!(
                 "an alias or an empty name hides the versions of {}; import a topic dump",
                 shown(scope)
             )));
         }
-        part.versions = known.listed.hidden_versions(api, scope).await?;
+        inventory.versions = facts.listed.hidden_versions(api, scope).await?;
         return Ok(());
     }
 
     // A list is trusted only where it says which versions are soft-deleted.
-    let has_delete_marks = !known.listed.without_delete_marks.contains(scope);
-    part.versions.retain(|_, version| has_delete_marks && version.guid.is_some());
-    let numbers: Vec<_> = part.versions.keys().map(|key| key.number).collect();
-    let count = known.catalog.map(|all| all.versions.get(scope).copied().unwrap_or(0));
-    if count == Some(numbers.len() as u64) && is_listed != numbers.is_empty() {
+    let has_delete_marks = !facts.listed.without_delete_marks.contains(scope);
+    inventory.versions.retain(|_, version| has_delete_marks && version.guid.is_some());
+    let numbers: Vec<_> = inventory.versions.keys().map(|key| key.number).collect();
+    let catalog_count = facts.catalog.map(|catalog| catalog.versions.get(scope).copied().unwrap_or(0));
+    let has_versions = !numbers.is_empty();
+    if catalog_count == Some(numbers.len() as u64) && is_in_subject_list == has_versions {
         return Ok(());
     }
     if numbers.is_empty() || api.find(all_versions(scope)).await? != Some(numbers) {
-        part.versions = read_versions(api, scope).await?;
+        inventory.versions = read_versions(api, scope).await?;
     }
 
-    if is_listed && part.versions.is_empty() {
+    if is_in_subject_list && inventory.versions.is_empty() {
         // Karapace lists a subject from its first configuration on. Apicurio hides the versions of a soft-deleted
         // subject.
-        if known.has_guids || known.listed.inventory.has_versions(scope) || api.is_apicurio() {
+        if facts.has_guids || facts.listed.inventory.has_versions(scope) || api.is_apicurio() {
             let why = "is listed and shows no version; try again, skip it, or import a topic dump";
             return Err(api.inconsistency(&format!("{scope} {why}")));
         }
-        part.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
+        inventory.notes.insert(format!("{scope} is listed without versions, so only its settings are copied"));
     }
-    server_settings::drop_unset_level(api, scope, part).await
+    server_settings::drop_unset_level(api, scope, inventory).await
 }
 
 async fn read_versions(api: &Api, subject: &Subject) -> Result<BTreeMap<VersionKey, StoredVersion>, Error> {

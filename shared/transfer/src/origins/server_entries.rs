@@ -15,7 +15,10 @@ pub(crate) const SKIPPED_DEKS: &str = "DEKs of skipped subjects";
 
 type Entries = Vec<(EntryKey, Value)>;
 
-/// Adds the entries of a source. `complete` adds keys, policy and histories.
+/// Adds the KEKs, DEKs, content rules and drafts of a source to its inventory, and counts what is not copied.
+///
+/// If the caller may not read the keys or rules, that is only noted. With `complete` it is an error, and times and
+/// authors are read too.
 pub(crate) async fn read_source(
     api: &Api,
     inventory: &mut Inventory,
@@ -39,7 +42,7 @@ pub(crate) async fn read_source(
             inventory.reservations.insert("the keys of encrypted fields could not be read");
             inventory.notes.insert(format!("not copied: KEKs and DEKs, if there are any: {failure}"));
         }
-        read => read?,
+        result => result?,
     }
 
     let has_rules = match read_rules(api, inventory).await {
@@ -47,23 +50,23 @@ pub(crate) async fn read_source(
             inventory.notes.insert(format!("not copied: content rules, if there are any: {failure}"));
             false
         }
-        read => read?,
+        result => result?,
     };
 
-    let mut drafted = match &inventory.catalog {
+    let mut subjects_with_drafts = match &inventory.catalog {
         Some(catalog) => catalog.drafted.clone(),
         // An earlier registrar has rules and drafts, and no catalog.
         None if has_rules => inventory.scopes().into_iter().filter(|scope| !scope.is_context()).collect(),
         None => BTreeSet::new(),
     };
-    drafted.retain(|subject| !skips(subject));
-    read_drafts(api, inventory, &drafted, complete).await?;
+    subjects_with_drafts.retain(|subject| !skips(subject));
+    read_drafts(api, inventory, &subjects_with_drafts, complete).await?;
 
     if complete {
         read_histories(inventory);
     }
     note_inheritance(api, inventory).await?;
-    count_the_rest(api, inventory, complete).await
+    count_uncopied_data(api, inventory, complete).await
 }
 
 /// The same configurations protect less on a server that lacks this setting.
@@ -142,14 +145,16 @@ fn entry(key: EntryKey, response: &Value, names: &[&str], with_history: bool) ->
     sorted(key, value)
 }
 
+/// Adds all KEKs to the inventory, and the DEKs of each subject that is not skipped. Soft-deleted keys are included,
+/// and `with_history` adds their times and authors.
 pub(crate) async fn read_key_registry(
     api: &Api,
     inventory: &mut Inventory,
     skips: &dyn Fn(&Subject) -> bool,
     with_history: bool,
 ) -> Result<(), Error> {
-    let names = api.list(calls::keks().flag("deleted", true)).await?.unwrap_or_default();
-    let read = async |name: &String| {
+    let kek_names = api.list(calls::keks().flag("deleted", true)).await?.unwrap_or_default();
+    let read_kek_and_subjects = async |name: &String| {
         let response: Value = api.call(key_registry::kek(name).flag("deleted", true).read_as()).await?;
         let subjects = api.list(key_registry::dek_subjects(name).flag("deleted", true)).await?;
         let key = EntryKey::of_registry(EntryKind::Kek, name);
@@ -157,17 +162,18 @@ pub(crate) async fn read_key_registry(
         Ok((kek, subjects.unwrap_or_default()))
     };
 
-    let mut deks = Vec::new();
-    for ((key, kek), subjects) in api.workers.each("KEKs", &names, read).await? {
-        let (skipped, wanted): (Vec<_>, Vec<_>) = subjects.into_iter().partition(|name| skips(&Subject::parse(name)));
-        inventory.leave_out(SKIPPED_DEKS, skipped.len());
-        deks.extend(wanted.into_iter().map(|subject| (key.name.clone(), subject)));
+    let mut kek_subject_pairs = Vec::new();
+    for ((key, kek), subjects) in api.workers.each("KEKs", &kek_names, read_kek_and_subjects).await? {
+        let (skipped_subjects, copied_subjects): (Vec<_>, Vec<_>) =
+            subjects.into_iter().partition(|name| skips(&Subject::parse(name)));
+        inventory.leave_out(SKIPPED_DEKS, skipped_subjects.len());
+        kek_subject_pairs.extend(copied_subjects.into_iter().map(|subject| (key.name.clone(), subject)));
         inventory.entries.insert(key, kek);
     }
 
-    let read =
+    let read_dek_versions =
         async |(kek, subject): (String, String)| Ok((read_deks(api, &kek, &subject, with_history).await?, subject));
-    for (versions, subject) in api.workers.each("DEKs", deks, read).await? {
+    for (versions, subject) in api.workers.each("DEKs", kek_subject_pairs, read_dek_versions).await? {
         if versions.is_empty() {
             inventory.leave_out(&format!("DEKs of {subject}, which an alias hides"), 1);
         }
@@ -246,19 +252,24 @@ const GRANTS: &str = "grants and custom policies (see --complete)";
 /// What nobody expects in a copy of single subjects.
 pub(crate) const OF_WHOLE_REGISTRY: [&str; 3] = [AUDIT_EVENTS, API_KEYS, GRANTS];
 
-async fn count_the_rest(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
+/// Records in the inventory what the source has and a copy will lack, so that the user is told: exporters, audit events
+/// and hidden subjects. Unless the copy is `complete`, it also lacks authors, API keys and the policy.
+async fn count_uncopied_data(api: &Api, inventory: &mut Inventory, complete: bool) -> Result<(), Error> {
     let exporters = api.find_if_supported(Call::<Value>::new(Method::GET, "/exporters", None)).await;
     match exporters {
         Ok(list) => inventory.leave_out("exporters", list.as_ref().and_then(Value::as_array).map_or(0, Vec::len)),
-        Err(failure) => drop(inventory.notes.insert(format!("not copied: exporters, if there are any: {failure}"))),
+        Err(failure) => {
+            inventory.notes.insert(format!("not copied: exporters, if there are any: {failure}"));
+        }
     }
     if inventory.left_out.contains_key("exporters") && inventory.catalog.is_some() {
         inventory.notes.insert("not copied: the records of which clients use which schemas".to_owned());
     }
 
+    // Only a registrar has a catalog with counts. It is put back below, after the inventory has been changed.
     let Some(catalog) = inventory.catalog.take() else {
-        let timed = inventory.versions.values().filter(|version| version.guid.is_some()).count();
-        inventory.leave_out("times of versions", timed);
+        let versions_with_time = inventory.versions.values().filter(|version| version.guid.is_some()).count();
+        inventory.leave_out("times of versions", versions_with_time);
         let hint =
             "this registry lists neither hidden subjects nor those that have only settings; --also names the latter";
         inventory.notes.insert(hint.to_owned());

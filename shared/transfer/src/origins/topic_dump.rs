@@ -13,49 +13,57 @@ use std::collections::BTreeSet;
 
 const NO_KEY: &str = "the line has no key with `keytype`; print the topic with its keys (print.key=true)";
 
+/// Replays a dump of the `_schemas` topic, and returns the state of the registry after its last record.
+///
+/// Redpanda's writers put the offset that they expect into the key, as `seq`. A record at another offset has lost a
+/// race with another writer, and is ignored.
 pub(crate) fn read(text: &str) -> Result<Inventory, String> {
     // A line that is cut after its separator would count as a tombstone.
     if !text.is_empty() && !text.ends_with(['\n', '}']) && !text.ends_with("null") {
         return Err("the last line is cut off".to_owned());
     }
-    let mut inventory = Inventory::default();
-    let mut replayed = 0;
-    let mut ignored = 0;
+
     // The key registry has a topic of its own.
-    inventory.hides_keks = true;
+    let mut inventory = Inventory { hides_keks: true, ..Inventory::default() };
+
+    let mut replayed_count = 0;
+    let mut ignored_count = 0;
     let mut offsets = Vec::new();
-    let mut signs = KarapaceSigns::default();
+    let mut karapace_signs = KarapaceSigns::default();
     for record in records(text) {
         let (line, number) = record?;
         let at_line = |why| format!("line {number}: {why}: {}", quoted(&line));
         let record = TopicRecord::parse(&marked(&line)).map_err(at_line)?;
         offsets.extend(record.offset);
-        signs.add(record.has_karapaces_order(), &record.value);
+        karapace_signs.add(record.has_karapaces_order(), &record.value);
         if record.has_lost_a_race().map_err(at_line)? {
-            ignored += 1;
+            ignored_count += 1;
         } else {
             record.replay(&mut inventory).map_err(at_line)?;
-            replayed += 1;
+            replayed_count += 1;
         }
     }
-    inventory.is_karapace = signs.is_karapace();
+    inventory.is_karapace = karapace_signs.is_karapace();
 
-    let misplaced = format!("{ignored} records do not count, because their `seq` is not their offset");
-    if ignored > replayed {
-        return Err(format!("{misplaced}; dump the registry's own topic, not a copy"));
+    let ignored_note = format!("{ignored_count} records do not count, because their `seq` is not their offset");
+    if ignored_count > replayed_count {
+        return Err(format!("{ignored_note}; dump the registry's own topic, not a copy"));
     }
-    inventory.notes.extend((ignored > 0).then_some(misplaced));
+    if ignored_count > 0 {
+        inventory.notes.insert(ignored_note);
+    }
+
     note_offsets(&offsets, &mut inventory);
     inventory.leave_out(
         "records that the consumer has counted and the dump lacks",
-        announced(text).saturating_sub(replayed + ignored),
+        announced(text).saturating_sub(replayed_count + ignored_count),
     );
     if inventory.versions.is_empty() {
         inventory
             .notes
             .insert("warning: the dump leaves no version; a record without a value counts as a delete".to_owned());
     }
-    if replayed > 0 { Ok(inventory) } else { Err("the dump has no record".to_owned()) }
+    if replayed_count > 0 { Ok(inventory) } else { Err("the dump has no record".to_owned()) }
 }
 
 /// Says what the offsets show of lost or moved lines. Compaction leaves gaps too, so neither is an error.
@@ -115,6 +123,7 @@ impl TopicRecord {
         if self.key.get("seq").is_some() { Some(false) } else { self.has_type_last }
     }
 
+    /// Applies this record of the `_schemas` topic to the inventory. A null value is a tombstone.
     fn replay(&self, inventory: &mut Inventory) -> Result<(), String> {
         let Self { key, value, .. } = self;
         let key_type = key["keytype"].as_str().ok_or(NO_KEY)?;

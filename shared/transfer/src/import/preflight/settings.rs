@@ -1,6 +1,6 @@
 //! The part of a plan that writes and removes settings.
 
-use super::{CHANGED, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
+use super::{CHANGED_BY_OTHER_WRITER, ImportPlan, Preflight, TAKEN_OVER, agrees, scopes_around};
 use crate::config;
 use crate::finding::{Finding, FindingKind};
 use crate::import::evidence::{CopyDecision, Part};
@@ -12,95 +12,134 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 impl Preflight<'_> {
-    pub(super) fn plan_settings(&mut self, blocked: &BTreeSet<Subject>, plan: &mut ImportPlan) {
-        let mut foreign = self.target.subjects();
-        foreign.retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
-        let imported = scopes_around(self.source.subjects());
-        let foreign = scopes_around(foreign);
+    /// Adds each setting that differs between source and target to the plan, as a write or as a conflict. The
+    /// `blocked_subjects` have a conflict already, so their settings are not written.
+    pub(super) fn plan_settings(&mut self, blocked_subjects: &BTreeSet<Subject>, plan: &mut ImportPlan) {
+        let mut target_only_subjects = self.target.subjects();
+        target_only_subjects
+            .retain(|subject| !self.source.has_versions(subject) && subject.name() != reservation::SUBJECT);
+        let imported_scopes = scopes_around(self.source.subjects());
+        let scopes_of_target_only_subjects = scopes_around(target_only_subjects);
 
-        for key in self.source.settings.keys().chain(self.target.settings.keys()).collect::<BTreeSet<_>>() {
+        let setting_keys: BTreeSet<_> = self.source.settings.keys().chain(self.target.settings.keys()).collect();
+        for key in setting_keys {
             let (kind, scope) = key;
-            let needed = match kind {
-                _ if self.mapping.keeps(*kind, scope) => continue,
+            if self.mapping.keeps(*kind, scope) {
+                continue;
+            }
+            let needs_write = match kind {
                 SettingKind::Mode => self.needs_mode(scope),
-                _ => self.needs_setting(key, imported.contains(scope), plan),
+                _ => self.needs_setting(key, imported_scopes.contains(scope), plan),
             };
 
             let is_alias = *kind == SettingKind::Config && (self.source.is_alias(scope) || self.target.is_alias(scope));
             let finding_kind = if is_alias { FindingKind::Alias } else { FindingKind::Setting(*kind) };
-            let conflict = |why| Finding::new(finding_kind, scope, why);
-            let is_new = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
-            // The versions behind an alias that a watch has copied are in conflict until the watch has removed it.
-            let lifts_alias = self.copies_permanent_deletes && is_alias && !self.source.is_alias(scope);
+            let is_first_write = *kind != SettingKind::Context && !self.journal.knows(&Mark::setting(key, None));
 
-            match needed {
-                Err(why) => plan.conflicts.push(conflict(why)),
-                Ok(true) if is_new && foreign.contains(scope) => {
-                    plan.conflicts.push(conflict("it would hold for subjects that only the target has".to_owned()));
+            // An alias that a watch has copied keeps its subject in conflict, so its removal must not be blocked.
+            let removes_alias = self.copies_permanent_deletes && is_alias && !self.source.is_alias(scope);
+            let is_blocked = blocked_subjects.contains(scope) && !removes_alias;
+
+            match needs_write {
+                Err(reason) => plan.conflicts.push(Finding::new(finding_kind, scope, reason)),
+                Ok(true) if is_first_write && scopes_of_target_only_subjects.contains(scope) => {
+                    let reason = "it would hold for subjects that only the target has";
+                    plan.conflicts.push(Finding::new(finding_kind, scope, reason));
                 }
-                Ok(needed) if !needed || (blocked.contains(scope) && !lifts_alias) => {}
-                Ok(_) if *kind == SettingKind::Mode => plan.modes.push(scope.clone()),
-                Ok(_) => plan.settings.push(key.clone()),
+                Ok(true) if !is_blocked => match kind {
+                    SettingKind::Mode => plan.modes.push(scope.clone()),
+                    _ => plan.settings.push(key.clone()),
+                },
+                Ok(_) => {}
             }
         }
     }
 
+    /// Returns whether a scope must get the source's mode, or the reason why its mode is in conflict.
     fn needs_mode(&self, scope: &Subject) -> Result<bool, String> {
-        let own = self.target.own_mode(scope);
-        let Some(wanted) = self.source.own_mode(scope).filter(|wanted| own != Some(wanted)) else { return Ok(false) };
-        match if own == Some(IMPORT) && self.journal.holds(scope) { self.journal.old_mode(scope) } else { own } {
-            Some(found) if found != wanted && found != IMPORT => {
-                Err(format!("{wanted} on the source, {found} on the target"))
+        let current_mode = self.target.own_mode(scope);
+        let Some(source_mode) = self.source.own_mode(scope).filter(|source_mode| current_mode != Some(source_mode))
+        else {
+            return Ok(false);
+        };
+        let is_switched_by_import = current_mode == Some(IMPORT) && self.journal.holds(scope);
+        let mode_before_import = if is_switched_by_import { self.journal.old_mode(scope) } else { current_mode };
+        match mode_before_import {
+            Some(target_mode) if target_mode != source_mode && target_mode != IMPORT => {
+                Err(format!("{source_mode} on the source, {target_mode} on the target"))
             }
             _ if self.is_taken_over(scope) => Err(TAKEN_OVER.to_owned()),
-            _ if wanted == IMPORT && !self.may_import(scope) => {
+            _ if source_mode == IMPORT && !self.may_import(scope) => {
                 Err("IMPORT on the source, and the target has versions".to_owned())
             }
             _ => Ok(true),
         }
     }
 
-    /// `is_imported` says whether the scope holds for a subject of the source.
+    /// Returns whether a setting other than a mode must be written or removed on the target, or the reason why it is in
+    /// conflict. `is_imported` says whether the setting's scope applies to a subject of the source.
+    ///
+    /// The journal has a mark of each value that this import expects on the target. No other value is overwritten.
     fn needs_setting(&mut self, key: &SettingKey, is_imported: bool, plan: &mut ImportPlan) -> Result<bool, String> {
         let (kind, scope) = key;
-        let wanted = self.source.settings.get(key);
-        let found = self.target.settings.get(key);
-        let mark = Mark::setting(key, found);
-        // A default that is set at the top level hides `:.__GLOBAL:`, so it is written.
-        let hides = scope.context().is_default()
-            && self
-                .source
-                .setting(*kind, &scope_of(&ContextName::global()))
-                .is_some_and(|global| Some(global) != wanted);
-        if wanted.is_some_and(|wanted| agrees(key, wanted, found)) && !(hides && found.is_none()) {
+        let source_value = self.source.settings.get(key);
+        let target_value = self.target.settings.get(key);
+        let mark = Mark::setting(key, target_value);
+
+        if self.is_setting_up_to_date(key) {
             self.journal.settle(mark);
             return Ok(false);
         }
-        let is_known = self.journal.knows(&mark);
-        if wanted.is_none() && (*kind != SettingKind::Config || self.source.is_part || !(is_known || is_imported)) {
+
+        let is_in_journal = self.journal.knows(&mark);
+        let is_removal = source_value.is_none();
+        let may_remove = *kind == SettingKind::Config && !self.source.is_part && (is_in_journal || is_imported);
+        if is_removal && !may_remove {
             return Ok(false);
         }
-        let is_only_added_to =
-            *kind == SettingKind::Associations || (*kind == SettingKind::Context && found == Some(&json!({})));
-        if !is_only_added_to && !self.journal.expects(&mark) {
-            return Err(if is_known { CHANGED.to_owned() } else { setting_difference(wanted, found) });
+
+        let overwrites_nothing =
+            *kind == SettingKind::Associations || (*kind == SettingKind::Context && target_value == Some(&json!({})));
+        if !overwrites_nothing && !self.journal.expects(&mark) {
+            return Err(if is_in_journal {
+                CHANGED_BY_OTHER_WRITER.to_owned()
+            } else {
+                setting_difference(source_value, target_value)
+            });
         }
-        if wanted.is_none() && self.decide_on_copy(scope, Part::Config) != CopyDecision::Delete {
+
+        if is_removal && self.decide_on_copy(scope, Part::Config) != CopyDecision::Delete {
             self.report_missing(scope, Part::Config, mark, plan);
             return Ok(false);
         }
-        if *kind != SettingKind::Context
-            && self.target.mode(scope).starts_with("READONLY")
-            && !plan.switches.contains(scope)
-        {
+
+        let stays_read_only = self.target.mode(scope).starts_with("READONLY") && !plan.switches.contains(scope);
+        if *kind != SettingKind::Context && stays_read_only {
             return Err("it differs, and the target is read-only there".to_owned());
         }
 
-        let is_ordered_removal = wanted.is_none() && self.is_ordered(scope, &mark);
-        if self.is_taken_over(scope) && !is_ordered_removal {
+        let user_ordered_removal = is_removal && self.is_ordered(scope, &mark);
+        if self.is_taken_over(scope) && !user_ordered_removal {
             return Err(TAKEN_OVER.to_owned());
         }
         Ok(true)
+    }
+
+    /// Returns whether the source has a setting, and the target agrees with it.
+    fn is_setting_up_to_date(&self, key: &SettingKey) -> bool {
+        let (kind, scope) = key;
+        let Some(source_value) = self.source.settings.get(key) else { return false };
+        let target_value = self.target.settings.get(key);
+
+        // Even a default value must be written at the top level if it overrides another value of `:.__GLOBAL:`.
+        if target_value.is_none()
+            && scope.context().is_default()
+            && let Some(global_value) = self.source.setting(*kind, &scope_of(&ContextName::global()))
+            && global_value != source_value
+        {
+            return false;
+        }
+        agrees(key, source_value, target_value)
     }
 
     /// The last version takes the configuration of its subject with it, which may be another writer's.

@@ -22,7 +22,7 @@ impl Session<'_> {
         let Round { plan, target, .. } = round;
         let mut open: BTreeSet<_> = plan.changed_versions().map(|key| &key.subject).collect();
         open.extend(plan.settings.iter().map(|key| &key.1).chain(plan.conflicts.iter().map(|one| &one.subject)));
-        open.extend(round.wanted.inventory.settings_of(SettingKind::Mode).map(|(scope, _)| scope));
+        open.extend(round.desired.inventory.settings_of(SettingKind::Mode).map(|(scope, _)| scope));
         let mut finished = self.journal.held();
         open.retain(|subject| target.has_versions(subject));
         let is_open = |scope: &Subject| {
@@ -33,25 +33,58 @@ impl Session<'_> {
         Ok(self.file.close(&self.journal)?)
     }
 
-    /// Sets the final modes, and compares.
+    /// Ends an import. It raises the target's id counters, writes the entries that had to wait, and sets the final
+    /// modes. Then it reads the target again, and returns how that compares with the source.
     pub(in crate::import) async fn finish(
         &mut self,
-        Round { wanted, target, plan, entries }: Round,
+        Round { desired, target, plan, entries }: Round,
     ) -> Result<Comparison, Error> {
         let api = &self.api;
-        let source = &wanted.inventory;
+        let source = &desired.inventory;
         self.journal.placeholders.extend(reservation::placeholders(source));
         self.file.save(&self.journal)?;
-        let failed = plan.conflicts.iter().chain(&self.refused).map(|finding| &finding.subject).collect();
-        reservation::raise_counters(api, source, &target, &failed).await?;
+        let failed_subjects = plan.conflicts.iter().chain(&self.refused).map(|finding| &finding.subject).collect();
+        reservation::raise_counters(api, source, &target, &failed_subjects).await?;
 
-        // These wait for the end of a watch, since the source may remove them. A read-only mode would refuse them.
-        let mut refused = Box::pin(entries.write(api, source, &[EntryKind::Draft, EntryKind::Rule])).await?;
-        refused.extend(Box::pin(self.set_modes(source, &target, &plan)).await?);
-        let (staying, leaving): (Vec<_>, _) =
-            self.journal.held().into_iter().partition(|one| source.own_mode(one) == Some(IMPORT));
-        modes::release(api, &mut self.journal, &leaving).await?;
-        self.journal.release(&staying);
+        // Drafts and content rules wait for the end of a watch, since the source may remove them.
+        // They precede the modes, because a read-only mode would refuse them.
+        let mut findings = Box::pin(entries.write(api, source, &[EntryKind::Draft, EntryKind::Rule])).await?;
+        findings.extend(Box::pin(self.set_modes(source, &target, &plan)).await?);
+        self.release_modes_and_close_journal(source, &plan).await?;
+
+        // The policy comes last, since it may change the permissions of this caller.
+        findings.extend(Box::pin(entries.write(&self.api, source, &[EntryKind::Key, EntryKind::Policy])).await?);
+
+        drop(target);
+        let target = self.read_target(source).await?;
+        self.write_id_table(&desired, &target)?;
+        self.print_once(source.not_copied());
+        findings.extend(self.removed_keys(source));
+        self.print_once(self.removed_contexts(source, &target));
+        self.note_subjects_left_in_import(source, &target);
+        let locked_keks = self.check_keks(source).await;
+
+        let mut comparison = Comparison::of(&self.api, source, &target).await?;
+        comparison.written = self.written;
+        comparison.cutover = Cutover { locked_keks, ..Cutover::of(&desired, &target, &[], self.options) };
+        comparison.differences.extend(plan.conflicts);
+        comparison.differences.extend(plan.missing);
+        comparison.differences.extend(findings);
+        comparison.differences.append(&mut self.refused);
+        Box::pin(self.compare_as_clients(&desired, &target, &mut comparison)).await;
+
+        comparison.differences.sort();
+        comparison.differences.dedup();
+        comparison.differs_only_in_takeovers = self.are_all_taken_over(&comparison.differences);
+        Ok(comparison)
+    }
+
+    /// Releases the scopes that this import has switched to IMPORT. Those that have that mode on the source keep it.
+    async fn release_modes_and_close_journal(&mut self, source: &Inventory, plan: &ImportPlan) -> Result<(), Error> {
+        let (staying_in_import, leaving_import): (Vec<_>, _) =
+            self.journal.held().into_iter().partition(|scope| source.own_mode(scope) == Some(IMPORT));
+        modes::release(&self.api, &mut self.journal, &leaving_import).await?;
+        self.journal.release(&staying_in_import);
         self.journal.finish();
         self.file.close(&self.journal)?;
 
@@ -61,34 +94,15 @@ impl Session<'_> {
                 self.options.state.display()
             ));
         }
+        Ok(())
+    }
 
-        // The policy comes last, since it may change the permissions of this caller.
-        refused.extend(Box::pin(entries.write(api, source, &[EntryKind::Key, EntryKind::Policy])).await?);
-
-        drop(target);
-        let target = self.read_target(source).await?;
-        self.write_id_table(&wanted, &target)?;
-        self.say_once(source.not_copied());
-        refused.extend(self.removed_keys(source));
-        self.say_once(self.removed_contexts(source, &target));
-        let is_left = |one: &&Subject| target.own_mode(one) == Some(IMPORT) && source.own_mode(one) != Some(IMPORT);
-        for subject in source.subjects().into_iter().filter(is_left) {
-            (self.options.note)(&format!("{subject} was in IMPORT before this import, and stays so"));
+    fn note_subjects_left_in_import(&self, source: &Inventory, target: &Inventory) {
+        for subject in source.subjects() {
+            if target.own_mode(subject) == Some(IMPORT) && source.own_mode(subject) != Some(IMPORT) {
+                (self.options.note)(&format!("{subject} was in IMPORT before this import, and stays so"));
+            }
         }
-        let locked_keks = self.check_keks(source).await;
-
-        let mut comparison = Comparison::of(&self.api, source, &target).await?;
-        comparison.written = self.written;
-        comparison.cutover = Cutover { locked_keks, ..Cutover::of(&wanted, &target, &[], self.options) };
-        comparison
-            .differences
-            .extend(plan.conflicts.into_iter().chain(plan.missing).chain(refused).chain(self.refused.drain(..)));
-        Box::pin(self.compare_as_clients(&wanted, &target, &mut comparison)).await;
-
-        comparison.differences.sort();
-        comparison.differences.dedup();
-        comparison.differs_only_in_takeovers = self.are_all_taken_over(&comparison.differences);
-        Ok(comparison)
     }
 
     fn are_all_taken_over(&self, findings: &[Finding]) -> bool {
@@ -101,32 +115,32 @@ impl Session<'_> {
         // exists.
         if self.source.api().is_none() && !source.hides_keks {
             match entry_plan::missing_keks(&self.api, source).await {
-                Ok(missing) => self.say_once(missing.iter().map(|finding| format!("warning: {finding}"))),
+                Ok(missing) => self.print_once(missing.iter().map(|finding| format!("warning: {finding}"))),
                 Err(failure) => {
-                    self.say_once([format!("warning: the KEKs that rules name were not checked: {failure}")]);
+                    self.print_once([format!("warning: the KEKs that rules name were not checked: {failure}")]);
                 }
             }
         }
 
         let locked_keks = entry_plan::locked_keks(&self.api, source).await.unwrap_or_else(|failure| {
-            self.say_once([format!("warning: the DEKs of shared KEKs were not checked: {failure}")]);
+            self.print_once([format!("warning: the DEKs of shared KEKs were not checked: {failure}")]);
             Vec::new()
         });
-        self.say_once(locked_keks.iter().map(|name| format!(
+        self.print_once(locked_keks.iter().map(|name| format!(
             "warning: the KEK {name} is shared, but the target does not unwrap its DEKs for this caller; check its KMS settings before clients switch"
         )));
 
         locked_keks
     }
 
-    async fn compare_as_clients(&mut self, wanted: &DesiredState, target: &Inventory, comparison: &mut Comparison) {
-        let (Some(source_api), Some(first_read)) = (self.source.api(), &wanted.outline) else { return };
+    async fn compare_as_clients(&mut self, desired: &DesiredState, target: &Inventory, comparison: &mut Comparison) {
+        let (Some(source_api), Some(first_read)) = (self.source.api(), &desired.outline) else { return };
         let clients = ClientComparison {
             source_api,
             target_api: &self.api,
             options: self.options,
             first_read,
-            copied: &wanted.inventory,
+            copied: &desired.inventory,
             target,
             differing: comparison.differences.iter().map(|finding| finding.subject.clone()).collect(),
         };
@@ -137,7 +151,7 @@ impl Session<'_> {
         }
         comparison.differences.extend(report.differences);
         for reservation in report.reservations {
-            self.say_once([format!("warning: {}", reservation.warning)]);
+            self.print_once([format!("warning: {}", reservation.warning)]);
             comparison.cutover.reservations.insert(reservation.summary);
         }
     }
