@@ -34,7 +34,7 @@ pub(crate) struct Authorizer {
     guesses: RateLimiter,
     denials: RateLimiter,
     /// When the use of each key is to be noted next, in milliseconds.
-    next_notes: ByteCache<KeyId, u64>,
+    key_use_due_at: ByteCache<KeyId, u64>,
 }
 
 impl Authorizer {
@@ -46,7 +46,7 @@ impl Authorizer {
             requests: RateLimiter::new(options.requests_per_second, options.requests_per_second),
             guesses: RateLimiter::new(1, 10),
             denials: RateLimiter::new(1, 20),
-            next_notes: ByteCache::new(1 << 20),
+            key_use_due_at: ByteCache::new(1 << 20),
         }
     }
 
@@ -112,9 +112,10 @@ impl Authorizer {
         accepts: impl FnOnce(&Caller, Option<&AccessItems>) -> bool,
     ) -> Option<Caller> {
         let caller = self.callers.remembered(&self.options.key_at_once(parts)?, &self.options, now)?;
-        let is_use_noted = self.next_notes.get(&caller.items.key.as_ref()?.id).is_some_and(|next| now < next);
+        let is_use_noted = self.key_use_due_at.get(&caller.items.key.as_ref()?.id).is_some_and(|next| now < next);
         let unconfirmed = (self.options.cache_seconds == 0).then_some(&*caller.items);
-        (is_use_noted && accepts(&caller, unconfirmed) && self.limit(&caller, parts, now).is_ok()).then_some(caller)
+        (is_use_noted && accepts(&caller, unconfirmed) && self.check_rate_limit(&caller, parts, now).is_ok())
+            .then_some(caller)
     }
 
     /// Checks only the credentials, so that the body of a stranger takes no memory.
@@ -165,26 +166,31 @@ impl Authorizer {
         Ok(person.with_only(&caller.policy.used_groups))
     }
 
+    /// Finds the caller that the credentials belong to, and runs `handler` with that caller's permissions.
+    ///
+    /// A cached caller saves a read before the handler. Unless the settings trust the cache, the store confirms the
+    /// caller's key and policy during the request. If they have changed, nothing was written, and the handler runs
+    /// again with a caller that is read afresh.
     async fn authorize_attempt<F>(
         &self,
-        proof: &PresentedCredentials,
+        credentials: &PresentedCredentials,
         parts: &Parts,
         registry: &Registry,
-        answer: &impl Fn(Registry, Caller) -> F,
+        handler: &impl Fn(Registry, Caller) -> F,
     ) -> Result<AuthorizedRequest, RequestError>
     where
         F: Future<Output = Result<Reply, RequestError>>,
     {
         let store = registry.store();
         let now = registry.store().runtime().now_millis();
-        let mut remembered = self.callers.remembered(proof, &self.options, now);
+        let mut cached_caller = self.callers.remembered(credentials, &self.options, now);
         loop {
-            let (caller, store) = match remembered.take() {
+            let (caller, store) = match cached_caller.take() {
                 Some(caller) if self.options.cache_seconds > 0 => (caller, store.clone()),
                 Some(caller) => (caller.clone(), store.clone().authorized_by(caller.items)),
-                None => Box::pin(self.read_caller(proof, store)).await?,
+                None => Box::pin(self.read_caller(credentials, store)).await?,
             };
-            self.limit(&caller, parts, now)?;
+            self.check_rate_limit(&caller, parts, now)?;
 
             let are_waived = self.options.only_reports();
             let permissions = Arc::new(Permissions {
@@ -192,19 +198,19 @@ impl Authorizer {
                 are_waived,
                 denial: OnceLock::new(),
             });
-            let key = caller.items.key.as_ref().map(|key| key.id);
+            let key_id = caller.items.key.as_ref().map(|key| key.id);
             let registry = registry.clone().with_store(|_| store.clone()).with_permissions(Arc::clone(&permissions));
 
             // The secret matches the key that the process has cached. Recording its use does no harm if the key turns
             // out to be revoked.
-            let note = async {
-                if let Some(key) = key
-                    && self.next_notes.get(&key).is_none_or(|next| now >= next)
+            let record_use = async {
+                if let Some(key_id) = key_id
+                    && self.key_use_due_at.get(&key_id).is_none_or(|due_at| now >= due_at)
                 {
-                    Box::pin(self.note_use(key, now, &store)).await;
+                    Box::pin(self.record_key_use(key_id, now, &store)).await;
                 }
             };
-            let (outcome, ()) = join(pin!(answer(registry, caller)), note).await;
+            let (outcome, ()) = join(pin!(handler(registry, caller)), record_use).await;
 
             // Only a cached caller can turn out to be outdated. The next round reads the caller, so there are two
             // rounds at most.
@@ -226,7 +232,7 @@ impl Authorizer {
         }
     }
 
-    fn limit(&self, caller: &Caller, parts: &Parts, now: u64) -> Result<(), RequestError> {
+    fn check_rate_limit(&self, caller: &Caller, parts: &Parts, now: u64) -> Result<(), RequestError> {
         let limit = self.options.requests_per_second;
         let is_free = limit == 0 || self.options.only_reports();
         if is_free || self.requests.take(&self.counted_as(&caller.permissions.principal, parts), now).is_some() {
@@ -306,9 +312,9 @@ impl Authorizer {
     }
 
     /// A failure does not fail the request. A request a minute later tries again.
-    async fn note_use(&self, key: KeyId, now: u64, store: &Store) {
+    async fn record_key_use(&self, key: KeyId, now: u64, store: &Store) {
         let day = now / DAY_MILLIS;
-        self.next_notes.insert(key, now + 60_000, 0);
+        self.key_use_due_at.insert(key, now + 60_000, 0);
         if !self.may_write {
             tracing::info!(target: KEY_USE, key_id = %key, day, "a key was used");
         } else if let Err(error) =
@@ -319,7 +325,7 @@ impl Authorizer {
             }
             return;
         }
-        self.next_notes.insert(key, (day + 1) * DAY_MILLIS, 0);
+        self.key_use_due_at.insert(key, (day + 1) * DAY_MILLIS, 0);
     }
 }
 

@@ -55,28 +55,32 @@ impl From<AuthenticationError> for RequestError {
 }
 
 impl AuthOptions {
-    /// The first source that a request uses decides.
+    /// Returns the credentials of a request, from the first of these that it has: a session of the web UI, a principal
+    /// that the transport names, an `Authorization` or `X-API-Key` header, or the connection itself.
     pub(super) async fn proof(&self, parts: &Parts, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
         if let Some(ui_user) = parts.extensions.get() {
-            return self.of_visitor(ui_user);
+            return self.credentials_of_ui_user(ui_user);
         }
 
         let peer = parts.extensions.get::<Peer>();
-        let trusted = match self.mode {
+        let trusted_method = match self.mode {
             Some(AccessMode::Iam) => AuthMethod::Iam,
             Some(AccessMode::Authorizer) => AuthMethod::Authorizer,
             _ => AuthMethod::Owner,
         };
-        if let Some(named) = peer.and_then(|peer| peer.principal.as_ref()).filter(|named| named.method() == trusted) {
-            return Ok(PresentedCredentials::Principal(named.clone()));
+        if let Some(principal) = peer.and_then(|peer| peer.principal.as_ref())
+            && principal.method() == trusted_method
+        {
+            return Ok(PresentedCredentials::Principal(principal.clone()));
         }
-        if trusted != AuthMethod::Owner {
+        // Behind IAM or a gateway's authorizer, no other credentials count.
+        if trusted_method != AuthMethod::Owner {
             return Err(RequestError::NoCredentials);
         }
 
-        match (single(&parts.headers, "authorization")?, single(&parts.headers, "x-api-key")?) {
+        match (single_header(&parts.headers, "authorization")?, single_header(&parts.headers, "x-api-key")?) {
             (Some(_), Some(_)) => Err(Unauthenticated("both Authorization and X-API-Key")),
-            (None, Some(key)) => whole_key(key),
+            (None, Some(key)) => parse_api_key(key),
             (Some(value), None) => match value.split_once(' ') {
                 Some((scheme, rest)) if scheme.eq_ignore_ascii_case("bearer") => self.bearer(rest.trim(), now).await,
                 Some((scheme, rest)) if scheme.eq_ignore_ascii_case("basic") => {
@@ -84,7 +88,7 @@ impl AuthOptions {
                 }
                 _ => Err(Unauthenticated("the scheme is not Basic or Bearer")),
             },
-            (None, None) => self.of_connection(&parts.headers, peer).map(PresentedCredentials::Principal),
+            (None, None) => self.principal_of_connection(&parts.headers, peer).map(PresentedCredentials::Principal),
         }
     }
 
@@ -95,7 +99,10 @@ impl AuthOptions {
         if self.mode != Some(AccessMode::Keys) || is_named {
             return None;
         }
-        let key = match (single(&parts.headers, "authorization").ok()?, single(&parts.headers, "x-api-key").ok()?) {
+        let key = match (
+            single_header(&parts.headers, "authorization").ok()?,
+            single_header(&parts.headers, "x-api-key").ok()?,
+        ) {
             (None, Some(key)) => ApiKey::parse(key),
             (Some(value), None) => match value.split_once(' ')? {
                 ("Bearer", token) => ApiKey::parse(token),
@@ -113,7 +120,7 @@ impl AuthOptions {
     }
 
     /// A session counts in every mode: no gateway names the people who use the pages.
-    fn of_visitor(&self, ui_user: &UiUser) -> Result<PresentedCredentials, RequestError> {
+    fn credentials_of_ui_user(&self, ui_user: &UiUser) -> Result<PresentedCredentials, RequestError> {
         let has_gateway = matches!(self.mode, Some(AccessMode::Iam | AccessMode::Authorizer));
         match ui_user {
             UiUser::Key(key) => Ok(PresentedCredentials::ShownKey(*key)),
@@ -127,9 +134,9 @@ impl AuthOptions {
 
     async fn bearer(&self, token: &str, now: SystemTime) -> Result<PresentedCredentials, RequestError> {
         if token.starts_with(PREFIX) {
-            return whole_key(token);
+            return parse_api_key(token);
         }
-        let Some(issuers) = self.issuers.as_ref() else { return whole_key(token) };
+        let Some(issuers) = self.issuers.as_ref() else { return parse_api_key(token) };
         Ok(PresentedCredentials::Principal(Box::pin(issuers.verify(token, now)).await?))
     }
 
@@ -147,12 +154,12 @@ impl AuthOptions {
         ))
     }
 
-    fn of_connection(&self, headers: &HeaderMap, peer: Option<&Peer>) -> Result<Principal, RequestError> {
+    fn principal_of_connection(&self, headers: &HeaderMap, peer: Option<&Peer>) -> Result<Principal, RequestError> {
         let address = peer.and_then(|peer| peer.address);
         if address.is_some_and(|address| is_among(address, &self.proxies))
-            && let Some(name) = single(headers, "x-forwarded-user")?
+            && let Some(name) = single_header(headers, "x-forwarded-user")?
         {
-            let groups = single(headers, "x-forwarded-groups")?.unwrap_or_default().split(',').map(str::trim);
+            let groups = single_header(headers, "x-forwarded-groups")?.unwrap_or_default().split(',').map(str::trim);
             let principal =
                 Principal::new(AuthMethod::Proxy, name).ok_or(Unauthenticated("the proxy names no valid user"))?;
             return Ok(principal.in_groups(groups.filter(|group| !group.is_empty())));
@@ -195,12 +202,12 @@ fn is_among(address: IpAddr, ranges: &[IpNet]) -> bool {
     ranges.iter().any(|range| range.contains(&address.to_canonical()))
 }
 
-fn whole_key(text: &str) -> Result<PresentedCredentials, RequestError> {
+fn parse_api_key(text: &str) -> Result<PresentedCredentials, RequestError> {
     ApiKey::parse(text).map(PresentedCredentials::Key).ok_or(Unauthenticated("the key is not rk_ID_SECRET"))
 }
 
 /// Two servers on the way might choose different ones of a repeated header.
-fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, RequestError> {
+fn single_header<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, RequestError> {
     let mut values = headers.get_all(name).iter();
     let Some(value) = values.next() else { return Ok(None) };
     let text =

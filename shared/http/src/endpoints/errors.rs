@@ -26,7 +26,7 @@ pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_confl
             let plain = refusal(RequestError::Registry(*error), route, legacy_conflict_code);
             ErrorResponse { message: format!("{}. {advice}", plain.message), ..plain }
         }
-        RequestError::Registry(error) => of_registry(&error, route),
+        RequestError::Registry(error) => registry_error_response(&error, route),
         RequestError::OtherOrigin(origin) => {
             let message = format!(
                 "A web page of another origin ({origin}) may only read; to allow more, add its origin to \
@@ -113,12 +113,13 @@ pub(crate) fn refusal(failure: RequestError, route: Option<&Route>, legacy_confl
     }
 }
 
-fn of_registry(error: &RegistryError, route: Option<&Route>) -> ErrorResponse {
+/// Returns the error response for a failed operation of the registry. Most errors only need their code.
+fn registry_error_response(error: &RegistryError, route: Option<&Route>) -> ErrorResponse {
     use ErrorCode as Code;
     use RegistryError as Error;
     let code = match error {
-        Error::Advised(error, _) => return of_registry(error, route),
-        Error::Store(error) | Error::Feed(FeedError::Store(error)) => return of_store(error, route),
+        Error::Advised(error, _) => return registry_error_response(error, route),
+        Error::Store(error) | Error::Feed(FeedError::Store(error)) => return store_error_response(error, route),
         Error::Aliased(_) => return ErrorResponse::internal(&error.to_string()),
         // Clients tell these two from an unknown route by their messages.
         Error::ContextNotFound(context) => {
@@ -175,15 +176,17 @@ fn of_registry(error: &RegistryError, route: Option<&Route>) -> ErrorResponse {
     ErrorResponse::new(code, error.to_string())
 }
 
-/// The message of the table goes to the log only.
-fn of_store(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
+/// Returns the error response for a failure of the store. It tells the client whether a write may have taken effect.
+/// The table's own message goes only to the log.
+fn store_error_response(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
     let detail = error.to_string();
-    let doing = || format!("Error while {}", route.map_or("answering the request", |route| route.about.activity));
+    let activity_message =
+        || format!("Error while {}", route.map_or("answering the request", |route| route.about.activity));
     match error {
         StoreError::Exhausted(_) | StoreError::OutcomeUnknown(_) => {
             let (code, message) = match route.and_then(|route| route.timeout) {
                 Some(message) => (ErrorCode::Timeout, message.to_owned()),
-                None => (ErrorCode::Store, doing()),
+                None => (ErrorCode::Store, activity_message()),
             };
             let is_unknown = matches!(error, StoreError::OutcomeUnknown(_));
             let message = if is_unknown { format!("{message}; it may have taken effect") } else { message };
@@ -193,7 +196,7 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
             // The cause is for the log only.
             let without_cause =
                 StoreError::Unavailable { table: table.clone(), is_outcome_unknown: false, cause: None };
-            let failed = format!("{}: {without_cause}", doing());
+            let failed = format!("{}: {without_cause}", activity_message());
             let message = match route.map(|route| route.about.id) {
                 _ if !is_outcome_unknown => format!("{failed}; try again"),
                 Some(operation_id::DELETE_VERSION) => {
@@ -208,9 +211,9 @@ fn of_store(error: &StoreError, route: Option<&Route>) -> ErrorResponse {
         StoreError::Locked(why)
         | StoreError::Disk(why)
         | StoreError::Refused(RefusalCause::UnsafeIds | RefusalCause::Damaged, why) => {
-            ErrorResponse::logged(ErrorCode::Store, format!("{}: {why}", doing()), &detail)
+            ErrorResponse::logged(ErrorCode::Store, format!("{}: {why}", activity_message()), &detail)
         }
-        StoreError::Refused(..) => ErrorResponse::logged(ErrorCode::Store, doing(), &detail),
+        StoreError::Refused(..) => ErrorResponse::logged(ErrorCode::Store, activity_message(), &detail),
         StoreError::TooLarge(_) => ErrorResponse::logged(
             ErrorCode::SchemaTooLarge,
             "Register operation failed because schema is too large: it has more than 3600000 bytes after \

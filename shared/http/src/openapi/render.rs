@@ -12,16 +12,16 @@ use registrar_api::ErrorCode;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The document, with `answers` as the schemas of the types of `registrar-api`. They are an argument, so that no
-/// program compiles their derivation.
+/// Builds the OpenAPI document from the route table. `response_schemas` has the JSON Schemas of the types of
+/// `registrar-api`. They are an argument, so that no installed program contains the code that derives them.
 ///
-/// The error names a route with an example that is no JSON, or with an unknown name in its path.
-pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
-    let mut parts = Components { schemas: Schemas(answers), responses: Map::new() };
+/// The error names a route with an example that is not JSON, or with an unknown name in its path.
+pub fn document(response_schemas: Map<String, Value>) -> Result<Value, String> {
+    let mut components = Components { schemas: Schemas(response_schemas), responses: Map::new() };
     let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
     for route in ROUTES {
         let method = route.method.as_str().to_ascii_lowercase();
-        paths.entry(route.pattern).or_default().insert(method, parts.operation(route)?);
+        paths.entry(route.pattern).or_default().insert(method, components.operation(route)?);
     }
 
     let info = json!({
@@ -37,8 +37,8 @@ pub fn document(answers: Map<String, Value>) -> Result<Value, String> {
         "tags": tags(),
         "paths": paths,
         "components": {
-            "schemas": parts.schemas.into_json(),
-            "responses": parts.responses,
+            "schemas": components.schemas.into_json(),
+            "responses": components.responses,
             "parameters": {
                 "RequestId": header_parameter("X-Request-ID", prose::REQUEST_ID),
                 "IfMatch": header_parameter("If-Match", prose::IF_MATCH),

@@ -58,7 +58,7 @@ pub(crate) fn add_stamp(headers: &mut HeaderMap, stamp: SettingStamp) {
 }
 
 /// Whether the client has this response already. A weak tag counts, too: proxies weaken the tags of what they compress.
-pub(crate) fn is_known(request: &HeaderMap, headers: &HeaderMap) -> bool {
+pub(crate) fn matches_if_none_match(request: &HeaderMap, headers: &HeaderMap) -> bool {
     listed(request, IF_NONE_MATCH)
         .any(|known| headers.get(ETAG).is_some_and(|tag| known == b"*" || strong(known) == tag.as_bytes()))
 }

@@ -11,7 +11,7 @@ use registrar_model::ContextName;
 const CONTEXTS: &str = "contexts";
 
 /// The default context, named.
-const DEFAULT: &str = ":.:";
+const DEFAULT_CONTEXT: &str = ":.:";
 
 /// The context of a path, in its qualified form `:.ctx:`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,7 +42,7 @@ pub(crate) fn rewrite(mut segments: Vec<String>) -> Result<(Vec<String>, Option<
     }
     let Some(context) = context else { return Ok((segments, None)) };
     if context.is_default() {
-        return Ok((segments, Some(ContextPrefix(DEFAULT.to_owned()))));
+        return Ok((segments, Some(ContextPrefix(DEFAULT_CONTEXT.to_owned()))));
     }
     let prefix = ContextPrefix(context.qualified());
     if segments.is_empty() {
@@ -90,14 +90,16 @@ impl ContextPrefix {
         }
     }
 
-    /// Rule 5: rewrites the query parameters that hold subjects or a context.
+    /// Applies the context of a path that began with `/contexts/{context}` to the query parameters that hold subjects
+    /// or a context (rest-api.md §2.4, rule 5). `segments` is the rest of the path. The default context only narrows
+    /// lists.
     pub(crate) fn rewrite_query(&self, method: &Method, segments: &[String], query: &mut Query) {
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let is_list = matches!(segments.as_slice(), ["schemas" | "search" | "subjects"] | ["x", "drafts"]);
         if is_list && query.first(&SUBJECT_PREFIX).is_none() {
             query.set(&SUBJECT_PREFIX, self.0.clone());
         }
-        if self.0 == DEFAULT {
+        if self.0 == DEFAULT_CONTEXT {
             return;
         }
 

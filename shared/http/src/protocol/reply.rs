@@ -5,7 +5,7 @@ use super::error_response::ErrorResponse;
 use super::old_clients::{self, OldForm};
 use super::response_headers::{ResponseHeaders, add};
 use super::state_headers::StateHeaders;
-use super::{caching, cors as web_pages, encoding, media_type, path, request_id};
+use super::{caching, cors, encoding, media_type, path, request_id};
 use crate::ResponseLimit;
 use bytes::Bytes;
 use http::header::{
@@ -73,6 +73,28 @@ struct RareParts {
     delay: Option<Delay>,
     /// Why a correctly signed token is refused.
     token_error: Option<&'static str>,
+}
+
+impl RareParts {
+    /// Writes the headers that do not depend on the status or the body.
+    #[inline]
+    fn move_into_headers(&mut self, headers: &mut HeaderMap) {
+        if let Some(Ok(allow)) = self.allow.take().map(HeaderValue::try_from) {
+            headers.insert(ALLOW, allow);
+        }
+        if let Some(Ok(link)) = self.link.take().map(HeaderValue::try_from) {
+            add(headers, LINK, link);
+        }
+        if let Some(Ok(warning)) = self.warning.as_deref().map(HeaderValue::from_str) {
+            add(headers, http::header::WARNING, warning);
+        }
+        if let Some(state) = self.state {
+            state.write(headers);
+        }
+        if let Some(age) = self.age {
+            headers.insert(http::header::AGE, HeaderValue::from(age));
+        }
+    }
 }
 
 /// The value of `WWW-Authenticate` (RFC 6750 §3).
@@ -236,32 +258,17 @@ impl Reply {
         response
     }
 
-    /// Adds the headers, compresses the body if the client asks for it, and leaves a response to HEAD without a body.
-    /// The operator's headers come first, so that they replace none of the server's own.
+    /// Builds the HTTP response: it adds the headers, compresses the body if the client accepts that, and drops the
+    /// body for 304 and HEAD. The operator's headers come first, so that they replace none of the server's own.
     pub(crate) fn response(mut self, parts: &Parts, options: &impl ReplyOptions) -> Response<Bytes> {
-        let rare = self.rare.take().map_or_else(RareParts::default, |rare| *rare);
+        let mut rare = self.rare.take().map_or_else(RareParts::default, |rare| *rare);
         let mut headers = HeaderMap::with_capacity(6);
         options.response_headers().write(&mut headers, SystemTime::now());
         if self.status != StatusCode::NO_CONTENT {
             headers.insert(CONTENT_TYPE, HeaderValue::from_static(self.media_type));
         }
         headers.insert(request_id::NAME, request_id::of(&parts.headers));
-
-        if let Some(allow) = rare.allow.and_then(|allow| HeaderValue::try_from(allow).ok()) {
-            headers.insert(ALLOW, allow);
-        }
-        if let Some(link) = rare.link.and_then(|link| HeaderValue::try_from(link).ok()) {
-            add(&mut headers, LINK, link);
-        }
-        if let Some(Ok(warning)) = rare.warning.as_deref().map(HeaderValue::from_str) {
-            add(&mut headers, http::header::WARNING, warning);
-        }
-        if let Some(state) = rare.state {
-            state.write(&mut headers);
-        }
-        if let Some(age) = rare.age {
-            headers.insert(http::header::AGE, HeaderValue::from(age));
-        }
+        rare.move_into_headers(&mut headers);
 
         if self.status == StatusCode::SERVICE_UNAVAILABLE {
             headers.insert(http::header::RETRY_AFTER, HeaderValue::from_static("1"));
@@ -275,6 +282,7 @@ impl Reply {
             headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
         }
 
+        // An old client gets only the members that it knows, so the cached compression no longer fits the body.
         let mut body = self.body;
         if let Some(form) = self.old_form {
             add(&mut headers, VARY, old_clients::VARIES_BY);
@@ -294,13 +302,8 @@ impl Reply {
             if !is_cacheable {
                 add(&mut headers, VARY, HeaderValue::from_static("accept-encoding"));
             }
-            let gzip = || encoding::gzip(&body);
-            let compress = || match &self.compressed {
-                Some(cached) => cached.get_or_init(gzip).clone(),
-                None => gzip(),
-            };
             if encoding::accepts_gzip(&parts.headers)
-                && let Some(compressed) = compress()
+                && let Some(compressed) = gzip_once(&body, self.compressed.as_deref())
             {
                 headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
                 body = compressed;
@@ -313,11 +316,11 @@ impl Reply {
             caching::describe(&parts.headers, &body, seed, self.max_age, options.is_open(), &mut headers);
             if let Some(stamp) = rare.stamp {
                 caching::add_stamp(&mut headers, stamp);
-                web_pages::expose_tag(&mut headers);
+                cors::expose_tag(&mut headers);
             }
         }
 
-        if is_cacheable && caching::is_known(&parts.headers, &headers) {
+        if is_cacheable && caching::matches_if_none_match(&parts.headers, &headers) {
             self.status = StatusCode::NOT_MODIFIED;
             body = Bytes::new();
             headers.remove(CONTENT_TYPE);
@@ -340,4 +343,12 @@ impl Reply {
 /// The type of an error, which is sent even if the client accepts no type of responses.
 fn negotiated(headers: &HeaderMap) -> &'static str {
     media_type::negotiate(headers).unwrap_or(media_type::PREFERRED)
+}
+
+/// Compresses a body. A cached reply has a `cache`, so that its body is compressed only once.
+fn gzip_once(body: &Bytes, cache: Option<&OnceLock<Option<Bytes>>>) -> Option<Bytes> {
+    match cache {
+        Some(cache) => cache.get_or_init(|| encoding::gzip(body)).clone(),
+        None => encoding::gzip(body),
+    }
 }

@@ -86,10 +86,11 @@ impl tower::Service<Request<Bytes>> for HttpService {
 }
 
 impl HttpService {
+    /// Builds the service, with an authorizer and a response cache if the options ask for them.
     pub(crate) fn new(registry: Registry, options: HttpOptions, endpoints: &'static Endpoints) -> Self {
         let in_flight = InFlight::new(options.max_bytes_in_flight);
-        let authorizer = (!options.auth.is_open())
-            .then(|| Authorizer::new(&options.auth, options.access == RouteSet::All && !options.replica));
+        let may_write = options.access == RouteSet::All && !options.replica;
+        let authorizer = if options.auth.is_open() { None } else { Some(Authorizer::new(&options.auth, may_write)) };
 
         let response_cache = ResponseCache::new(&options, registry.store());
         let ResponseCacheOptions { staleness, dropped, .. } = options.response_cache;
@@ -175,7 +176,8 @@ impl HttpService {
         })
     }
 
-    /// Handles a REST request, which comes from a client or from a page of the web UI.
+    /// Handles a REST request, which comes from a client or from a page of the web UI. It finds the route,
+    /// authenticates the caller, runs the route, and turns a failure into an error response.
     pub(crate) async fn authorize_and_run(
         &self,
         parts: &Parts,
@@ -206,7 +208,7 @@ impl HttpService {
         // Set once a request with a body has been authenticated. The list of refused registrations names this caller.
         let sender = OnceLock::new();
         // The authorizer calls this again if the key or the policy that it had cached turns out to have changed.
-        let run_as = |registry, caller: Option<Caller>| {
+        let run_as_caller = |registry, caller: Option<Caller>| {
             span.called_by(caller.as_ref());
             if !body.is_empty() {
                 sender.get_or_init(|| caller.as_ref().map(|caller| Arc::clone(&caller.permissions)));
@@ -225,10 +227,12 @@ impl HttpService {
         let is_public = route.is_some_and(|route| route.about.rule == AccessRule::Public);
         let outcome = match &self.shared.authorizer {
             Some(authorizer) if !is_public => {
-                Box::pin(authorizer.authorize(parts, &registry, |registry, caller| run_as(registry, Some(caller))))
-                    .await
+                Box::pin(
+                    authorizer.authorize(parts, &registry, |registry, caller| run_as_caller(registry, Some(caller))),
+                )
+                .await
             }
-            _ => run_as(registry, None).await,
+            _ => run_as_caller(registry, None).await,
         };
 
         // A long poll that has finished waiting runs once more, with a query that does not wait.
@@ -240,7 +244,8 @@ impl HttpService {
             return self.authorize_and_run_again(&parts, span).await;
         }
 
-        let refused = match (outcome, &routed, sender.get()) {
+        // What the registry has refused may also be recorded for the list of refused registrations and lookups.
+        let error_reply = match (outcome, &routed, sender.get()) {
             (Ok(reply), ..) => return reply,
             (Err(failure @ RequestError::Registry(_)), Ok(routed), Some(sender)) => {
                 let lint_rules = refusals::only_lint_rules(&failure);
@@ -252,9 +257,10 @@ impl HttpService {
             (Err(failure), ..) => self.refuse(parts, failure, route),
         };
 
+        // A client may have sent a bare schema without the JSON object around it, which a warning points out.
         let takes_schema =
             sender.get().is_some() && route.is_some_and(|route| warnings::TAKING_SCHEMAS.contains(&route.about.id));
-        if takes_schema { refused.warning(warnings::about_envelope(&body)) } else { refused }
+        if takes_schema { error_reply.warning(warnings::about_envelope(&body)) } else { error_reply }
     }
 
     /// Handles a long poll after its wait as if it had just arrived, since its caller may have lost key or permissions
@@ -302,6 +308,7 @@ impl HttpService {
         Ok(RequestTarget { segments, context })
     }
 
+    /// Runs the handler of a route for an authenticated caller, and turns its output into a reply.
     async fn run_handler(
         &self,
         routed: &RoutedRequest,
@@ -320,25 +327,20 @@ impl HttpService {
         }
 
         // If the subject turns out to be an alias, the handler runs once more, on the alias's target.
-        let call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
-        let response = match route.run(call()?).await {
+        let new_call = || self.call(routed, parts, body.clone(), registry.clone(), caller.clone());
+        let output = match route.run(new_call()?).await {
             Err(RequestError::Registry(RegistryError::Aliased(subject))) => {
                 routed.alias_target.get_or_init(|| subject.clone());
-                route.run(call()?.at(&subject)).await
+                route.run(new_call()?.at(&subject)).await
             }
-            response => response,
+            output => output,
         };
 
         let max_age = if route.may_age { self.shared.options.schema_max_age } else { 0 };
-        let HandlerOutput { body, next, state, stamp, warning, fetch } = response?;
+        let HandlerOutput { body, next, state, stamp, warning, fetch } = output?;
 
-        // The link to the next page repeats the query as the client sent it, without the context that `call` adds.
-        // `call` has parsed it already, so this cannot fail.
-        let sent_query =
-            || Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default().only(|name| route.takes(name));
-        let sealing = if route.scans { scan_cursor_key } else { sealing };
         let link = match next {
-            Some(next) => Some(cursor::link(sent_query(), sealing(caller.as_ref()), next)?),
+            Some(next) => Some(next_page_link(route, parts, caller.as_ref(), next)?),
             None => None,
         };
 
@@ -449,6 +451,15 @@ fn media_type_for(route: &Route, parts: &Parts, body: &[u8]) -> Result<&'static 
         return Err(RequestError::UnsupportedMediaType);
     }
     media_type::negotiate(&parts.headers).ok_or(RequestError::NotAcceptable)
+}
+
+/// Returns the `Link` header that leads to the next page of a list.
+fn next_page_link(route: &Route, parts: &Parts, caller: Option<&Caller>, next: String) -> Result<String, RequestError> {
+    // The link repeats the query as the client sent it, without the context that the path adds.
+    // The query was parsed for the handler already, so this cannot fail.
+    let sent_query = Query::parse(parts.uri.query().unwrap_or_default()).unwrap_or_default();
+    let cursor_key = if route.scans { scan_cursor_key(caller) } else { sealing(caller) };
+    cursor::link(sent_query.only(|name| route.takes(name)), cursor_key, next)
 }
 
 fn panic_text(panic: &(dyn Any + Send)) -> String {

@@ -69,8 +69,7 @@ pub struct HttpOptions {
     /// Most values of a body, as [`registrar_formats::Extent`] counts; more are 413.
     pub max_values: usize,
     /// How many seconds a request may wait for the table, and as many again after each of its commits; longer is 50002
-    /// or
-    /// 50001. A function takes the time that Lambda leaves it instead.
+    /// or 50001. A function takes the time that Lambda leaves it instead.
     pub request_seconds: u64,
     /// How many seconds a request of `serve` may take beyond `request_seconds`, to compute and to wait for a thread.
     /// Both together are its limit by the wall clock, which begins again with each commit; longer is 503.

@@ -23,10 +23,13 @@ pub(super) fn only_lint_rules(failure: &RequestError) -> Option<String> {
     Some(Vec::from_iter(error.only_lint_rules()?).join(", "))
 }
 
-/// The configuration can make any property sensitive, so no metadata are kept, and no message that may quote them.
-fn described(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -> (RefusedRequest, usize) {
+/// Returns the record of a refused request, and roughly how many bytes it takes in memory. `lint_rules` names the lint
+/// rules that have refused the schema, if no other rule has.
+///
+/// The configuration can make any property sensitive, so the record has no metadata, and no message that may quote it.
+fn describe_refusal(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -> (RefusedRequest, usize) {
     let code = refusal.code;
-    let keeps_text = lint_rules.is_some()
+    let records_schema = lint_rules.is_some()
         || matches!(
             code,
             Code::SubjectNotFound
@@ -35,19 +38,19 @@ fn described(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -
                 | Code::LegacyIncompatible
                 | Code::InvalidSchema
         );
-    let keeps_message = matches!(code, Code::Denied | Code::Disabled | Code::SchemaTooLarge);
+    let records_message = matches!(code, Code::Denied | Code::Disabled | Code::SchemaTooLarge);
 
     let message = match lint_rules {
         Some(names) => format!("{}: {names}", code.meaning()),
-        None if keeps_message => refusal.message.clone(),
+        None if records_message => refusal.message.clone(),
         None => code.meaning(),
     };
     let mut request = RefusedRequest { error_code: code.number(), message, ..RefusedRequest::default() };
     let mut bytes = request.message.len();
 
-    if keeps_text
+    if records_schema
         && body.len() <= MAX_BODY_BYTES
-        && let Ok(sent) = serde_json::from_slice::<Sent>(body)
+        && let Ok(sent) = serde_json::from_slice::<SentSchema>(body)
     {
         request.had_metadata = sent.metadata.is_some() || sent.rule_set.is_some();
         request.schema_type = Some(sent.schema_type.unwrap_or_else(|| SchemaType::Avro.name().to_owned()));
@@ -60,7 +63,7 @@ fn described(body: &[u8], refusal: &ErrorResponse, lint_rules: Option<String>) -
 
 #[derive(serde::Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Sent {
+struct SentSchema {
     schema: String,
     schema_type: Option<String>,
     references: Option<Vec<SchemaReference<'static>>>,
@@ -69,8 +72,9 @@ struct Sent {
 }
 
 impl HttpService {
-    /// Records a refused registration or lookup, unless it came from the web UI or from a command that searches a
-    /// registry.
+    /// Records a refused registration or lookup in memory, unless it came from the web UI or from a command that
+    /// searches a registry. If refusals are stored too, it queues the record for the table, at most once a day. A
+    /// process that may not write logs it instead.
     pub(super) fn note_refusal(
         &self,
         routed: &RoutedRequest,
@@ -99,28 +103,28 @@ impl HttpService {
         let normalize =
             parts.uri.query().unwrap_or_default().split('&').any(|pair| pair.eq_ignore_ascii_case("normalize=true"));
 
-        let (mut request, bytes) = described(body, refusal, lint_rules);
+        let (mut request, bytes) = describe_refusal(body, refusal, lint_rules);
         operation.clone_into(&mut request.operation);
         principal.clone_into(&mut request.principal);
         request.normalize = normalize;
 
-        // Only what is kept is hashed, so that the id tells nothing about the rest.
+        // Equal refusals are counted under one hash. It covers only the record, so it reveals nothing that is left out.
         let mut hasher = Xxh3Default::new();
         serde_json::json!(request).to_string().hash(&mut hasher);
         let hash = hasher.finish();
         let now = self.shared.registry.store().runtime().now_millis();
         request.id = format!("{:08x}", hash >> 32);
 
-        let mut entries = self.shared.refusals.lock();
-        entries.count(Subject::parse(subject), hash, now, request, bytes);
+        let mut refusal_log = self.shared.refusals.lock();
+        refusal_log.count(Subject::parse(subject), hash, now, request, bytes);
 
         let is_stored = self.shared.options.stores_refusals && !self.shared.options.replica && principal != anonymous;
         if !is_stored {
             return;
         }
-        let Some(note) = entries.due() else { return };
-        if self.stores_fetches() {
-            entries.pending.push_back(note);
+        let Some(note) = refusal_log.due() else { return };
+        if self.may_write() {
+            refusal_log.pending.push_back(note);
         } else {
             tracing::info!(target: KEY_USE, subject, hash, count = note.count, refusal = note.request, "a request was refused");
         }

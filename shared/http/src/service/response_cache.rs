@@ -82,7 +82,7 @@ impl CachedResponse {
 pub(crate) struct ResponseCache {
     entries: CacheEntries<Arc<CachedResponse>>,
     /// The most bytes of a response's body.
-    longest: usize,
+    max_body_bytes: usize,
     /// For how long into an outage responses are sent.
     outage: Duration,
 }
@@ -95,7 +95,7 @@ impl ResponseCache {
         let outage = if store.has_outage_watch() { options.response_cache.outage } else { Duration::ZERO };
         (bytes > 0 && !(options.replica && outage.is_zero())).then(|| Self {
             entries: CacheEntries::new(bytes),
-            longest: bytes / 12,
+            max_body_bytes: bytes / 12,
             outage,
         })
     }
@@ -111,7 +111,7 @@ impl ResponseCache {
     }
 
     /// The reply with its age, if the outage, the response and its caller all allow it.
-    fn in_outage(&self, cached: &CachedResponse, store: &Store) -> Option<Reply> {
+    fn stale_reply_for_outage(&self, cached: &CachedResponse, store: &Store) -> Option<Reply> {
         let last_good = cached.last_good.as_ref()?;
         if !(self.is_within_outage(store) && last_good.holds() && store.accept_authorization_in_outage()) {
             return None;
@@ -140,7 +140,7 @@ impl ResponseCache {
 
 /// All that a response depends on in a request, besides its caller and its media type. No path or query has a line
 /// break.
-fn key<'a>(parts: &'a Parts, body: &[u8]) -> Option<Cow<'a, [u8]>> {
+fn cache_key<'a>(parts: &'a Parts, body: &[u8]) -> Option<Cow<'a, [u8]>> {
     let target = parts.uri.path_and_query()?.as_str().as_bytes();
     Some(if parts.method == Method::POST { [target, b"\n", body].concat().into() } else { target.into() })
 }
@@ -165,7 +165,7 @@ impl HttpService {
 
     fn respond_without_read(&self, parts: &Parts, body: &[u8]) -> Option<Response<Bytes>> {
         let shared = &*self.shared;
-        let cached = shared.response_cache.as_ref()?.entries.get_small(&key(parts, body)?)?;
+        let cached = shared.response_cache.as_ref()?.entries.get_small(&cache_key(parts, body)?)?;
         let may_be_stale = !cached.route.writes;
         let dependencies = cached.confirmable()?;
         let store = shared.registry.store();
@@ -190,8 +190,8 @@ impl HttpService {
         Some(span.end(reply.finish(parts, &shared.options)))
     }
 
-    /// Responds from a cached response that is still true. Otherwise it runs the route, and caches the response if that
-    /// is possible.
+    /// Responds from the response cache if the table confirms that the cached response is still true. Otherwise it runs
+    /// the route, and caches the response if possible. While the table is down, it may send an unconfirmed response.
     pub(super) async fn run_with_cache(
         &self,
         routed: &RoutedRequest,
@@ -201,40 +201,40 @@ impl HttpService {
         caller: Option<Caller>,
     ) -> Result<Reply, RequestError> {
         let route = routed.route;
-        // The web UI shows its visitors their own changes, whatever the bound on staleness.
+        // The web UI bypasses the cache, which may be stale, because its users must see their own changes.
         let is_cacheable = (route.is_cacheable || route.outlasts_outage)
             && body.len() <= LONGEST_BODY
             && parts.extensions.get::<UiUser>().is_none();
         let cache = if is_cacheable { self.shared.response_cache.as_ref() } else { None };
-        let Some((cache, key)) = cache.and_then(|cache| Some((cache, key(parts, body)?))) else {
+        let Some((cache, key)) = cache.and_then(|cache| Some((cache, cache_key(parts, body)?))) else {
             return self.run_handler(routed, parts, body, registry, caller).await;
         };
 
-        let admits = |cached: &Arc<CachedResponse>| {
+        let caller_may_see = |cached: &Arc<CachedResponse>| {
             caller.as_ref().is_none_or(|caller| cached.checks.admits(&caller.permissions))
         };
-        let run = || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
-        let Some(cached) = cache.entries.get(&key).filter(admits) else {
+        let run_afresh =
+            || Box::pin(self.run_and_cache((cache, &key), routed, parts, body, registry.clone(), caller.clone()));
+        let Some(cached) = cache.entries.get(&key).filter(caller_may_see) else {
             // CI jobs check the compatibility of texts that seldom come again, so such a check is cached only if it is
             // repeated or the cache is nearly empty.
-            if route.about.rule == AccessRule::Subject(Action::CheckCompatibility)
-                && !cache.entries.admits_one_off(&key)
-            {
+            let is_compatibility_check = route.about.rule == AccessRule::Subject(Action::CheckCompatibility);
+            if is_compatibility_check && !cache.entries.admits_one_off(&key) {
                 return self.run_handler(routed, parts, body, registry, caller).await;
             }
-            return run().await;
+            return run_afresh().await;
         };
 
         let media_type = super::media_type_for(route, parts, body)?;
         let outcome = match Box::pin(self.confirm(&cached, registry.store(), caller.as_ref(), parts)).await {
             Ok(true) => return Ok(cached.reply.clone().media_type(media_type)),
-            Ok(false) => run().await,
+            Ok(false) => run_afresh().await,
             Err(failure) => Err(failure),
         };
 
         match &outcome {
             Err(failure) if failure.is_table_unavailable() => {
-                if let Some(reply) = cache.in_outage(&cached, registry.store()) {
+                if let Some(reply) = cache.stale_reply_for_outage(&cached, registry.store()) {
                     self.note_fetch(&reply, caller.as_ref(), parts);
                     return Ok(reply.media_type(media_type));
                 }
@@ -266,6 +266,11 @@ impl HttpService {
         Ok(true)
     }
 
+    /// Runs a route while recording what it reads, and caches the reply under `key`. If the reply cannot be cached, the
+    /// older entry is removed.
+    ///
+    /// An entry needs one of two things. Its `dependencies` let a later request confirm it with the table. Its
+    /// `last_good` lets it be sent unconfirmed during an outage.
     async fn run_and_cache(
         &self,
         (cache, key): (&ResponseCache, &[u8]),
@@ -282,34 +287,26 @@ impl HttpService {
         }
 
         let store = registry.store().clone();
-        let began = store.runtime().now_millis();
+        let started_millis = store.runtime().now_millis();
         let (store, read_set) = if is_for_outage { store.recording(ReadSet::default()) } else { (store, None) };
         let registry = registry.with_store(|_| store).traced();
         let reply = self.run_handler(routed, parts, body, registry.clone(), caller).await?;
 
-        let mut accepted = parts.headers.get_all(ACCEPT).iter();
+        let mut accept_headers = parts.headers.get_all(ACCEPT).iter();
         // A copy, because the header shares the buffer of its connection.
-        let accept = accepted.next().and_then(|accept| HeaderValue::from_bytes(accept.as_bytes()).ok());
-        if accepted.next().is_none()
-            && reply.len() <= cache.longest
+        let accept = accept_headers.next().and_then(|accept| HeaderValue::from_bytes(accept.as_bytes()).ok());
+        let has_several_accept_headers = accept_headers.next().is_some();
+
+        if !has_several_accept_headers
+            && reply.len() <= cache.max_body_bytes
             && let Some((dependencies, checks)) = registry.dependencies()
             && (dependencies.is_some() || read_set.is_some())
             && let Some(reply) = reply.for_cache()
         {
             let dependencies = if route.is_cacheable { dependencies } else { None };
-            let last_good = read_set.map(|read_set| LastGood::new(read_set, routed, body, began));
-            cache.insert(
-                key,
-                CachedResponse {
-                    reply,
-                    dependencies,
-                    last_good,
-                    checks,
-                    route,
-                    subject: subject_of(&routed.params).map(Box::from),
-                    accept,
-                },
-            );
+            let last_good = read_set.map(|read_set| LastGood::new(read_set, routed, body, started_millis));
+            let subject = subject_of(&routed.params).map(Box::from);
+            cache.insert(key, CachedResponse { reply, dependencies, last_good, checks, route, subject, accept });
         } else {
             cache.entries.remove(key);
         }

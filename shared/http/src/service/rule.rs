@@ -5,7 +5,7 @@ use crate::protocol::parameters::{FORCE_REGISTER, PERMANENT};
 use crate::protocol::request_error::RequestError;
 use registrar_access::{Action, Resource, Role};
 use registrar_model::Subject;
-use registrar_registry::Registry;
+use registrar_registry::{Registry, RegistryError};
 
 /// What is judged before the handler runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +40,8 @@ impl AccessRule {
         }
     }
 
+    /// Checks that the caller has the permission that this rule names. A registry without authentication has no caller,
+    /// and refuses only the management of keys and policies.
     pub(crate) fn check(self, call: &Call) -> Result<(), RequestError> {
         if call.caller.is_none() {
             // An exporter reaches only the operator's destinations, and reveals nothing that an open registry hides.
@@ -50,29 +52,33 @@ impl AccessRule {
         }
 
         let registry = call.registry();
-        Ok(match self {
+        let verdict = match self {
             Self::Public | Self::EachFound(_) => Ok(()),
             Self::Registration if registry.only_reads(&call.subject()) => Ok(()),
-            Self::Registration => return Self::Subject(Action::RegisterSchema).check(call),
+            Self::Registration => check_on_subject(call, Action::RegisterSchema),
             Self::Registry(action) => registry.require_permission(action, Resource::Registry),
             Self::Context(action) => {
                 registry.require_permission(action, Resource::Context(Subject::parse(call.param("context")).context()))
             }
             Self::Scope(action) => registry.require_permission(action, Resource::of_scope(&call.subject())),
-            Self::Subject(action) => {
-                let require =
-                    if action == Action::ManageDeks { Registry::insist } else { Registry::require_permission };
-                let require_on_subject = |action| require(registry, action, Resource::Subject(&call.subject()));
-
-                require_on_subject(action)?;
-                if call.query.flag(&PERMANENT) {
-                    require_on_subject(Action::DeletePermanently)?;
-                }
-                if call.query.flag(&FORCE_REGISTER) {
-                    require_on_subject(Action::RegisterUnchecked)?;
-                }
-                Ok(())
-            }
-        }?)
+            Self::Subject(action) => check_on_subject(call, action),
+        };
+        Ok(verdict?)
     }
+}
+
+/// Checks an action on the subject in the path, and the further actions that `permanent` and `force` need.
+fn check_on_subject(call: &Call, action: Action) -> Result<(), RegistryError> {
+    // `insist` enforces a permission even if access is only reported.
+    let require = if action == Action::ManageDeks { Registry::insist } else { Registry::require_permission };
+    let require_on_subject = |action| require(call.registry(), action, Resource::Subject(&call.subject()));
+
+    require_on_subject(action)?;
+    if call.query.flag(&PERMANENT) {
+        require_on_subject(Action::DeletePermanently)?;
+    }
+    if call.query.flag(&FORCE_REGISTER) {
+        require_on_subject(Action::RegisterUnchecked)?;
+    }
+    Ok(())
 }

@@ -65,7 +65,8 @@ impl HttpService {
     }
 }
 
-/// Without authentication there is no principal, so nothing that is set for principals applies.
+/// Warns of the access settings that are set although the registry runs without authentication, where they have no
+/// effect.
 fn warn_of_ignored_settings(values: &Values) {
     let mut settings: Vec<&dyn AnySetting> = vec![
         &declared::REGISTRAR_ISSUERS,

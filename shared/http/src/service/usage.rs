@@ -23,7 +23,7 @@ const SIDE_BY_SIDE: usize = 16;
 /// What a process has noted.
 pub(crate) struct FetchNotes {
     /// The last day by the hash of schema, kind and principal.
-    noted: ByteCache<u64, u64>,
+    last_noted_day: ByteCache<u64, u64>,
     pending: Mutex<Vec<(FetchedSchema, LastFetch)>>,
     /// The last day on which this process made sure that the record has begun. Another process may end it at any time.
     begun_on: AtomicU64,
@@ -31,7 +31,7 @@ pub(crate) struct FetchNotes {
 
 impl FetchNotes {
     pub(crate) fn new() -> Self {
-        Self { noted: ByteCache::new(NOTED_BYTES), pending: Mutex::default(), begun_on: AtomicU64::new(0) }
+        Self { last_noted_day: ByteCache::new(NOTED_BYTES), pending: Mutex::default(), begun_on: AtomicU64::new(0) }
     }
 
     fn pending(&self) -> MutexGuard<'_, Vec<(FetchedSchema, LastFetch)>> {
@@ -40,7 +40,8 @@ impl FetchNotes {
 }
 
 impl HttpService {
-    /// Every answered fetch passes here. The web UI and the tools that copy a registry are no users of a schema.
+    /// Records that the caller uses the schema in a reply, if usage is recorded. The note is queued for the table, or
+    /// logged if this process may not write. Requests of the web UI and of tools that copy a registry do not count.
     pub(super) fn note_fetch(&self, reply: &Reply, caller: Option<&Caller>, parts: &Parts) {
         let (Some(notes), Some(fetch @ Fetch { schema, kind })) = (&self.shared.fetches, reply.fetch()) else { return };
         let principal = caller.map_or(AuthMethod::Anonymous.name(), |caller| caller.permissions.principal.name());
@@ -50,14 +51,14 @@ impl HttpService {
         (fetch, principal).hash(&mut hasher);
         let key = hasher.finish();
         let day = self.shared.registry.store().runtime().now_millis() / DAY_MILLIS;
-        if notes.noted.get(&key) == Some(day)
+        if notes.last_noted_day.get(&key) == Some(day)
             || parts.headers.contains_key(UNCOUNTED_HEADER)
             || parts.extensions.get::<UiUser>().is_some()
         {
             return;
         }
 
-        if self.stores_fetches() {
+        if self.may_write() {
             let mut pending = notes.pending();
             if pending.len() >= MAX_PENDING {
                 return;
@@ -70,10 +71,10 @@ impl HttpService {
             };
             tracing::info!(target: KEY_USE, context, id, guid, kind = kind.name(), principal, day, "a schema was fetched");
         }
-        notes.noted.insert(key, day, 0);
+        notes.last_noted_day.insert(key, day, 0);
     }
 
-    pub(super) fn stores_fetches(&self) -> bool {
+    pub(super) fn may_write(&self) -> bool {
         self.shared.options.access == RouteSet::All && !self.shared.options.replica
     }
 
@@ -87,7 +88,7 @@ impl HttpService {
             self.store_refusals().await;
 
             let Some(notes) = &self.shared.fetches else { return };
-            if !self.stores_fetches() {
+            if !self.may_write() {
                 return;
             }
             if let Err(error) = self.write_pending(notes).await {
@@ -100,7 +101,7 @@ impl HttpService {
     /// served here.
     pub fn end_incomplete_usage(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
-            if self.shared.fetches.is_some() || !self.stores_fetches() {
+            if self.shared.fetches.is_some() || !self.may_write() {
                 return;
             }
             match self.shared.registry.store().for_request(&self.deadline()).end_fetches().await {

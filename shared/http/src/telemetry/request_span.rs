@@ -105,6 +105,7 @@ impl RequestSpan<'_> {
         self.route.get().map_or_else(without_route, |(operation, _)| operation)
     }
 
+    /// Writes the log line of a finished request if requests are logged, and queues its span if it is traced.
     fn report(&self, details: &SpanDetails, response: &Response<Bytes>, began: SystemTime, took: Duration) {
         let request_id = request_id::text(response.headers());
         let status = response.status().as_u16();
@@ -130,7 +131,7 @@ impl RequestSpan<'_> {
         let Some((traces, ids)) = self.telemetry.traces.as_ref().zip(details.span) else { return };
         let pattern = self.route.get().map(|(_, pattern)| *pattern);
         let attributes = [
-            // Without a route it may be any word of any length.
+            // Without a route, the method may be any word of any length.
             ("http.request.method", Some(if pattern.is_some() { method } else { "_OTHER" }.to_owned())),
             ("http.route", pattern.map(str::to_owned)),
             ("enduser.id", principal.cloned()),

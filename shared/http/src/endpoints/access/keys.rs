@@ -59,6 +59,7 @@ pub(crate) static CREATE: Route = Route::post(
 .body(&KEY_REQUEST, r#"{"principal":"orders","roles":["developer=orders-*"]}"#)
 .no_store();
 
+/// Handles `POST /x/keys`: stores a new API key with the hash of its secret, and responds with the secret itself.
 async fn create(call: Call) -> HandlerResult {
     let KeyRequest { principal, roles, groups, attributes, description, expires_in_seconds } =
         call.read_own("createKey.request")?;
@@ -70,7 +71,7 @@ async fn create(call: Call) -> HandlerResult {
 
     let (key, secret) = ApiKey::generate(KeyId(u64::from_be_bytes(random()?)))?;
     let created = call.now();
-    let expires = after(&call, expires_in_seconds);
+    let expires = time_from_now(&call, expires_in_seconds);
     let item = KeyItem {
         id: key.id,
         revision: 1,
@@ -86,6 +87,7 @@ async fn create(call: Call) -> HandlerResult {
     };
     check_key(&item)?;
 
+    // This stores an empty policy if the table has none yet.
     call.registry().begin_policy(random()?).await?;
     call.registry().create_key(&item).await?;
     json(&show_key(&item, Some(key.reveal()), None))
@@ -123,8 +125,8 @@ async fn rotate(call: Call) -> HandlerResult {
         read => read?,
     };
     let (key, secret) = ApiKey::generate(key_id(call.param("keyId"))?)?;
-    let grace = after(&call, NonZeroU32::new(request.grace_seconds));
-    let expires = after(&call, request.expires_in_seconds);
+    let grace = time_from_now(&call, NonZeroU32::new(request.grace_seconds));
+    let expires = time_from_now(&call, request.expires_in_seconds);
     let item = call.registry().rotate_key(key.id, Rotation { secret, grace, expires }).await?;
     json(&show_key(&item, Some(key.reveal()), None))
 }
@@ -154,6 +156,6 @@ pub(crate) fn key_id(text: &str) -> Result<KeyId, RegistryError> {
     KeyId::parse(text).ok_or(RegistryError::KeyNotFound)
 }
 
-fn after(call: &Call, seconds: Option<NonZeroU32>) -> Option<u64> {
+fn time_from_now(call: &Call, seconds: Option<NonZeroU32>) -> Option<u64> {
     seconds.map(|seconds| call.now() + 1_000 * u64::from(seconds.get()))
 }

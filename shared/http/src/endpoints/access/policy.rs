@@ -96,24 +96,31 @@ pub(crate) static EXPLAIN: Route = Route::get(
 .errors(&[NotFound])
 .no_store();
 
+/// Handles `GET /x/explain`: says whether a principal may do an action on a resource, and why. The principal is the
+/// caller, unless the query names another one.
 async fn explain(call: Call) -> HandlerResult {
     let caller = call.caller.as_ref().ok_or(RequestError::Open)?;
-    let other = other_principal(&call).await?.map(|other| caller.policy.permissions(other, &call.options().auth));
-    let permissions = other.as_ref().unwrap_or(&caller.permissions);
+    let other_permissions =
+        other_principal(&call).await?.map(|principal| caller.policy.permissions(principal, &call.options().auth));
+    let permissions = other_permissions.as_ref().unwrap_or(&caller.permissions);
 
-    let unknown =
+    let unknown_action =
         |_| RequestError::BadRequest(format!("Query parameter 'action' is not one of {}", actions().join(", ")));
-    let action: Action = call.query.first(&ACTION).map_or(Ok(Action::ReadServer), str::parse).map_err(unknown)?;
+    let action = match call.query.first(&ACTION) {
+        Some(name) => name.parse::<Action>().map_err(unknown_action)?,
+        None => Action::ReadServer,
+    };
 
-    let named = Subject::parse(&call.query.text(&RESOURCE));
+    let scope = Subject::parse(&call.query.text(&RESOURCE));
     // An action on a context or on the registry is judged there, also if a subject is named.
-    let kinds = [Resource::of_scope(&named), Resource::Context(named.context()), Resource::Registry];
-    let resource = kinds.into_iter().find(|resource| action.applies_to(*resource));
+    let candidates = [Resource::of_scope(&scope), Resource::Context(scope.context()), Resource::Registry];
+    let resource = candidates.into_iter().find(|resource| action.applies_to(*resource));
     let resource =
         resource.ok_or_else(|| RequestError::BadRequest(format!("{} needs a subject as 'resource'", action.name())))?;
 
     let mut reasons = permissions.explain(action, resource);
-    if call.query.first(&KEY_ID).is_none() && other.is_some() && permissions.principal.method() == AuthMethod::Key {
+    let is_asked_by_name = call.query.first(&KEY_ID).is_none() && other_permissions.is_some();
+    if is_asked_by_name && permissions.principal.method() == AuthMethod::Key {
         reasons.push("Roles, groups and attributes of a key count only if its id is named.".to_owned());
     }
     if call.options().auth.only_reports() {

@@ -271,7 +271,7 @@ async fn batch_get(call: Call) -> HandlerResult {
     check_enabled(&call)?;
     let gets = call.read("batchGetAssociations.request", read_gets)?;
     let found = call.registry().get_associations_batch(&gets, call.query.flag(&INCLUDE_SCHEMAS)).await?;
-    results(&call, "getting associations", found)
+    batch_response(&call, "getting associations", found)
 }
 
 pub(crate) static BATCH_MUTATE: Route = Route::post(
@@ -304,43 +304,39 @@ async fn batch_mutate(call: Call) -> HandlerResult {
     let mut requests = call.read("mutateAssociations.request", read_batch)?;
     put_in_context(&call, &mut requests).await?;
     let done = Box::pin(batch::change(call.registry(), call.room, &requests, call.query.flag(&DRY_RUN))).await?;
-    results(&call, "creating association", done)
+    batch_response(&call, "creating association", done)
 }
 
-/// Builds the response to a batch, in which each request has its own result or error. `doing` names the activity in
-/// errors that have no code of their own in a batch.
-fn results(call: &Call, doing: &str, done: Vec<Result<ResourceAssociations, RegistryError>>) -> HandlerResult {
-    let mut answers = Vec::new();
-    let mut errors = Vec::new();
-    for (place, result) in done.into_iter().enumerate() {
-        match result {
-            Ok(response) => answers.push((place, response)),
-            Err(error) => {
-                let refusal = call.refusal(error.into());
-                if let Some(detail) = &refusal.detail {
-                    tracing::error!(place, response = refusal.message, detail, "failed in a batch");
-                }
-                errors.push((place, in_batch(refusal, doing)));
+/// Builds the response to a batch, in which each request has its own result or error. `activity` is named in the errors
+/// that have no code of their own in a batch.
+fn batch_response(
+    call: &Call,
+    activity: &str,
+    outcomes: Vec<Result<ResourceAssociations, RegistryError>>,
+) -> HandlerResult {
+    let mut entries = Vec::new();
+    for (place, outcome) in outcomes.into_iter().enumerate() {
+        entries.push(outcome.map_err(|error| {
+            let refusal = call.refusal(error.into());
+            if let Some(detail) = &refusal.detail {
+                tracing::error!(place, response = refusal.message, detail, "failed in a batch");
             }
-        }
+            error_in_batch(refusal, activity)
+        }));
     }
 
-    let answers = answers.iter().map(|(place, response)| {
-        (*place, api::AssociationResult { error: None, result: Some(show_associated(response)) })
-    });
-    let errors =
-        errors.into_iter().map(|(place, error)| (place, api::AssociationResult { error: Some(error), result: None }));
-    let mut results: Vec<_> = answers.chain(errors).collect();
-    results.sort_by_key(|(place, _)| *place);
-
-    json(&batch::shorten(
-        call.room,
-        api::AssociationBatchResponse { results: results.into_iter().map(|(_, result)| result).collect() },
-    ))
+    let mut results = Vec::new();
+    for entry in &entries {
+        results.push(match entry {
+            Ok(associations) => api::AssociationResult { error: None, result: Some(show_associated(associations)) },
+            Err(error) => api::AssociationResult { error: Some(error.clone()), result: None },
+        });
+    }
+    json(&batch::shorten(call.room, api::AssociationBatchResponse { results }))
 }
 
 /// In a batch a subject that is read-only is an error of the server, as it is in Confluent's.
-fn in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
+fn error_in_batch(refusal: ErrorResponse, doing: &str) -> ErrorBody {
     let general = matches!(refusal.code, Denied | Internal) && refusal.detail.is_none();
     let (_, ErrorBody { error_code, message }) = refusal.into_parts();
     if !general {

@@ -46,7 +46,8 @@ pub(super) fn demand_administrator(call: &Call) -> Result<(), RequestError> {
 
 pub(super) async fn restore(call: &Call) -> Result<(), RequestError> {
     let invalid = |why: &str| RequestError::BadRequest(format!("Invalid key: {why}"));
-    let key = read(call.read_own("restore.request")?).ok_or_else(|| invalid("its id or a hash has another form"))?;
+    let key =
+        to_key_item(call.read_own("restore.request")?).ok_or_else(|| invalid("its id or a hash has another form"))?;
     check_key(&key)?;
     call.registry().begin_policy(random()?).await?;
     if call.registry().restore_key(&key).await? { Ok(()) } else { Err(invalid("another key has its id")) }
@@ -70,19 +71,21 @@ fn show(key: KeyItem) -> api::HashedKey {
     }
 }
 
-fn read(key: api::HashedKey) -> Option<KeyItem> {
-    let decode = |text: &str| {
+/// Converts an exported API key into the item to store. Returns `None` if its id or a hash is malformed, or if the
+/// previous secret, which a rotation leaves valid for a while, has no expiry.
+fn to_key_item(key: api::HashedKey) -> Option<KeyItem> {
+    let decode_hash = |text: &str| {
         let bytes = STANDARD.decode(text).ok()?;
         let (salt, hash) = bytes.split_first_chunk()?;
         Some(SecretHash { salt: *salt, hash: hash.try_into().ok()? })
     };
 
     let previous = match &key.previous_hash {
-        Some(hash) => Some((decode(hash)?, key.previous_expires?)),
+        Some(hash) => Some((decode_hash(hash)?, key.previous_expires?)),
         None => None,
     };
     let id = KeyId::parse(&key.id)?;
-    let secret = decode(&key.hash)?;
+    let secret = decode_hash(&key.hash)?;
 
     let api::HashedKey { principal, roles, groups, attributes, description, created, expires, .. } = key;
     Some(KeyItem {

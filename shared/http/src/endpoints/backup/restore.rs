@@ -165,6 +165,8 @@ const ERRORS: &[ErrorCode] = &[
     ErrorCode::InvalidState,
 ];
 
+/// Handles `POST /x/restore`, which repeats a write of another registry with its original number, time and author.
+/// `part` chooses the ordinary route that does the write, and the member `inner_body` becomes that route's body.
 async fn restore(call: Call) -> HandlerResult {
     let Request { part, subject, kek, number, history, .. } = call.read_own("restore.request")?;
     if history.is_some() || matches!(part, Part::Key | Part::Policy) {
@@ -174,7 +176,7 @@ async fn restore(call: Call) -> HandlerResult {
             .require_permission(Action::ImportSchema, Resource::Context(Subject::parse(&subject).context()))?;
     }
 
-    let value = call.read("restore.request", |body| {
+    let inner_body = call.read("restore.request", |body| {
         Ok::<_, RequestError>(body.get("value").map(|value| value.to_text(KeyOrder::Kept)).unwrap_or_default())
     })?;
     if matches!(part, Part::Draft | Part::Policy) && number.is_some_and(|number| number > MAX_COUNTER) {
@@ -187,7 +189,7 @@ async fn restore(call: Call) -> HandlerResult {
     let original = RestoredAttributes { history, number: number.and_then(|number| number.try_into().ok()) };
     let params = vec![("subject", subject), ("name", kek), ("version", number.unwrap_or(0).to_string())];
     let registry = call.registry().without_aliases().restoring(original);
-    let call = Call { registry, params, body: value.into(), ..call };
+    let call = Call { registry, params, body: inner_body.into(), ..call };
 
     let route = match part {
         Part::Version => &versions::REGISTER,

@@ -21,7 +21,7 @@ const LONGEST_WAIT: u64 = 20;
 /// How often a held request looks for the changes of other processes.
 const POLL: Duration = Duration::from_secs(1);
 /// The transactions with which a request numbers pending changes. The background does the rest.
-const ROUNDS: usize = 25;
+const MAX_NUMBERING_ROUNDS: usize = 25;
 
 static AFTER: Parameter =
     text("after", "The `cursor` of an earlier response, or `now`. If absent, the feed begins at its oldest change.");
@@ -50,6 +50,7 @@ pub(crate) static LIST: Route = Route::get(
 .errors(&[FeedOff, CursorGone])
 .no_store();
 
+/// Handles `GET /x/changes`: returns a page of the changes after a cursor. With `requested_seconds`, it is a long poll.
 async fn list(call: Call) -> HandlerResult {
     let options = call.options();
     let store = call.registry().store();
@@ -58,20 +59,21 @@ async fn list(call: Call) -> HandlerResult {
     }
 
     let limit = call.page(Limits { default: 100, max: 1_000 })?.limit;
-    let wait = u64::try_from(call.query.integer(&WAIT, 0)?)
+    let requested_seconds = u64::try_from(call.query.integer(&WAIT, 0)?)
         .map_err(|_| RequestError::BadRequest("Query parameter 'wait' is negative".to_owned()))?;
-    let text = call.query.first(&AFTER).filter(|text| !text.is_empty());
-    let invalid =
+    let cursor_text = call.query.first(&AFTER).filter(|cursor_text| !cursor_text.is_empty());
+    let invalid_cursor =
         || RequestError::BadRequest("Query parameter 'after' is neither a cursor of the feed nor now".to_owned());
-    let mut after = match text {
+    let mut after = match cursor_text {
         None | Some("now") => None,
-        Some(text) => Some(FeedCursor::parse(text).ok_or_else(invalid)?),
+        Some(cursor_text) => Some(FeedCursor::parse(cursor_text).ok_or_else(invalid_cursor)?),
     };
 
+    // A change appears in the feed only once it is numbered, so a process that may write does that first.
     if options.access == RouteSet::All && !options.feed.is_read_only {
-        store.number_changes(options.values.get(&declared::REGISTRAR_CHANGES_DAYS), ROUNDS).await?;
+        store.number_changes(options.values.get(&declared::REGISTRAR_CHANGES_DAYS), MAX_NUMBERING_ROUNDS).await?;
     }
-    if text == Some("now") {
+    if cursor_text == Some("now") {
         let head = store.feed().await?;
         if !head.is_on {
             return Err(RegistryError::from(FeedError::Off).into());
@@ -79,9 +81,10 @@ async fn list(call: Call) -> HandlerResult {
         after = Some(head.last);
     }
 
-    let limit_of_request = (options.request_seconds.saturating_add(options.work_seconds)) / 2;
-    let wait = if options.feed.holds_requests { wait.min(LONGEST_WAIT).min(limit_of_request) } else { 0 };
-    let FeedPage { changes, cursor, latest } = next_page(&call, after, limit, wait).await?;
+    let half_of_time_limit = (options.request_seconds.saturating_add(options.work_seconds)) / 2;
+    let wait_seconds =
+        if options.feed.holds_requests { requested_seconds.min(LONGEST_WAIT).min(half_of_time_limit) } else { 0 };
+    let FeedPage { changes, cursor, latest } = next_page(&call, after, limit, wait_seconds).await?;
 
     let source = options.values.get(&declared::REGISTRAR_CHANGES_SOURCE);
     let changes = changes.iter().map(|entry| show_change(entry, &source)).collect();

@@ -18,7 +18,7 @@ use registrar_registry::WEBHOOK;
 use registrar_settings::declared;
 use registrar_store::FeedCursor;
 
-const MOST_COUNTED: usize = 1_000;
+const MAX_COUNTED_DEAD_LETTERS: usize = 1_000;
 
 pub(crate) static LIST: Route = Route::get(
     "/x/webhooks",
@@ -34,13 +34,15 @@ pub(crate) static LIST: Route = Route::get(
 )
 .no_store();
 
+/// Handles `GET /x/webhooks`: lists each webhook with its state, its lag behind the feed, and the number of its dead
+/// letters, which are the changes that it has given up. Only the dead letters that the caller may see are counted.
 async fn list(call: Call) -> HandlerResult {
     let store = call.registry().store();
-    let all = store.all_progress(WEBHOOK).await?;
+    let progress_by_name = store.all_progress(WEBHOOK).await?;
     let mut webhooks = Vec::new();
     let feed = store.feed().await?;
 
-    for (name, progress) in all.into_iter().filter(|(_, progress)| progress.revision > 0) {
+    for (name, progress) in progress_by_name.into_iter().filter(|(_, progress)| progress.revision > 0) {
         let notes = WebhookNotes::of(&progress).map_err(RequestError::Internal)?;
         let state = match notes {
             WebhookNotes { is_unconfigured: true, .. } => "NOT_CONFIGURED",
@@ -50,7 +52,7 @@ async fn list(call: Call) -> HandlerResult {
             _ => "ACTIVE",
         };
 
-        let mut letters = store.dead_letters(&name, 0, MOST_COUNTED).await?;
+        let mut letters = store.dead_letters(&name, 0, MAX_COUNTED_DEAD_LETTERS).await?;
         letters.retain_mut(|letter| call.registry().screen_change(&mut letter.entry.event.effect));
 
         webhooks.push(api::Webhook {

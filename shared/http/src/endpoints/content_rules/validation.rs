@@ -5,55 +5,60 @@ use crate::protocol::request_error::RequestError;
 use registrar_api as api;
 use registrar_registry::{RegistryError, Validation, Violation};
 
-/// `refusal` makes the response that a registration gives for an error.
+/// Builds the response to the dry run of a registration. `refusal` makes the response that a real registration gives
+/// for an error.
+///
+/// If content rules refuse the schema, the later checks have run anyway, and `without_rules` has their outcome.
 pub(crate) fn show_validation(
     validation: Validation,
-    compares: bool,
+    checks_compatibility: bool,
     refusal: impl Fn(RequestError) -> ErrorResponse,
 ) -> api::Validation {
     let Validation { outcome, without_rules, violations, is_readable } = validation;
-    let texts = |errors| violations.iter().filter(|one| one.is_error() == errors).map(ToString::to_string).collect();
-    let mut shown = api::Validation {
-        is_valid: outcome.is_ok(),
-        errors: texts(true),
-        warnings: texts(false),
-        ..api::Validation::default()
-    };
-    shown.violations = violations.into_iter().map(show_violation).collect();
-
-    let last_error = match &without_rules {
-        Some(rest) => rest.as_ref().err(),
-        None => outcome.as_ref().err(),
-    };
-    match last_error.map(RegistryError::plain) {
-        Some(RegistryError::Incompatible(_, messages)) => {
-            shown.is_compatible = Some(false);
-            shown.errors.extend_from_slice(messages);
+    let mut response = api::Validation { is_valid: outcome.is_ok(), ..api::Validation::default() };
+    for violation in violations {
+        if violation.is_error() {
+            response.errors.push(violation.to_string());
+        } else {
+            response.warnings.push(violation.to_string());
         }
-        Some(_) => {}
-        None => shown.is_compatible = compares.then_some(true),
+        response.violations.push(show_violation(violation));
     }
 
-    let has_unlisted_error = last_error.is_some() && shown.is_compatible.is_none();
+    let error_beyond_rules = match &without_rules {
+        Some(later_outcome) => later_outcome.as_ref().err(),
+        None => outcome.as_ref().err(),
+    };
+    match error_beyond_rules.map(RegistryError::plain) {
+        Some(RegistryError::Incompatible(_, messages)) => {
+            response.is_compatible = Some(false);
+            response.errors.extend_from_slice(messages);
+        }
+        Some(_) => {}
+        None => response.is_compatible = checks_compatibility.then_some(true),
+    }
+
+    // Violations and incompatibilities are in `errors` by now. Any other error is still to be added.
+    let has_unlisted_error = error_beyond_rules.is_some() && response.is_compatible.is_none();
     match outcome {
         // Only a caller who may read the subject learns which versions it has.
         Ok(_) if !is_readable => {}
         Ok(registered) => {
-            shown.is_new = Some(registered.is_new);
-            shown.version = Some(registered.version.get());
-            shown.id = (!registered.is_new).then(|| registered.id.get());
+            response.is_new = Some(registered.is_new);
+            response.version = Some(registered.version.get());
+            response.id = (!registered.is_new).then(|| registered.id.get());
         }
         Err(error) => {
             let ErrorResponse { code, message, .. } = refusal(error.into());
             if has_unlisted_error {
-                let later = without_rules.and_then(Result::err).map(|error| refusal(error.into()).message);
-                shown.errors.push(later.unwrap_or_else(|| message.clone()));
+                let later_message = without_rules.and_then(Result::err).map(|error| refusal(error.into()).message);
+                response.errors.push(later_message.unwrap_or_else(|| message.clone()));
             }
-            shown.error_code = Some(code.number());
-            shown.message = Some(message);
+            response.error_code = Some(code.number());
+            response.message = Some(message);
         }
     }
-    shown
+    response
 }
 
 fn show_violation(Violation { rule, severity, path, message, .. }: Violation) -> api::Violation {

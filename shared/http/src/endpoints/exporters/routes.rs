@@ -12,11 +12,11 @@ use registrar_api::ErrorCode::{
     InvalidExporterName, InvalidExporterSubjects, TooManyExporters,
 };
 use registrar_registry::{ExporterChange, ExporterError, RegistryError};
-use registrar_store::{ExporterItem, ExporterState};
+use registrar_store::{ExporterItem, ExporterProgress, ExporterState};
 
 const CHANGED: Success = Success::json("The name of the exporter.", Named(api::ExporterResponse::NAME));
 /// It cannot be the `trace`, which Terraform's provider takes for a failure.
-const KEYS_STAY: &str = "exporters do not copy this registry's KEKs and DEKs, so clients of the destination cannot decrypt \
+const KEYS_NOT_COPIED: &str = "exporters do not copy this registry's KEKs and DEKs, so clients of the destination cannot decrypt \
     encrypted fields; copy the keys with `registrar import`";
 
 const fn about(id: &'static str, summary: &'static str, activity: &'static str, success: Success) -> RouteInfo {
@@ -30,7 +30,7 @@ const fn about(id: &'static str, summary: &'static str, activity: &'static str, 
     }
 }
 
-async fn stored(call: &Call) -> Result<ExporterItem, RegistryError> {
+async fn read_exporter(call: &Call) -> Result<ExporterItem, RegistryError> {
     let name = call.param("exporter");
     call.registry().store().exporter(name).await?.ok_or_else(|| ExporterError::NotFound(name.to_owned()).into())
 }
@@ -86,7 +86,7 @@ pub(crate) static GET: Route = Route::get(
 .no_store();
 
 async fn get(call: Call) -> HandlerResult {
-    json(&bodies::show(&stored(&call).await?))
+    json(&bodies::show(&read_exporter(&call).await?))
 }
 
 pub(crate) static PUT: Route = Route::put(
@@ -137,7 +137,7 @@ pub(crate) static GET_CONFIG: Route = Route::get(
 .no_store();
 
 async fn get_config(call: Call) -> HandlerResult {
-    json(&bodies::show(&stored(&call).await?).config)
+    json(&bodies::show(&read_exporter(&call).await?).config)
 }
 
 pub(crate) static PUT_CONFIG: Route = Route::put(
@@ -201,8 +201,10 @@ pub(crate) static STATUS: Route = Route::get(
 .errors(&[ExporterNotFound])
 .no_store();
 
+/// Handles `GET /exporters/{exporter}/status`. The stored progress may be outdated: the exporter's `pass` grows when
+/// its copy has to begin again, and its `run` with each resume or reset.
 async fn status(call: Call) -> HandlerResult {
-    let exporter = stored(&call).await?;
+    let exporter = read_exporter(&call).await?;
     let progress = call.registry().store().exporter_progress(exporter.instance).await?;
 
     // No process can run the exporters of a read-only folder, such as a backup. Those of a replica run in the writing
@@ -215,35 +217,42 @@ async fn status(call: Call) -> HandlerResult {
         ExporterState::Paused => "PAUSED",
     };
 
-    let has_begun = progress.pass == exporter.pass;
-    let latest = call.registry().store().feed().await?.last.position;
+    let is_current_pass = progress.pass == exporter.pass;
+    let feed_position = call.registry().store().feed().await?.last.position;
 
     let mut warnings = Vec::new();
     if cannot_run {
         warnings.push("the data folder is served read-only, so no exporter runs".to_owned());
     }
     if !exporter.copies_keys() && !call.registry().store().keks(None, 1).await?.is_empty() {
-        warnings.push(KEYS_STAY.to_owned());
+        warnings.push(KEYS_NOT_COPIED.to_owned());
     }
     if !progress.missing.is_empty() {
-        let remedy = if exporter.deletes_missing() {
-            "the exporter did not write them, so delete them there if no record needs them"
-        } else {
-            "registrar.delete.missing=true deletes those that the exporter wrote"
-        };
-        let subjects = progress.missing.join(", ");
-        warnings.push(format!("the destination keeps copies that it had before, or that are missing here without a known delete, in {subjects}; {remedy}"));
+        warnings.push(leftover_copies_warning(&exporter, &progress));
     }
 
-    let is_following = has_begun && progress.scan.is_none() && !progress.cursor.is_empty();
+    let is_following_feed = is_current_pass && progress.scan.is_none() && !progress.cursor.is_empty();
     let has_current_trace = progress.run == exporter.run && !progress.trace.is_empty();
     json(&api::ExporterStatus {
         name: exporter.name.as_str().into(),
         state: state.into(),
-        offset: if has_begun { progress.offset.cast_signed() } else { 0 },
+        offset: if is_current_pass { progress.offset.cast_signed() } else { 0 },
         ts: progress.stepped_at / 1_000,
         trace: has_current_trace.then(|| progress.trace.as_str().into()),
-        lag: is_following.then(|| latest.saturating_sub(progress.offset) + progress.waiting.len() as u64),
+        lag: is_following_feed.then(|| feed_position.saturating_sub(progress.offset) + progress.waiting.len() as u64),
         warning: (!warnings.is_empty()).then(|| warnings.join(". ").into()),
     })
+}
+
+/// Names the subjects in which the destination has copies that this registry lacks, and says how to delete them.
+fn leftover_copies_warning(exporter: &ExporterItem, progress: &ExporterProgress) -> String {
+    let remedy = if exporter.deletes_missing() {
+        "the exporter did not write them, so delete them there if no record needs them"
+    } else {
+        "registrar.delete.missing=true deletes those that the exporter wrote"
+    };
+    let subjects = progress.missing.join(", ");
+    format!(
+        "the destination keeps copies that it had before, or that are missing here without a known delete, in {subjects}; {remedy}"
+    )
 }

@@ -54,7 +54,8 @@ async fn encode(call: Call) -> HandlerResult {
     let codecs = codecs(&call)?;
     let EncodeRequest { value, avro_json, id, guid, version, message_type, framing, skip_rules } =
         call.read_own("encodeMessage.request")?;
-    let address = named(&call, id, guid, version)?.map_or_else(|| in_subject(&call, VersionSpec::Latest), Ok)?;
+    let address = address_in_body(&call, id, guid, version)?
+        .map_or_else(|| address_in_query_subject(&call, VersionSpec::Latest), Ok)?;
     let schema = read_schema(&call, address).await?;
     let rules = registrar_model::WriteRules::of(&schema.content, schema.referenced.iter().map(|one| &*one.text));
     if let Some(why) = rules.refusal()
@@ -94,6 +95,8 @@ pub(crate) static DECODE: Route = Route::post(
 .errors(ERRORS)
 .no_store();
 
+/// Handles `POST /x/decode`: turns a Kafka message into JSON. Unless the request names the schema, the message's prefix
+/// or header does. A `bare` message has neither, so it is read with the subject's latest version.
 async fn decode(call: Call) -> HandlerResult {
     let codecs = codecs(&call)?;
     let DecodeRequest { message, header, bare, avro_json, iso_times, zero_values, id, guid, version, message_type } =
@@ -102,13 +105,13 @@ async fn decode(call: Call) -> HandlerResult {
         return Err(RequestError::BadRequest("'messageType' needs 'bare', and 'bare' excludes 'header'".to_owned()));
     }
     let wire = WireMessage {
-        message: bytes("message", message)?,
-        header: header.map(|text| bytes("header", text)).transpose()?,
+        message: decode_base64("message", message)?,
+        header: header.map(|text| decode_base64("header", text)).transpose()?,
     };
 
-    let address = match named(&call, id, guid, version)? {
+    let address = match address_in_body(&call, id, guid, version)? {
         Some(address) => address,
-        None if bare => in_subject(&call, VersionSpec::Latest)?,
+        None if bare => address_in_query_subject(&call, VersionSpec::Latest)?,
         None => codecs.address(&wire, subject(&call)).map_err(cannot("decode"))?,
     };
     let schema = read_schema(&call, address).await?;
@@ -177,7 +180,7 @@ fn codecs(call: &Call) -> Result<&'static dyn Codecs, RequestError> {
 }
 
 /// Returns the schema that the body names, if it names one.
-fn named(
+fn address_in_body(
     call: &Call,
     id: Option<i64>,
     guid: Option<String>,
@@ -191,7 +194,7 @@ fn named(
         }
         (None, Some(guid), None) => SchemaAddress::Guid(Guid::parse(&guid).ok_or_else(|| unknown(guid))?),
         (None, None, Some(text)) => {
-            in_subject(call, VersionSpec::parse(&text).ok_or(RegistryError::InvalidVersion(text))?)?
+            address_in_query_subject(call, VersionSpec::parse(&text).ok_or(RegistryError::InvalidVersion(text))?)?
         }
         _ => return Err(RequestError::BadRequest("Give only one of 'id', 'guid' and 'version'".to_owned())),
     }))
@@ -202,7 +205,7 @@ fn subject(call: &Call) -> Option<String> {
     call.query.first(&SUBJECT).map(str::to_owned)
 }
 
-fn in_subject(call: &Call, version: VersionSpec) -> Result<SchemaAddress, RequestError> {
+fn address_in_query_subject(call: &Call, version: VersionSpec) -> Result<SchemaAddress, RequestError> {
     let subject = Subject::parse(&call.query.text(&SUBJECT));
     if subject.is_context() {
         return Err(RequestError::BadRequest(
@@ -223,7 +226,7 @@ async fn admit(call: &Call) {
     call.registry().admit(usize::MAX).await;
 }
 
-fn bytes(member: &str, text: String) -> Result<Vec<u8>, RequestError> {
+fn decode_base64(member: &str, text: String) -> Result<Vec<u8>, RequestError> {
     STANDARD.decode(text).map_err(|error| RequestError::BadRequest(format!("'{member}' is not base64: {error}")))
 }
 

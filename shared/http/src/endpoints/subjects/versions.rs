@@ -85,6 +85,8 @@ pub(crate) static REGISTER: Route = Route::post(
     InvalidRuleSet,
 ]);
 
+/// Handles `POST /subjects/{subject}/versions`. A caller who may only read the subject gets the existing version of the
+/// schema, and nothing is written for it.
 async fn register(call: Call) -> HandlerResult {
     let registry = call.registry();
     let subject = call.subject();

@@ -45,21 +45,14 @@ async fn list(call: Call) -> HandlerResult {
     json(&Refusals { stored: call.options().stores_refusals, alone: call.options().is_alone, refusals })
 }
 
+/// Returns the recent refused requests of one subject, from the table and from this process's memory.
 async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedRequest>, RequestError> {
-    let registry = call.registry();
-    let resource = Resource::Subject(subject);
-    let is_forbidden = registry.permissions().is_some_and(|all| all.effective.forbid(Action::ReadAudit, resource));
-    if is_forbidden {
-        registry.insist(Action::ReadAudit, resource)?;
-    } else if !registry.has_right(Action::ReadAudit, resource) {
-        registry.insist(Action::RegisterSchema, resource)?;
-    }
-    registry.require_permission(Action::ReadSubject, resource)?;
+    check_permissions(call, subject)?;
 
-    let notes =
+    let stored_refusals =
         if call.options().stores_refusals { call.registry().store().refusals(subject).await? } else { Vec::new() };
     let mut refusals = Vec::new();
-    for (request, count) in notes {
+    for (request, count) in stored_refusals {
         let request: RefusedRequest =
             serde_json::from_str(&request).map_err(|error| RequestError::Internal(error.to_string()))?;
         merge(&mut refusals, RefusedRequest { count, ..request }, u64::saturating_add);
@@ -73,6 +66,22 @@ async fn refusals_of(call: &Call, subject: &Subject) -> Result<Vec<RefusedReques
         merge(&mut refusals, request, u64::max);
     }
     Ok(refusals)
+}
+
+/// The caller needs `readSubject`, and either `readAudit` or `registerSchema`. If a custom policy forbids `readAudit`,
+/// `registerSchema` cannot stand in for it.
+fn check_permissions(call: &Call, subject: &Subject) -> Result<(), RequestError> {
+    let registry = call.registry();
+    let resource = Resource::Subject(subject);
+    let is_audit_forbidden =
+        registry.permissions().is_some_and(|permissions| permissions.effective.forbid(Action::ReadAudit, resource));
+    if is_audit_forbidden {
+        registry.insist(Action::ReadAudit, resource)?;
+    } else if !registry.has_right(Action::ReadAudit, resource) {
+        registry.insist(Action::RegisterSchema, resource)?;
+    }
+    registry.require_permission(Action::ReadSubject, resource)?;
+    Ok(())
 }
 
 fn merge(all: &mut Vec<RefusedRequest>, one: RefusedRequest, count: fn(u64, u64) -> u64) {

@@ -24,7 +24,8 @@ pub(crate) fn finish(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Respo
     }
 }
 
-/// The operator's headers come first, so that they replace none of those that protect a page.
+/// Completes the response of a web UI page: it adds the common headers and an `ETag`, compresses the body, and drops it
+/// for 304 and HEAD. The operator's headers come first, so that they replace none of those that protect a page.
 fn with_headers(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<Bytes> {
     let request = ui_request.request();
     let options = ui_request.options();
@@ -48,7 +49,7 @@ fn with_headers(ui_request: &UiRequest<'_>, page: Response<Bytes>) -> Response<B
     if head.status == StatusCode::OK && matches!(request.method, Method::GET | Method::HEAD) {
         headers.extend(caching::tag(&body, None).map(|tag| (ETAG, tag)));
     }
-    if caching::is_known(&request.headers, &headers) {
+    if caching::matches_if_none_match(&request.headers, &headers) {
         head.status = StatusCode::NOT_MODIFIED;
         body = Bytes::new();
         headers.remove(CONTENT_ENCODING);
