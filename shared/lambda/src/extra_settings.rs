@@ -39,8 +39,8 @@ pub(crate) fn get(name: &str, environment: impl Fn(&str) -> Option<String>) -> O
     (!value.is_empty()).then(|| value.to_owned())
 }
 
-/// Refuses an entry that cannot take effect, but only warns of an unknown name, as for a variable. No message has a
-/// value, since that may be a secret.
+/// Checks the `NAME=VALUE` entries of `REGISTRAR_SETTINGS`. It refuses a setting that cannot take effect, and only
+/// warns of an unknown name or a repeated network variable. No message shows a value, since that may be a secret.
 pub(crate) fn validate(environment: impl Fn(&str) -> Option<String>) -> Result<(), String> {
     let text = environment(VARIABLE).unwrap_or_default();
     let mut names = BTreeSet::new();

@@ -91,7 +91,11 @@ pub async fn handle(service: &HttpService, config: &EventConfig, event: Value) -
     handle_in_time(service, config, None, &SetupHint::default(), event, TimeLimit::Within(time::LONGEST)).await
 }
 
-/// As [`handle`], with a limit of time. `secrets` is `None` if no issuer has one in Secrets Manager.
+/// Turns a Lambda event into an HTTP request, has the service respond within `limit`, and returns the response in the
+/// format of the event's source.
+///
+/// It refuses an event whose front, which is the gateway or load balancer that has sent it, is not configured.
+/// `secrets` is `None` if no token issuer has a secret in Secrets Manager.
 async fn handle_in_time(
     service: &HttpService,
     config: &EventConfig,
@@ -100,6 +104,7 @@ async fn handle_in_time(
     event: Value,
     limit: TimeLimit,
 ) -> Result<EventResponse, Error> {
+    // An event that has the marks of several sources is refused too.
     let is_mixed = AcceptedSource::marked_in(&event).count() > 1;
     let event = Event::read(event)?;
     let source = event.source;
@@ -108,12 +113,15 @@ async fn handle_in_time(
 
     let refuse = |status, message: &str| service.error_response(status, message, &method, &headers);
     let Some(front) = AcceptedSource::of(source) else {
-        return Ok(event_response::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API)));
+        return Ok(event_response::write(source, refuse(StatusCode::NOT_IMPLEMENTED, HTTP_API_NOT_SERVED)));
     };
     if is_mixed || !config.fronts.contains(&front) {
         let advice = if is_mixed { String::new() } else { format!("; to serve it, add {front} to that variable") };
-        tracing::warn!(%front, is_mixed, "{OTHER_FRONT}{advice}");
-        return Ok(event_response::write(source, refuse(StatusCode::FORBIDDEN, &format!("{OTHER_FRONT}{advice}"))));
+        tracing::warn!(%front, is_mixed, "{SOURCE_NOT_ACCEPTED}{advice}");
+        return Ok(event_response::write(
+            source,
+            refuse(StatusCode::FORBIDDEN, &format!("{SOURCE_NOT_ACCEPTED}{advice}")),
+        ));
     }
 
     let peer = peer::of(&event, config);
@@ -131,14 +139,14 @@ async fn handle_in_time(
             request.extensions_mut().insert(mount);
             service.respond_within(request, limit).await
         }
-        Err(refused) => refuse(refused.status(), refused.message()),
+        Err(refusal) => refuse(refusal.status(), refusal.message()),
     };
 
     setup_hint.explain(&mut response);
     Ok(event_response::write(source, response))
 }
 
-const OTHER_FRONT: &str = "The event is not from a source that REGISTRAR_FRONTS names";
+const SOURCE_NOT_ACCEPTED: &str = "The event is not from a source that REGISTRAR_FRONTS names";
 
-const HTTP_API: &str = "Events of an HTTP API are not served, since it decodes the path; use a REST API, a function \
+const HTTP_API_NOT_SERVED: &str = "Events of an HTTP API are not served, since it decodes the path; use a REST API, a function \
                         URL or a load balancer";

@@ -105,6 +105,8 @@ pub(crate) fn start_logging() {
     }
 }
 
+/// Sets up a Lambda function at its cold start: it reads the settings, connects to DynamoDB, decrypts the data keys,
+/// and builds the HTTP service. `pages` is the web UI, if this function serves it, and `lookup` reads a variable.
 pub(crate) async fn init(
     access: RouteSet,
     codecs: CodecOptions,
@@ -118,7 +120,7 @@ pub(crate) async fn init(
 
     settings.http.codecs = codecs;
     settings.http.pages.served = match pages {
-        Some(pages) => Some(served(pages, !config.is_sam_local, identity, &lookup)?),
+        Some(pages) => Some(served_pages(pages, !config.is_sam_local, identity, &lookup)?),
         None => None,
     };
     let secrets = secrets_of(settings.http.auth.issuers.clone(), pages.is_some(), identity, &lookup)?;
@@ -132,22 +134,37 @@ pub(crate) async fn init(
     let metrics = EmbeddedMetrics::install(&connection.table, &settings.http.values).map_err(InitError)?;
     let after_invocation = AfterInvocation { metrics, traces: settings.http.telemetry.traces.clone() };
 
-    let missing = SetupHint::default();
+    let setup_hint = SetupHint::default();
     let table_name = connection.table.clone();
-    let table =
-        ObservedTable { table: Arc::new(DynamoDb::connect(connection, &Runtime::system())), observer: missing.clone() };
+    let table = ObservedTable {
+        table: Arc::new(DynamoDb::connect(connection, &Runtime::system())),
+        observer: setup_hint.clone(),
+    };
     let store =
         Store::new(counted(Arc::new(table)), Runtime::system()).with_outage_watch(&table_name, Concurrency::OneRequest);
 
     let may_write = access == RouteSet::All && !settings.http.replica;
-    let keys = both_waits(deadline, data_keys(&store, identity, &lookup), store.check_layout(may_write)).await?;
-    if let Some(listed) = listed_keys(&keys, identity, &lookup)? {
-        settings.registry.key_providers.push(Arc::new(listed));
+    let keys =
+        wait_for_keys_and_table(deadline, data_keys(&store, identity, &lookup), store.check_layout(may_write)).await?;
+    if let Some(provider) = kek_key_provider(&keys, identity, &lookup)? {
+        settings.registry.key_providers.push(Arc::new(provider));
     }
     let store = store.with_keys(keys.keyring);
 
     let wants_feed = may_write && settings.http.values.get(&declared::REGISTRAR_CHANGES);
     let service = service(Registry::new(store.clone(), settings.registry), settings.http);
+    prepare_service(&service, &store, wants_feed, deadline).await?;
+
+    Ok(Function { service, config, store, missing: setup_hint, secrets, audit_log, after_invocation })
+}
+
+/// Does the work on the table that should precede the first request. Only a failure to turn the feed on is fatal.
+async fn prepare_service(
+    service: &HttpService,
+    store: &Store,
+    wants_feed: bool,
+    deadline: Instant,
+) -> Result<(), InitError> {
     if !store.is_down() && timeout_at(deadline, service.prepare()).await.is_err() {
         tracing::warn!("the policy was not read at init");
     }
@@ -155,12 +172,11 @@ pub(crate) async fn init(
         tracing::warn!("the recorded period of usage was not ended at init");
     }
     if wants_feed && !store.expects_feed() {
-        timeout_at(deadline, turn_feed_on(&service, &store))
+        timeout_at(deadline, turn_feed_on(service, store))
             .await
             .map_err(|_| InitError("the feed was not turned on in time".to_owned()))??;
     }
-
-    Ok(Function { service, config, store, missing, secrets, audit_log, after_invocation })
+    Ok(())
 }
 
 /// An instance that fails here would write changes that the feed lacks. But an old layout lasts until the operator
@@ -174,7 +190,7 @@ async fn turn_feed_on(service: &HttpService, store: &Store) -> Result<(), InitEr
     Err(InitError(why))
 }
 
-fn served(
+fn served_pages(
     pages: &'static dyn Pages,
     has_tls: bool,
     identity: &AwsIdentity,
@@ -224,7 +240,7 @@ pub async fn keyring(
 }
 
 /// Reads the KMS keys for shared KEKs, without a call of KMS.
-fn listed_keys(
+fn kek_key_provider(
     data_keys: &DataKeys,
     identity: &AwsIdentity,
     lookup: &impl Fn(&str) -> Option<String>,
@@ -259,7 +275,7 @@ fn connection(identity: &AwsIdentity, lookup: &impl Fn(&str) -> Option<String>) 
 ///
 /// The read opens the connection before the first request. With a table of a newer layout, or a bad
 /// certificate, the function must not start. Any other failure may pass, and until then each request has its own error.
-async fn both_waits(
+async fn wait_for_keys_and_table(
     end: Instant,
     keys: impl Future<Output = Result<DataKeys, InitError>>,
     table: impl Future<Output = Result<(), StoreError>>,
@@ -291,7 +307,10 @@ mod tests {
                 tokio::time::sleep(Duration::from_secs(kms_seconds)).await;
                 Ok(DataKeys::default())
             };
-            assert_eq!(both_waits(began + INIT_TIMEOUT, keys, std::future::pending()).await.is_ok(), starts);
+            assert_eq!(
+                wait_for_keys_and_table(began + INIT_TIMEOUT, keys, std::future::pending()).await.is_ok(),
+                starts
+            );
             assert_eq!(began.elapsed().as_secs(), INIT_TIMEOUT.as_secs());
         }
     }

@@ -13,7 +13,8 @@ const ONLY_FOR_SERVE: [&str; 3] = [
 ];
 const LOCAL_KMS: &str = declared::REGISTRAR_LOCAL_KMS_SECRET.name();
 
-/// Reads the environment. An error names the variable.
+/// Reads a Lambda function's settings from its variables: those that every server has, and those for its events. An
+/// error names the variable.
 pub(crate) fn read(
     access: RouteSet,
     lookup: &impl Fn(&str) -> Option<String>,
@@ -33,20 +34,17 @@ pub(crate) fn read(
 
     // Instances share no counter, so they cannot limit the rate of requests.
     http.auth.requests_per_second = 0;
-    // An instance may have as little as 128 MB.
+    // An instance may have as little as 128 MB, so the cache gets at most an eighth of its memory.
     let megabytes = lookup("AWS_LAMBDA_FUNCTION_MEMORY_SIZE").and_then(|text| text.parse::<usize>().ok());
     if let Some(megabytes) = megabytes {
         http.response_cache.bytes = http.response_cache.bytes.min(megabytes.saturating_mul(125_000));
     }
 
     let mode = *http.auth.mode.get_or_insert(AccessMode::Keys);
+    let may_write = access == RouteSet::All && !http.replica;
     let config = EventConfig {
         base_path: std::mem::take(&mut http.base_path),
-        fronts: event_sources::parse(
-            &values.get(&declared::REGISTRAR_FRONTS),
-            mode,
-            access == RouteSet::All && !http.replica,
-        )?,
+        fronts: event_sources::parse(&values.get(&declared::REGISTRAR_FRONTS), mode, may_write)?,
         mode,
         load_balancer_mtls: values.get(&declared::REGISTRAR_LOAD_BALANCER_MTLS),
         is_sam_local: lookup("AWS_SAM_LOCAL").is_some_and(|value| value == "true"),

@@ -31,8 +31,8 @@ pub(crate) fn receivers(values: &Values) -> Result<Vec<Receiver>, String> {
     }
 }
 
-/// Turns the feed on if the settings ask for it, and starts its tasks. `is_alone` says that no other process has the
-/// data.
+/// Turns the feed of changes on if the settings ask for it. It then spawns the task that numbers the changes, and a
+/// task for each consumer: the webhooks and the exporters. `is_alone` says that no other process has the data.
 pub(crate) async fn start(
     service: &HttpService,
     store: &Store,
@@ -63,8 +63,8 @@ pub(crate) async fn start(
 
     // Only the changes of other processes have to be polled for.
     let poll = |interval| if is_alone { None } else { Some(interval) };
-    let numbering = Sequencer { days: values.get(&declared::REGISTRAR_CHANGES_DAYS) };
-    tokio::spawn(keep_running(store.clone(), Arc::new(numbering), poll(OUTBOX_POLL)));
+    let sequencer = Sequencer { days: values.get(&declared::REGISTRAR_CHANGES_DAYS) };
+    tokio::spawn(keep_running(store.clone(), Arc::new(sequencer), poll(OUTBOX_POLL)));
     for consumer in consumers {
         tokio::spawn(keep_running(store.clone(), consumer, poll(CONSUMER_POLL)));
     }

@@ -88,9 +88,12 @@ impl Acceptor {
         Ok(Client { stream: Box::new(stream), peer, place })
     }
 
-    /// Answers a client until it leaves, or asks for too much.
+    /// Spawns the task that serves HTTP/1.1 on a client's connection. The task holds the client's permit, which limits
+    /// the number of connections, until the connection ends.
     pub(crate) fn connect(&self, client: Client, connections: &GracefulShutdown) {
-        let Client { stream, peer, place } = client;
+        let Client { stream, peer, place: permit } = client;
+
+        // hyper's own error responses are empty, so the stream replaces them with ones that have a JSON body.
         let service = self.service.clone();
         let refuse =
             move |status, message: &str| service.error_response(status, message, &Method::GET, &HeaderMap::new());
@@ -98,7 +101,7 @@ impl Acceptor {
         let stream = ClientStream::new(stream, Duration::from_secs(self.transport.write_seconds), response_rewriter);
 
         let acceptor = self.clone();
-        let answer = service_fn(move |request: Request<Incoming>| {
+        let handler = service_fn(move |request: Request<Incoming>| {
             let may_use_cache =
                 request.body().is_end_stream() && head_bytes(&request) <= acceptor.transport.max_header_bytes;
             let (mut parts, body) = request.into_parts();
@@ -115,14 +118,14 @@ impl Acceptor {
             .timer(TokioTimer::new())
             .header_read_timeout(Duration::from_secs(self.transport.header_seconds))
             .max_buf_size(self.transport.max_header_bytes)
-            .serve_connection(TokioIo::new(stream), answer);
+            .serve_connection(TokioIo::new(stream), handler);
 
         let watched = connections.watch(connection);
         tokio::spawn(async move {
             if let Err(error) = watched.await {
                 tracing::debug!(%error, "a connection ended early");
             }
-            drop(place);
+            drop(permit);
         });
     }
 

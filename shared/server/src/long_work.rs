@@ -75,7 +75,7 @@ struct PollRequests {
 }
 
 thread_local! {
-    /// `None` unless [`stay`] is polling a request on this thread.
+    /// `None` unless [`poll_in_lane`] is polling a request on this thread.
     static POLLED: RefCell<Option<PollRequests>> = const { RefCell::new(None) };
 }
 
@@ -97,8 +97,8 @@ impl Scheduler for ThreadScheduler {
     }
 }
 
-/// Completes in a lane that satisfies the wanted one. Elsewhere it leaves its waker for [`stay`], which moves the
-/// request. Outside of a request it completes at once, since nothing would move it.
+/// Completes in a lane that satisfies the wanted one. Elsewhere it leaves its waker for [`poll_in_lane`], so that the
+/// request is moved. Outside of a request it completes at once, since nothing would move it.
 fn on(wanted: Lane, held_bytes: usize) -> Pin<Box<dyn Future<Output = ()> + Send>> {
     Box::pin(poll_fn(move |context| {
         POLLED.with_borrow_mut(|polled| match polled {
@@ -160,58 +160,73 @@ impl LongWork {
         })
     }
 
-    /// Returns the response of a request; `None` if the process ends first.
+    /// Drives a request to its response. Returns `None` if the process ends first.
     ///
-    /// `restarted` is a copy of the request that has not begun. If the request has to queue and the bytes that it holds
-    /// exceed the free `read_bytes`, it is dropped and the copy queues in its place.
+    /// The request starts in the light lane, which is the current thread. Before it computes for long, it asks to move
+    /// to another lane. It then waits for a permit of that lane, and goes on in the runtime for heavy work.
+    ///
+    /// `fresh_copy` is a copy of a read that has not begun. It replaces a request that holds too many bytes to queue.
     pub(crate) async fn run(
         &self,
         mut work: Work,
-        mut restarted: Option<Work>,
+        mut fresh_copy: Option<Work>,
         has_body: bool,
     ) -> Option<Response<Full<Bytes>>> {
         let mut lane = Lane::Light;
-        let mut places = Vec::new();
+        let mut lane_permits = Vec::new();
         loop {
-            let running = if has_body && lane == Lane::Light { self.running.acquire().await.ok() } else { None };
-            let end;
-            if lane == Lane::Light {
-                end = stay(work, lane).await;
-            } else {
-                // The task owns the places, because it may still be computing when the client has gone.
-                let task = self.heavy.as_ref()?.spawn(async move { (stay(work, lane).await, places) });
-                (end, places) = AbortOnDrop(task).await?;
-            }
-
-            let change;
-            (work, change) = match end {
-                StayEnd::Answered(response) => return Some(response),
-                StayEnd::Left(work, change) => (work, change),
+            // Only a limited number of requests with a body may run in the light lane.
+            let running_permit = if has_body && lane == Lane::Light { self.running.acquire().await.ok() } else { None };
+            let outcome = match lane {
+                Lane::Light => poll_in_lane(work, lane).await,
+                _ => self.poll_on_heavy_threads(work, lane, &mut lane_permits).await?,
             };
+            let (paused_work, change) = match outcome {
+                LaneOutcome::Answered(response) => return Some(response),
+                LaneOutcome::WantsToMove(paused_work, change) => (paused_work, change),
+            };
+            work = paused_work;
             lane = change.to;
 
-            // On the way to the large lane, the old place covers what the request has parsed. A page parses nothing
-            // large before it is in the browsing lane, and must not keep a serializer's place while it queues.
+            // Permits bound memory, so a request that moves to the large lane keeps its old permit for what it has
+            // parsed. Any other request frees its permits, so that it blocks nobody while it queues.
             if lane != Lane::Large {
-                places.clear();
+                lane_permits.clear();
             }
 
-            let Some(free) = self.places_of(lane, has_body) else { continue };
-            if let Ok(place) = Arc::clone(free).try_acquire_owned() {
-                places.push(place);
+            // The light lane has no semaphore.
+            let Some(semaphore) = self.semaphore_of(lane, has_body) else { continue };
+            if let Ok(permit) = Arc::clone(semaphore).try_acquire_owned() {
+                lane_permits.push(permit);
                 continue;
             }
 
-            let may_restart = places.is_empty() && restarted.is_some();
-            let room = if may_restart { self.room_for(change.held_bytes) } else { None };
-            if may_restart && room.is_none() {
-                work = restarted.take().unwrap_or(work);
+            // The lane is full. A read must reserve the bytes that it holds while it queues, or else start over.
+            let may_restart = lane_permits.is_empty() && fresh_copy.is_some();
+            let reserved_bytes = if may_restart { self.reserve_queued_bytes(change.held_bytes) } else { None };
+            if may_restart && reserved_bytes.is_none() {
+                work = fresh_copy.take().unwrap_or(work);
             }
-            places.push(self.queue_for(free, running).await?);
+            lane_permits.push(self.queue_for(semaphore, running_permit).await?);
         }
     }
 
-    fn places_of(&self, lane: Lane, has_body: bool) -> Option<&Arc<Semaphore>> {
+    /// Runs [`poll_in_lane`] as a task of the runtime for heavy work. Returns `None` if that task does not complete.
+    async fn poll_on_heavy_threads(
+        &self,
+        work: Work,
+        lane: Lane,
+        lane_permits: &mut Vec<OwnedSemaphorePermit>,
+    ) -> Option<LaneOutcome> {
+        // The task owns the permits meanwhile, because it may still be computing when the client has gone.
+        let permits = std::mem::take(lane_permits);
+        let task = self.heavy.as_ref()?.spawn(async move { (poll_in_lane(work, lane).await, permits) });
+        let (outcome, permits) = AbortOnDrop(task).await?;
+        *lane_permits = permits;
+        Some(outcome)
+    }
+
+    fn semaphore_of(&self, lane: Lane, has_body: bool) -> Option<&Arc<Semaphore>> {
         match lane {
             Lane::Light => None,
             Lane::Moderate if has_body => Some(&self.moderate_bodies),
@@ -221,7 +236,7 @@ impl LongWork {
         }
     }
 
-    fn room_for(&self, bytes: usize) -> Option<SemaphorePermit<'_>> {
+    fn reserve_queued_bytes(&self, bytes: usize) -> Option<SemaphorePermit<'_>> {
         self.read_bytes.try_acquire_many(bytes.try_into().ok()?).ok()
     }
 
@@ -237,13 +252,13 @@ impl LongWork {
 }
 
 /// The end of a request's stay in one lane.
-enum StayEnd {
+enum LaneOutcome {
     Answered(Response<Full<Bytes>>),
-    Left(Work, LaneChange),
+    WantsToMove(Work, LaneChange),
 }
 
 /// Polls a request in this lane until it is answered or asks to move.
-async fn stay(mut work: Work, here: Lane) -> StayEnd {
+async fn poll_in_lane(mut work: Work, here: Lane) -> LaneOutcome {
     let end = poll_fn(|context| {
         POLLED.set(Some(PollRequests {
             here,
@@ -262,8 +277,8 @@ async fn stay(mut work: Work, here: Lane) -> StayEnd {
         }
     });
     match end.await {
-        Ok(response) => StayEnd::Answered(response),
-        Err(change) => StayEnd::Left(work, change),
+        Ok(response) => LaneOutcome::Answered(response),
+        Err(change) => LaneOutcome::WantsToMove(work, change),
     }
 }
 

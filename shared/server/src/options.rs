@@ -58,14 +58,17 @@ impl ServeOptions {
         Some(format!("{scheme}://{host}:{port}{}", self.settings.http.base_path))
     }
 
+    /// Builds the options of `serve`, and checks the settings against each other. A setting under Confluent's name
+    /// applies only where ours is not given.
     fn check(mut values: Values) -> Result<Self, String> {
         let confluent = ConfluentSettings::read(values.get(&declared::REGISTRAR_PROPERTIES).as_deref())?;
         values.fill_from(confluent.values.clone());
 
         let tls = tls_files(&values)?;
-        let rules = &declared::REGISTRAR_CERTIFICATE_RULES;
-        if tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()) && values.origin(rules).is_none() {
-            values.set(rules, "DEFAULT", Origin::Variable).map_err(|error| error.to_string())?;
+        let certificate_rules = &declared::REGISTRAR_CERTIFICATE_RULES;
+        let verifies_clients = tls.as_ref().is_some_and(|tls| tls.client_ca.is_some());
+        if verifies_clients && values.origin(certificate_rules).is_none() {
+            values.set(certificate_rules, "DEFAULT", Origin::Variable).map_err(|error| error.to_string())?;
         }
 
         let settings = ServerSettings::read(&values).map_err(|error| error.to_string())?;
@@ -73,19 +76,24 @@ impl ServeOptions {
 
         let audit_file = values.get(&declared::REGISTRAR_AUDIT_FILE).map(std::path::absolute).transpose();
         let listen = values.get(&declared::REGISTRAR_LISTEN);
-        let own_listen = values.origin(&declared::REGISTRAR_LISTEN).map(|_| listen.clone());
-        let ignored = Some(confluent.ignored.join(", ")).filter(|names| !names.is_empty());
+        let is_listen_given = values.origin(&declared::REGISTRAR_LISTEN).is_some();
+        let explicit_listen = is_listen_given.then(|| listen.clone());
+
+        let mut warnings = Vec::new();
+        let ignored_names = confluent.ignored.join(", ");
+        if !ignored_names.is_empty() {
+            warnings.push(format!("these settings do not apply to registrar and are ignored: {ignored_names}"));
+        }
+
         Ok(Self {
-            listen: confluent.listen(own_listen, tls.is_some())?.unwrap_or(listen),
+            listen: confluent.listen(explicit_listen, tls.is_some())?.unwrap_or(listen),
             replaces_confluent: confluent.are_given,
             place: DataLocation::read(&values)?,
             key_file: values.get(&declared::REGISTRAR_KEY_FILE).map(PathBuf::from),
             audit_file: audit_file.map_err(|error| format!("--audit-file: {error}"))?,
             tls,
             settings,
-            warnings: Vec::from_iter(
-                ignored.map(|names| format!("these settings do not apply to registrar and are ignored: {names}")),
-            ),
+            warnings,
         })
     }
 }

@@ -104,8 +104,8 @@ impl DataLocation {
         Ok(opened)
     }
 
-    /// As [`DataLocation::open`]. A folder also gets the counts and search hints that it lacks, which needs the keys of
-    /// its contents.
+    /// Opens the data for `serve`. A writable folder also gets the counts and search hints that it lacks, which needs
+    /// the `keys` of its contents. A damaged folder is served read-only, and so is a backup unless an id range is set.
     pub(crate) async fn open_to_serve(
         &self,
         settings: &ServerSettings,
@@ -116,15 +116,12 @@ impl DataLocation {
         }
 
         let cache_bytes = settings.http.values.get(&declared::REGISTRAR_CACHE_BYTES);
-        let range = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).map(|_| settings.registry.id_range);
-        if range.is_none() && matches!(self, Self::Folder(folder) if Marker::Backup.is_in(folder)) {
-            tracing::warn!(
-                "this folder is a backup, so it is served read-only; to write to it, run `registrar restore BACKUP --data NEW --old ORIGINAL`"
-            );
-            let opened = self.connect_to_read(cache_bytes).await?.with_keys(keys);
-            opened.store.check_layout(false).await.map_err(|error| self.store_error(error))?;
-            return Ok(opened);
+        let is_range_set = settings.http.values.origin(&declared::REGISTRAR_ID_RANGE).is_some();
+        let id_range = is_range_set.then_some(settings.registry.id_range);
+        if !is_range_set && self.is_folder_marked(Marker::Backup) {
+            return self.open_backup_read_only(cache_bytes, keys).await;
         }
+
         let opened = self.open(cache_bytes, settings.http.replica).await?.with_keys(keys);
         let store = if let Self::Table { name, .. } = self {
             if !opened.is_read_only {
@@ -134,22 +131,34 @@ impl DataLocation {
         } else {
             opened.store
         };
+
         if let Self::Folder(folder) = self
             && !opened.is_read_only
         {
-            crate::restore::before_serving(folder, &store, range)
+            crate::restore::before_serving(folder, &store, id_range)
                 .await
                 .map_err(|error| PlaceError::Restored { place: self.to_string(), source: Box::new(error) })?;
-        }
-        if matches!(self, Self::Folder(_))
-            && !opened.is_read_only
-            && let Err(error) = upgrade::heal_folder(&store, settings.registry.search).await
-        {
             // A full disk or one damaged item must not keep the schemas from being served.
-            tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
+            if let Err(error) = upgrade::heal_folder(&store, settings.registry.search).await {
+                tracing::warn!(%error, "the layout, counts or search hints stay as they are until the next start");
+            }
         }
-        let is_damaged = matches!(self, Self::Folder(folder) if Marker::Damaged.is_in(folder));
+
+        let is_damaged = self.is_folder_marked(Marker::Damaged);
         Ok(OpenStore { store, is_read_only: opened.is_read_only || is_damaged })
+    }
+
+    async fn open_backup_read_only(&self, cache_bytes: usize, keys: Keyring) -> Result<OpenStore, PlaceError> {
+        tracing::warn!(
+            "this folder is a backup, so it is served read-only; to write to it, run `registrar restore BACKUP --data NEW --old ORIGINAL`"
+        );
+        let opened = self.connect_to_read(cache_bytes).await?.with_keys(keys);
+        opened.store.check_layout(false).await.map_err(|error| self.store_error(error))?;
+        Ok(opened)
+    }
+
+    fn is_folder_marked(&self, marker: Marker) -> bool {
+        matches!(self, Self::Folder(folder) if marker.is_in(folder))
     }
 
     fn store_error(&self, source: StoreError) -> PlaceError {

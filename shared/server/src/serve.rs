@@ -12,14 +12,13 @@ use crate::tls::Tls;
 use crate::{access, audit, changes, open_files, telemetry};
 use futures_util::future::LocalBoxFuture;
 use hyper_util::server::graceful::GracefulShutdown;
-use registrar_http::FeedOptions;
-use registrar_http::{ServedPages, service};
+use registrar_http::{FeedOptions, HttpOptions, HttpService, ServedPages, service};
 use registrar_identity::read_key_file;
 use registrar_registry::Registry;
 use registrar_settings::{Values, declared};
-use registrar_store::Keyring;
+use registrar_store::{Keyring, Store};
 use std::io::Write;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpListener;
@@ -35,6 +34,8 @@ pub fn serve(options: ServeOptions) -> LocalBoxFuture<'static, Result<(), String
     Box::pin(run(options))
 }
 
+/// Runs the server: it checks the settings, binds the port, opens the data, starts the background tasks, and accepts
+/// connections until a signal asks for the end.
 async fn run(options: ServeOptions) -> Result<(), String> {
     let ServeOptions { listen, place, key_file, audit_file, tls, mut settings, warnings, replaces_confluent } = options;
     for warning in warnings {
@@ -76,21 +77,11 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         return Err("webhooks store their progress in the data, which this server may not write".to_owned());
     }
 
-    if opened.store.has_outage_watch() {
-        tokio::spawn(crate::dynamodb::keep_probing(opened.store.clone()));
-    }
-    if may_write {
-        tokio::spawn(audit::keep_expiring(opened.store.clone()));
-    }
-    if let Some(file) = audit_file {
-        if !may_write {
-            return Err("--audit-file stores its progress in the data, which this server may not write".to_owned());
-        }
-        tokio::spawn(audit::keep_copying(opened.store.clone(), file, settings.http.audit.copy_delay_seconds));
-    }
+    spawn_store_tasks(&opened.store, &settings.http, audit_file, may_write)?;
 
     let registry = Registry::new(opened.store, settings.registry).with_scheduler(Arc::new(ThreadScheduler));
-    // A second read of an embedded table costs little; one of DynamoDB costs time and money.
+    // Reads that queue for a thread may hold this many bytes, or else start over. A second read of an embedded
+    // table costs little, but one of DynamoDB costs time and money.
     let read_bytes =
         if matches!(place, DataLocation::Table { .. }) { settings.http.max_bytes_in_flight / 2 } else { 0 };
     let long_work = LongWork::new(&settings.http.transport, read_bytes)
@@ -102,17 +93,7 @@ async fn run(options: ServeOptions) -> Result<(), String> {
         changes::start(&service, &store, &settings.http.values, receivers, settings.http.is_alone).await?;
     }
 
-    let stores_usage = may_write && (settings.http.records_usage || settings.http.stores_refusals);
-    let usage_service = stores_usage.then(|| service.clone());
-    if let Some(service) = usage_service.clone() {
-        tokio::spawn(crate::usage::keep_storing(service));
-    }
-    if may_write && !settings.http.records_usage {
-        if store.saw_fetch_record() {
-            service.end_incomplete_usage().await;
-        }
-        tokio::spawn(crate::usage::keep_ending(service.clone()));
-    }
+    let usage_service = if may_write { start_usage_tasks(&service, &store, &settings.http).await } else { None };
 
     let acceptor = Acceptor::new(service, &settings.http, long_work);
     if let Some(metrics) = metrics {
@@ -136,6 +117,44 @@ async fn run(options: ServeOptions) -> Result<(), String> {
     }
     background.finish().await;
     Ok(())
+}
+
+/// Spawns the tasks that probe the table in an outage, and that expire audit events and copy them to a file.
+fn spawn_store_tasks(
+    store: &Store,
+    options: &HttpOptions,
+    audit_file: Option<PathBuf>,
+    may_write: bool,
+) -> Result<(), String> {
+    if store.has_outage_watch() {
+        tokio::spawn(crate::dynamodb::keep_probing(store.clone()));
+    }
+    if may_write {
+        tokio::spawn(audit::keep_expiring(store.clone()));
+    }
+    if let Some(file) = audit_file {
+        if !may_write {
+            return Err("--audit-file stores its progress in the data, which this server may not write".to_owned());
+        }
+        tokio::spawn(audit::keep_copying(store.clone(), file, options.audit.copy_delay_seconds));
+    }
+    Ok(())
+}
+
+/// Starts the tasks that maintain the records of usage and refusals. Returns the service if it has such records to
+/// store at the shutdown.
+async fn start_usage_tasks(service: &HttpService, store: &Store, options: &HttpOptions) -> Option<HttpService> {
+    let stores_usage = options.records_usage || options.stores_refusals;
+    if stores_usage {
+        tokio::spawn(crate::usage::keep_storing(service.clone()));
+    }
+    if !options.records_usage {
+        if store.saw_fetch_record() {
+            service.end_incomplete_usage().await;
+        }
+        tokio::spawn(crate::usage::keep_ending(service.clone()));
+    }
+    stores_usage.then(|| service.clone())
 }
 
 /// Prints the lines that scripts wait for. A closed stdout is no reason not to serve.
@@ -162,13 +181,15 @@ pub fn read_keys(file: &Path) -> Result<Keyring, String> {
     parse_key_file(&read_key_file(file)?).map_err(|error| format!("key file {}: {error}", file.display()))
 }
 
+/// Accepts connections until `shutdown` completes, and then gives the running requests some time to finish. TLS
+/// handshakes are tasks of their own, so that a slow client delays no other.
 pub(crate) async fn accept(
     listener: TcpListener,
     acceptor: Acceptor,
     tls: Option<Arc<Tls>>,
-    end: impl Future<Output = ()>,
+    shutdown: impl Future<Output = ()>,
 ) {
-    let mut end = std::pin::pin!(end);
+    let mut shutdown = std::pin::pin!(shutdown);
     let connections = GracefulShutdown::new();
     let mut handshakes = JoinSet::new();
     let mut failures = crate::handshakes::Failures::default();
@@ -185,11 +206,11 @@ pub(crate) async fn accept(
                     tokio::time::sleep(ACCEPT_PAUSE).await;
                 }
             },
-            Some(ended) = handshakes.join_next() => match ended.map_err(std::io::Error::from).flatten() {
+            Some(handshake) = handshakes.join_next() => match handshake.map_err(std::io::Error::from).flatten() {
                 Ok(client) => acceptor.connect(client, &connections),
                 Err(error) => failures.log(&error),
             },
-            () = &mut end => break,
+            () = &mut shutdown => break,
         }
     }
 

@@ -10,38 +10,41 @@ const PART: usize = 1_000;
 /// Items between two lines of the log.
 const LOGGED: usize = 50_000;
 
-/// Upgrades the data, clears what dead processes have left, and rebuilds the indexes and counts. `report` gets a line
-/// after each of the two parts. An error is one line.
+/// Runs `registrar upgrade`. It first brings the data to the current layout, and clears the intents, which mark writes
+/// that dead processes have left unfinished. It then rebuilds the indexes and counts, and finishes interrupted
+/// permanent deletes. `report` gets a line after each of the two parts. An error is one line.
 pub async fn upgrade(place: &DataLocation, report: impl Fn(&str)) -> Result<(), String> {
     if matches!(place, DataLocation::Folder(folder) if !folder.is_dir()) {
         return Err(format!("{place} is not a folder"));
     }
 
     let store = place.connect(0).await?.store;
-    let failed = |error| format!("{place}: {error}");
-    if matches!(place, DataLocation::Table { .. }) && store.is_empty().await.map_err(failed)? {
+    let error_with_place = |error| format!("{place}: {error}");
+    if matches!(place, DataLocation::Table { .. }) && store.is_empty().await.map_err(error_with_place)? {
         report(&format!(
             "{place} is empty, so nothing is written; if it ever had schemas, run `registrar restore` with --first-id before a writer starts"
         ));
         return Ok(());
     }
 
-    if_outdated(&store).await.map_err(failed)?;
-    let when = if store.switch_layout().await.map_err(failed)? { "now" } else { "already" };
-    let cleared = store.clear_intents(INTENT_LIFETIME).await.map_err(failed)?;
-    report(&format!("{place} has layout {LAYOUT} {when}; {cleared} abandoned intents cleared"));
+    if_outdated(&store).await.map_err(error_with_place)?;
+    let when = if store.switch_layout().await.map_err(error_with_place)? { "now" } else { "already" };
+    let cleared_count = store.clear_intents(INTENT_LIFETIME).await.map_err(error_with_place)?;
+    report(&format!("{place} has layout {LAYOUT} {when}; {cleared_count} abandoned intents cleared"));
 
-    let hints = store.complete_hints(hint_of).await.map_err(failed)?;
-    store.index_drafts().await.map_err(failed)?;
-    let counts = match store.recount().await {
+    let hint_count = store.complete_hints(hint_of).await.map_err(error_with_place)?;
+    store.index_drafts().await.map_err(error_with_place)?;
+    let counts_outcome = match store.recount().await {
         Ok(()) => "the counts are exact",
         // Concurrent writers prevented the recount. That is harmless if the counts were exact, because writers keep
         // them exact.
-        Err(StoreError::Exhausted(_)) if !needs_recount(&store).await.map_err(failed)? => "the counts needed no repair",
-        Err(error) => return Err(failed(error)),
+        Err(StoreError::Exhausted(_)) if !needs_recount(&store).await.map_err(error_with_place)? => {
+            "the counts needed no repair"
+        }
+        Err(error) => return Err(error_with_place(error)),
     };
     finish_sweeps(&store).await.map_err(|error| format!("{place}: {error}"))?;
-    report(&format!("{hints} search hints written or removed; {counts}"));
+    report(&format!("{hint_count} search hints written or removed; {counts_outcome}"));
     Ok(())
 }
 

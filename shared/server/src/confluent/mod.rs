@@ -61,28 +61,30 @@ impl ConfluentSettings {
         Ok(settings)
     }
 
-    fn translate(mut pending: Pending) -> Result<Self, String> {
-        let are_given = !pending.is_empty();
-        let mut settings = Self { listeners: pending.remove("listeners"), are_given, ..Self::default() };
-        check_methods(&mut pending)?;
-        settings.ignored.extend(settle_body_limit(&mut pending));
+    /// Translates Confluent's properties into our settings. A property without an equivalent is listed as ignored,
+    /// unless it is a security setting, which is an error. A value's `origin` is its name as the operator wrote it.
+    fn translate(mut properties: Pending) -> Result<Self, String> {
+        let are_given = !properties.is_empty();
+        let mut settings = Self { listeners: properties.remove("listeners"), are_given, ..Self::default() };
+        check_methods(&mut properties)?;
+        settings.ignored.extend(settle_body_limit(&mut properties));
 
         // Other registries call the setting `compatibility.level`. Confluent's name wins if both are given.
-        if let Some(alias) = pending.remove("compatibility.level") {
-            match pending.entry("schema.compatibility.level".to_owned()) {
+        if let Some(alias) = properties.remove("compatibility.level") {
+            match properties.entry("schema.compatibility.level".to_owned()) {
                 Entry::Occupied(_) => settings.ignored.push(alias.origin),
-                Entry::Vacant(place) => _ = place.insert(alias),
+                Entry::Vacant(entry) => _ = entry.insert(alias),
             }
         }
 
         // Confluent's server prefers the older name, too.
-        if let Some(older) = pending.remove("avro.compatibility.level") {
-            let newer = pending.insert("schema.compatibility.level".to_owned(), older);
+        if let Some(older) = properties.remove("avro.compatibility.level") {
+            let newer = properties.insert("schema.compatibility.level".to_owned(), older);
             settings.ignored.extend(newer.map(|given| given.origin));
         }
 
         let mut refusals = Vec::new();
-        for (property, GivenValue { origin, value }) in pending {
+        for (property, GivenValue { origin, value }) in properties {
             if let Some(setting) = declared::all().find(|setting| setting.about().confluent == Some(&property)) {
                 settings
                     .values

@@ -28,14 +28,15 @@ pub(super) struct IdFloor {
 }
 
 impl IdFloor {
-    /// The floor that the operator names. It is refused if the next schema would not get that id.
+    /// Makes the operator's `--first-id` the floor, which is the lowest id that a new schema may get after the restore.
+    /// Fails if the `restored` data has assigned that id or a higher one, or if its own floor or range starts above it.
     pub(super) fn from_first_id(id: SchemaId, restored: &Lineage, is_folder: bool) -> Result<Self, RestoreError> {
-        let stored = restored.ids.unwrap_or_default();
+        let stored_ids = restored.ids.unwrap_or_default();
         // In a table, a range above the one that contains `id` belongs to another region. Its ids do not make `id` too
         // low.
         let has_regions = !is_folder && range_counters(restored).any(|counter| counter.first <= id);
         let mut warnings = BTreeSet::from([VERSIONS_UNKNOWN.to_owned()]);
-        let mut assigned = restored.highest_uncounted_id().map(|id| u64::from(id.get()));
+        let mut highest_assigned = restored.highest_uncounted_id().map(|id| u64::from(id.get()));
         for (_, counter) in &restored.counters {
             if has_regions && counter.first > id {
                 warnings.insert(format!(
@@ -43,20 +44,25 @@ impl IdFloor {
                     counter.first
                 ));
             } else {
-                assigned = assigned.max(Some(counter.last));
+                highest_assigned = highest_assigned.max(Some(counter.last));
             }
         }
 
-        if let Some(last) = assigned.filter(|&last| last >= id.get().into()) {
+        if let Some(last) = highest_assigned
+            && last >= u64::from(id.get())
+        {
             return Err(RestoreError::FirstIdAssigned { id, last });
         }
-        if let Some(least) = stored.floor.max(stored.range.map(IdRange::first)).filter(|&least| least > id) {
+        let lowest_allowed = stored_ids.floor.max(stored_ids.range.map(IdRange::first));
+        if let Some(least) = lowest_allowed
+            && least > id
+        {
             return Err(RestoreError::FirstIdBelowRange { id, least });
         }
 
         // A range that ends below the first id has no id left.
-        let range = stored.range.filter(|range| range.contains(id));
-        let ids = StoredIds { floor: Some(id), floor_of_all: Some(id), range, ..stored };
+        let range = stored_ids.range.filter(|range| range.contains(id));
+        let ids = StoredIds { floor: Some(id), floor_of_all: Some(id), range, ..stored_ids };
         Ok(Self { ids, first_id: Some(id), warnings: warnings.into_iter().collect() })
     }
 

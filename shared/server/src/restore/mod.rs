@@ -80,7 +80,7 @@ impl Restore {
         };
         let DataLocation::Folder(folder) = &self.place else { return self.in_place(&old).await };
         let restored = match &self.backup {
-            Some(backup) => self.by_copy(backup, folder, &old).await?,
+            Some(backup) => self.restore_into_folder(backup, folder, &old).await?,
             None if is_data_folder(folder) => self.in_place(&old).await?,
             None => return Err(RestoreError::NoData),
         };
@@ -95,76 +95,106 @@ impl Restore {
         self.prepare(opened.with_keys(self.keys.clone()).store, old).await
     }
 
-    async fn by_copy(&self, backup: &Path, folder: &Path, old: &OldData) -> Result<RestoreReport, RestoreError> {
-        let is_new = !folder.exists();
+    /// Copies a backup into `folder`, and prepares the copy for writers. If that fails, the copy is removed again.
+    async fn restore_into_folder(
+        &self,
+        backup: &Path,
+        folder: &Path,
+        old: &OldData,
+    ) -> Result<RestoreReport, RestoreError> {
+        let is_new_folder = !folder.exists();
         let copy = RestoreCopy::make(backup, folder, matches!(self.next_ids, NextIds::From(_)))?;
-        match self.prepare(store_over(Arc::new(copy.folder)).with_keys(self.keys.clone()), old).await {
-            Ok(mut restored) => {
-                if copy.is_cut_short {
-                    restored.warnings.push(format!(
-                        "{} is damaged or incomplete, and any writes after the damage are lost",
-                        backup.display()
-                    ));
-                }
-                if copy.is_lone_database {
-                    restored.warnings.push(format!("if {} is a plain copy of a running server's database, it lacks the newest writes, which were in the log; check the time of the last change, and copy with `registrar backup` or SQLite's .backup", backup.display()));
-                }
-                Ok(restored)
-            }
-            Err(error) => Err(match RestoreCopy::discard(folder) {
-                Ok(()) => {
-                    if is_new && let Err(cause) = std::fs::remove_dir(folder) {
-                        tracing::warn!(%cause, "the folder {} is left behind", folder.display());
-                    }
-                    error
-                }
-                Err(source) => RestoreError::CopyLeft { error: Box::new(error), source },
-            }),
+        let store = store_over(Arc::new(copy.folder)).with_keys(self.keys.clone());
+        let prepared = self.prepare(store, old).await;
+        let mut report = prepared.map_err(|error| discard_copy(folder, is_new_folder, error))?;
+
+        let backup = backup.display();
+        if copy.is_cut_short {
+            report
+                .warnings
+                .push(format!("{backup} is damaged or incomplete, and any writes after the damage are lost"));
         }
+        if copy.is_lone_database {
+            report.warnings.push(format!(
+                "if {backup} is a plain copy of a running server's database, it lacks the newest writes, which were \
+                 in the log; check the time of the last change, and copy with `registrar backup` or SQLite's .backup"
+            ));
+        }
+        Ok(report)
     }
 
+    /// Makes restored data safe for writers. It chooses where new ids start, repairs partial transactions, and skips
+    /// the ids and version numbers that the `old` data, which the restore replaces, has used. A lineage has those
+    /// numbers.
     async fn prepare(&self, store: Store, old: &OldData) -> Result<RestoreReport, RestoreError> {
-        let own = own_lineage(&store).await?;
-        let newest =
-            store.for_step().events(&EventRange { subject: None, after: None, backward: true }, NEWEST_EVENTS).await?;
-        // A repeated restore is no change of the data.
-        let newest = newest.iter().find(|event| event.effect.outcome != ChangeKind::IdsReserved.name());
-        let last_change = newest.map(|event| event.id.micros / 1_000).max(own.last_written);
+        let lineage = read_restored_lineage(&store).await?;
+        let last_change = time_of_last_event(&store).await?.max(lineage.last_written);
 
         let is_folder = matches!(self.place, DataLocation::Folder(_));
         let IdFloor { ids, first_id, warnings } = match &self.next_ids {
-            NextIds::From(id) => IdFloor::from_first_id(*id, &own, is_folder)?,
-            NextIds::After(_) => IdFloor::from_old_data(&old.lineage, &own, old.accept(&own, self)?, is_folder),
+            NextIds::From(id) => IdFloor::from_first_id(*id, &lineage, is_folder)?,
+            NextIds::After(_) => IdFloor::from_old_data(&old.lineage, &lineage, old.accept(&lineage, self)?, is_folder),
         };
         store.for_step().begin_restore(ids).await?;
         if is_folder {
             store.for_step().remember_range(ids.range.unwrap_or(IdRange::ALL)).await?;
         }
+
         let repair = repair(&store, false).await?;
-        catch_up(&store, &old.lineage, &own).await?;
+        catch_up(&store, &old.lineage, &lineage).await?;
+
         let needs_key = old.requires_authentication && !store.for_step().has_access_items().await?;
         if needs_key {
             require_authentication(&store).await?;
         }
         let paused = pause_exporters(&store).await?;
-        record(&store, self.author.clone(), first_id).await?;
+        record_audit_event(&store, self.author.clone(), first_id).await?;
+
         store.for_step().forget_history().await?;
         store.for_step().end_fetches().await?;
         store.for_step().end_restore().await?;
-        Ok(RestoreReport { first_id, subjects: own.live_subjects, last_change, repair, paused, needs_key, warnings })
+        Ok(RestoreReport {
+            first_id,
+            subjects: lineage.live_subjects,
+            last_change,
+            repair,
+            paused,
+            needs_key,
+            warnings,
+        })
     }
 }
 
 /// Reads the data to restore. They may have lost their layout item, or all items, but they are not another program's.
-async fn own_lineage(store: &Store) -> Result<Lineage, RestoreError> {
+async fn read_restored_lineage(store: &Store) -> Result<Lineage, RestoreError> {
     if store.has_layout().await? {
         upgrade::if_outdated(store).await?;
     }
-    let own = store.lineage().await?;
-    if own.ids.is_none() && own.items > 0 && store.for_step().layout_of_remains().await?.is_none() {
+    let lineage = store.lineage().await?;
+    if lineage.ids.is_none() && lineage.items > 0 && store.for_step().layout_of_remains().await?.is_none() {
         return Err(RestoreError::NoData);
     }
-    Ok(own)
+    Ok(lineage)
+}
+
+/// Returns the time of the newest audit event, in milliseconds since the epoch.
+async fn time_of_last_event(store: &Store) -> Result<Option<u64>, RestoreError> {
+    let newest_first = EventRange { subject: None, after: None, backward: true };
+    let events = store.for_step().events(&newest_first, NEWEST_EVENTS).await?;
+    // A repeated restore is no change of the data.
+    let last_event = events.iter().find(|event| event.effect.outcome != ChangeKind::IdsReserved.name());
+    Ok(last_event.map(|event| event.id.micros / 1_000))
+}
+
+/// Removes the copy of a restore that has failed with `error`, and returns the error to report.
+fn discard_copy(folder: &Path, is_new_folder: bool, error: RestoreError) -> RestoreError {
+    if let Err(source) = RestoreCopy::discard(folder) {
+        return RestoreError::CopyLeft { error: Box::new(error), source };
+    }
+    if is_new_folder && let Err(cause) = std::fs::remove_dir(folder) {
+        tracing::warn!(%cause, "the folder {} is left behind", folder.display());
+    }
+    error
 }
 
 /// Moves the counters and the numbers of versions as far as those of the old data.
@@ -181,7 +211,7 @@ async fn catch_up(store: &Store, old: &Lineage, own: &Lineage) -> Result<(), Sto
 }
 
 /// The trail would otherwise not show why changes are undone, such as the revocation of a key.
-async fn record(store: &Store, author: Author, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
+async fn record_audit_event(store: &Store, author: Author, first_id: Option<SchemaId>) -> Result<(), RestoreError> {
     let ids = first_id.map_or_else(|| "where the old data stopped".to_owned(), |id| format!("from {id}"));
     let detail = format!("restored from a backup, which undoes all later changes; ids go on {ids}");
     let registry = Registry::new(store.for_step().authored(author), Settings::default());

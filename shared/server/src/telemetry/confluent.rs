@@ -66,6 +66,8 @@ impl TrafficWindow {
         Self { older: first, newer: first }
     }
 
+    /// Writes the request counts, rates and latencies under Confluent's names, in the text format of Prometheus. Rates
+    /// and latencies cover the time from the window's older sample to `now`. The window moves on first if it is due.
     pub(super) fn write(&mut self, out: &mut String, now: TrafficSample) -> fmt::Result {
         if now.at.duration_since(self.newer.at) >= SAMPLE_TIME {
             *self = Self { older: self.newer, newer: now };
