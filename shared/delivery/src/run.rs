@@ -16,7 +16,7 @@ const AFTER_ERROR: Duration = Duration::from_secs(5);
 /// A function waits this long for the next step of a consumer. It leaves a longer pause to its schedule.
 const PATIENCE: Duration = Duration::from_secs(10);
 /// How often a function looks for new changes while a consumer is at work.
-const MEANWHILE: Duration = Duration::from_millis(500);
+const FEED_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long work that has begun before the end of an invocation may go on after it.
 const LAST_STEP: Duration = Duration::from_secs(40);
 
@@ -58,20 +58,20 @@ pub async fn keep_running(store: Store, consumer: Arc<dyn Consumer>, poll: Optio
 struct ConsumerState {
     is_running: bool,
     /// The last position of the feed when the consumer was last started.
-    started_at: Option<u64>,
+    started_at_position: Option<u64>,
 }
 
-/// Numbers the pending changes and runs all consumers, until they are idle or `end` has come. No step begins after
-/// `end`. Returns the errors that remain, by the name of their consumer.
+/// Gives the pending changes their positions in the feed, and runs all consumers side by side, until they are idle or
+/// `end` has come. A consumer that has finished starts again if the feed has grown since its last start.
+///
+/// No step begins after `end`. Returns the errors that remain, by the name of their consumer.
 pub async fn run_until_idle(
     store: &Store,
-    numbering: Sequencer,
+    sequencer: Sequencer,
     consumers: &[Arc<dyn Consumer>],
     end: Instant,
 ) -> BTreeMap<String, DeliveryError> {
-    let begin = async |consumer: &Arc<dyn Consumer>| (consumer.name(), consumer.begin(&for_step(store)).await);
-    let begun = join_all(consumers.iter().map(begin)).await;
-    let mut errors: BTreeMap<_, _> = begun.into_iter().filter_map(|(name, begun)| Some((name, begun.err()?))).collect();
+    let mut errors = begin_consumers(store, consumers).await;
     if !errors.is_empty() {
         // If changes were numbered now, a new consumer that has failed to begin would later start after them, and miss
         // them.
@@ -82,7 +82,7 @@ pub async fn run_until_idle(
         Ok(()) => errors.remove(&consumer.name()),
         Err(error) => errors.insert(consumer.name(), error),
     };
-    let run = async |index: usize| {
+    let run_consumer = async |index: usize| {
         let outcome = run_to_rest(store, &*consumers[index], end).await;
         consumers[index].finish(end + LAST_STEP).await;
         (index, outcome)
@@ -90,38 +90,49 @@ pub async fn run_until_idle(
 
     let mut running = FuturesUnordered::new();
     let mut states = vec![ConsumerState::default(); consumers.len()];
-    let mut latest = 0;
+    let mut feed_position = 0;
     loop {
-        // The stream starts no other invocation for its shard meanwhile, so this one serves the others while a receiver
-        // is slow.
-        let numbered = number(store, numbering, end).await;
-        record_outcome(&numbering, numbered.map(|position| latest = position));
+        // The table's stream starts no other invocation for this shard meanwhile. So this one keeps numbering changes,
+        // and a slow consumer does not delay the others.
+        let numbered = number_pending_changes(store, sequencer, end).await;
+        if let Ok(position) = &numbered {
+            feed_position = *position;
+        }
+        record_outcome(&sequencer, numbered.map(drop));
 
         for (index, state) in states.iter_mut().enumerate() {
-            if !state.is_running && state.started_at != Some(latest) {
-                *state = ConsumerState { is_running: true, started_at: Some(latest) };
-                running.push(run(index));
+            if !state.is_running && state.started_at_position != Some(feed_position) {
+                *state = ConsumerState { is_running: true, started_at_position: Some(feed_position) };
+                running.push(run_consumer(index));
             }
         }
         if running.is_empty() {
             break;
         }
 
-        let finish = async {
+        let wait_for_consumers = async {
             while let Some((index, outcome)) = running.next().await {
                 states[index].is_running = false;
                 record_outcome(&*consumers[index], outcome);
             }
         };
-        if timeout(MEANWHILE, finish).await.is_ok() && Instant::now() >= end {
+        let have_all_finished = timeout(FEED_POLL_INTERVAL, wait_for_consumers).await.is_ok();
+        if have_all_finished && Instant::now() >= end {
             break;
         }
     }
     errors
 }
 
+/// Lets all consumers begin side by side, and returns the errors by the name of their consumer.
+async fn begin_consumers(store: &Store, consumers: &[Arc<dyn Consumer>]) -> BTreeMap<String, DeliveryError> {
+    let begin = async |consumer: &Arc<dyn Consumer>| (consumer.name(), consumer.begin(&for_step(store)).await);
+    let outcomes = join_all(consumers.iter().map(begin)).await;
+    outcomes.into_iter().filter_map(|(name, outcome)| Some((name, outcome.err()?))).collect()
+}
+
 /// Returns the end of the feed.
-async fn number(store: &Store, numbering: Sequencer, end: Instant) -> Result<u64, DeliveryError> {
+async fn number_pending_changes(store: &Store, numbering: Sequencer, end: Instant) -> Result<u64, DeliveryError> {
     let head = async || for_step(store).feed().await;
     // This read also tells the process of the switch.
     if !store.expects_feed() {

@@ -21,7 +21,7 @@ const CALL_TIME: Duration = Duration::from_secs(20);
 /// The pause after another process had the lease, or the table has failed.
 const LATER: Duration = Duration::from_secs(5);
 /// How long a step of the consumer waits for its workers.
-const WAIT: Duration = Duration::from_secs(5);
+const MAX_WAIT_FOR_WORKERS: Duration = Duration::from_secs(5);
 /// As much as the main thread has, on which the command line runs the same code.
 const STACK_BYTES: usize = 8 << 20;
 
@@ -54,22 +54,26 @@ impl Exporters {
         Ok(Some(Self { context: context.into(), slots: Mutex::default() }))
     }
 
+    /// Starts a worker thread for each exporter that has work due, and removes what a deleted exporter has left in the
+    /// table. Returns when to call again. A slot holds this process's worker and lease for one exporter.
     async fn supervise(&self, store: &Store) -> Result<NextPoll, StoreError> {
         let mut slots = self.slots.lock().await;
         let notified = store.notifier().listen();
-        slots.values_mut().for_each(ExporterSlot::collect);
+        slots.values_mut().for_each(ExporterSlot::reap_finished_worker);
 
         // Progress is read before the exporters, so progress without an exporter belongs to a deleted one.
-        let mut progress: BTreeMap<_, _> =
+        let mut progress_by_instance: BTreeMap<_, _> =
             store.all_exporter_progress().await?.into_iter().map(|progress| (progress.instance, progress)).collect();
         let exporters = store.exporters().await?;
         let feed = store.feed().await?;
-        slots.retain(|instance, slot| slot.worker.is_some() || exporters.iter().any(|one| one.instance == *instance));
+        slots.retain(|instance, slot| {
+            slot.worker.is_some() || exporters.iter().any(|exporter| exporter.instance == *instance)
+        });
 
         let mut waits = Vec::new();
         for exporter in &exporters {
-            let progress = progress.remove(&exporter.instance).unwrap_or_else(ExporterProgress::default);
-            let slot = slots.entry(exporter.instance).or_insert_with(|| self.slot(exporter.instance));
+            let progress = progress_by_instance.remove(&exporter.instance).unwrap_or_else(ExporterProgress::default);
+            let slot = slots.entry(exporter.instance).or_insert_with(|| self.new_slot(exporter.instance));
             let Some(due_in) = due(exporter, &progress, feed, store.runtime().now_millis()) else { continue };
             if slot.worker.is_some() {
                 continue;
@@ -77,36 +81,38 @@ impl Exporters {
 
             let wait = due_in.max(slot.not_before.saturating_duration_since(Instant::now()));
             if wait.is_zero() {
-                self.start(exporter, slot);
+                self.start_worker(exporter, slot);
             } else {
                 waits.push(wait);
             }
         }
 
-        if let Some(deleted) = progress.into_keys().find(|instance| !slots.contains_key(instance)) {
-            store.remove_progress(LEASES, &deleted.to_string()).await?;
-            store.sweep_exporter(deleted).await?;
+        if let Some(deleted_instance) = progress_by_instance.into_keys().find(|instance| !slots.contains_key(instance))
+        {
+            store.remove_progress(LEASES, &deleted_instance.to_string()).await?;
+            store.sweep_exporter(deleted_instance).await?;
             return Ok(NextPoll::Again);
         }
 
-        let wait = waits.into_iter().min();
+        let shortest_wait = waits.into_iter().min();
         if slots.values().all(|slot| slot.worker.is_none()) {
-            return Ok(wait.map_or(NextPoll::Idle, NextPoll::After));
+            return Ok(shortest_wait.map_or(NextPoll::Idle, NextPoll::After));
         }
 
-        // A function must not rest while a worker runs, because Lambda would freeze it. Each worker notifies when it
-        // ends.
-        store.wait_for(notified, wait.map_or(WAIT, |wait| wait.min(WAIT))).await;
+        // Lambda would freeze a running worker if its function became idle, so this waits here. Each worker notifies
+        // when it ends.
+        let timeout = shortest_wait.unwrap_or(MAX_WAIT_FOR_WORKERS).min(MAX_WAIT_FOR_WORKERS);
+        store.wait_for(notified, timeout).await;
         Ok(NextPoll::Again)
     }
 
-    fn slot(&self, instance: u64) -> ExporterSlot {
+    fn new_slot(&self, instance: u64) -> ExporterSlot {
         let lease = Lease::new(LEASES, &instance.to_string(), self.context.is_alone);
         ExporterSlot { lease: lease.into(), destination: Arc::default(), worker: None, not_before: Instant::now() }
     }
 
     /// The futures of the import cannot move between threads, so a worker is no task.
-    fn start(&self, exporter: &ExporterItem, slot: &mut ExporterSlot) {
+    fn start_worker(&self, exporter: &ExporterItem, slot: &mut ExporterSlot) {
         let context = Arc::clone(&self.context);
         let lease = Arc::clone(&slot.lease);
         let runtime = Handle::current();
@@ -135,7 +141,7 @@ impl Exporters {
 
 impl ExporterSlot {
     /// Takes the outcome of a worker that has ended.
-    fn collect(&mut self) {
+    fn reap_finished_worker(&mut self) {
         match self.worker.as_mut().map(oneshot::Receiver::try_recv) {
             None | Some(Err(oneshot::error::TryRecvError::Empty)) => {}
             Some(outcome) => self.ended(outcome.ok()),

@@ -98,7 +98,7 @@ impl WorkerContext {
                 Some((revision, step)) if revision == exporter.revision => (revision, step),
                 _ => (exporter.revision, self.prepare(&exporter, destination)),
             };
-            progress = self.advanced(&exporter, &step, progress).await;
+            progress = self.run_step(&exporter, &step, progress).await;
             if !self.store().save_exporter_progress(&mut progress).await? {
                 return Ok(false);
             }
@@ -120,33 +120,15 @@ impl WorkerContext {
         })
     }
 
-    /// Returns the progress after one more step.
-    async fn advanced(
+    /// Runs one step of an exporter, and returns the progress to save, which also records a failure. `step` is an error
+    /// if the step could not be prepared.
+    async fn run_step(
         &self,
         exporter: &ExporterItem,
         step: &Result<ExportStep<'_>, Error>,
         stored: ExporterProgress,
     ) -> ExporterProgress {
-        let ExporterItem { instance, pass, run, .. } = *exporter;
-        let before = if stored.pass != pass {
-            // The feed goes on from the old cursor after the comparison, since only it tells what was deleted.
-            let scan = (!stored.cursor.is_empty()).then(|| registrar_store::ExporterScan::Subjects(String::new()));
-            ExporterProgress {
-                instance,
-                revision: stored.revision,
-                pass,
-                run,
-                scan,
-                cursor: stored.cursor,
-                offset: stored.offset,
-                ..ExporterProgress::default()
-            }
-        } else if stored.run != run {
-            ExporterProgress { run, is_halted: false, strikes: 0, failures: 0, ..stored }
-        } else {
-            stored
-        };
-
+        let before = progress_for_current_run(exporter, stored);
         let mut after = before.clone();
         let outcome = match step {
             Ok(step) => step.make(&mut after).await,
@@ -184,6 +166,30 @@ fn settled(
     // A step that ends with conflicts has copied all else, and has the subjects in conflict among those that wait.
     let reached = if error.is_conflict() { after } else { before };
     ExporterProgress { trace, is_halted: true, stepped_at: now, not_before: 0, ..reached }
+}
+
+/// Adapts stored progress to the exporter's counters. A new pass compares all subjects again, and a new run only
+/// forgets the failures.
+fn progress_for_current_run(exporter: &ExporterItem, stored: ExporterProgress) -> ExporterProgress {
+    let ExporterItem { instance, pass, run, .. } = *exporter;
+    if stored.pass != pass {
+        // The feed goes on from the old cursor after the comparison, since only it tells what was deleted.
+        let scan = (!stored.cursor.is_empty()).then(|| registrar_store::ExporterScan::Subjects(String::new()));
+        return ExporterProgress {
+            instance,
+            revision: stored.revision,
+            pass,
+            run,
+            scan,
+            cursor: stored.cursor,
+            offset: stored.offset,
+            ..ExporterProgress::default()
+        };
+    }
+    if stored.run != run {
+        return ExporterProgress { run, is_halted: false, strikes: 0, failures: 0, ..stored };
+    }
+    stored
 }
 
 fn pause(attempts: u64) -> u64 {

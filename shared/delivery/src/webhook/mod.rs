@@ -18,14 +18,14 @@ use registrar_registry::WEBHOOK;
 use registrar_store::{DeadLetter, FeedEntry, Progress, Runtime, Store, StoreError};
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
-const PAGE: usize = 100;
+const BATCH_SIZE: usize = 100;
 /// A step begins no request after this time. It then saves its cursor, so a crash repeats no more than this much.
-const STEP: Duration = Duration::from_secs(1);
+const STEP_TIME: Duration = Duration::from_secs(1);
 /// When to look again if another process works for the webhook, or the feed is off.
-const LATER: NextPoll = NextPoll::After(Duration::from_secs(30));
+const POLL_LATER: NextPoll = NextPoll::After(Duration::from_secs(30));
 /// A longer `Retry-After` counts as this, so that a wrong header cannot let changes expire.
 const MAX_RETRY_AFTER: Duration = Duration::from_hours(1);
-const GAP: &str = "changes are missing: they expired before they were sent, or the feed was off";
+const GAP_MESSAGE: &str = "changes are missing: they expired before they were sent, or the feed was off";
 
 /// The sender for one receiver.
 #[derive(Debug)]
@@ -45,6 +45,16 @@ struct DeliveryFailure {
     retry_after: Duration,
 }
 
+/// What one step of a webhook has to handle.
+enum Batch {
+    /// The changes after the cursor, including those that the receiver's filter excludes.
+    Changes(Vec<FeedEntry>),
+    /// The feed has lost changes, so the webhook must skip to this cursor.
+    Gap(String),
+    /// A user has asked to resend the changes that were given up.
+    DeadLetters,
+}
+
 impl Webhook {
     /// Returns the sender. `source` names the registry in each change, and `is_alone` is as in [`Lease::new`].
     pub fn new(receiver: Receiver, source: &str, is_alone: bool) -> Result<Self, String> {
@@ -54,13 +64,13 @@ impl Webhook {
         });
         let checked = client.check_proxy(&receiver.url).and_then(|()| client.check_trust(&receiver.url));
         checked.map_err(|why| format!("webhook '{}': {why}", receiver.name))?;
-        let lease = Lease::new(WEBHOOK, &receiver.name, is_alone).lasting(receiver.timeout + 5 * STEP);
+        let lease = Lease::new(WEBHOOK, &receiver.name, is_alone).lasting(receiver.timeout + 5 * STEP_TIME);
         Ok(Self { receiver, source: source.to_owned(), client, lease })
     }
 
     /// Reads the notes. A new webhook begins at the end of the feed, and a new destination without the failures of the
     /// old one.
-    async fn notes(&self, store: &Store) -> Result<(Progress, WebhookNotes), DeliveryError> {
+    async fn load_notes(&self, store: &Store) -> Result<(Progress, WebhookNotes), DeliveryError> {
         let destination = self.receiver.destination();
         let mut budget = store.retry_budget();
         loop {
@@ -74,46 +84,53 @@ impl Webhook {
             }
             if notes.destination != destination {
                 notes.destination.clone_from(&destination);
-                forgive(&mut notes);
+                reset_failures(&mut notes);
             }
             notes.is_unconfigured = false;
-            if self.save(store, &mut progress, &notes).await? {
+            if self.save_and_release_lease(store, &mut progress, &notes).await? {
                 return Ok((progress, notes));
             }
             budget.conflict("note a webhook").await?;
         }
     }
 
-    async fn save(&self, store: &Store, progress: &mut Progress, notes: &WebhookNotes) -> Result<bool, DeliveryError> {
+    async fn save_and_release_lease(
+        &self,
+        store: &Store,
+        progress: &mut Progress,
+        notes: &WebhookNotes,
+    ) -> Result<bool, DeliveryError> {
         progress.state = serde_json::to_string(notes).map_err(|error| DeliveryError::Progress(error.to_string()))?;
         Ok(self.lease.release(store, progress).await?)
     }
 
-    async fn work(&self, store: &Store) -> Result<NextPoll, DeliveryError> {
-        let (mut progress, mut notes) = self.notes(store).await?;
-        if progress.asked != notes.answered {
-            notes.answered = progress.asked;
-            notes.resent = Some(0);
-            forgive(&mut notes);
-        }
-        if let Some(next) = self.rest(&notes, store.runtime().now_millis()) {
-            return Ok(next);
+    /// Sends the receiver its next batch, and returns when to call again. The batch has the new changes of the feed,
+    /// or, if a user has asked for a resend, the dead letters, which are the changes that were given up earlier.
+    ///
+    /// The webhook's stored notes have its cursor and its failures. A lease keeps two processes from sending at once.
+    async fn deliver_next_batch(&self, store: &Store) -> Result<NextPoll, DeliveryError> {
+        let (mut progress, mut notes) = self.load_notes(store).await?;
+        begin_resend_if_requested(&progress, &mut notes);
+        if let Some(next_poll) = self.wait_before_next_attempt(&notes, store.runtime().now_millis()) {
+            return Ok(next_poll);
         }
 
-        let unread = match notes.resent {
-            Some(_) => None,
-            None => Some(unread(store, &notes.cursor, PAGE).await?),
-        };
-        let will_send = match &unread {
-            Some(Backlog::Off) => return Ok(LATER),
-            Some(Backlog::Changes(changes)) if changes.is_empty() => return Ok(NextPoll::Idle),
-            Some(Backlog::Changes(changes)) => changes.iter().any(|entry| self.receiver.wants(&entry.event.effect)),
-            Some(Backlog::Gap(_)) => false,
-            None => true,
+        let is_resending = notes.resent.is_some();
+        let batch = if is_resending {
+            Batch::DeadLetters
+        } else {
+            match unread(store, &notes.cursor, BATCH_SIZE).await? {
+                Backlog::Off => return Ok(POLL_LATER),
+                Backlog::Changes(changes) if changes.is_empty() => return Ok(NextPoll::Idle),
+                Backlog::Changes(changes) => Batch::Changes(changes),
+                Backlog::Gap(cursor) => Batch::Gap(cursor.to_string()),
+            }
         };
 
+        // A batch that only moves the cursor does not have to take the lease.
+        let will_send = self.has_anything_to_send(&batch);
         if !self.lease.is_free(store, &progress) {
-            return Ok(LATER);
+            return Ok(POLL_LATER);
         }
         if will_send && !self.lease.take(store, &mut progress).await? {
             return Ok(NextPoll::Again);
@@ -121,23 +138,31 @@ impl Webhook {
 
         // The connection of the last step may have died since, which would count as a failure of the receiver.
         self.client.reconnect();
-        match unread {
-            Some(Backlog::Changes(changes)) => self.send_changes(store, &changes, &mut notes).await?,
-            Some(Backlog::Gap(cursor)) => {
-                tracing::error!(webhook = self.receiver.name, "{GAP}");
-                note_failure(&mut notes, store, GAP);
-                (notes.cursor, notes.attempts, notes.next_attempt) = (cursor.to_string(), 0, None);
+        match batch {
+            Batch::Changes(changes) => self.send_changes(store, &changes, &mut notes).await?,
+            Batch::Gap(cursor) => {
+                tracing::error!(webhook = self.receiver.name, "{GAP_MESSAGE}");
+                note_failure(&mut notes, store, GAP_MESSAGE);
+                advance_cursor(&mut notes, cursor);
             }
-            _ => self.send_dead_letters(store, &mut notes).await?,
+            Batch::DeadLetters => self.send_dead_letters(store, &mut notes).await?,
         }
 
         // If another process has saved meanwhile, the next step goes on from its cursor.
-        self.save(store, &mut progress, &notes).await?;
+        self.save_and_release_lease(store, &mut progress, &notes).await?;
         Ok(NextPoll::Again)
     }
 
+    fn has_anything_to_send(&self, batch: &Batch) -> bool {
+        match batch {
+            Batch::Changes(changes) => changes.iter().any(|entry| self.receiver.wants(&entry.event.effect)),
+            Batch::Gap(_) => false,
+            Batch::DeadLetters => true,
+        }
+    }
+
     /// How long the receiver gets nothing; `None` if an attempt is due.
-    fn rest(&self, notes: &WebhookNotes, now: u64) -> Option<NextPoll> {
+    fn wait_before_next_attempt(&self, notes: &WebhookNotes, now: u64) -> Option<NextPoll> {
         if notes.is_stopped {
             return Some(NextPoll::Idle);
         }
@@ -147,6 +172,10 @@ impl Webhook {
         (left <= Duration::from_secs(notes.retry_after).max(*pause)).then_some(NextPoll::After(left))
     }
 
+    /// Sends the changes that the receiver wants, in order, and moves the cursor in `notes` past each change.
+    ///
+    /// It stops when the step's time is up, when the receiver responds with 410 Gone, or when a failed change is to be
+    /// retried later. A change that has no retry left is stored as a dead letter, and the next one is sent.
     async fn send_changes(
         &self,
         store: &Store,
@@ -156,29 +185,29 @@ impl Webhook {
         let began = Instant::now();
         for entry in changes {
             if self.receiver.wants(&entry.event.effect)
-                && let Err(refused) = self.attempt(store, entry, notes).await
+                && let Err(failure) = self.attempt_delivery(store, entry, notes).await
             {
-                if refused.is_gone {
+                if failure.is_gone {
                     return Ok(());
                 }
 
                 let now = store.runtime().now_millis();
-                if let Some(pause) = self.pause(entry, notes, now) {
-                    let pause = pause.max(refused.retry_after);
-                    notes.retry_after = refused.retry_after.as_secs();
+                if let Some(pause) = self.pause_before_retry(entry, notes, now) {
+                    let pause = pause.max(failure.retry_after);
+                    notes.retry_after = failure.retry_after.as_secs();
                     notes.attempts += 1;
                     notes.next_attempt = Some(now.saturating_add(u64::try_from(pause.as_millis()).unwrap_or(u64::MAX)));
                     return Ok(());
                 }
 
-                let letter = DeadLetter { entry: entry.clone(), error: refused.reason, failed: now };
+                let letter = DeadLetter { entry: entry.clone(), error: failure.reason, failed: now };
                 store.put_dead_letter(&self.receiver.name, &letter).await?;
                 tracing::error!(webhook = self.receiver.name, event_id = %entry.event.id, "a change is a dead letter");
                 notes.has_given_up = true;
             }
 
-            (notes.cursor, notes.attempts, notes.next_attempt) = (entry.cursor.to_string(), 0, None);
-            if began.elapsed() >= STEP {
+            advance_cursor(notes, entry.cursor.to_string());
+            if began.elapsed() >= STEP_TIME {
                 break;
             }
         }
@@ -187,7 +216,7 @@ impl Webhook {
 
     /// The pause after a failure; `None` if the change is given up. Changes that have waited out all pauses behind a
     /// dead letter get one attempt each, or those of a dead receiver would expire in the feed.
-    fn pause(&self, entry: &FeedEntry, notes: &WebhookNotes, now: u64) -> Option<Duration> {
+    fn pause_before_retry(&self, entry: &FeedEntry, notes: &WebhookNotes, now: u64) -> Option<Duration> {
         let age = Duration::from_millis(now.saturating_sub(entry.event.id.micros / 1_000));
         let has_waited = notes.has_given_up && age >= self.receiver.pauses.iter().sum::<Duration>();
         if has_waited { None } else { self.receiver.pauses.get(notes.attempts).copied() }
@@ -197,17 +226,17 @@ impl Webhook {
     async fn send_dead_letters(&self, store: &Store, notes: &mut WebhookNotes) -> Result<(), StoreError> {
         let name = &self.receiver.name;
         let began = Instant::now();
-        let letters = store.dead_letters(name, notes.resent.take().unwrap_or(0), PAGE).await?;
+        let letters = store.dead_letters(name, notes.resent.take().unwrap_or(0), BATCH_SIZE).await?;
         for letter in letters {
             notes.resent = Some(letter.entry.cursor.position);
-            match self.attempt(store, &letter.entry, notes).await {
+            match self.attempt_delivery(store, &letter.entry, notes).await {
                 Ok(()) => store.remove_dead_letters(name, &[letter]).await?,
                 Err(DeliveryFailure { reason, .. }) => {
                     let letter = DeadLetter { error: reason, failed: store.runtime().now_millis(), ..letter };
                     store.put_dead_letter(name, &letter).await?;
                 }
             }
-            if notes.is_stopped || began.elapsed() >= STEP {
+            if notes.is_stopped || began.elapsed() >= STEP_TIME {
                 break;
             }
         }
@@ -215,7 +244,12 @@ impl Webhook {
     }
 
     /// Sends a change once, and notes the result.
-    async fn attempt(&self, store: &Store, entry: &FeedEntry, notes: &mut WebhookNotes) -> Result<(), DeliveryFailure> {
+    async fn attempt_delivery(
+        &self,
+        store: &Store,
+        entry: &FeedEntry,
+        notes: &mut WebhookNotes,
+    ) -> Result<(), DeliveryFailure> {
         let sent =
             store.untimed(self.send(&show_change(entry, &self.source), store.runtime().now_millis() / 1_000)).await;
         match &sent {
@@ -270,17 +304,36 @@ impl Consumer for Webhook {
     }
 
     fn begin<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<(), DeliveryError>> {
-        Box::pin(async move { self.notes(store).await.map(drop) })
+        Box::pin(async move { self.load_notes(store).await.map(drop) })
     }
 
     fn step<'a>(&'a self, store: &'a Store) -> BoxFuture<'a, Result<NextPoll, DeliveryError>> {
-        Box::pin(self.work(store))
+        Box::pin(self.deliver_next_batch(store))
     }
 }
 
 /// Makes the next attempt due, as the first of its change.
-fn forgive(notes: &mut WebhookNotes) {
-    (notes.attempts, notes.next_attempt, notes.is_stopped, notes.has_given_up) = (0, None, false, false);
+fn reset_failures(notes: &mut WebhookNotes) {
+    notes.attempts = 0;
+    notes.next_attempt = None;
+    notes.is_stopped = false;
+    notes.has_given_up = false;
+}
+
+/// Starts again at the first dead letter if a user has asked for a resend since the notes were last saved.
+fn begin_resend_if_requested(progress: &Progress, notes: &mut WebhookNotes) {
+    if progress.asked != notes.answered {
+        notes.answered = progress.asked;
+        notes.resent = Some(0);
+        reset_failures(notes);
+    }
+}
+
+/// Moves on to the change after `cursor`, which has had no attempt yet.
+fn advance_cursor(notes: &mut WebhookNotes, cursor: String) {
+    notes.cursor = cursor;
+    notes.attempts = 0;
+    notes.next_attempt = None;
 }
 
 fn note_failure(notes: &mut WebhookNotes, store: &Store, reason: &str) {

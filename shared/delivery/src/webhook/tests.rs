@@ -22,8 +22,15 @@ fn a_receiver_rests_for_its_pause_or_the_time_that_it_has_asked_for() {
         (1, 91, 90, false),
     ] {
         let notes = WebhookNotes { attempts, next_attempt: Some(left * 1_000), retry_after, ..WebhookNotes::default() };
-        assert_eq!(webhook.rest(&notes, 0), rests.then_some(NextPoll::After(Duration::from_secs(left))), "{notes:?}");
-        assert_eq!(webhook.rest(&WebhookNotes { is_stopped: true, ..notes }, 0), Some(NextPoll::Idle));
+        assert_eq!(
+            webhook.wait_before_next_attempt(&notes, 0),
+            rests.then_some(NextPoll::After(Duration::from_secs(left))),
+            "{notes:?}"
+        );
+        assert_eq!(
+            webhook.wait_before_next_attempt(&WebhookNotes { is_stopped: true, ..notes }, 0),
+            Some(NextPoll::Idle)
+        );
     }
 }
 
