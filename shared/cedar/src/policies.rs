@@ -29,13 +29,16 @@ impl Policies {
         sources.iter().try_for_each(|(_, text)| depth::check(text))?;
         std::thread::scope(|scope| {
             let thread = std::thread::Builder::new().stack_size(depth::STACK_BYTES);
-            let parsing = thread
-                .spawn_scoped(scope, || Self::validated(sources).map(Arc::new).map_err(|error| error.to_string()));
+            let parsing = thread.spawn_scoped(scope, || {
+                Self::parse_and_validate(sources).map(Arc::new).map_err(|error| error.to_string())
+            });
             parsing.map_err(|error| error.to_string())?.join().map_err(|_| "Cedar failed on this text".to_owned())?
         })
     }
 
-    fn validated(sources: &[(&str, &str)]) -> Result<Self, Box<dyn Error>> {
+    /// Parses the Cedar texts into one set, and validates it against our Cedar schema. Each of the `sources` is a name
+    /// and a text. The result also has the groups that the policies name, and warnings about parts that cannot match.
+    fn parse_and_validate(sources: &[(&str, &str)]) -> Result<Self, Box<dyn Error>> {
         let mut set = PolicySet::new();
         for (source, text) in sources {
             let parsed: PolicySet = text.parse().map_err(|error| with_line(&error, text))?;
@@ -47,17 +50,19 @@ impl Policies {
                 set.add(policy.new_id(PolicyId::new(format!("{source}/{name}"))))?;
             }
         }
-        let result = Validator::new(SCHEMA.parse::<Schema>()?).validate(&set, ValidationMode::Strict);
-        if let Some(first) = result.validation_errors().map(ToString::to_string).min() {
-            return Err(first.into());
+
+        let validation = Validator::new(SCHEMA.parse::<Schema>()?).validate(&set, ValidationMode::Strict);
+        if let Some(first_error) = validation.validation_errors().map(ToString::to_string).min() {
+            return Err(first_error.into());
         }
 
         let types = EntityTypes::new()?;
-        let groups = set.policies().flat_map(Policy::entity_literals).filter(|uid| *uid.type_name() == types.group);
-        let groups = groups.map(|uid| uid.id().unescaped().to_owned()).collect();
+        let group_entities =
+            set.policies().flat_map(Policy::entity_literals).filter(|uid| *uid.type_name() == types.group);
+        let groups = group_entities.map(|uid| uid.id().unescaped().to_owned()).collect();
 
-        let mut warnings: Vec<_> = result.validation_warnings().map(ToString::to_string).collect();
-        warnings.extend(set.policies().flat_map(|policy| unmatchable::find(policy, &types)));
+        let mut warnings: Vec<_> = validation.validation_warnings().map(ToString::to_string).collect();
+        warnings.extend(set.policies().flat_map(|policy| unmatchable::warnings(policy, &types)));
         warnings.sort();
         warnings.dedup();
         Ok(Self { set, types, groups, warnings })

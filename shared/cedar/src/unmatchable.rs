@@ -5,8 +5,9 @@ use cedar_policy::{ActionConstraint, EntityUid, Policy};
 use registrar_access::{Action, AuthMethod, Principal, Role};
 use registrar_model::{ContextName, Subject};
 
-/// Returns one sentence for each such part.
-pub(crate) fn find(policy: &Policy, types: &EntityTypes) -> Vec<String> {
+/// Returns a warning for each part of a valid policy that no request can match: an entity with an impossible name, an
+/// action that only administrators have, or a comparison that expects a context in a subject's name.
+pub(crate) fn warnings(policy: &Policy, types: &EntityTypes) -> Vec<String> {
     let mut faults = Vec::new();
     for entity in policy.entity_literals() {
         if let Some(why) = name_fault(&entity, types) {

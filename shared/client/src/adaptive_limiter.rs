@@ -79,6 +79,26 @@ struct Limits {
     accepted: u64,
 }
 
+impl Limits {
+    /// Lets no request start before `time`.
+    fn hold_until(&mut self, time: Instant) {
+        self.not_before = self.not_before.max(time);
+    }
+
+    /// Halves the number of requests in flight. It also halves the rate if that seems to be the registry's limit.
+    fn halve(&mut self, overload: Overload, measured_rate: f64) {
+        // Some proxies limit a rate with 503.
+        let is_rate_limited = overload == Overload::Rate || self.window < 2.0;
+        self.window = (self.window / 2.0).max(1.0);
+        if is_rate_limited {
+            self.rate = Some(match self.rate {
+                Some(rate) => (rate / 2.0).max(LEAST_RATE),
+                None => (measured_rate / 2.0).max(LEAST_FIRST_RATE),
+            });
+        }
+    }
+}
+
 enum Wait {
     Until(Instant),
     ForAnother,
@@ -106,7 +126,7 @@ impl State {
     }
 
     /// Returns the time since the last accepted request, unless the registry counts as down.
-    fn passing_for(&self, overload: Overload) -> Option<Duration> {
+    fn time_since_accepted(&self, overload: Overload) -> Option<Duration> {
         Some(self.last_accepted?.elapsed()).filter(|&time| time < overload.patience())
     }
 
@@ -125,7 +145,7 @@ impl AdaptiveLimiter {
         loop {
             let admitted = self.state().admit(is_repeatable, Instant::now());
             match admitted {
-                Ok(decrease_count) => return Permit { pace: self, decrease_count },
+                Ok(decrease_count) => return Permit { limiter: self, decrease_count },
                 Err(Wait::Until(time)) => sleep_until(time).await,
                 Err(Wait::ForAnother) => self.ended.notified().await,
             }
@@ -139,7 +159,7 @@ impl AdaptiveLimiter {
 
     /// Whether the registry has accepted a request so recently that this refusal is likely to pass.
     pub(crate) fn is_passing(&self, overload: Overload) -> bool {
-        self.state().passing_for(overload).is_some()
+        self.state().time_since_accepted(overload).is_some()
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -149,14 +169,14 @@ impl AdaptiveLimiter {
 
 /// A request in flight.
 pub(crate) struct Permit<'a> {
-    pace: &'a AdaptiveLimiter,
+    limiter: &'a AdaptiveLimiter,
     decrease_count: u64,
 }
 
 impl Permit<'_> {
     /// Raises the limits. Returns whether there are any.
     pub(crate) fn accepted(self) -> bool {
-        let state = &mut *self.pace.state();
+        let state = &mut *self.limiter.state();
         let now = Instant::now();
         state.accepted += 1;
         state.last_accepted = Some(now);
@@ -173,57 +193,51 @@ impl Permit<'_> {
         true
     }
 
-    /// Lowers the limits, and holds all requests back for the time that the registry has asked for.
-    pub(crate) fn refused(self, overload: Overload, asked: Option<Duration>) {
-        let state = &mut *self.pace.state();
+    /// Records that the registry has refused this request for overload. That halves the limits, and holds all requests
+    /// back for the time of its `Retry-After` header.
+    pub(crate) fn refused(self, overload: Overload, retry_after: Option<Duration>) {
+        let state = &mut *self.limiter.state();
         let now = Instant::now();
-        let measured = state.measured_rate(now);
-        let passing_for = state.passing_for(overload);
+        let measured_rate = state.measured_rate(now);
+        let time_since_accepted = state.time_since_accepted(overload);
 
-        // If nothing is accepted, a slower pace would only delay the end of the command.
-        let must_decrease = state
-            .limits
-            .as_ref()
-            .is_none_or(|limits| self.decrease_count == state.decrease_count && limits.accepted < state.accepted);
-        let first =
+        // Requests that were in flight together lower the limits only once. And if nothing was accepted since the last
+        // decrease, a slower pace would only delay the end of the command.
+        let must_decrease = match &state.limits {
+            Some(limits) => self.decrease_count == state.decrease_count && limits.accepted < state.accepted,
+            None => true,
+        };
+        let initial_limits =
             Limits { window: state.in_flight.into(), rate: None, not_before: now, refused_at: now, accepted: 0 };
-        let limits = state.limits.get_or_insert(first);
+        let limits = state.limits.get_or_insert(initial_limits);
         limits.refused_at = now;
 
-        // While a quota is used up, ever fewer requests ask whether it is back.
-        if let Some(time) = passing_for {
-            limits.not_before = limits.not_before.max(now + asked.unwrap_or_default().max((time / 8).min(2 * SECOND)));
-        }
-        if !must_decrease {
-            return;
+        // The longer a quota has been used up, the more rarely a request tests whether it is back.
+        let requested_pause = retry_after.unwrap_or_default();
+        if let Some(elapsed) = time_since_accepted {
+            let probe_pause = (elapsed / 8).min(2 * SECOND);
+            limits.hold_until(now + requested_pause.max(probe_pause));
         }
 
-        limits.not_before = limits.not_before.max(now + asked.unwrap_or_default());
-        state.decrease_count += 1;
-        limits.accepted = state.accepted;
-
-        // Some proxies limit a rate with 503.
-        let is_rate = overload == Overload::Rate || limits.window < 2.0;
-        limits.window = (limits.window / 2.0).max(1.0);
-        if is_rate {
-            limits.rate = Some(match limits.rate {
-                Some(rate) => (rate / 2.0).max(LEAST_RATE),
-                None => (measured / 2.0).max(LEAST_FIRST_RATE),
-            });
+        if must_decrease {
+            limits.hold_until(now + requested_pause);
+            state.decrease_count += 1;
+            limits.accepted = state.accepted;
+            limits.halve(overload, measured_rate);
         }
     }
 
     /// Ends the limits, or each waiting request would run into its timeout after the one before it.
     pub(crate) fn lost(self) {
-        self.pace.state().limits = None;
+        self.limiter.state().limits = None;
     }
 }
 
 impl Drop for Permit<'_> {
     fn drop(&mut self) {
-        let mut state = self.pace.state();
+        let mut state = self.limiter.state();
         state.in_flight -= 1;
         state.is_exclusive = false;
-        self.pace.ended.notify_one();
+        self.limiter.ended.notify_one();
     }
 }

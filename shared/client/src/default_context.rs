@@ -43,7 +43,7 @@ impl RegistryClient {
 }
 
 /// Returns the subject of a read that may search other contexts, with the error of that read if it finds nothing.
-fn searching_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
+fn subject_of_cross_context_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
     let segments: Vec<_> = request.uri().path().split('/').skip(1).collect();
     let (name, code) = match (request.method(), &segments[..]) {
         (&Method::GET, ["subjects", name, "versions", _, ..]) => (*name, ErrorCode::VersionNotFound),
@@ -59,7 +59,7 @@ fn searching_read(request: &Request<Bytes>) -> Option<(Subject, ErrorCode)> {
 }
 
 /// Returns the path of a read that finds the same version and names its subject, if the response to this one does not.
-fn naming_read(request: &Request<Bytes>) -> Option<String> {
+fn path_that_reveals_subject(request: &Request<Bytes>) -> Option<String> {
     let (start, last) = request.uri().path().rsplit_once('/')?;
     let is_unnamed = request.method() == Method::GET && matches!(last, "schema" | "referencedby" | "subjects");
     let pairs = request.uri().query().unwrap_or_default().split('&');
@@ -68,36 +68,42 @@ fn naming_read(request: &Request<Bytes>) -> Option<String> {
 }
 
 impl Remote {
-    /// Replaces a response from another context with the one that any other context would give.
+    /// Replaces the response with a 404 if the request is for the default context, but the schema is from another one.
+    /// A registry searches the other contexts when a read finds nothing in the default context.
     pub(crate) async fn without_other_contexts(
         &self,
         request: &Request<Bytes>,
         response: Response<Bytes>,
     ) -> Result<Response<Bytes>, Error> {
-        let Some((asked, mut code)) = searching_read(request) else { return Ok(response) };
-        let naming = match naming_read(request) {
+        let Some((requested_subject, mut error_code)) = subject_of_cross_context_read(request) else {
+            return Ok(response);
+        };
+
+        // Some responses do not name their subject, so a second read has to find it out.
+        let body_with_subject = match path_that_reveals_subject(request) {
             Some(path) if response.status().is_success() => self.get(&path).await?.into_body(),
             _ => response.body().clone(),
         };
         // The caller reports a response that is no JSON.
-        let body: Value = serde_json::from_slice(&naming).unwrap_or_default();
-        let found = Subject::parse(body.get(0).unwrap_or(&body)["subject"].as_str().unwrap_or_default());
-        if found.context().is_default() {
+        let body: Value = serde_json::from_slice(&body_with_subject).unwrap_or_default();
+        let returned_subject = Subject::parse(body.get(0).unwrap_or(&body)["subject"].as_str().unwrap_or_default());
+        if returned_subject.context().is_default() {
             return Ok(response);
         }
 
         // An alias leads into another context on purpose.
-        let config = self.get(&calls::setting(Setting::Config, &asked).path).await?;
+        let config = self.get(&calls::setting(Setting::Config, &requested_subject).path).await?;
         let config: Value = serde_json::from_slice(config.body()).unwrap_or_default();
         if config["alias"].as_str().is_some_and(|alias| !Subject::parse(alias).context().is_default()) {
             return Ok(response);
         }
 
-        if self.get(&calls::versions(&asked).path).await?.status() == StatusCode::NOT_FOUND {
-            code = ErrorCode::SubjectNotFound;
+        if self.get(&calls::versions(&requested_subject).path).await?.status() == StatusCode::NOT_FOUND {
+            error_code = ErrorCode::SubjectNotFound;
         }
-        let message = format!("Not found in the default context; only {found} has it");
-        let mut refusal = Response::new(json!({"error_code": code.number(), "message": message}).to_string().into());
+        let message = format!("Not found in the default context; only {returned_subject} has it");
+        let mut refusal =
+            Response::new(json!({"error_code": error_code.number(), "message": message}).to_string().into());
         *refusal.status_mut() = StatusCode::NOT_FOUND;
         Ok(refusal)
     }

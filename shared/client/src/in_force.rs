@@ -23,38 +23,54 @@ pub fn scopes_above(scope: &Subject) -> Vec<Subject> {
     scopes
 }
 
+/// Returns the stored settings that apply to a scope, each with its own scope, the nearest first. Only the nearest one
+/// applies, unless the registry inherits each option separately.
+async fn read_stored_settings<T: Transport>(
+    registry: &T,
+    setting: Setting,
+    scope: &Subject,
+) -> Result<Vec<(Subject, Value)>, T::Error> {
+    let inherits_each = matches!(setting, Setting::Config) && inherits_each_option(registry).await?;
+    let mut settings = Vec::new();
+    for source_scope in scopes_above(scope) {
+        if let Some(stored) = find(registry, calls::setting(setting, &source_scope).flag("stored", true)).await? {
+            settings.push((source_scope, stored));
+            if !inherits_each {
+                break;
+            }
+        }
+    }
+    Ok(settings)
+}
+
 impl SettingInForce {
-    /// Takes the response with `defaultToGlobal=true`. Only a registrar tells what is stored at each scope.
+    /// Finds out which scope sets each member of a mode or configuration. `values` is the registry's response for
+    /// `scope` with `defaultToGlobal=true`. Only a registrar tells what is stored at each scope.
     pub async fn trace<T: Transport>(
         registry: &T,
         setting: Setting,
         scope: &Subject,
         mut values: Map<String, Value>,
     ) -> Result<Self, T::Error> {
-        let inherits_each = matches!(setting, Setting::Config) && inherits_each_option(registry).await?;
-        let mut stored = Vec::new();
-        for above in scopes_above(scope) {
-            if stored.is_empty() || inherits_each {
-                let own = find(registry, calls::setting(setting, &above).flag("stored", true)).await?;
-                stored.extend(own.map(|own| (above, own)));
-            }
-        }
+        let stored_settings = read_stored_settings(registry, setting, scope).await?;
 
         let mut sources = BTreeMap::new();
         values.retain(|name, value| {
-            let source = stored.iter().find(|(_, own)| !own[name].is_null());
-            sources.extend(source.map(|(above, _)| (name.clone(), above.clone())));
-            if !FROM_TOP_LEVEL.contains(&name.as_str()) {
-                return true;
-            }
+            let is_top_level_option = FROM_TOP_LEVEL.contains(&name.as_str());
+            let nearest = stored_settings.iter().find(|(_, stored)| !stored[name].is_null());
 
-            // The response for a context has these options of the default context, although its subjects do not inherit
-            // them.
-            match source {
-                Some((_, own)) if scope.is_context() => value.clone_from(&own[name]),
-                None if scope.is_context() => return false,
-                None => _ = sources.insert(name.clone(), Subject::parse("")),
-                Some(_) => {}
+            // The response for a context shows these options of the top level, although its subjects do not inherit
+            // them. So they are replaced with the stored value, or dropped.
+            if let Some((source_scope, stored)) = nearest {
+                sources.insert(name.clone(), source_scope.clone());
+                if is_top_level_option && scope.is_context() {
+                    value.clone_from(&stored[name]);
+                }
+            } else if is_top_level_option {
+                if scope.is_context() {
+                    return false;
+                }
+                sources.insert(name.clone(), Subject::parse(""));
             }
             true
         });

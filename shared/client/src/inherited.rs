@@ -9,51 +9,66 @@ use serde_json::{Map, Value};
 /// A subject of the default context inherits these from the top level, also if it has a configuration.
 pub(crate) const FROM_TOP_LEVEL: [&str; 6] =
     ["normalize", "validateFields", "validateNewSchemas", "validateRules", "compatibilityPolicy", "compatibilityGroup"];
-const NEVER_WITH_OWN: [&str; 4] = ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
+/// A scope that has its own configuration never inherits these.
+const METADATA_AND_RULE_OPTIONS: [&str; 4] =
+    ["defaultMetadata", "overrideMetadata", "defaultRuleSet", "overrideRuleSet"];
 
-/// Adds to a change the inherited options that it would put out of force. Returns a sentence for the user if
-/// inheritance ends. `scope` is empty for the top level.
+/// Adds to a `change` of a configuration the inherited options that it would otherwise put out of force. The first
+/// configuration of a scope replaces the inherited one as a whole.
+///
+/// Returns a sentence for the user if inheritance ends, and `None` if the change needs nothing added. `scope` is empty
+/// for the top level.
 pub async fn carry_inherited<T: Transport>(
     registry: &T,
     scope: &str,
     change: &mut Map<String, Value>,
 ) -> Result<Option<String>, T::Error> {
     // The top level shows a default for a configuration that it lacks, unless a registrar is asked for the stored one.
-    let own = calls::setting(Setting::Config, scope).flag("stored", true);
-    if scope == ":.__GLOBAL:" || find(registry, own).await?.is_some() || inherits_each_option(registry).await? {
+    let stored_config_call = calls::setting(Setting::Config, scope).flag("stored", true);
+    if scope == ":.__GLOBAL:"
+        || find(registry, stored_config_call).await?.is_some()
+        || inherits_each_option(registry).await?
+    {
         return Ok(None);
     }
 
-    let top = async || registry.call(calls::setting(Setting::Config, "")).await;
+    let read_top_level = async || registry.call(calls::setting(Setting::Config, "")).await;
     let inherited = match find(registry, calls::setting(Setting::Config, scope).flag("defaultToGlobal", true)).await? {
         Some(inherited) => inherited,
-        None => top().await?,
+        None => read_top_level().await?,
     };
     let is_subject = !registrar_model::Subject::parse(scope).is_context();
-    let needs_top = scope.is_empty() || FROM_TOP_LEVEL.iter().any(|&name| !inherited[name].is_null());
-    let top = if needs_top { top().await? } else { Value::Null };
-    if scope.is_empty() && inherited == top {
+    let needs_top_level = scope.is_empty() || FROM_TOP_LEVEL.iter().any(|&name| !inherited[name].is_null());
+    let top_level = if needs_top_level { read_top_level().await? } else { Value::Null };
+    if scope.is_empty() && inherited == top_level {
         return Ok(None);
     }
 
-    let ending = FROM_TOP_LEVEL.into_iter().filter(|&name| !is_subject || top[name] != inherited[name]);
-    let values = ending.chain(NEVER_WITH_OWN).map(|name| (name, &inherited[name]));
-    let mut carried = Vec::new();
-    for (name, value) in [("compatibility", &inherited["compatibilityLevel"])].into_iter().chain(values) {
+    let mut lost_options = vec![("compatibility", &inherited["compatibilityLevel"])];
+    for name in FROM_TOP_LEVEL {
+        let is_still_inherited = is_subject && top_level[name] == inherited[name];
+        if !is_still_inherited {
+            lost_options.push((name, &inherited[name]));
+        }
+    }
+    lost_options.extend(METADATA_AND_RULE_OPTIONS.map(|name| (name, &inherited[name])));
+
+    let mut copied_names = Vec::new();
+    for (name, value) in lost_options {
         if !value.is_null() && !change.contains_key(name) {
             change.insert(name.to_owned(), value.clone());
-            carried.push(name);
+            copied_names.push(name);
         }
     }
 
-    let copies = if carried.is_empty() {
+    let copies_clause = if copied_names.is_empty() {
         String::new()
     } else {
-        format!(", with a copy of the inherited {}", carried.join(", "))
+        format!(", with a copy of the inherited {}", copied_names.join(", "))
     };
     let scope = if scope.is_empty() { "the top level" } else { scope };
     Ok(Some(format!(
-        "{scope} now has its own configuration{copies}; later changes of the level, metadata and rules above it no longer reach it"
+        "{scope} now has its own configuration{copies_clause}; later changes of the level, metadata and rules above it no longer reach it"
     )))
 }
 

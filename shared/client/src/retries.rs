@@ -31,7 +31,11 @@ impl Retries {
         Self { count, pace: AdaptiveLimiter::default(), slowed: Once::new() }
     }
 
-    /// Returns the last attempt. A refusal for overload uses up no retry while the registry accepts other requests.
+    /// Sends a request, repeats it while it fails in a way that may pass, and returns the last attempt. Each attempt
+    /// waits for the pace that all requests to this registry share, and reports its outcome there.
+    ///
+    /// There are at most `self.count` retries. But a retry after a refusal for overload is free, and not counted, while
+    /// the registry accepts other requests or has done so recently.
     pub(crate) async fn run<F: Future<Output = Result<Attempt, Error>>>(
         &self,
         is_idempotent: bool,
@@ -42,48 +46,49 @@ impl Retries {
             return send().await;
         }
 
-        let mut used = 0;
-        let mut waited = 0;
+        let mut counted_retries = 0;
+        let mut pauses_without_progress = 0;
         let began = Instant::now();
-        let mut accepted = self.pace.accepted();
+        let mut last_accepted_count = self.pace.accepted();
         loop {
             let permit = self.pace.admit(is_idempotent).await;
             let attempt = send().await?;
             let response = attempt.as_ref().ok();
-            let asked = response.and_then(|response| retry_after(response.headers(), SystemTime::now()));
-            let asked = asked.filter(|asked| !asked.is_zero()).map(|asked| asked.min(MAX_PAUSE));
+            let requested_pause = response.and_then(pause_requested_by);
 
-            // A free retry does not count against the limit. It follows an overload that seems to be passing.
-            let mut is_free = false;
+            let mut is_retry_free = false;
             match response.map(|response| response.status().as_u16()) {
                 None => permit.lost(),
                 Some(status @ (429 | 502 | 503)) => {
                     let overload = if status == 429 { Overload::Rate } else { Overload::Concurrency };
-                    permit.refused(overload, asked);
-                    let has_progress = accepted < self.pace.accepted();
-                    if has_progress {
-                        accepted = self.pace.accepted();
-                        waited = 0;
+                    permit.refused(overload, requested_pause);
+                    let others_were_accepted = last_accepted_count < self.pace.accepted();
+                    if others_were_accepted {
+                        last_accepted_count = self.pace.accepted();
+                        pauses_without_progress = 0;
                     }
-                    is_free = (has_progress || self.pace.is_passing(overload)) && began.elapsed() < LONGEST_CALL;
+                    is_retry_free =
+                        (others_were_accepted || self.pace.is_passing(overload)) && began.elapsed() < LONGEST_CALL;
                 }
                 Some(408 | 500 | 504) => drop(permit),
                 Some(_) => {
-                    if permit.accepted() {
+                    let is_slowed_down = permit.accepted();
+                    if is_slowed_down {
                         self.slowed.call_once(&report_slowdown);
                     }
                 }
             }
 
-            if (used == self.count && !is_free) || !may_repeat(is_idempotent, &attempt) {
+            let is_out_of_retries = counted_retries == self.count && !is_retry_free;
+            if is_out_of_retries || !may_repeat(is_idempotent, &attempt) {
                 return Ok(attempt);
             }
 
-            let doublings = if is_free { waited } else { used };
-            tokio::time::sleep(asked.unwrap_or_else(|| backoff(doublings))).await;
-            waited = MOST_DOUBLINGS.min(waited + 1);
-            if !is_free {
-                used += 1;
+            let doublings = if is_retry_free { pauses_without_progress } else { counted_retries };
+            tokio::time::sleep(requested_pause.unwrap_or_else(|| backoff(doublings))).await;
+            pauses_without_progress = MOST_DOUBLINGS.min(pauses_without_progress + 1);
+            if !is_retry_free {
+                counted_retries += 1;
             }
         }
     }
@@ -108,4 +113,10 @@ pub(crate) fn may_repeat(is_idempotent: bool, attempt: &Attempt) -> bool {
         Err(_) => false,
         Ok(status) => is_idempotent && matches!(status.as_u16(), 408 | 500 | 502..=504),
     }
+}
+
+/// Returns the pause of a `Retry-After` header, up to [`MAX_PAUSE`]. A pause of zero counts as none.
+fn pause_requested_by(response: &Response<Bytes>) -> Option<Duration> {
+    let pause = retry_after(response.headers(), SystemTime::now())?;
+    if pause.is_zero() { None } else { Some(pause.min(MAX_PAUSE)) }
 }

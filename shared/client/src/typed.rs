@@ -64,6 +64,8 @@ impl Transport for TypedClient<'_> {
         self.exchange(request(method, path, body)?).await
     }
 
+    /// Turns an error response into an [`Error`]. Its kind follows from the status and error code, and its message is
+    /// the registry's, with a hint where the cause may be the credentials or a proxy.
     fn refused(&self, _: &Method, path: &str, response: &Response<Bytes>) -> Error {
         if path.starts_with("/x/") && is_unknown_route(response) {
             return needs_registrar(path, response);
@@ -86,9 +88,9 @@ impl Transport for TypedClient<'_> {
             RegistryClient::Remote(remote) => remote.reporter.is_for_person(),
             RegistryClient::InProcess(registry) => registry.is_for_person(),
         };
-        let refusal = if is_for_person { refusal.for_person() } else { refusal.to_string() };
+        let message = if is_for_person { refusal.for_person() } else { refusal.to_string() };
 
-        let proxy = match response.extensions().get() {
+        let proxy_clause = match response.extensions().get() {
             Some(ViaProxy(proxy)) if cause.is_none() => format!(", or {proxy} does"),
             _ => String::new(),
         };
@@ -99,7 +101,7 @@ impl Transport for TypedClient<'_> {
             }
             _ => "",
         };
-        kind.because(format!("{refusal}{proxy}{hint}"))
+        kind.because(format!("{message}{proxy_clause}{hint}"))
     }
 
     fn unreadable(&self, _: &Method, path: &str, error: &serde_json::Error) -> Error {
